@@ -22,6 +22,27 @@ export type Slices = Generator<undefined, readonly Uint8Array[]>;
  */
 export type Loading<Loaded> = Generator<undefined, Loaded>;
 
+/** Thrown if a studio's own `save` fails. The state is intact, and a later save may succeed. */
+export class UnsavedError extends Error {
+  override readonly name = 'UnsavedError';
+  readonly at: string;
+
+  constructor(at: string, cause: unknown) {
+    super(`${at} failed: ${String(cause)}`, { cause });
+    this.at = at;
+  }
+}
+
+/** Returns `undefined` if the state can't be saved. */
+export function unlessUnsaved<Saved>(save: () => Saved): Saved | undefined {
+  try {
+    return save();
+  } catch (cause) {
+    if (cause instanceof UnsavedError) return undefined;
+    throw cause;
+  }
+}
+
 /** All that is left to do, in one go. */
 export function atOnce<Result>(work: Generator<undefined, Result>): Result {
   let step = work.next();

@@ -27,7 +27,7 @@ import {
 } from './checkpoint-walk.ts';
 import type { Checkpoints } from './checkpoints.ts';
 import type { Inspection } from './group.ts';
-import { inPieces, PIECE_MS } from './in-pieces.ts';
+import { inPieces, PIECE_MS, type PieceOptions } from './in-pieces.ts';
 import type { Journal } from './journal.ts';
 import type { NodeMoment } from './log-markers.ts';
 import type { Clock } from './ports.ts';
@@ -47,6 +47,8 @@ const RENEWED_EVERY_MS = 86_400_000;
 const APPLY_ENTRIES_MAX = 1_024;
 /** Applying also stops after this time, so that costly rules can't hold up heartbeats. */
 const APPLY_MS_MAX = 5;
+/** After a studio's `save` has failed, no checkpoint or copy begins for this long. */
+const UNSAVED_REST_MS = 10_000;
 
 /** When states are saved and hashed, and how much log stays behind them; tests and the simulator make all of it small. */
 export interface StateLimits extends Partial<HashPlaces> {
@@ -140,6 +142,7 @@ export class AppliedState {
   #isInstalling = false;
   #isHashing = false;
   #isCopying = false;
+  #restsUntilMs = -Infinity;
   /** How large the state was when it was last walked. */
   #stateBytes = 0;
   /** Somebody waits for a state: that of the next walk, or of the one under way. */
@@ -251,7 +254,8 @@ export class AppliedState {
     if (this.#isWalked || this.#isInstalling) return false;
     const applied = this.#applied;
     this.#isHashing = true;
-    hashInPieces(this.#o.machine, this.#o, ({ hash: stateHash, bytes }) => {
+    const pieces = this.#pieces(() => done({ applied, stateHash: 0 }));
+    hashInPieces(this.#o.machine, pieces, ({ hash: stateHash, bytes }) => {
       this.#isHashing = false;
       this.#stateBytes = bytes;
       done({ applied, stateHash, bytes });
@@ -260,15 +264,15 @@ export class AppliedState {
   }
 
   /** Makes the bytes of a checkpoint at `mark` bit by bit, without saving them. Returns false if it can't begin now. */
-  copyInPieces(done: (parts: readonly Uint8Array[]) => void): boolean {
-    if (this.#isWalked || this.#isInstalling) return false;
+  copyInPieces(done: (parts: readonly Uint8Array[]) => void, unsaved?: () => void): boolean {
+    if (!this.#maySave) return false;
     const head = this.#log.checkpointHead?.at(this.#applied);
     const copied = (parts: readonly Uint8Array[]): void => {
       this.#isCopying = false;
       done(head === undefined ? parts : [head, ...parts]);
     };
     this.#isCopying = true;
-    this.#o.guarded(() => inPieces(slicesOf(this.#o.machine), this.#walkTo(this.mark), copied));
+    this.#o.guarded(() => inPieces(slicesOf(this.#o.machine), this.#pieces(unsaved), copied));
     return true;
   }
 
@@ -351,7 +355,7 @@ export class AppliedState {
 
   /** Saves the state as it is now, bit by bit while entries go on being applied. False where that can't begin now. */
   takeCheckpoint(): boolean {
-    if (this.#isWalked || this.#isInstalling || this.#applied === 0) return false;
+    if (!this.#maySave || this.#applied === 0) return false;
     const { clock, journal, limits, number } = this.#o;
     const { mark } = this;
     // The journal keeps what the checkpoint before needs: if the newest turns out damaged, that one
@@ -406,6 +410,10 @@ export class AppliedState {
     return this.#isSaving || this.#isHashing || this.#isCopying;
   }
 
+  get #maySave(): boolean {
+    return !this.#isWalked && !this.#isInstalling && this.#o.clock.monotonicMs() >= this.#restsUntilMs;
+  }
+
   #applyOne(entry: Entry, notify: Applied, isOwn: boolean): void {
     const { index, timeMs, data } = entry;
     this.passed(entry);
@@ -425,7 +433,7 @@ export class AppliedState {
   #hashState(index: number): void {
     if (this.#isWalked || this.#isInstalling) return;
     this.#isHashing = true;
-    hashInPieces(this.#o.machine, this.#o, ({ hash, bytes }) => {
+    hashInPieces(this.#o.machine, this.#pieces(), ({ hash, bytes }) => {
       this.#isHashing = false;
       this.#stateBytes = bytes;
       this.#log.noteDigest?.('state', { index, value: hash });
@@ -467,8 +475,19 @@ export class AppliedState {
   }
 
   #walkTo(mark: SnapshotMark): Walk {
-    const { checkpoints, clock, guarded, limits, machine, name: group } = this.#o;
-    return { checkpoints, clock, guarded, pieceMs: limits.pieceMs, machine, group, mark };
+    const { checkpoints, machine, name: group } = this.#o;
+    return { ...this.#pieces(), checkpoints, machine, group, mark };
+  }
+
+  /** If a studio's `save` fails, the walk ends with `failed`, and the log goes on. The machine reports the error. */
+  #pieces(failed?: () => void): PieceOptions {
+    const { clock, guarded, limits } = this.#o;
+    const unsaved = (): void => {
+      this.#isSaving = this.#isHashing = this.#isCopying = false;
+      this.#restsUntilMs = clock.monotonicMs() + UNSAVED_REST_MS;
+      failed?.();
+    };
+    return { clock, guarded, pieceMs: limits.pieceMs, unsaved };
   }
 
   #withoutHead(bytes: Uint8Array): Uint8Array {

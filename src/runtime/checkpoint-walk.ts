@@ -165,10 +165,10 @@ export function isHashPlace(
 /** Of the state as it is now; no other walk over it may be under way. */
 export function hashInPieces(
   machine: StateMachine,
-  { clock, guarded }: Omit<PieceOptions, 'pieceMs'>,
+  options: Omit<PieceOptions, 'pieceMs'>,
   done: (hashed: HashedState) => void,
 ): void {
-  inPieces(hashing(machine), { clock, guarded, pieceMs: HASH_PIECE_MS }, done);
+  inPieces(hashing(machine), { ...options, pieceMs: HASH_PIECE_MS }, done);
 }
 
 function* hashing(machine: StateMachine): Generator<undefined, HashedState> {

@@ -15,7 +15,7 @@ export interface Inspection {
   readonly applied: number;
   /** Of a region: the epoch of the last entry that was applied. */
   readonly epoch?: number;
-  /** CRC-32C of the whole state: equal on all copies that have applied the same index. */
+  /** CRC-32C of the whole state: equal on all copies that have applied the same index. It's 0 if `save` fails. */
   readonly stateHash: number;
   /** The size of the state, if it was hashed in pieces. */
   readonly bytes?: number;

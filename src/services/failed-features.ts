@@ -32,7 +32,7 @@ export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault:
     // The trouble must name a call that the node has kept.
     if (isSilent && place?.unlogged !== undefined) return troubles.report(about, last.trouble);
     const report = reportOf(fault, 'texts');
-    const trouble = isStock === true ? stockTrouble(at, report) : studioTrouble(at, report);
+    const trouble = isStock === true ? stockTrouble(at, report) : studioTrouble(fault, report);
     troubles.report(about, trouble);
     if (isSilent) return;
     logged.set(about, { silentUntilMs: nowMs + LOG_EVERY_MS, trouble });
@@ -49,8 +49,8 @@ export function forgetFailures(troubles: NodeSetting['troubles'], log: string): 
   troubles.endAll((about, text) => about.endsWith(` in ${log}`) && text.startsWith(OF_STUDIO));
 }
 
-function studioTrouble(at: string, report: FaultReport): string {
-  return `${OF_STUDIO} ${at}: ${report.error}. The call was rolled back.${replayAdvice(report)} Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
+function studioTrouble({ at, consequence = 'The call was rolled back' }: Fault, report: FaultReport): string {
+  return `${OF_STUDIO} ${at}: ${report.error}. ${consequence}.${replayAdvice(report)} Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
 }
 
 function stockTrouble(at: string, report: FaultReport): string {

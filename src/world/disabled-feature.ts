@@ -9,6 +9,7 @@ import type { GoodsCount } from '../wire/economy/held-goods.ts';
 import type { FeatureRegistry, FeatureVersion } from './feature-versions.ts';
 import type { Feature, NeededStates } from './feature.ts';
 import { countHeld, type GoodsRecord, type HeldRows, type HeldTable, loadHeldTable } from './held-rows.ts';
+import { savedWhole } from './hand-written-bytes.ts';
 
 const NAME_MAX = 64;
 const CODE_MAX = 64;
@@ -44,9 +45,7 @@ export class DisabledFeature {
       const [rows, undoLog] = [feature.goods?.rowsOf(state), feature.undoLog?.(state)];
       return new DisabledFeature(featureVersion, feature.slices(state), rows && undoLog && { rows, undoLog });
     }
-    const writer = new ByteWriter(1024);
-    feature.save(state, writer);
-    return new DisabledFeature(featureVersion, writer.finish());
+    return new DisabledFeature(featureVersion, savedWhole({ feature, state }));
   }
 
   static read(reader: ByteReader): DisabledFeature {

@@ -8,6 +8,9 @@ import type { Feature } from './feature.ts';
 import { isIdle, promisesIdle } from './idle-promise.ts';
 import type { RunningFeature } from './running-features.ts';
 import type { UndoLog } from './tables/undo-log.ts';
+import { withinBudget } from '../base/step-budget.ts';
+import { isHandWritten } from './hand-written-bytes.ts';
+import { LocalLimits } from './step-limits.ts';
 
 /** The `wakeMs` of a feature or scope that the next entry must visit. */
 export const AWAKE: number = -Infinity;
@@ -36,6 +39,8 @@ export class Duties {
   watched: WatchedLog | undefined = undefined;
   /** Whether the current entry will ask it for moves and facts. */
   isListed = false;
+  /** Only a hand-written feature has them. Copies review at different entries, so no overrun counts for the log. */
+  readonly #limits: LocalLimits | undefined;
 
   constructor(part: RunningFeature, place: number, isRolledBack: boolean) {
     this.part = part;
@@ -44,21 +49,30 @@ export class Duties {
     this.isRolledBack = isRolledBack;
     this.takesContext = part.feature.advance.length > ARGUMENTS_BEFORE_CONTEXT;
     this.promisesIdle = promisesIdle(part.feature);
+    this.#limits = isHandWritten(part.feature) ? new LocalLimits() : undefined;
   }
 
   /** Asks the feature how long it can be skipped. Returns whether the answer has changed. */
   review(): boolean {
     if (!this.promisesIdle) return false;
-    const { feature, state } = this.part;
     const before = this.wakeMs;
     try {
-      this.wakeMs = feature[isIdle]?.(state) === true ? (feature.due?.(state) ?? Infinity) : AWAKE;
+      this.wakeMs = this.#limits === undefined ? wakeMsOf(this.part) : budgetedWakeMs(this.part, this.#limits);
     } catch {
       // The log asks an awake feature again, and reports the exception then.
       this.wakeMs = AWAKE;
     }
     return this.wakeMs !== before;
   }
+}
+
+function wakeMsOf({ feature, state }: RunningFeature): number {
+  return feature[isIdle]?.(state) === true ? (feature.due?.(state) ?? Infinity) : AWAKE;
+}
+
+/** The time stays at 0, so a reduced budget never ends. That costs the feature only its rest. */
+function budgetedWakeMs(part: RunningFeature, limits: LocalLimits): number {
+  return limits.during(0, () => withinBudget(`${part.feature.name}.due`, wakeMsOf, part));
 }
 
 export function hasDuties(feature: Feature): boolean {

@@ -50,6 +50,7 @@ import { type TriedOut, type TriedCommand, unhindered, triedOut, triedInVain } f
 import { isAllowed, isForOthers, refusalBySanctions } from './command-rights.ts';
 import { finish, applyCall } from './budgeted-calls.ts';
 import { StepSanctions } from './step-sanctions.ts';
+import type { WantedRules } from './hand-written-bytes.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -58,6 +59,8 @@ export interface Fault {
   readonly cause: unknown;
   /** No studio's code can have caused it, so it's a bug in BlueMarble. */
   readonly isStock?: boolean;
+  /** Says what follows for the log, unless a call was rolled back. */
+  readonly consequence?: string;
   /** The call that failed. The node adds it. */
   readonly call?: RuleCall | undefined;
   /** The call's place in its log. The node adds it. */
@@ -70,6 +73,7 @@ export interface EntryWorkOptions {
   /** What the log has emitted; throws where no feature of it emits or takes events. */
   readonly events: () => EventState;
   readonly faults: () => Faults;
+  readonly rules: WantedRules;
   readonly failed: (fault: Fault) => void;
   /** The sanctions that the log knows; `undefined` while there are none. */
   readonly sanctions: () => SanctionList | undefined;
@@ -225,7 +229,7 @@ export class EntryWork {
   /** The states as they were before this entry, out of the bytes in which they were saved last. */
   #reload(scope: RollbackScope, { undoEffects }: Mark): void {
     this.#isAgain = true;
-    scope.goBack((before) => {
+    scope.goBack(this.#o.rules, (before) => {
       this.#attempt(scope, before);
       // Shards look at all moves of an entry, and would take these for moves of the next one.
       scope.dropReports();

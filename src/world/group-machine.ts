@@ -16,7 +16,7 @@ import {
   type SessionMachine,
   WIDE_LIMITS,
 } from '../protocols/sessions.ts';
-import { atOnce, type Loading, type Slices } from '../base/slices.ts';
+import { atOnce, type Loading, type Slices, UnsavedError } from '../base/slices.ts';
 import type { Applied, AppliedEntry, StateMachine } from '../protocols/state-machine.ts';
 import {
   type CommandEnvelope,
@@ -59,7 +59,7 @@ import { RULES_JOIN, rulesAskedBy } from './joined-features.ts';
 import { withRunningFeatures } from './log-features.ts';
 import { LogScopes } from './log-scopes.ts';
 import { checkMapEdits } from './maps/map-edits.ts';
-import { type Chore, type RunningFeature, RunningFeatures, RulesRefused, savedWhole } from './running-features.ts';
+import { type Chore, type RunningFeature, RunningFeatures, RulesRefused } from './running-features.ts';
 import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
@@ -89,6 +89,7 @@ import { checkOwnedChange } from './homes/owned-changes.ts';
 import { inPlaceOfEdits } from './homes/edits.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
 import { lendSanctions } from './player-status.ts';
+import { savedWhole, takeFacts } from './hand-written-bytes.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -182,6 +183,9 @@ class FeatureMachine implements StateMachine {
   readonly #rules: FeatureRegistry;
   readonly #auditLog: (line: AuditLine) => void;
   readonly #sessions: () => OwnSessions;
+  readonly #failed: (fault: Fault) => void;
+  readonly #factsFailed = (at: string, cause: unknown): void =>
+    this.#failed({ log: this.#here.name, at, cause, consequence: 'The audit log lacks these rows' });
   readonly #zones = new ZoneHolder();
   readonly #homes = new HomeHolder();
   readonly #work: EntryWork;
@@ -220,6 +224,7 @@ class FeatureMachine implements StateMachine {
 
   constructor({ rules, here, failed, auditLog, sessions }: FeatureMachineOptions) {
     this.#sessions = sessions;
+    this.#failed = failed;
     const skips = rules.skips?.() ?? [];
     this.#skipped = skips.length === 0 ? undefined : new SkippedRules(skips);
     this.#auditLog = auditLog;
@@ -242,6 +247,7 @@ class FeatureMachine implements StateMachine {
       events,
       faults,
       failed,
+      rules,
       sanctions: () => this.#knownSanctions,
       zones: this.#zones,
       homes: this.#homes,
@@ -263,7 +269,7 @@ class FeatureMachine implements StateMachine {
 
   allFacts(): readonly Fact[] {
     for (const { feature, state } of this.#parts.all) feature.noteAll?.(state);
-    return this.#parts.all.flatMap(({ feature, state }) => feature.facts?.(state) ?? []);
+    return this.#parts.all.flatMap((part) => takeFacts(part, this.#factsFailed) ?? []);
   }
 
   chores(): Chore | undefined {
@@ -475,9 +481,16 @@ class FeatureMachine implements StateMachine {
     const head = this.#savedHead();
     const saved = this.#scopes.all.map((scope) => scope.saving());
     const states = new Map<RunningFeature, readonly Uint8Array[]>();
-    const parts = yield* this.#parts.slices((part, bytes) => states.set(part, bytes));
-    for (const notify of saved) notify(states);
-    return head === undefined ? parts : [head, ...parts];
+    try {
+      const parts = yield* this.#parts.slices((part, bytes) => states.set(part, bytes));
+      for (const notify of saved) notify(states);
+      return head === undefined ? parts : [head, ...parts];
+    } catch (error) {
+      const consequence = 'The log goes on without checkpoints, so its files and memory grow';
+      if (error instanceof UnsavedError)
+        this.#failed({ log: this.#here.name, at: error.at, cause: error.cause, consequence });
+      throw error;
+    }
   }
 
   #savedHead(): Uint8Array | undefined {
@@ -512,7 +525,7 @@ class FeatureMachine implements StateMachine {
   }
 
   #keepBooks({ command, index: order, timeMs }: Step): void {
-    this.#scopes.takeReports(this.#factsBefore);
+    this.#scopes.takeReports(this.#factsBefore, this.#factsFailed);
     this.#factsBefore = NO_FACTS;
     const { moves, facts } = this.#scopes;
     if (moves.length === 0 && facts.length === 0) return;

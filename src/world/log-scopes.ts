@@ -17,6 +17,7 @@ import { catalogueOf } from './world-setup.ts';
 import { zonedFeatures } from './zones/zoned-features.ts';
 import { HOMES } from '../wire/economy/homes.ts';
 import { guardedFeatures } from './homes/home-features.ts';
+import { takeFacts } from './hand-written-bytes.ts';
 
 const NONE: readonly never[] = [];
 
@@ -92,7 +93,7 @@ export class LogScopes implements ScopeOwner {
   }
 
   /** Asks the visited features for the entry's `moves` and `facts`. The facts follow those of `before`. */
-  takeReports(before: readonly Fact[]): void {
+  takeReports(before: readonly Fact[], failed: (at: string, cause: unknown) => void): void {
     this.moves = this.#inherited;
     this.#inherited = NONE;
     this.facts = before;
@@ -101,7 +102,10 @@ export class LogScopes implements ScopeOwner {
       const { feature, state } = duties.part;
       duties.isListed = false;
       if (feature.moves !== undefined) this.moves = joined(this.moves, feature.moves(state));
-      if (feature.facts !== undefined) this.facts = joined(this.facts, feature.facts(state));
+      if (feature.facts === undefined) continue;
+      // Nearly every entry passes here with tables or the ledger, which need no guard.
+      const isOurs = feature.undoLog !== undefined;
+      this.facts = joined(this.facts, isOurs ? feature.facts(state) : takeFacts(duties.part, failed));
     }
     this.#listedCount = 0;
   }

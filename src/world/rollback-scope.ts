@@ -8,14 +8,15 @@
 // received state is the next beginning.
 import { ByteReader, ByteWriter, copyOf } from '../base/bytes.ts';
 import { InvariantError } from '../base/errors.ts';
-import { atOnce } from '../base/slices.ts';
+import { atOnce, unlessUnsaved } from '../base/slices.ts';
 import type { CommandEnvelope } from '../wire/calls/command.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { AWAKE, Duties, hasDuties, isAdvanced, isStudios, type WatchedLog } from './duties.ts';
 import type { Command, Feature, Surroundings } from './feature.ts';
 import { isRevised } from './revision.ts';
-import { neededBy, type RunningFeature, savedWhole } from './running-features.ts';
+import { neededBy, type RunningFeature } from './running-features.ts';
 import type { UndoLog } from './tables/undo-log.ts';
+import { isHandWritten, loadedByHand, savedWhole, takeFacts, type WantedRules } from './hand-written-bytes.ts';
 
 /** Beyond it the states are saved anew after an exception, so that the next one finds less to do again. */
 const STEPS_MAX = 1_000;
@@ -180,13 +181,15 @@ export class RollbackScope {
   }
 
   /** Makes all states what they were after the last step that it did; `again` does one. */
-  goBack(again: (step: Step) => void): void {
+  goBack(rules: WantedRules, again: (step: Step) => void): void {
     const states = new Map<string, unknown>();
     for (const part of this.parts) {
       const { feature } = part;
       const saved = this.#saved.get(part);
       const needed = neededBy(feature, states);
-      part.state = saved === undefined ? feature.create(needed) : atOnce(feature.load(readerOf(saved), needed));
+      const load = (code: Feature) => code.load(readerOf(saved ?? []), needed);
+      if (saved === undefined) part.state = feature.create(needed);
+      else part.state = atOnce(isHandWritten(feature) ? loadedByHand(feature, rules, load) : load(feature));
       states.set(feature.name, part.state);
     }
     this.#watch();
@@ -198,15 +201,14 @@ export class RollbackScope {
         throw new InvariantError(`what entry ${step.index} did can be done again`, { cause });
       }
     }
-    if (this.#since.length <= STEPS_MAX) return;
-    this.replaced();
+    if (this.#since.length > STEPS_MAX) unlessUnsaved(() => this.replaced());
   }
 
   /** Discards the moves and rows of repeated steps. The audit log and the checksums have them already. */
   dropReports(): void {
-    for (const { feature, state } of this.parts) {
-      feature.moves?.(state);
-      feature.facts?.(state);
+    for (const part of this.parts) {
+      part.feature.moves?.(part.state);
+      takeFacts(part, () => {});
     }
   }
 

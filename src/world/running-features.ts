@@ -6,7 +6,7 @@
 // and whether it is disabled.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError, invariant } from '../base/errors.ts';
-import { atOnce, type Loading, type Slices } from '../base/slices.ts';
+import { atOnce, type Loading, type Slices, UnsavedError } from '../base/slices.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 import {
   type FeatureRegistry,
@@ -26,6 +26,7 @@ import { SagaStates } from './sagas/saga-states.ts';
 import { DisabledFeature } from './disabled-feature.ts';
 import { callName } from './named-calls.ts';
 import { continueBags } from './ledger/bag-changes.ts';
+import { isHandWritten, loadedByHand, savedFor, savedSlices, savedWhole, saving } from './hand-written-bytes.ts';
 
 const NAME_MAX = 64;
 const CODE_MAX = 64;
@@ -136,6 +137,9 @@ export class RunningFeatures {
     const successors = this.#successors(to, o.rules);
     const refusal = catalogueRefusal(this.all, successors, o.here);
     if (refusal !== undefined) throw new RulesRefused(refusal);
+    // The log saves these states right after the change, when it can't refuse any more.
+    for (const { feature, former, isRenewed } of successors)
+      if (former !== undefined && !isRenewed && isHandWritten(feature)) refusing(() => savedWhole(former));
     const parts = successors.map(({ feature, featureVersion, former, isRenewed }): RunningFeature => {
       const part =
         former === undefined || isRenewed
@@ -223,7 +227,7 @@ export class RunningFeatures {
       this.#savePartHead(part, writer);
       const lengthAt = writer.length;
       writer.u32(0);
-      part.feature.save(part.state, writer);
+      saving(part.feature, () => part.feature.save(part.state, writer));
       writer.patchU32(lengthAt, writer.length - lengthAt - 4);
     }
     this.#savedBytes = writer.length;
@@ -231,11 +235,12 @@ export class RunningFeatures {
     return writer.finish();
   }
 
-  /** `each` gets the bytes of each state. */
+  /** `each` gets the bytes of each state. Throws `UnsavedError` only once all other features have thawed their rows. */
   *slices(each: (part: RunningFeature, state: readonly Uint8Array[]) => void = () => {}): Slices {
+    const errors: UnsavedError[] = [];
     // All features are frozen, or saved, before anything else happens; then those that are large go on.
     const begun = this.all.map((part) => {
-      const work = part.feature.slices?.(part.state) ?? savedAtOnce(part);
+      const work = savedSlices(part, (error) => errors.push(error));
       return { part, work, first: work.next() };
     });
     const head = new ByteWriter();
@@ -251,6 +256,7 @@ export class RunningFeatures {
       for (const piece of step.value) parts.push(piece);
       each(part, step.value);
     }
+    if (errors[0] !== undefined) throw errors[0];
     return parts.concat(yield* this.#sleeping());
   }
 
@@ -275,7 +281,10 @@ export class RunningFeatures {
       const length = reader.u32();
       const from = reader.offset;
       const feature = featureVersion.name === EVENTS ? eventsOf(parts, number) : codeOf(featureVersion, rules);
-      const state = yield* stateIn(reader, length, { feature, states });
+      const own = isHandWritten(feature) ? reader.rawView(length) : undefined;
+      const state = yield* own === undefined
+        ? stateIn(reader, length, { feature, states })
+        : loadedByHand(feature, rules, (code) => stateIn(new ByteReader(own), length, { feature: code, states }));
       states.set(featureVersion.name, state);
       const part: RunningFeature = { feature, featureVersion, since, state };
       parts.push(part);
@@ -345,7 +354,7 @@ export class RunningFeatures {
       o.rules.loses?.(next.lost);
       return next.state;
     }
-    const bytes = 'bytes' in former ? former.bytes : savedWhole(former);
+    const bytes = 'bytes' in former ? former.bytes : refusing(() => savedFor(feature, former));
     const state = carried(feature, needed, {
       bytes,
       featureVersion: former.featureVersion,
@@ -362,7 +371,7 @@ export class RunningFeatures {
     const part = this.all.find((each) => each.featureVersion.name === featureVersion.name);
     if (part === undefined)
       throw new RulesRefused(`"${featureVersion.name}" is not in this log: nothing can be taken out`);
-    if (part.feature.isCache !== true) return DisabledFeature.of(part);
+    if (part.feature.isCache !== true) return refusing(() => DisabledFeature.of(part));
     const states = new Map(this.all.map(({ feature, state }) => [feature.name, state]));
     return DisabledFeature.of({ ...part, state: part.feature.create(neededBy(part.feature, states)) });
   }
@@ -418,11 +427,13 @@ function carried(
   }
 }
 
-/** Rows that don't fit are a refusal, which names their table. */
+/** Turns rows that don't fit, and a state that can't be saved, into a refusal. */
 function refusing<Result>(work: () => Result): Result {
   try {
     return work();
   } catch (cause) {
+    if (cause instanceof UnsavedError)
+      throw new RulesRefused(`${cause.message}. First publish a corrected \`save\` under the same version`, { cause });
     if (!(cause instanceof InvalidInputError)) throw cause;
     throw new RulesRefused(cause.message, { cause });
   }
@@ -480,16 +491,6 @@ function byName<Call>(
   // Whoever asks by a former name goes on, unless another feature has taken it.
   for (const part of parts) if (part.feature.formerly !== undefined) add(part, part.feature.formerly);
   return calls;
-}
-
-function* savedAtOnce(part: RunningFeature): Slices {
-  return [savedWhole(part)];
-}
-
-export function savedWhole({ feature, state }: RunningFeature): Uint8Array {
-  const writer = new ByteWriter(1024);
-  feature.save(state, writer);
-  return writer.finish();
 }
 
 function loadWhole(feature: Feature, bytes: Uint8Array, needed: ReadonlyMap<string, unknown>): unknown {

@@ -11,7 +11,7 @@ import { decodeReply, serviceCommand } from '../../wire/calls/command.ts';
 import { openEvent } from '../../wire/events/events.ts';
 import { areSameVersions, changeRules, type FeatureVersions, RULES_CHANGE } from '../../world/feature-versions.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
-import { type RunningFeature, savedWhole } from '../../world/running-features.ts';
+import { type RunningFeature } from '../../world/running-features.ts';
 import { isOwnFeature, studioFeatures, traitsOf } from '../../world/stock-mark.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
@@ -34,6 +34,7 @@ import {
   unkeptTable,
 } from './restore-risks.ts';
 import { tiedTablesOf } from './tied-rows.ts';
+import { savedWhole } from '../../world/hand-written-bytes.ts';
 
 /** Counts by table the rows that didn't go back. A row that stays deleted counts, too. */
 export type KeptRows = Readonly<Record<string, number>>;

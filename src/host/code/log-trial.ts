@@ -3,7 +3,7 @@
 // `change-trial` calls it in a worker thread, for each log that changes. It uses a node's real state machine and a real
 // log entry, so copies will get the same result. It writes nothing. Copies must reach the same state, and load it at
 // their next start. So the trial applies the change twice, then saves and reloads the state.
-import { atOnce } from '../../base/slices.ts';
+import { atOnce, unlessUnsaved } from '../../base/slices.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import { factsOf } from '../../services/audit-facts.ts';
 import { heldByRemoved } from '../../services/held-goods-fact.ts';
@@ -102,7 +102,8 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
     if (refusal !== undefined) throw new ChangeRefused(refusal);
   };
   mustFitGoods(first, book);
-  const former = first.machine.snapshot();
+  // The change may correct a `save` that fails.
+  const former = unlessUnsaved(() => first.machine.snapshot());
   const before = keptIn(first, rules, end.timeMs);
   // Copies do this work before their log changes, while they still answer calls. The second machine must reach the same
   // state without it.
@@ -115,7 +116,8 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const waitMs = clock.monotonicMs() - beganMs;
   const states = first.states();
   const second = createVersionedMachine(rules, here);
-  second.machine.restore(former);
+  if (former === undefined) replay(second, log);
+  else second.machine.restore(former);
   change(second);
   mustBeSame(
     states,
@@ -197,12 +199,12 @@ function keptIn(
   { find }: FeatureRegistry,
   timeMs: number,
 ): readonly KeptFeature[] {
-  const saved = states();
+  const saved = unlessUnsaved(states);
   return featureVersions().flatMap((ruled) => {
     const feature = ruled.isAsleep ? undefined : find(ruled);
     if (feature === undefined) return [];
     const facts = factsOf([feature], { read: (request) => machine.query(request, 0, timeMs) });
-    return [{ feature, ruled, bytes: saved.get(ruled.name)?.length ?? 0, facts }];
+    return [{ feature, ruled, bytes: saved?.get(ruled.name)?.length ?? 0, facts }];
   });
 }
 

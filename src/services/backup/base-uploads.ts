@@ -29,6 +29,8 @@ interface Upload {
   bytes: number;
   /** The bucket still lacks these. It's `undefined` during the walk. */
   pieces: Uint8Array[] | undefined;
+  /** A studio's `save` has failed, so the walk has ended without pieces. */
+  hasFailed?: true;
 }
 
 export class BaseUploads {
@@ -46,7 +48,8 @@ export class BaseUploads {
   async work(): Promise<void> {
     for (;;) {
       this.#finishCommitted();
-      if (this.#upload?.stretch.isOpen !== true) this.#upload = this.#begin();
+      if (this.#upload?.hasFailed) this.#upload.stretch.baseFailed();
+      if (this.#upload?.stretch.isOpen !== true || this.#upload.hasFailed) this.#upload = this.#begin();
       const upload = this.#upload;
       if (upload?.pieces === undefined) return;
       const { base, pieces } = upload;
@@ -69,13 +72,13 @@ export class BaseUploads {
       const names = { bundle: this.#o.writer.next, serial: this.#serial++ };
       const base = { index: mark.index, moment: momentOfState(mark), ...names, parts: 0 };
       const upload: Upload = { stretch, base, bytes: 0, pieces: undefined };
-      const hasBegun = state.copyInPieces((parts) => {
+      const copied = (parts: readonly Uint8Array[]): void => {
         const head = new ByteWriter();
         writeMark(head, mark);
         upload.pieces = [head.finish(), ...parts.flatMap((part) => [...cut(part)])];
         this.#o.wake();
-      });
-      if (!hasBegun) continue;
+      };
+      if (!state.copyInPieces(copied, () => (upload.hasFailed = true))) continue;
       stretch.baseBegun(this.#o.progress());
       return upload;
     }

@@ -100,6 +100,12 @@ export class OpenStretch {
     this.#repeatAfter = this.tail.log.state.mark.index;
   }
 
+  /** The next base is due at once. */
+  baseFailed(): void {
+    this.#isBaseUnderWay = false;
+    this.#lastBase = undefined;
+  }
+
   baseStored(base: Base, stateBytes: number): void {
     this.#unnamed = base;
     if (this.#lastBase !== undefined) this.#lastBase.stateBytes = stateBytes;

@@ -1,0 +1,104 @@
+// Runs the `save`, `load` and `facts` of a studio's hand-written feature, so that a mistake in them loses no world.
+//
+// `running-features.ts` and `rollback-scope.ts` call it. A player can reach a value that these functions don't expect.
+// 1. A log whose state can't be saved goes on without checkpoints, and its journal keeps all entries.
+// 2. Corrected code of the same version stands in for a function that throws. A version names the bytes, not the code.
+import { ByteWriter } from '../base/bytes.ts';
+import { CorruptionError, InvalidInputError } from '../base/errors.ts';
+import { duringCall } from '../base/running-rule.ts';
+import { type Loading, type Slices, UnsavedError } from '../base/slices.ts';
+import { EVENTS } from './events.ts';
+import type { FeatureRegistry } from './feature-versions.ts';
+import type { Feature } from './feature.ts';
+import { isOwnFeature } from './stock-mark.ts';
+import type { Fact } from '../wire/staff/audit-log.ts';
+
+interface Part {
+  readonly feature: Feature;
+  readonly state: unknown;
+}
+
+export type WantedRules = Pick<FeatureRegistry, 'find' | 'wanted'>;
+
+export function isHandWritten(feature: Feature): boolean {
+  const { name, tables } = feature;
+  return tables === undefined && name !== EVENTS && !name.startsWith('$') && isOwnFeature(feature);
+}
+
+/** Throws `UnsavedError` if a hand-written `save` throws. */
+export function savedWhole({ feature, state }: Part): Uint8Array {
+  const writer = new ByteWriter(1024);
+  saving(feature, () => feature.save(state, writer));
+  return writer.finish();
+}
+
+/** Runs one step of a save. The watchdog can name a hand-written one that hangs, and an operator can skip it. */
+export function saving<Result>(feature: Feature, step: () => Result): Result {
+  if (!isHandWritten(feature)) return step();
+  const at = `${feature.name}.save`;
+  try {
+    return duringCall(at, 0, step);
+  } catch (cause) {
+    throw new UnsavedError(at, cause);
+  }
+}
+
+/** `failed` gets the error of a hand-written feature. The caller must finish the other features' slices all the same. */
+export function* savedSlices(part: Part, failed: (error: UnsavedError) => void): Slices {
+  const { feature, state } = part;
+  try {
+    const work = saving(feature, () => feature.slices?.(state));
+    if (work === undefined) return [savedWhole(part)];
+    for (const next = () => work.next(); ;) {
+      const step = saving(feature, next);
+      if (step.done === true) return step.value;
+      yield undefined;
+    }
+  } catch (cause) {
+    if (!(cause instanceof UnsavedError)) throw cause;
+    failed(cause);
+    return [];
+  }
+}
+
+/** Saves a state for the code that takes it over. */
+export function savedFor(next: Feature, former: Part): Uint8Array {
+  try {
+    return savedWhole(former);
+  } catch (cause) {
+    if (!(cause instanceof UnsavedError) || next.version !== former.feature.version) throw cause;
+    return savedWhole({ feature: next, state: former.state });
+  }
+}
+
+/** `load` must read from the state's first byte each time. Throws `InvalidInputError` or `CorruptionError`. */
+export function* loadedByHand(
+  feature: Feature,
+  rules: WantedRules,
+  load: (code: Feature) => Loading<unknown>,
+): Loading<unknown> {
+  const { name, version } = feature;
+  try {
+    return yield* load(feature);
+  } catch (cause) {
+    const wanted = rules.wanted?.find((each) => each.name === name && each.version === version);
+    const corrected = wanted && rules.find(wanted);
+    if (corrected !== undefined && corrected !== feature) return yield* loadedByHand(corrected, { find: rules.find }, load);
+    const text = `${name}.load failed: ${String(cause)}. If \`load\` is wrong, correct it under the same version, and start with that file`;
+    throw new (cause instanceof CorruptionError ? CorruptionError : InvalidInputError)(text, { cause });
+  }
+}
+
+/** `failed` gets the exception of a hand-written `facts`. Every replay would otherwise end at the same entry. */
+export function takeFacts(
+  { feature, state }: Part,
+  failed: (at: string, cause: unknown) => void,
+): readonly Fact[] | undefined {
+  try {
+    return feature.facts?.(state);
+  } catch (cause) {
+    if (!isHandWritten(feature)) throw cause;
+    failed(`${feature.name}.facts`, cause);
+    return undefined;
+  }
+}
