@@ -46,7 +46,7 @@ const UNSAID_DUE_MS = 1_000;
 export interface FeatureReadsOptions {
   readonly here: Surroundings;
   readonly work: EntryWork;
-  readonly rules: Pick<FeatureRegistry, 'find'>;
+  readonly rules: Pick<FeatureRegistry, 'find' | 'allKept'>;
   readonly parts: () => RunningFeatures;
   readonly scopes: () => LogScopes;
   readonly faults: () => Faults;

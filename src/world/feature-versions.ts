@@ -131,6 +131,8 @@ export interface FeatureRegistry {
   find(featureVersion: FeatureVersion): Feature | undefined;
   /** All features of a studio's by this code of it, those of other logs, too; absent where the code never changes. */
   allBy?(code: string): readonly Feature[] | undefined;
+  /** Loads the features of all kept code, the newest first. Machines keep different code, so no entry may ask. */
+  allKept?(): Iterable<Feature>;
 }
 
 /** What becomes of a log in which `inForce` decides, for a world that wants others. `formerly`: whose states go over to wanted ones. */

@@ -143,6 +143,7 @@ export function studioCode(worldFolder: string, digest: string): StudioCode {
     },
     featuresOf: (code) => (isCodeKept(worldFolder, code) ? keptFeatures(worldFolder, code) : undefined),
     skips: () => keptSkips(codeFolder(worldFolder)),
+    allKept: () => allKept(worldFolder),
     named: (name) => keptNamed(worldFolder, name),
     logIns: (code) => (isCodeKept(worldFolder, code) ? keptLogIns(worldFolder, code) : {}),
     answers: (code) => answersOf(readDescription(`${codeFolder(worldFolder)}/${code}`, DESCRIPTION)),
@@ -154,15 +155,19 @@ export function studioCode(worldFolder: string, digest: string): StudioCode {
  * this name comes last, because the world may have retired it.
  */
 export function* keptNamed(worldFolder: string, name: string): Generator<Feature> {
+  yield* allKept(worldFolder).filter((each) => each.name === name);
+  const stock = findFeature(name);
+  if (stock !== undefined) yield stock;
+}
+
+function* allKept(worldFolder: string): Generator<Feature> {
   for (const digest of newestModules(codeFolder(worldFolder))) {
     try {
-      yield* keptFeatures(worldFolder, digest).filter((each) => each.name === name);
+      yield* keptFeatures(worldFolder, digest);
     } catch (cause) {
       if (!(cause instanceof StartError)) throw cause;
     }
   }
-  const stock = findFeature(name);
-  if (stock !== undefined) yield stock;
 }
 
 /** Adds the names of the studio's former convergent features. No topology or log records them. */

@@ -32,6 +32,8 @@ export interface StudioCode {
   featuresOf?(digest: string): readonly Feature[] | undefined;
   /** Returns all kept features of this name, the newest first. */
   named?(name: string): Iterable<Feature>;
+  /** See `FeatureRegistry.allKept`. */
+  allKept?(): Iterable<Feature>;
   /** By which other services players log in, by some code. Throws `InvalidInputError` where this machine lacks a part of it. */
   logIns?(digest: string): LogIns;
   /** What the compiler knows of code by its digest, for descriptions; `undefined` where nobody has asked it. */
@@ -148,6 +150,7 @@ export function logRules(
     },
     skips: () => studio?.skips?.().filter(({ log }) => log === plan.number),
     allBy: (code) => studio?.featuresOf?.(code),
+    allKept: () => studio?.allKept?.() ?? [],
     ...listener,
     refused(sentence, rules) {
       listener.refused?.(sentence, rules);

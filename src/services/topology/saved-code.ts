@@ -49,9 +49,12 @@ export class SavedCode {
     const former = ({ name, version, code }: FeatureVersion): Feature | undefined => {
       return this.featuresOf(code).find((feature) => feature.name === name && feature.version === version);
     };
+    const allKept = (): readonly Feature[] => [...this.#saves.values()].toReversed().flat();
     return {
       digest: this.#now,
       former,
+      allKept,
+      named: (name) => allKept().filter((feature) => feature.name === name),
       featuresOf: (save) => this.featuresOf(save).filter(isOwnFeature),
       live: this.#live,
     };

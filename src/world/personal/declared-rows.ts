@@ -14,6 +14,8 @@ export interface HeldFeature {
   readonly state: unknown;
   /** The feature was removed from its log. */
   readonly isRetired?: boolean;
+  /** The log's events have it, because only former code may know a skipped one. */
+  readonly allKept?: () => Iterable<Feature>;
 }
 
 /** A table with its rules, and the marks that apply to it. */

@@ -16,8 +16,9 @@ import { editRow, erasuresIn, holderOf } from './edit-rows.ts';
 import { RETIRED } from './find-rows.ts';
 import type { HeldFeature } from './declared-rows.ts';
 import { hasEffects } from '../sagas/effects.ts';
+import { keepsEvents } from './skipped-rows.ts';
 
-type Rules = Pick<FeatureRegistry, 'find'>;
+type Rules = Pick<FeatureRegistry, 'find' | 'allKept'>;
 
 interface Retired {
   readonly sleeper: DisabledFeature;
@@ -32,7 +33,8 @@ export function holdersIn(parts: RunningFeatures, rules: Rules): readonly HeldFe
     isRetired: true,
     state: sleeper.opened(feature, needed),
   }));
-  return [...parts.all, ...retired];
+  const allKept = (): Iterable<Feature> => rules.allKept?.() ?? [];
+  return [...parts.all.map((part) => (keepsEvents(part) ? { ...part, allKept } : part)), ...retired];
 }
 
 /**

@@ -16,6 +16,7 @@ import { goodsBrought, goodsWanted } from '../shards/events.ts';
 import { itemVersionOf } from '../shards/item-events.ts';
 import { markedStockEvent } from './stock-events.ts';
 import type { HeldFeature } from './declared-rows.ts';
+import type { Feature } from '../feature.ts';
 
 /** No table of a feature can have this name. */
 export const SKIPPED_ROWS = `${EVENTS}.$skipped`;
@@ -62,13 +63,31 @@ export function openedSkipped(holders: readonly HeldFeature[]): readonly OpenedE
   const state = holders.find(keepsEvents)?.state as EventState | undefined;
   const skipped = [...(state?.skipped.all ?? [])];
   if (skipped.length === 0) return [];
-  const shapes = holders.flatMap(({ feature }) =>
-    (feature.events ?? []).map(({ event }) => (isOwnFeature(feature) ? event : markedStockEvent(event))),
-  );
+  const shapes = shapesIn(holders);
   return skipped.flatMap(({ id, event, body }) => {
     const opened = openMarked(shapes, body);
     return opened === undefined ? [] : [{ id, event, body, opened }];
   });
+}
+
+type Shapes = (name: string) => EventShape<unknown> | undefined;
+
+/** A publish may have removed an event's handler or effect. The newest kept code that takes the event then describes it. */
+function shapesIn(holders: readonly HeldFeature[]): Shapes {
+  const known = new Map<string, ReturnType<Shapes>>();
+  const [present, allKept] = [holders.map(({ feature }) => feature), holders.find(keepsEvents)?.allKept];
+  return (name) => {
+    if (!known.has(name)) known.set(name, shapeAmong(present, name) ?? shapeAmong(allKept?.() ?? [], name));
+    return known.get(name);
+  };
+}
+
+function shapeAmong(features: Iterable<Feature>, name: string): ReturnType<Shapes> {
+  for (const feature of features) {
+    const event = feature.events?.find((taker) => taker.event.name === name)?.event;
+    if (event !== undefined) return isOwnFeature(feature) ? event : markedStockEvent(event);
+  }
+  return undefined;
 }
 
 /** Returns whether the event has changed. IDs are used again, so the edit also has a checksum of the former bytes. */
@@ -82,10 +101,10 @@ export function editSkipped({ state }: HeldFeature, { key, was, set }: RowEdit):
 }
 
 /** Returns `undefined` for an event that no shape with marks can read. */
-function openMarked(shapes: readonly EventShape<unknown>[], body: Uint8Array): MarkedEvent | undefined {
+function openMarked(shapes: Shapes, body: Uint8Array): MarkedEvent | undefined {
   try {
     const { name, args: reader } = openEvent(body);
-    const { args, personal } = shapes.find((each) => each.name === name) ?? {};
+    const { args, personal } = shapes(name) ?? {};
     if (args === undefined || personal === undefined) return undefined;
     const bytes = reader.rawView(reader.remaining);
     const { values, bytesOf } = personal.byName?.(bytes) ?? {
@@ -101,7 +120,7 @@ function openMarked(shapes: readonly EventShape<unknown>[], body: Uint8Array): M
   }
 }
 
-function withCarried(carrier: MarkedEvent, shapes: readonly EventShape<unknown>[]): MarkedEvent {
+function withCarried(carrier: MarkedEvent, shapes: Shapes): MarkedEvent {
   const bytes = carrier.values['event'];
   const carried = bytes instanceof Uint8Array ? openMarked(shapes, bytes) : undefined;
   if (carried === undefined) return carrier;
