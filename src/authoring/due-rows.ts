@@ -14,6 +14,8 @@ import type { Row } from './rows.ts';
 export interface DueColumn {
   /** `table.column`, and what it was called before. */
   readonly names: readonly string[];
+  /** Has the names from `.was` at any API level. A timer may wait for a shard under one of them. */
+  readonly formerNames?: readonly string[];
   readonly table: Table<Row>;
   readonly column: string;
 }
@@ -108,7 +110,8 @@ export class DueRows implements DueWork, MovingTimers {
   done(): void {}
 
   resume({ at, key, forMs }: Omit<DueRow, 'row'>): DueRow | undefined {
-    const again = this.#again.get(this.#again.keyOf({ at, key: JSON.stringify(key), atMs: 0, forMs }));
+    const renamed = (): string => this.#columns.find(({ formerNames }) => formerNames?.includes(at))?.names[0] ?? at;
+    const again = this.#postponed(at, JSON.stringify(key)) ?? this.#postponed(renamed(), JSON.stringify(key));
     return again?.forMs === forMs ? this.#takeAgain(again) : undefined;
   }
 

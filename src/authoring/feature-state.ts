@@ -382,7 +382,9 @@ export class TablePlans {
     return timed.map(({ at }) => {
       const { part, column } = this.#timeColumn(at);
       const { table, stored } = tables.find((each) => each.part === part) as OwnTable;
-      return { names: this.#columnNames(part, table, column), table: stored, column };
+      const [tableWas = part, columnWas = column] = [table.formerly, table.columns[column]?.['~column'].formerly];
+      const formerNames = [`${tableWas}.${columnWas}`, `${tableWas}.${column}`, `${part}.${columnWas}`];
+      return { names: this.#columnNames(part, table, column), formerNames, table: stored, column };
     });
   }
 
