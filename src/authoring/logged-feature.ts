@@ -70,6 +70,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
   const { guarantee, parts, queries, taken } = plan;
   const tables = new TablePlans(name, plan, names);
   const shown = new ShownParts(name, parts);
+  const entryEnd: ReturnType<typeof showing> = followingBags(plan, shown.isEmpty ? {} : showing(shown));
   const removed = Object.keys(parts).flatMap((part) => (parts[part]?.kind === 'removed' ? [`${name}.${part}`] : []));
   const [looking, staff] = [lookingRules(o), forStaff(o, tables)];
   const ofState = ofTables<FeatureState>((needed) => {
@@ -86,7 +87,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     version: tables.version,
     drawsChance: true,
     ...placesSeen(plan),
-    ...followingBags(plan, shown.isEmpty ? {} : showing(shown)),
+    ...entryEnd,
     ...(looking === undefined ? {} : { looking }),
     ...(tables.zoning === undefined ? {} : { zoning: tables.zoning }),
     needs: needsOf(o),
@@ -115,7 +116,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     ...(guarantee === 'linearizable' ? { slots: tableSlots(name, tables.authored, removed) } : {}),
     due: ({ due: rows }) => rows.nextMs,
     [isIdle]: () => true,
-    ...sightHooks(name, plan, shown.isEmpty ? undefined : showing(shown).after),
+    ...sightHooks(name, plan, entryEnd.after),
     facts({ undoLog, tables: all, last }) {
       if (!undoLog.hasFollowed) return NONE;
       // Nobody else writes into its undo log, so all that has changed is its own.
