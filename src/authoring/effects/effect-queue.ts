@@ -185,7 +185,7 @@ export class EffectQueue {
       if (untilMs > nowMs) this.open.update(id, { line, ticket: this.#next('ticket'), dueMs: untilMs + tryMs });
   }
 
-  /** A failed answer with a value comes from `retryAfter`. */
+  /** A failed answer with a value comes from `retryAfter`, or from a leader without a secret. */
   #pause(row: OpenEffect, { value, reason }: StepAnswer, entry: Entry): void {
     const { nowMs } = entry;
     const isWanted = value.length > 0;

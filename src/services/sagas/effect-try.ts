@@ -22,6 +22,9 @@ import { type Answer, answerWithin, done, failed, refused, type StepClock } from
 const SECRET_LENGTH_MIN = 16;
 /** Matches an HTTP status, or a code such as `ECONNREFUSED` or `CERT_HAS_EXPIRED`. */
 const CODE = /^(?:\d{3}|[A-Z_]{4,40})$/;
+const ASKS_FOR_PAUSE = 'the service asks for a pause';
+/** A start waits this long for a leader that has its secrets. */
+const NO_SECRET_MS = 5_000;
 
 export interface TryPorts {
   readonly clock: StepClock;
@@ -42,14 +45,14 @@ export function tryEffect(
   const controller = new AbortController();
   let [fault, message] = ['its input no longer fits `takes`', ''];
   const end = answerWithin(clock, effect.tryMs, (said) => {
-    if (said.outcome === 'failed' && said.value.length === 0)
+    if (said.outcome === 'failed' && said.reason !== ASKS_FOR_PAUSE)
       logger?.log('warn', 'effect-failed', { at: call, key, stack: said.reason + message });
     // This also frees the connections of responses that the function didn't read.
     host.contain(() => controller.abort());
     answer(said);
   });
   const missing = effect.secrets.find((name) => secrets[name] === '');
-  if (missing !== undefined) return end(failed(`the leader's environment lacks ${missing}`));
+  if (missing !== undefined) return end(paused(`the leader's environment lacks ${missing}`, NO_SECRET_MS));
   const run = async (): Promise<Answer> => {
     try {
       const input = effect.readInput(fromJsonBytes(args));
@@ -66,6 +69,11 @@ export function tryEffect(
   void host.contain(run).then(end);
 }
 
+/** Such an answer uses up none of the effect's `tries`. */
+function paused(reason: string, ms: number): Answer {
+  return { ...failed(reason), value: toJsonBytes(ms) };
+}
+
 /** The number often comes from a service, so `answerFor` checks it. */
 function retryAfter(ms: number): RetryAfter {
   return { '~retryAfterMs': Math.ceil(ms) };
@@ -75,7 +83,7 @@ function answerFor(said: unknown, effect: KnownEffect, secrets: readonly string[
   const { kind, reason, '~retryAfterMs': pauseMs } = Object(said) as Readonly<Record<string, unknown>>;
   if (pauseMs !== undefined) {
     if (!Number.isSafeInteger(pauseMs)) return failed('it passed no number to retryAfter');
-    return { ...failed('the service asks for a pause'), value: toJsonBytes(pauseMs) };
+    return paused(ASKS_FOR_PAUSE, pauseMs as number);
   }
   if (kind === 'rejected' && typeof reason === 'string')
     return effect.refuses.includes(reason) ? refused(reason) : failed('it gave a reason that `refuses` lacks');

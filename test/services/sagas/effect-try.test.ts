@@ -61,7 +61,8 @@ test('a function that hangs is aborted, and its late rejection changes nothing',
 });
 
 test('no function runs without its secrets, or while effects are off', async () => {
-  assert.match(await tried(() => ({ id: 'x' }), {}), /failed the leader's environment lacks KEY$/);
+  // An answer with a pause uses up no try.
+  assert.match(await tried(() => ({ id: 'x' }), {}), /failed the leader's environment lacks KEY5000$/);
   assert.equal(await tried(() => ({ id: 'x' }), { KEY, ...WITHOUT_EFFECTS }), '=> refused $off');
 });
 
