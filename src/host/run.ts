@@ -573,7 +573,7 @@ export class Run {
   }
 
   #stillHangs(node: string, hang: Hang, isUnwatched: boolean): void {
-    this.#skipDesk?.skipIfQuery(hang).catch((cause: unknown) => this.#failed(cause));
+    this.#skipDesk?.skipIfUnlogged(hang).catch((cause: unknown) => this.#failed(cause));
     if (isUnwatched && hang.forMs >= UNWATCHED_HANG_MS_MAX)
       this.#supervisor.failStart(`${node} can't start: ${hangText(this.#world.topology, hang)}.`);
   }

@@ -48,11 +48,11 @@ export class SkipDesk {
     }
   }
 
-  /** Skips a player's hanging query without an operator, and ignores other hangs. A query changes no copy. */
-  async skipIfQuery(hang: Hang): Promise<void> {
+  /** Skips a player's hanging query, schema or convergent command without an operator. No other copy repeats these. */
+  async skipIfUnlogged(hang: Hang): Promise<void> {
     const { here, world, event } = this.#o;
-    const isQuery = hang.log > 0 && hang.index === 0 && hang.event === 0 && hang.player > 0;
-    if (!isQuery || hang.forMs < QUERY_MS_MAX || here.all.length >= AUTOMATIC_SKIPS_MAX) return;
+    const isUnlogged = hang.index === 0 && hang.event === 0 && hang.player > 0;
+    if (!isUnlogged || hang.forMs < QUERY_MS_MAX || here.all.length >= AUTOMATIC_SKIPS_MAX) return;
     await this.#lock.during('a skip', async () => {
       const code = world().own?.digest ?? '';
       const earlier = here.all.filter((skip) => skip.rule === hang.rule && skip.code === code);

@@ -152,7 +152,7 @@ export class ConvergentStates implements StateMachine {
     if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
     // What a query changes by mistake is changed nowhere.
     part.state.begin();
-    // The supervisor skips a hanging query by itself, and knows one by its log's number.
+    // The log's number lets `status` name a hanging query as one of the store.
     beginRun(this.#o.here.number, 0, 0, 0);
     try {
       const context = {
