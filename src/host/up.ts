@@ -286,6 +286,7 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     ...(former && options.topologyName
       ? ['This world exists, so it keeps its nodes. `bluemarble node` changes them.']
       : []),
+    ...otherCodeNotes(reported, file),
     ...(given && ported ? contradictionsOf(given.file, ported, world.topology) : []),
     ...(former && addsShards(former, world)
       ? olderShardWarnings(world.topology, worldFeatures(file?.features ?? []))
@@ -303,6 +304,16 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   const changes = [...lines, ...added, ...historyChanges(former, world)];
   const passedOver = published === undefined ? undefined : named?.file;
   return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, untried, passedOver, notes };
+}
+
+/** A studio may change its code machine by machine, so the start only warns. */
+function otherCodeNotes(world: KnownWorld | undefined, file: WorldFile | undefined): readonly string[] {
+  if (file === undefined || file.digest === world?.published?.own.digest) return [];
+  if ((world?.others ?? []).every(({ own }) => own?.digest === file.digest)) return [];
+  return [
+    `Warning: another machine runs other code than ${file.file}. Calls whose arguments or results differ are ` +
+      'unavailable until all machines have the same file. `bluemarble publish` gives a file to all at once.',
+  ];
 }
 
 function historyChanges(former: World | undefined, { regionHistoryBytes: bytes }: World): readonly string[] {

@@ -39,6 +39,8 @@ import { forecastLoad } from './load-turns.ts';
 /** A log without a majority may need an operator first. */
 const PUBLISH_MS_MAX = 60_000;
 const ASK_EVERY_MS = 200;
+/** A healthy world takes a file sooner. After this time, the command says what it waits for. */
+const SILENT_MS_MAX = 5_000;
 /** Together they last for two minutes. */
 const LOAD_TRIES_MAX = 8;
 
@@ -191,14 +193,20 @@ async function askUntilDecided(
   { terminal, clock }: PublishPorts,
 ): ReturnType<typeof ask> {
   let endMs = clock.monotonicMs() + PUBLISH_MS_MAX;
+  const said = new Set<string>();
   for (let fewestLeft = Infinity; ;) {
     const answer = await ask(options, { kind: 'publish', ...code }, terminal);
     if (answer?.kind !== 'published' || answer.published.kind !== 'later' || clock.monotonicMs() >= endMs)
       return answer;
-    const { nodesLeft = Infinity } = answer.published;
+    const { nodesLeft = Infinity, text } = answer.published;
     if (nodesLeft < fewestLeft) {
       [fewestLeft, endMs] = [nodesLeft, clock.monotonicMs() + PUBLISH_MS_MAX];
       terminal.note(`Nodes load the file in turns: ${nodesLeft} to go.\n`);
+    }
+    const leftMs = endMs - clock.monotonicMs();
+    if (PUBLISH_MS_MAX - leftMs >= SILENT_MS_MAX && !said.has(text)) {
+      said.add(text);
+      terminal.note(`${text}\nThis command goes on trying for ${Math.ceil(leftMs / 1_000)} s.\n`);
     }
     await waitFor(clock, ASK_EVERY_MS).over;
   }
