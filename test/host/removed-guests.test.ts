@@ -52,6 +52,20 @@ test("a guest with a name, a message or a row in a studio's feature stays", asyn
   assert.equal(economy.query(idle, 'holdings.mine').kind, 'rejected');
 });
 
+test('the command names a guest who gets gold between their check and their removal, and that gold stays', async () => {
+  const world = new IdleWorld();
+  const [lucky] = [world.holder(), world.holder()] as const;
+  world.auth.timeMs += 30 * DAY_MS;
+  const giver = world.holder();
+  const ask: AskWorld = (call, args, more) => {
+    if (call === 'idle-guests.remove') valueIn(world.economy.ask(giver, 'trade.give', { to: lucky, gold: 5, items: [] }));
+    return world.ask(call, args, more);
+  };
+  const named: number[] = [];
+  const count = await sweepGuests(REMOVAL, { ask, logs: world.logs, overtaken: (guests) => named.push(...guests) });
+  assert.deepEqual([count?.guests, named, world.economy.query(lucky, 'holdings.mine').kind], [2, [lucky], 'done']);
+});
+
 test('the holdings of a guest stay while a letter to them waits', () => {
   const world = new IdleWorld();
   const [from, to] = [world.holder(), world.holder()];

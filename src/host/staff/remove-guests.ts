@@ -34,6 +34,8 @@ export interface SweptWorld {
   readonly ask: AskWorld;
   /** Names every log in which a guest may have played. */
   readonly logs: readonly string[];
+  /** Gets the guests who received goods or a row between their check and their removal. No entry spans both logs. */
+  readonly overtaken?: (guests: readonly number[]) => void;
 }
 
 export async function removeGuests(
@@ -47,6 +49,11 @@ export async function removeGuests(
   const count = await sweepGuests(removal, {
     ask: (call, args, more) => callOrReport(world, { call, args, ...more }, ports),
     logs: [...[...groups, ...regions].map(({ name }) => name), STORE_AS_LOG],
+    overtaken: (guests) =>
+      ports.terminal.note(
+        `These guests got goods or a row during their removal: ${guests.join(', ')}. Their accounts are gone, ` +
+          'and that data stays. `bluemarble export PLAYER` shows it.\n',
+      ),
   });
   if (count === undefined) return EXIT_NOT_DONE;
   const isRemoved = removal.why !== undefined;
@@ -104,9 +111,14 @@ async function sweepSome(
   if (removal === undefined) return undefined;
   const removed = removal.value as readonly number[];
   const ownerless = [...removed, ...gone].filter((guest) => untouched.includes(guest));
-  const isClosed =
-    ownerless.length === 0 || (await ask('idle-holdings.close', { guests: ownerless }, { why })) !== undefined;
-  return isClosed ? { guests: removed.length, kept } : undefined;
+  const closing =
+    ownerless.length === 0 ? { value: [] } : await ask('idle-holdings.close', { guests: ownerless }, { why });
+  const withoutRows = closing && (await guestsWhoNeverPlayed(removed, world));
+  if (closing === undefined || withoutRows === undefined) return undefined;
+  const stillOpen = ownerless.filter((guest) => !(closing.value as readonly number[]).includes(guest));
+  const overtaken = removed.filter((guest) => stillOpen.includes(guest) || !withoutRows.includes(guest));
+  if (overtaken.length > 0) world.overtaken?.(overtaken);
+  return { guests: removed.length, kept };
 }
 
 /** Returns the guests who have played in no log, or `undefined` if a log didn't answer. */
