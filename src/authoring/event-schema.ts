@@ -86,3 +86,12 @@ export function valuesFor(
   }
   return values;
 }
+
+/** Returns a function that takes an object's fields by name, fills in defaults, and checks them. `what` is for errors. */
+export function readerOf(columns: Columns, what: string): (given: unknown) => unknown {
+  const schema = keptSchema(columns);
+  return (given) => {
+    const fields = Object.entries(Object(given) as object).filter(([, value]) => value !== undefined);
+    return schema.parse(valuesFor(columns, Object.fromEntries(fields)), what);
+  };
+}

@@ -38,17 +38,17 @@ import { lookingCommand } from './looks.ts';
 import type { Names } from './names.ts';
 import { runForOutsider } from './outsider-query.ts';
 import type { DueRun, FeaturePlan, Run, SomeFeature, TakenRun } from './plan.ts';
-import { picked, sentEvents, sentPushes } from './push.ts';
+import { sentEvents, sentPushes } from './push.ts';
 import type { Requests } from './requests.ts';
 import type { ReadRows, Row } from './rows.ts';
 import { decide } from './rule.ts';
 import { outsideTest, withNotHere } from './visits.ts';
 import { ownerIn } from './homes/owned-events.ts';
 import { NOT_HERE } from '../wire/accounts/region-visits.ts';
-import { type Columns, keptSchema } from '../wire/columns.ts';
 import { AWAITS_REPLY } from '../wire/events/requests.ts';
 import { runCostly, withCost } from './region-goods/costs.ts';
 import { bagRefusalsOf, listsGoods } from './region-goods/region-part.ts';
+import { readerOf } from './event-schema.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
 /** How many due rows one entry of the log sees to: the next entry goes on. */
@@ -88,12 +88,6 @@ export function optionsOf({ name, plan, names, takersOf }: Described, at: string
     author: isStock ? undefined : { feature: name, rule: at, apiLevel: plan.apiLevel },
     heedsOwners: supports(plan, 'restricted-owners'),
   };
-}
-
-function readerOf(columns: Columns, name: string): (values: unknown) => unknown {
-  const schema = keptSchema(columns);
-  const defaults = Object.fromEntries(Object.entries(columns).map(([key, each]) => [key, each['~column'].initial]));
-  return (values) => schema.parse(picked(columns, { ...defaults, ...(values as object) }), name);
 }
 
 /** Lets a player's command return an order, or have a cost. */

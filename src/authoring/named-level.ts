@@ -11,8 +11,7 @@ import {
 } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Feature } from '../world/feature.ts';
-import { checkedFeature } from '../world/findings/checked-feature.ts';
-import { promisesIdle, vouched } from '../world/idle-promise.ts';
+import { checkedFeature, withWrappedHooks } from '../world/findings/checked-feature.ts';
 import type { SomeFeature } from './plan.ts';
 
 interface GivenWorld {
@@ -50,9 +49,7 @@ function withUniformAdvance(feature: Feature): Feature {
   // oxlint-disable-next-line eslint/max-params -- logs count these parameters
   const advance: Feature['advance'] = (state, nowMs, tell, here, context) =>
     feature.advance(state, nowMs, tell, here, context);
-  const members = Object.getOwnPropertyDescriptors({ ...feature, advance });
-  const uniform = Object.create(feature, members) as Feature;
-  return promisesIdle(feature) && !promisesIdle(uniform) ? vouched(uniform) : uniform;
+  return withWrappedHooks(feature, { advance });
 }
 
 function readLevel(named: unknown): number {

@@ -22,12 +22,7 @@ export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: C
   if (table === undefined) return `there is no table ${name}`;
   // What stands there now is compared with it. So a column that is left out could have any value.
   const unseen = Object.entries(table.columns).find(
-    ([
-      column,
-      {
-        '~column': { personal },
-      },
-    ]) => !Object.hasOwn(before, column) && personal?.isWithheld !== true,
+    ([each, column]) => !Object.hasOwn(before, each) && column['~column'].personal?.isWithheld !== true,
   );
   if (unseen !== undefined) return `"was" has all columns of the row as it was seen, and ${unseen[0]} is missing`;
   const { check } = table;

@@ -53,7 +53,8 @@ export type News =
       readonly kind: 'threw';
       readonly call: string;
       readonly error: string;
-      readonly place: string | undefined /** Says how to run the call again. */;
+      readonly place: string | undefined;
+      /** Says how to run the call again. */
       readonly advice?: string | undefined;
     } & CallFacts)
   /** A rule called `console.log`. */

@@ -1,4 +1,4 @@
-// The event loop of the Raft groups of a process: what arrived is wakeIfNeeded, then effects are done in the one
+// The event loop of the Raft groups of a process: it reads what has arrived, and then performs the effects in the one
 // safe order: persist, send, apply, answer.
 //
 // `services/node` owns one. All groups of a process share the journal, so one synchronised write makes

@@ -52,7 +52,9 @@ export function* countFacts(
     const limiter = isOwnFeature(feature) && !(state instanceof SagaStates) && !hasEffects(feature) ? slow : undefined;
     for (const [call, query] of publishedQueries(feature)) {
       const run = (): unknown => read(asked, call, query);
-      if (!isCounted(query)) add(facts, call, limiter === undefined ? run() : limiter.answer(call, query, run));
+      // The engine's own count reads no rows, so only a busy machine can make it slow.
+      const isRowCount = call.endsWith('.row-counts');
+      if (!isCounted(query)) add(facts, call, limiter === undefined || isRowCount ? run() : limiter.answer(call, query, run));
       else if (counted === undefined) counts.push([call, query.count(state)]);
       else known[call] = counted[call];
     }

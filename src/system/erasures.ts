@@ -42,9 +42,9 @@ const player = { player: t.player };
 const erasure = { ...player, askedAtMs: t.int, dueAtMs: t.int, by: t.text(64), number: t.int };
 /** The log has applied all erasures up to the number `upTo`. */
 const progress = { log: t.int(1), upTo: t.int, atMs: t.int };
-/** All erasures with numbers above `recent` were due within the last week. */
 /** Each log has one, and so has the store. */
 const STANDINGS_MAX: number = LOGS_MAX + 1;
+/** All erasures with numbers above `recent` were due within the last week. */
 const standing = { last: t.int, recent: t.int, logs: t.list(t.object(progress), STANDINGS_MAX) };
 const next = { number: t.int(1), ...player };
 

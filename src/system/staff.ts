@@ -52,10 +52,8 @@ import {
 } from './staff-callers.ts';
 import { keepReceipt, outcomeInReceipt, receiptParts } from './staff-receipts.ts';
 import { RESTORE } from '../wire/staff/row-search.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
 import { isRevised } from '../world/revision.ts';
-import { isOwnFeature } from '../world/stock-mark.ts';
-import { erasureList } from './erasures.ts';
+import { departureOf } from './gone-players.ts';
 
 const DAY_MS = 86_400_000;
 /** The log remembers a call's idempotency key for this long. */
@@ -202,10 +200,7 @@ function recording(room: Room) {
 /** An erasure that begins after this entry waits for the call's answer. So no restore brings erased data back. */
 function restoresErased({ here }: Office, { call: name, players }: WantedCall): boolean {
   if (!name.endsWith(`.${RESTORE}`) || !isRevised(here)) return false;
-  const part = runningFeaturesOf({ here }).find(
-    (each) => each.feature.name === erasureList.of && !isOwnFeature(each.feature),
-  );
-  return part !== undefined && players.some((player) => erasureList.look(part.state).has?.(player));
+  return players.some((player) => departureOf({ here }, player)?.reason === 'erased');
 }
 
 /** The first version refuses a repeat, and doesn't ask whether the author still has a key. */

@@ -7,7 +7,7 @@ import type { Rejection } from '../../wire/calls/offer.ts';
 import { type Columns, keptSchema, type Named, type ObjectOf, type Shown } from '../../wire/columns.ts';
 import { nothing } from '../../wire/schema.ts';
 import type { EffectLimits, EffectOutcome, EffectTry, KnownEffect, RetryAfter } from '../../world/sagas/effects.ts';
-import { valuesFor } from '../event-schema.ts';
+import { readerOf } from '../event-schema.ts';
 import { mustBeColumns } from '../table.ts';
 import { type WorkMarks, workMarks } from './effect-events.ts';
 
@@ -133,12 +133,4 @@ function wordsIn(given: readonly string[] | undefined, option: string): readonly
   const words = given ?? [];
   if (Array.isArray(words) && words.every((word) => typeof word === 'string' && WORD.test(word))) return [...words];
   throw new InvalidInputError(`${option} must list names of up to 64 letters, digits, and _ - . :`);
-}
-
-function readerOf(columns: Columns, what: string): (given: unknown) => unknown {
-  const schema = keptSchema(columns);
-  return (given) => {
-    const fields = Object.entries(Object(given) as object).filter(([, value]) => value !== undefined);
-    return schema.parse(valuesFor(columns, Object.fromEntries(fields)), what);
-  };
 }

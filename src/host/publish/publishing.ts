@@ -338,7 +338,7 @@ async function askNodes(world: ChangeableWorld, home: WorldHome, step: PublishSt
 }
 
 async function inForce(world: ChangeableWorld, home: WorldHome): Promise<Published> {
-  let found: Published = { kind: 'later', text: 'The world ends.' };
+  let found: Published = { kind: 'later', text: 'The world is stopping.' };
   await pollUntil(world, IN_FORCE_MS_MAX, async () => {
     const { groups, nodes, troubles } = await world.view();
     const refused = troubles.filter(isRefusedRules);

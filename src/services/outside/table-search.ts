@@ -23,6 +23,7 @@ import { isOfStore } from '../calls/group-calls.ts';
 import { openHomes } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';
 import { refused } from './refusals.ts';
+import { pauseFor } from '../../runtime/in-pieces.ts';
 
 /** While rows move, a search looks this often at least, and at most. */
 const ROUNDS_MIN = 3;
@@ -132,7 +133,7 @@ export async function lookAt(
     asked = latest;
     pages.push(...latest);
     if (round >= (awaited.length === 0 ? ROUNDS_MIN : ROUNDS_MAX)) break;
-    await new Promise<void>((wake) => void clock.wakeAt(clock.monotonicMs() + round * PAUSE_MS, wake));
+    await pauseFor(clock, round * PAUSE_MS);
   }
   absent.push(...awaited.map(({ log }) => ({ log, why: "rows that are on their way to it haven't arrived" })));
   return { pages, absent, isMoving: true };

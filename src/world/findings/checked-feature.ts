@@ -23,6 +23,11 @@ export function checkedFeature(feature: Feature, apiLevel: number): Feature {
       events: events.map((each: EventTaker) => checked(each, 'take', rule(` on ${each?.event?.name}`))),
     }),
   };
+  return withWrappedHooks(feature, members);
+}
+
+/** Returns a copy whose hooks do the same work as the original's. So a promise to be idle still holds. */
+export function withWrappedHooks(feature: Feature, members: object): Feature {
   const made = extended(feature, members);
   return promisesIdle(feature) && !promisesIdle(made) ? vouched(made) : made;
 }
