@@ -74,7 +74,7 @@ function objectIn(json: string): Readonly<Record<string, unknown>> {
 }
 
 /** Finds each column by its name or its former name, or else takes its default. */
-export function valuesFor(
+function valuesFor(
   columns: Columns,
   sent: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {

@@ -54,6 +54,14 @@ const beacon = feature('regional', {
   })
   .queries({ ends: takes({ fire: t.int }, ({ fires }, { fire }) => fires.get(fire)?.ends) });
 
+/** Only real gateways know this call. */
+async function retrySkipped(given: unknown): Promise<void> {
+  const game = given as SimulatedGame;
+  const calls = game.judged.workload.calls as Map<string, object>;
+  calls.set('events.retry', { ...calls.get('$effects.skip'), ...retryEvents, name: 'events.retry' });
+  await game.call('events.retry', { after: 0 }).orThrow();
+}
+
 test('each committed start has one key and one outcome, with shards, zones and a killed leader', async () => {
   const keys: string[] = [];
   const opened = Promise.withResolvers<void>();
@@ -109,12 +117,25 @@ test('an outcome arrives once though its rule throws, and publishes remove, rena
   await game.publish(world({ vault }, OPTIONS));
   isUp = true;
   await game.pass('1 min');
-  // Only real gateways know this call.
-  const calls = (game as unknown as SimulatedGame).judged.workload.calls as Map<string, object>;
-  calls.set('events.retry', { ...calls.get('$effects.skip'), ...retryEvents, name: 'events.retry' });
-  for (const _ of [1, 2]) await game.call('events.retry', { after: 0 }).orThrow();
+  for (const _ of [1, 2]) await retrySkipped(game);
   assert.deepEqual(await ann.bank.ends().orThrow(), ['early 3 7', 'late 3 7']);
   game.check();
+});
+
+test('an erasure reaches a skipped outcome whose effect a publish has removed', async () => {
+  const game = await simulate(world({ bank: office('linearizable', { isBroken: true }) }, OPTIONS), {
+    effects: { 'bank.mail': () => ({ id: 7 }) },
+  });
+  const ann = await game.player('ann');
+  await ann.bank.post({ text: 'my secret' }).orThrow();
+  await assert.rejects(game.pass('1 s'), /a broken rule/);
+  await game.publish(world({ bank: feature('linearizable', { notes: office('linearizable').parts.notes }) }, OPTIONS));
+  await game.call('erasures.erase', { player: ann.session.player, by: 'mara', days: 0 }).orThrow();
+  await game.pass('10 s');
+  await game.publish(world({ bank: office('linearizable') }, OPTIONS));
+  await retrySkipped(game);
+  const rows = await game.call('bank.rows-of', { table: 'notes' }).orThrow();
+  assert.partialDeepStrictEqual(rows, [{ ends: ['- 7'] }]);
 });
 
 test("an erasure blanks a waiting effect's input, and the effect ends as uncertain", { skip: untilNight }, async () => {

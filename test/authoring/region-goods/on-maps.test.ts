@@ -27,6 +27,8 @@ const farm = feature('regional', {
     },
   })
   .reported('robbed', {}, () => {})
+  // This rule also works at the end of each entry, where the log looks for the bags of vanished rows.
+  .sight(() => ({}))
   .met('traps.place', 15, ({ goods, near }, { place, bag }) => {
     for (const { player } of near(place, 15)) goods.move(player, bag, 'all', { endOffers: true });
   });

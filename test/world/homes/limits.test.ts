@@ -95,3 +95,27 @@ test('the hub goes on if a publish removes the rule of a ported timer that waits
   homes.pass(1_000);
   assert.deepEqual([homes.hub.query(0, '$homes.standing').value.waiting, homes.faults], [0, []]);
 });
+
+test('a timer that waits for a shard runs at its return, though a publish has renamed its column', () => {
+  const loans = (column: string, time: typeof t.time) =>
+    world(
+      {
+        loans: feature('linearizable', { holdings, debts: table({ to: t.player.key, [column]: time }) })
+          .commands({ owe: ({ debts, now }: Loose) => void debts.insert({ to: 1, [column]: now + 500 }) })
+          .at(`debts.${column}` as never, ({ holdings: goods }) => void goods.earn(1, 7)),
+      },
+      { stock: [] },
+    );
+  const homes = new LinkedHomes(loans('at', t.time));
+  for (const player of [1, 3]) homes.enter(player);
+  const { gold } = homes.goodsOf(1);
+  homes.play(3, 'loans.owe');
+  homes.stopped.add(homes.shards[1]);
+  homes.pass(1_000);
+  assert.equal(homes.publish(loans('dueAt', t.time.was('at')), 'next'), undefined);
+  homes.stopped.clear();
+  for (const ms of [1_000, 30_000]) {
+    homes.pass(ms);
+    assert.deepEqual([homes.goodsOf(1).gold, homes.faults], [gold + 7, []]);
+  }
+});

@@ -1,0 +1,146 @@
+// A mistake in a hand-written `save`, `load`, `facts` or `due` ends no node, and corrected code gets all data.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { done } from '../../src/base/errors.ts';
+import { nodeId } from '../../src/base/id.ts';
+import { Random } from '../../src/base/random.ts';
+import { countStep } from '../../src/base/step-budget.ts';
+import { tryLog } from '../../src/host/code/log-trial.ts';
+import { RaftNode } from '../../src/protocols/raft/node.ts';
+import { RAFT_DEFAULTS } from '../../src/protocols/raft/state.ts';
+import { AppliedState, GROUP_LIMITS } from '../../src/runtime/applied-state.ts';
+import { Checkpoints } from '../../src/runtime/checkpoints.ts';
+import { Journal } from '../../src/runtime/journal.ts';
+import { VirtualDisk } from '../../src/sim/machine/disk.ts';
+import { holdings } from '../../src/system/holdings.ts';
+import { decodeReply, serviceCommand, serviceValue } from '../../src/wire/calls/command.ts';
+import { integer } from '../../src/wire/schema.ts';
+import { type FeatureRegistry, versionOfFeature } from '../../src/world/feature-versions.ts';
+import { command, type Feature } from '../../src/world/feature.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { isIdle } from '../../src/world/idle-promise.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
+
+interface Purse {
+  coins: number;
+}
+const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
+const ADD = { name: 'purse.add', shape: { args: integer(-99, 99), value: integer(-99, 99), refusals: [] } };
+const sound: Feature<Purse> = {
+  name: 'purse',
+  promise: 'linearizable',
+  version: 1,
+  needs: [],
+  commands: { add: command('operator', ADD.shape, (purse: Purse, more) => done((purse.coins += more))) },
+  queries: {},
+  create: () => ({ coins: 0 }),
+  advance() {},
+  save: ({ coins }, writer) => void writer.text(String(coins)),
+  *load(reader) {
+    return { coins: Number(reader.text()) };
+  },
+};
+const withoutDebt = (purse: Purse): Purse => (purse.coins < 0 ? assert.fail('a debt') : purse);
+const badSave: Feature<Purse> = { ...sound, save: (purse, writer) => sound.save(withoutDebt(purse), writer) };
+
+/** The log begins with the first code, and the world wants the last. */
+function rulesOf(...codes: readonly Feature<Purse>[]): FeatureRegistry {
+  const versions = codes.map((each, at) => [versionOfFeature(holdings), versionOfFeature(each, String(at))]);
+  const find: FeatureRegistry['find'] = ({ code }) => (code === '' ? holdings : codes[Number(code)]) as Feature;
+  return { founding: versions[0] ?? [], wanted: versions.at(-1), find };
+}
+
+function logOf(...codes: readonly Feature<Purse>[]) {
+  const faults: string[] = [];
+  const { machine } = createVersionedMachine(rulesOf(...codes), HERE, ({ at }) => faults.push(at));
+  let index = 0;
+  const apply = (bytes: Uint8Array) => machine.apply({ index: ++index, timeMs: 1_000, command: bytes }).reply;
+  const add = (coins: number) => serviceValue(ADD, apply(serviceCommand(ADD, coins)));
+  return { machine, faults, add, publish: () => decodeReply(apply(machine.opening?.() ?? assert.fail())) };
+}
+
+test('a copy whose save throws goes on and reports it, and takes checkpoints again after the correction', () => {
+  const lateFault: Feature<Purse> = {
+    ...badSave,
+    *slices() {
+      yield undefined;
+      return assert.fail('a debt');
+    },
+  };
+  for (const faulty of [badSave, lateFault]) {
+    const [{ machine, faults, add, publish }, self] = [logOf(faulty, sound), nodeId(1)];
+    const membership = { incoming: [self], outgoing: [], learners: [], retiring: [] };
+    const snapshot = { index: 9, term: 1, timeMs: 1_000, membership, digest: 0 };
+    const stored = { hardState: { term: 1, votedFor: undefined }, snapshot, entries: [] };
+    const log = new RaftNode({ ...RAFT_DEFAULTS, self, voters: [self], random: new Random('') }, stored, 0);
+    const [disk, clock] = [new VirtualDisk(), new VirtualClock()];
+    const ports = { journal: Journal.open(disk, {}).journal, checkpoints: new Checkpoints(disk), clock, wake() {} };
+    const state = new AppliedState(
+      { ...HERE, ...ports, self, log, machine, limits: GROUP_LIMITS, guarded: (work) => work() },
+      { ...snapshot, state: machine.snapshot() },
+    );
+    const heard: unknown[] = [];
+    add(-3);
+    state.copyInPieces(
+      () => assert.fail(),
+      () => heard.push('unsaved'),
+    );
+    assert.equal(state.takeCheckpoint(), false, 'it rests');
+    clock.advance(10_000);
+    state.takeCheckpoint();
+    state.inspectInPieces(({ stateHash }) => heard.push(stateHash));
+    assert.deepEqual([heard, faults], [['unsaved', 0], Array(3).fill('purse.save')]);
+    assert.equal(ports.checkpoints.usable('economy', snapshot), undefined);
+    assert.deepEqual([add(-1), publish().kind], [-4, 'done']);
+    clock.advance(10_000);
+    state.takeCheckpoint();
+    const restarted = logOf(faulty, sound);
+    restarted.machine.restore(ports.checkpoints.usable('economy', snapshot)?.state ?? assert.fail());
+    assert.equal(restarted.add(0), -4);
+  }
+});
+
+test("a log refuses other rules while it can't save, and the trial passes only the correction", () => {
+  const raised = { ...sound, version: 2, migrate: { 1: (purse: Purse) => purse } };
+  const entries = [{ index: 1, term: 1, kind: 'command', timeMs: 1, data: serviceCommand(ADD, -3) }] as const;
+  const tried = (next: Feature<Purse>) =>
+    tryLog({
+      isRegion: false,
+      stored: { snapshot: undefined, entries },
+      here: HERE,
+      clock: new VirtualClock(),
+      rules: (refused) => ({ ...rulesOf(badSave, next), refused }),
+      at() {},
+    });
+  for (const next of [badSave, raised]) assert.throws(() => tried(next), /purse.save failed.*a debt.*same version/);
+  assert.equal(tried(sound)?.entry, 1);
+});
+
+test('a load that throws is named, and corrected code reads its checkpoint, also to undo a call', () => {
+  const badLoad: Feature<Purse> = {
+    ...sound,
+    *load(reader, needed) {
+      return withoutDebt(yield* sound.load(reader, needed));
+    },
+  };
+  const [first, corrected] = [logOf(badLoad), logOf(badLoad, sound)];
+  first.add(-3);
+  const saved = first.machine.snapshot();
+  assert.throws(() => logOf(badLoad).machine.restore(saved), /purse.load failed.*a debt.*same version/);
+  corrected.machine.restore(saved);
+  assert.deepEqual([corrected.add(-99), corrected.publish().kind, corrected.add(1)], [undefined, 'done', -2]);
+});
+
+test('facts that throw cost only their line of the audit log', () => {
+  const { add, faults } = logOf({ ...sound, facts: (purse) => withoutDebt(purse) && [] });
+  assert.deepEqual([add(-3), add(5), faults], [-3, 2, ['purse.facts']]);
+});
+
+test('an endless due of an idle feature stops no entry', () => {
+  let hasEnded = false;
+  const due = (): undefined => {
+    for (let round = 0; round < 30_000_000; round++) countStep();
+    hasEnded = true;
+  };
+  assert.deepEqual([logOf({ ...sound, due, [isIdle]: () => true }).add(2), hasEnded], [2, false]);
+});
