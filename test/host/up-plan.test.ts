@@ -79,6 +79,7 @@ test("a new machine in a replaced one's place goes by what was published, with a
   const { first, second, start } = await stage(t);
   const old = await start(first.file);
   assert.deepEqual([old.world.own?.digest, old.changes, old.passedOver], [second.digest, [], first.file]);
+  assert.doesNotMatch(old.notes.join(), /other code/);
   const without = await start();
   assert.deepEqual([without.world.own?.digest, without.passedOver], [second.digest, undefined]);
 });
@@ -95,7 +96,8 @@ test('a machine that was down does not read its own file, which may be half writ
 test('a file that the world never had is a change by restart', async (t) => {
   const { read, start } = await stage(t);
   const third = await read('third.ts', rules('c'));
-  const { changes, passedOver, world } = await start(third.file);
+  const { changes, notes, passedOver, world } = await start(third.file);
+  assert.match(notes.join(), /another machine runs other code than .*third.ts/);
   assert.deepEqual([world.own?.digest, passedOver], [third.digest, undefined]);
   assert.deepEqual(changes, ['your features run their changed code']);
 });

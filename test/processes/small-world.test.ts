@@ -1,5 +1,6 @@
 // A world of three combined nodes, as real processes: failover, and the operator's repairs.
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -19,7 +20,7 @@ import {
 } from '../support/hanging-world.ts';
 import { loopbackWorld, TODAY, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';
-import { runCommand } from '../support/program.ts';
+import { PROGRAM, runCommand } from '../support/program.ts';
 import { allUp, end, folderOf, order, until, up, type Up } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -114,6 +115,50 @@ test('a hanging query of the CRDT store stops one node, and needs no operator', 
   await until(world, (view) => troublesOf(view).some((text) => /notes\.find \(a query of store.* hung/.test(text)));
   await untilWhole(world);
   assert.deepEqual([await ann('notes.find'), await ann('shared.say')], [true, 1]);
+  await end(world, 'SIGTERM');
+});
+
+test('a hanging command of the CRDT store needs no operator', { skip: untilNight }, async (t) => {
+  const { world, ann } = await begin(t, hangingStore(FAULTY));
+  assert.equal(await ann('notes.note', POISON), 'faulty-call');
+  const bob = await speaker(t, await untilWhole(world));
+  assert.deepEqual([await bob('notes.note'), await ann('shared.say')], [true, 1]);
+  await end(world, 'SIGTERM');
+});
+
+/** The hand-written feature `board` answers with the previous word. Its `save` writes the expression `saved`. */
+const boardWorld = (saved: string): string => `
+import { world } from 'bluemarble';
+import { command, done, object, text } from 'bluemarble/feature';
+import type { WorldView } from '../../src/wire/status/world-view.ts';
+const shape = { args: object({ word: text(0, 9) }), value: text(0, 9), refusals: [] };
+const write = command('player', shape, (words, { word }) => done(words.splice(0, 1, word)[0]));
+export default world({}, {
+  name: 'board', promise: 'linearizable', version: 1, needs: [], commands: { write }, queries: {},
+  create: () => ['a'],
+  advance() {},
+  save: ([word], writer) => void writer.text(${saved}),
+  *load(reader) { return [reader.text()]; },
+});`;
+
+test('a save that throws ends no node, and a publish that waits for nodes repairs it', { skip: untilNight }, async (t) => {
+  const { world, file, ann } = await begin(t, boardWorld('word.match(/.+/)[0]'));
+  assert.equal(await ann('board.write', ''), 'a');
+  const isReported = (view: WorldView): boolean =>
+    troublesOf(view).some((text) => /board\.save.*without checkpoints/.test(text));
+  await until(world, (view) => allUp(view) && isReported(view));
+  writeFileSync(file, boardWorld('word'));
+  await order(world, { kind: 'kill', nodes: NODES.slice(1) });
+  const publish = spawn(process.execPath, [...PROGRAM, 'publish', file, '--no-simulation', '--data', world.folder]);
+  t.after(() => publish.kill());
+  let said = '';
+  for (const stream of [publish.stdout, publish.stderr]) stream.on('data', (text) => (said += String(text)));
+  await waitUntil('publish says why it waits', () => said.includes('goes on trying') || publish.exitCode !== null);
+  await order(world, { kind: 'restart', nodes: NODES.slice(1) });
+  await waitUntil('publish ends', () => publish.exitCode !== null);
+  assert.deepEqual([publish.exitCode, said.includes('goes on trying')], [0, true], said);
+  await until(world, (view) => allUp(view) && !isReported(view));
+  assert.equal(await ann('board.write'), '');
   await end(world, 'SIGTERM');
 });
 

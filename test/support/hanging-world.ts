@@ -41,9 +41,10 @@ const shared = words('linearizable').on(local, 'shouted', ({ counts }, { player,
 export default world({ shared, local }, { stock: [] });`;
 }
 
-/** Adds the convergent feature `notes`, whose query `find` runs the check. */
+/** Adds the convergent feature `notes`, whose command `note` and query `find` run the check. */
 export function hangingStore(check: string): string {
   const notes = `feature('convergent', { seen: table({ player: t.player.key, count: t.counter }) })
+    .commands({ note: takes(said, (_, { word }) => check(word)) })
     .queries({ find: takes(said, (_, { word }) => check(word)) })`;
   return hangingWorld(check).replace('{ shared, local }', `{ shared, local, notes: ${notes} }`);
 }
