@@ -74,10 +74,7 @@ function objectIn(json: string): Readonly<Record<string, unknown>> {
 }
 
 /** Finds each column by its name or its former name, or else takes its default. */
-function valuesFor(
-  columns: Columns,
-  sent: Readonly<Record<string, unknown>>,
-): Readonly<Record<string, unknown>> {
+function valuesFor(columns: Columns, sent: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   const values: Record<string, unknown> = {};
   for (const [name, column] of Object.entries(columns)) {
     const { formerly = name, initial } = column['~column'];

@@ -54,7 +54,8 @@ export function* countFacts(
       const run = (): unknown => read(asked, call, query);
       // The engine's own count reads no rows, so only a busy machine can make it slow.
       const isRowCount = call.endsWith('.row-counts');
-      if (!isCounted(query)) add(facts, call, limiter === undefined || isRowCount ? run() : limiter.answer(call, query, run));
+      if (!isCounted(query))
+        add(facts, call, limiter === undefined || isRowCount ? run() : limiter.answer(call, query, run));
       else if (counted === undefined) counts.push([call, query.count(state)]);
       else known[call] = counted[call];
     }

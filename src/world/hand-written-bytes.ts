@@ -83,7 +83,8 @@ export function* loadedByHand(
   } catch (cause) {
     const wanted = rules.wanted?.find((each) => each.name === name && each.version === version);
     const corrected = wanted && rules.find(wanted);
-    if (corrected !== undefined && corrected !== feature) return yield* loadedByHand(corrected, { find: rules.find }, load);
+    if (corrected !== undefined && corrected !== feature)
+      return yield* loadedByHand(corrected, { find: rules.find }, load);
     const text = `${name}.load failed: ${String(cause)}. If \`load\` is wrong, correct it under the same version, and start with that file`;
     throw new (cause instanceof CorruptionError ? CorruptionError : InvalidInputError)(text, { cause });
   }

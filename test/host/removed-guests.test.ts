@@ -58,7 +58,8 @@ test('the command names a guest who gets gold between their check and their remo
   world.auth.timeMs += 30 * DAY_MS;
   const giver = world.holder();
   const ask: AskWorld = (call, args, more) => {
-    if (call === 'idle-guests.remove') valueIn(world.economy.ask(giver, 'trade.give', { to: lucky, gold: 5, items: [] }));
+    if (call === 'idle-guests.remove')
+      valueIn(world.economy.ask(giver, 'trade.give', { to: lucky, gold: 5, items: [] }));
     return world.ask(call, args, more);
   };
   const named: number[] = [];

@@ -8,6 +8,7 @@ import { readHang } from '../../src/adapters/node/processes/watchdog.ts';
 import { auditCopiesIn } from '../../src/host/audit/audit-lines.ts';
 import { onThreeNodes } from '../../src/services/topology/small-topology.ts';
 import { troublesOf } from '../../src/wire/status/troubles.ts';
+import type { WorldView } from '../../src/wire/status/world-view.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import {
   CORRECTED,
@@ -130,7 +131,6 @@ test('a hanging command of the CRDT store needs no operator', { skip: untilNight
 const boardWorld = (saved: string): string => `
 import { world } from 'bluemarble';
 import { command, done, object, text } from 'bluemarble/feature';
-import type { WorldView } from '../../src/wire/status/world-view.ts';
 const shape = { args: object({ word: text(0, 9) }), value: text(0, 9), refusals: [] };
 const write = command('player', shape, (words, { word }) => done(words.splice(0, 1, word)[0]));
 export default world({}, {
@@ -141,26 +141,30 @@ export default world({}, {
   *load(reader) { return [reader.text()]; },
 });`;
 
-test('a save that throws ends no node, and a publish that waits for nodes repairs it', { skip: untilNight }, async (t) => {
-  const { world, file, ann } = await begin(t, boardWorld('word.match(/.+/)[0]'));
-  assert.equal(await ann('board.write', ''), 'a');
-  const isReported = (view: WorldView): boolean =>
-    troublesOf(view).some((text) => /board\.save.*without checkpoints/.test(text));
-  await until(world, (view) => allUp(view) && isReported(view));
-  writeFileSync(file, boardWorld('word'));
-  await order(world, { kind: 'kill', nodes: NODES.slice(1) });
-  const publish = spawn(process.execPath, [...PROGRAM, 'publish', file, '--no-simulation', '--data', world.folder]);
-  t.after(() => publish.kill());
-  let said = '';
-  for (const stream of [publish.stdout, publish.stderr]) stream.on('data', (text) => (said += String(text)));
-  await waitUntil('publish says why it waits', () => said.includes('goes on trying') || publish.exitCode !== null);
-  await order(world, { kind: 'restart', nodes: NODES.slice(1) });
-  await waitUntil('publish ends', () => publish.exitCode !== null);
-  assert.deepEqual([publish.exitCode, said.includes('goes on trying')], [0, true], said);
-  await until(world, (view) => allUp(view) && !isReported(view));
-  assert.equal(await ann('board.write'), '');
-  await end(world, 'SIGTERM');
-});
+test(
+  'a save that throws ends no node, and a publish that waits for nodes repairs it',
+  { skip: untilNight },
+  async (t) => {
+    const { world, file, ann } = await begin(t, boardWorld('word.match(/.+/)[0]'));
+    assert.equal(await ann('board.write', ''), 'a');
+    const isReported = (view: WorldView): boolean =>
+      troublesOf(view).some((text) => /board\.save.*without checkpoints/.test(text));
+    await until(world, (view) => allUp(view) && isReported(view));
+    writeFileSync(file, boardWorld('word'));
+    await order(world, { kind: 'kill', nodes: NODES.slice(1) });
+    const publish = spawn(process.execPath, [...PROGRAM, 'publish', file, '--no-simulation', '--data', world.folder]);
+    t.after(() => publish.kill());
+    let said = '';
+    for (const stream of [publish.stdout, publish.stderr]) stream.on('data', (text) => (said += String(text)));
+    await waitUntil('publish says why it waits', () => said.includes('goes on trying') || publish.exitCode !== null);
+    await order(world, { kind: 'restart', nodes: NODES.slice(1) });
+    await waitUntil('publish ends', () => publish.exitCode !== null);
+    assert.deepEqual([publish.exitCode, said.includes('goes on trying')], [0, true], said);
+    await until(world, (view) => allUp(view) && !isReported(view));
+    assert.equal(await ann('board.write'), '');
+    await end(world, 'SIGTERM');
+  },
+);
 
 test('a small world that lost two nodes goes on with the data of the third', { skip: untilNight }, async (t) => {
   const { world: first, ann } = await begin(t);

@@ -119,11 +119,8 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   if (former === undefined) replay(second, log);
   else second.machine.restore(former);
   change(second);
-  mustBeSame(
-    states,
-    second.states(),
-    'returns a different state each time. It must not use the time, random numbers or outside variables',
-  );
+  const varies = 'returns a different state each time. It must not use the time, random numbers or outside variables';
+  mustBeSame(states, second.states(), varies);
   const saved = first.machine.snapshot();
   second.machine.restore(saved);
   mustBeSame(states, second.states(), "`load` doesn't return the state that `save` wrote");

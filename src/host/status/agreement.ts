@@ -29,6 +29,9 @@ interface Seen {
   readonly hash: number;
 }
 
+/** A copy whose `save` fails has no hash. */
+const isHashed = ({ stateHash }: { readonly stateHash: number }): boolean => stateHash !== 0;
+
 export class Agreement {
   readonly #seen = new Map<string, Map<string, Seen>>();
   readonly #differing = new Set<string>();
@@ -37,7 +40,7 @@ export class Agreement {
   note(sample: Sample): readonly string[] {
     const found: string[] = [];
     for (const [node, { groups }] of sample.audits) {
-      for (const { group, applied, epoch = 0, stateHash } of groups) {
+      for (const { group, applied, epoch = 0, stateHash } of groups.filter(isHashed)) {
         const other = this.#remember(group, `${epoch} ${applied}`, { node, hash: stateHash });
         if (other.hash === stateHash || this.#differing.has(group)) continue;
         this.#differing.add(group);
@@ -56,7 +59,7 @@ export class Agreement {
     return [...topology.groups, ...regions].map(({ name: group, members }) => {
       const copies = members
         .map((id) => sample.audits.get(nodeName(topology, id)))
-        .flatMap((audit) => audit?.groups.filter((each) => each.group === group) ?? []);
+        .flatMap((audit) => audit?.groups.filter((each) => each.group === group && isHashed(each)) ?? []);
       const alike = largestAlike(copies);
       const [first] = alike;
       const areEqual = alike.every(({ stateHash }) => stateHash === first?.stateHash);

@@ -114,7 +114,12 @@ test('no node stops for a skip while a machine runs 0.2.0', async () => {
 
 test("a supervisor skips a player's hanging convergent command by itself, but no entry and no event", async (t) => {
   const hangs = { facts: [], forget() {} };
-  const here = new MachineSkips({ folder: studioFolder(t), topology: () => topology, hangs, nodeControl: () => undefined });
+  const here = new MachineSkips({
+    folder: studioFolder(t),
+    topology: () => topology,
+    hangs,
+    nodeControl: () => undefined,
+  });
   const desk = new SkipDesk({ here, world: () => ({ topology }) as never, view: () => assert.fail(), event() {} });
   const convergent = { ...HANG, log: 0, index: 0, forMs: 5_000 };
   for (const other of [RUN, { event: 3 }, { player: 0 }, { forMs: 4_000 }])

@@ -95,3 +95,9 @@ test('copies of a region are compared where one epoch wrote the same place', () 
   });
   assert.equal(agreement.note(sample([2, 2, 2], 6)).length, 1);
 });
+
+test("copies that can't save their state count neither as equal nor as different", () => {
+  const agreement = new Agreement();
+  const sample = sampleOf({ economy: { leader: 1, term: 1, hash: (node) => (node === 4 ? 7 : 0) } });
+  assert.deepEqual([agreement.note(sample), economyOf(agreement, sample)?.compared], [[], 1]);
+});
