@@ -48,7 +48,7 @@ import { isCopyStep, promisersOf, stepBetween } from '../world/placement/copy-st
 import { dismissFormerPanels, enlistWitness } from '../world/placement/panels.ts';
 import { recalled } from '../world/placement/recall.ts';
 import { placedRegion, Placement } from '../world/placement/state.ts';
-import { promised, search, succeeded } from '../world/placement/succession.ts';
+import { isChosenByOperator, promised, search, succeeded } from '../world/placement/succession.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 import { TOPOLOGY_CHANGES } from '../wire/topology/topology-calls.ts';
 import { isRevised } from '../world/revision.ts';
@@ -105,10 +105,7 @@ export const placement: Feature<Placement> = {
       const region = state.regions.get(number);
       if (region !== undefined && !state.handed.has(number)) {
         state.handed.set(number, { number, to, region: null });
-        const isByHand = ['moved', 'forced'].includes(
-          region.appointments.findLast((each) => !isCopyStep(each))?.cause ?? '',
-        );
-        const stay = { cause: isByHand ? 'moved' : 'returned', to: region.primary } as const;
+        const stay = { cause: isChosenByOperator(region) ? 'moved' : 'returned', to: region.primary } as const;
         if (region.search === null) handOver(state, search(region, stay, context.nowMs), context);
       }
       const handed = state.handed.get(number);

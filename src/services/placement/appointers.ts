@@ -15,10 +15,11 @@ import type { WitnessedNode } from '../../wire/status/status.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import { hasPanels } from '../topology/beside-0.2.0.ts';
 import { findRegion, holdersOf, spreadPollMs } from '../topology/growth.ts';
-import { groupOfSite, homeGroupOf, placementGroups, timingOf, watchedBy } from '../topology/sites.ts';
+import { groupOfSite, homeGroupOf, isNewGroup, placementGroups, timingOf, watchedBy } from '../topology/sites.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 import { Appointer, type AppointerOptions } from './appointer.ts';
 import type { PlacementCalls } from './calls-to.ts';
+import { reminderOf } from '../../world/placement/recall.ts';
 
 /** So often a node asks its nearest group and one of the others. In a large world, it asks less often. */
 const RARE_MS = 5_000;
@@ -44,6 +45,8 @@ export interface Appointed {
   region(number: number): PlacedRegion | undefined;
   /** Returns the regions with a copy here. */
   held(): Iterable<number>;
+  /** Returns the highest epoch that this node's copy has accepted, or 0 without a copy. */
+  promised(region: number): number;
   learn(region: PlacedRegion): void;
   extend(): void;
 }
@@ -70,6 +73,8 @@ export class Appointers {
   #lost = 0;
   /** The groups of new sites that an operator has given up while this node ran. */
   readonly #givenUp = new Set<number>();
+  /** An operator may still give these groups up while they are only cut off, so their leases don't count. */
+  #newGroups: readonly number[] = [];
   #ticks = 0;
   #rareTicks = 1;
   #cancel: (() => void) | undefined;
@@ -135,6 +140,7 @@ export class Appointers {
   /** Returns a function that says until when this node may act as the primary of a region. */
   leases(): (region: number) => number {
     const leases = new Map(Array.from(this.#all, ([group, appointer]) => [group, appointer.leaseUntilMs()]));
+    for (const group of this.#newGroups) leases.delete(group);
     return (region) => leases.get(this.#groupOf(region)) ?? Number.MIN_SAFE_INTEGER;
   }
 
@@ -204,7 +210,7 @@ export class Appointers {
 
   #changed(group: number, regions: readonly StampedRegion[], isLast: boolean): void {
     if (this.#givenUp.has(group)) return;
-    if (this.#lost > 0 || this.#givenUp.size > 0) for (const { region } of regions) this.#remind(group, region);
+    if (this.#lost > 0 || this.#givenUp.size > 0) for (const stamped of regions) this.#remind(group, stamped);
     const learnt = regions.filter((stamped) => this.#learn({ ...stamped, group })).map(({ region }) => region.number);
     if (!isLast) return;
     // A copy repeats its promises and reports with each answer, until placement has them.
@@ -215,14 +221,17 @@ export class Appointers {
     }
   }
 
-  /** A group that has given up members may have lost appointments. The region's copies still know them. */
-  #remind(group: number, { number, epoch }: PlacedRegion): void {
-    const [known, appointer] = [this.#appointed.region(number), this.#all.get(group)];
-    if (known === undefined || known.epoch <= epoch || this.#groupOf(number) !== group) return;
+  /** A group that has given up members may have lost appointments. The region's copies still know them, or their epochs. */
+  #remind(group: number, { region, handedTo }: StampedRegion): void {
+    const { number } = region;
+    if (handedTo !== null) return;
+    const appointer = this.#all.get(group);
+    const report = reminderOf(region, this.#appointed.region(number), this.#appointed.promised(number));
     const plan = this.#o.groups && findRegion(this.#o.groups.topology(), number);
+    if (report === undefined || plan === undefined) return;
     // The topology must list every copy that placement counts.
-    if (plan === undefined || ![this.#o.self, ...known.copies].every((node) => holdersOf(plan).includes(node))) return;
-    appointer?.calls.serve('placement.recall', recallRegion, known, ({ kind }) => {
+    if (![this.#o.self, ...report.copies].every((node) => holdersOf(plan).includes(node))) return;
+    appointer?.calls.serve('placement.recall', recallRegion, report, ({ kind }) => {
       if (kind !== 'done' && kind !== 'rejected') appointer.forgetStamp();
     });
   }
@@ -266,6 +275,7 @@ export class Appointers {
       const appointer = this.#all.get(plan.number) ?? this.#openFor(plan, groups.callsTo(plan.number));
       appointer.isWatched = watchedBy(topology, plan).includes(self);
     }
+    this.#newGroups = placementGroups(topology).flatMap((plan) => (isNewGroup(topology, plan) ? plan.number : []));
     this.#dropGivenUp(topology);
     // A group that has given up members may have lost entries, and then gives their stamps again.
     const lost = topology.lost?.length ?? 0;

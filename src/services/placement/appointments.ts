@@ -67,6 +67,7 @@ export class Appointments {
     this.#appointers = new Appointers(options, {
       region: (number) => this.region(number),
       held: () => this.#copies.keys(),
+      promised: (number) => this.#copies.get(number)?.status().epoch ?? 0,
       learn: (region) => this.#learn(region),
       extend: () => this.#extend(),
     });

@@ -8,7 +8,7 @@
 import type { NodeId } from '../../base/id.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import { leaveRegion, type PlacedRegion, returnHome } from '../../wire/topology/placement.ts';
-import { isCopyStep } from '../../world/placement/copy-steps.ts';
+import { isChosenByOperator } from '../../world/placement/succession.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { PlacedCopy } from './placed-copy.ts';
 
@@ -163,7 +163,5 @@ class Failback {
 /** Where the region should be and is not; `undefined` where it is, or where an operator wants it. */
 function preferredPrimaryOf({ copies, primary, fence, appointments }: PlacedRegion): NodeId | undefined {
   const [home] = copies;
-  const cause = appointments.findLast((appointment) => !isCopyStep(appointment))?.cause;
-  const isByHand = cause === 'moved' || cause === 'forced';
-  return fence !== null || isByHand || home === primary ? undefined : home;
+  return fence !== null || isChosenByOperator({ appointments }) || home === primary ? undefined : home;
 }

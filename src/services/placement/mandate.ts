@@ -1,7 +1,7 @@
 // A witness's right to acknowledge heartbeats, which needs its placement group's word while the members change.
 //
 // `witnesses.ts` has one for each placement group of a world with panels. It lets the witnesses change safely,
-// whatever maps the nodes have:
+// whatever topologies the nodes have:
 // 1. A node counts its lease against a panel that it has read from the log, and names that panel in each heartbeat.
 // 2. A witness acknowledges a heartbeat only if the log named that panel, or an earlier one, within `MANDATE_MS`.
 // 3. So all leases of a replaced panel end within `MANDATE_MS` and one lease. Until a witness has waited that long on its

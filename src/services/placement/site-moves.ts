@@ -5,7 +5,7 @@
 // 2. `world` appoints the region once more, and lets go of it in the same entry. That election ends the old lease, and
 //    the new primary takes its lease from the site's witnesses.
 // 3. The site's group takes the region's record, with its epoch. If it follows a lost group, it elects in a far later epoch.
-// 4. The topology records the site.
+// 4. The topology records the site. A new site's leases count only from then on, when nobody can give its group up.
 // Invariant: at most one group has the region's record among its regions, so no epoch is given twice.
 import type { Outcome } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
@@ -19,6 +19,8 @@ import type { NodeSetting } from '../node-role.ts';
 import { groupOfSite } from '../topology/sites.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { callsTo } from './calls-to.ts';
+import { withElectionAfter } from '../../world/placement/recall.ts';
+import { placedRegion } from '../../world/placement/state.ts';
 
 /** No group holds this many elections for a region before the topology records its site. */
 const EPOCHS_PER_GROUP = 10_000;
@@ -61,7 +63,10 @@ export class SiteMoves implements TaskSource {
     const first = await this.#firstTaker(world, plan.number);
     if (first === undefined || (await this.#ask(site, 'take', takeRegion, handed.value)).kind !== 'done') return;
     if (first < site.number && !(await this.#skipLostEpochs(site, handed.value, first))) return;
-    await this.#setting.topologyLog?.change((now) => withArrived(now, plan.number));
+    // An operator may have given this group up meanwhile.
+    await this.#setting.topologyLog?.change((now) =>
+      groupOfSite(now, site.site)?.number === site.number ? withArrived(now, plan.number) : now,
+    );
   }
 
   /** Returns the group to which `world` first handed the region. */
@@ -79,10 +84,9 @@ export class SiteMoves implements TaskSource {
    * A lost group may have given later epochs. Restarted copies can't name those appointments, yet refuse older ones.
    * Each new group has a higher number, so it gets epochs of its own. Returns whether the group has answered.
    */
-  async #skipLostEpochs(site: GroupPlan, { search: _, ...region }: SoughtRegion, first: number): Promise<boolean> {
+  async #skipLostEpochs(site: GroupPlan, region: SoughtRegion, first: number): Promise<boolean> {
     const epoch = region.epoch + (site.number - first) * EPOCHS_PER_GROUP;
-    const fence = { epoch: epoch + 1, cause: 'failed', to: null, promised: [] } as const;
-    const { kind } = await this.#ask(site, 'recall', recallRegion, { ...region, epoch, fence });
+    const { kind } = await this.#ask(site, 'recall', recallRegion, withElectionAfter(placedRegion(region), epoch));
     return kind === 'done' || kind === 'rejected';
   }
 

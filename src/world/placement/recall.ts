@@ -5,17 +5,45 @@
 // Invariant: a record only moves on to one that has followed from it. So an appointment made after the loss stays.
 import type { PlacedRegion, SoughtRegion } from '../../wire/topology/placement.ts';
 
+/** No copy is this many epochs ahead of another that runs. */
+const SKIPPED_EPOCHS = 1_000;
+
+type History = Pick<PlacedRegion, 'epoch' | 'appointments'>;
+
 /** Returns the region as the copy knows it, or `undefined` unless that is a later state of this record. */
 export function recalled(
   own: SoughtRegion,
   { fence, ...known }: PlacedRegion,
   nowMs: number,
 ): SoughtRegion | undefined {
-  const last = own.appointments.at(-1);
-  const follows =
-    last === undefined || known.appointments.some(({ epoch, atMs }) => epoch === last.epoch && atMs === last.atMs);
-  if (known.epoch <= own.epoch || !follows) return undefined;
+  if (!follows(known, own)) return undefined;
   if (fence === null || fence.epoch <= known.epoch) return { ...known, search: null };
   // The copies promise again, because the election no longer lists them.
   return { ...known, search: { epoch: fence.epoch, cause: fence.cause, to: fence.to, sinceMs: nowMs, promises: [] } };
+}
+
+/**
+ * Returns what a copy reports if the group's record lacks something. `known` is in its node's memory, and the epoch
+ * `promised` is on its disk. A copy that can't name the lost appointments asks for an election after all of them.
+ */
+export function reminderOf(
+  record: PlacedRegion,
+  known: PlacedRegion | undefined,
+  promised: number,
+): PlacedRegion | undefined {
+  if (known !== undefined && follows(known, record)) return known;
+  // After a restart, a promise of the election's epoch may belong to a lost election.
+  const explained = known === undefined ? record.epoch : (record.fence?.epoch ?? record.epoch);
+  return promised > explained ? withElectionAfter(record, promised + SKIPPED_EPOCHS) : undefined;
+}
+
+/** Skips to this epoch, and elects a primary for the next one. */
+export function withElectionAfter(region: PlacedRegion, epoch: number): PlacedRegion {
+  return { ...region, epoch, fence: { cause: 'failed', to: null, ...region.fence, epoch: epoch + 1, promised: [] } };
+}
+
+function follows(later: History, earlier: History): boolean {
+  const last = earlier.appointments.at(-1);
+  if (later.epoch <= earlier.epoch) return false;
+  return last === undefined || later.appointments.some(({ epoch, atMs }) => epoch === last.epoch && atMs === last.atMs);
 }

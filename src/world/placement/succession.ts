@@ -77,7 +77,7 @@ export function succeeded(
     epoch: sought.epoch,
     primary,
     former: region.primary,
-    cause: sought.cause,
+    cause: isRevised ? causeOf(region, sought, primary) : sought.cause,
     atMs: nowMs,
     start,
     mayLose: beyond(start, [region.start, ...sought.promises.flatMap(({ last, heard }) => [last, heard])]),
@@ -94,6 +94,18 @@ export function succeeded(
     search: null,
     appointments: lastWithin([...region.appointments, appointment], APPOINTMENTS_MAX, 'appointments'),
   };
+}
+
+/** Returns whether an operator has chosen the primary. Such a region doesn't fail back. */
+export function isChosenByOperator({ appointments }: Pick<SoughtRegion, 'appointments'>): boolean {
+  const cause = appointments.findLast((each) => !isCopyStep(each))?.cause;
+  return cause === 'moved' || cause === 'forced';
+}
+
+/** A move that misses its target must not stop failback, unless an operator has chosen that primary before. */
+function causeOf(region: SoughtRegion, { cause, to }: Search, primary: NodeId): Search['cause'] {
+  if (cause !== 'moved' || primary === to) return cause;
+  return primary === region.primary && isChosenByOperator(region) ? cause : 'returned';
 }
 
 function choose(

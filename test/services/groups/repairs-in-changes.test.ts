@@ -128,6 +128,23 @@ test('`world` learns of the copies that moved while its survivors were cut off',
   assert.deepEqual([counted?.map(({ node }) => node), world.failures], [wanted, []]);
 });
 
+test('a region gets a primary although `world` has lost its appointments, and all copies have restarted', async () => {
+  const world = await tradingWorld(0);
+  await world.clock.live(1_000);
+  await killAll(world, [1, 2]);
+  await world.until('world has a leader', () => world.leaderOf('world') !== undefined);
+  await world.kill(REGION);
+  await world.until('another copy serves', () => world.primaryOf('eu') !== undefined, 250);
+  const { last } = world.copiesOf('eu').get(world.primaryOf('eu') ?? assert.fail()) ?? assert.fail();
+  const topology = world.node(nodeId(3)).topology();
+  await killAll(world, [3, 4, 5, 6, 7, 9]);
+  for (const id of [1, 2, 6, 7, 8, 9]) world.join(nodeId(id), topology);
+  await acceptLoss(world, 'world');
+  await world.until('a copy serves', () => world.primaryOf('eu') !== undefined, 250);
+  assert.ok((world.copiesOf('eu').get(world.primaryOf('eu') ?? assert.fail())?.last ?? 0) > last);
+  assert.deepEqual(world.failures, []);
+});
+
 test('a region that loses two copies while it has four gets new ones', { skip: untilNight }, async () => {
   const world = await tradingWorld(0);
   for (const id of await world.addNodes(1)) world.join(id);

@@ -224,3 +224,18 @@ for (const [moment, reach] of Object.entries(MOMENTS)) {
 test("a site that has a region doesn't start again", () => {
   assert.match(String(withChange(withSite(), START_AGAIN, { running: HEIRS })), /already appoints primaries/);
 });
+
+test('a primary that is cut off with the founders of a new site never serves beside its successor', async () => {
+  const world = await started(beforeSite());
+  const player = await world.player('ada', FAR);
+  await world.say(player, 1);
+  const { epoch } = world.copiesOf('eu').get(EU) ?? assert.fail();
+  await addSite(world);
+  const isAppointed = (copy = world.copiesOf('eu').get(EU)): boolean => copy?.primary === EU && copy.epoch > epoch;
+  await world.until('`world` has let go of eu', isAppointed, 1);
+  world.isolate([...EU_WITNESSES, EU]);
+  await world.change((now) => withChange(now, START_AGAIN, { running: HEIRS }));
+  await world.say(player, 2);
+  assert.notEqual(world.primaryOf('eu'), EU);
+  assert.deepEqual(await world.history(player.link), ['line 1', 'line 2']);
+});

@@ -272,3 +272,34 @@ test('a region that has served nobody survives more primaries than it remembers'
 test('empty entries that were lost with their primaries excuse no later entry', () => {
   assert.equal(electAmongBlank(unusedAfter([0, 0, 0]), 2), undefined);
 });
+
+test("a move that misses its target counts as an operator's choice only if the primary was one before", () => {
+  const copies = [1, 2, 3].map(nodeId);
+  const moved = (from: SoughtRegion, to: number, ahead: number, isRevised = true): SoughtRegion => {
+    const sought = copies.reduce(
+      (region, node) => {
+        const last = { epoch: from.epoch, sequence: node === ahead ? 9 : 8 };
+        return promised(region, { region: 1, epoch: from.epoch + 1, node, last, heard: last, isBlank: false });
+      },
+      search(from, { cause: 'moved', to: nodeId(to) }, 0),
+    );
+    return succeeded(sought, () => false, 0, isRevised) ?? assert.fail();
+  };
+  const start = { epoch: 2, sequence: 1 };
+  const away = {
+    number: 1,
+    copies,
+    epoch: 3,
+    primary: nodeId(2),
+    search: null,
+    start,
+    isBegun: true,
+    appointments: [],
+  };
+  const chosen = moved(away, 3, 3);
+  const all = [moved(away, 3, 2), chosen, moved(chosen, 2, 3), moved(chosen, 1, 2), moved(away, 3, 2, false)];
+  assert.deepEqual(
+    all.map(({ appointments }) => appointments.at(-1)?.cause),
+    ['returned', 'moved', 'moved', 'returned', 'moved'],
+  );
+});
