@@ -32,6 +32,8 @@ export class CommonTime {
   readonly #readings = new Map<NodeId, Reading>();
   /** Of the other clocks, in order. */
   #offsets: readonly number[] = [];
+  /** A late answer only bounds the offset of its clock. It counts until the first prompt one. */
+  #late: { readonly leastMs: number; readonly mostMs: number } | undefined;
 
   /** Whether the own clock is the only one that counts so far. */
   get isAlone(): boolean {
@@ -41,7 +43,10 @@ export class CommonTime {
   /** A node said what its clock shows; it was asked at `askedMs` (monotonic). */
   heard(node: NodeId, o: { readonly askedMs: number; readonly wallMs: number }, nowMs: number): void {
     const roundTripMs = nowMs - o.askedMs;
-    if (roundTripMs < 0 || roundTripMs > ROUND_TRIP_MS_MAX) return;
+    if (roundTripMs < 0) return;
+    const isLate = roundTripMs > ROUND_TRIP_MS_MAX;
+    this.#late = isLate && this.isAlone ? { leastMs: o.wallMs - nowMs, mostMs: o.wallMs - o.askedMs } : undefined;
+    if (isLate) return;
     const offsetMs = o.wallMs - o.askedMs - Math.floor(roundTripMs / 2);
     this.#readings.set(node, { offsetMs, atMs: nowMs });
     for (const [other, { atMs }] of this.#readings) {
@@ -69,6 +74,8 @@ export class CommonTime {
 
   /** Of all clocks with the own one among them, wherever it stands. */
   #medianMs(ownMs: number, nowMs: number): number {
+    const late = this.#late;
+    if (late !== undefined && ownMs > nowMs + late.mostMs + CLOCK_ERROR_MS_MAX) return nowMs + late.leastMs;
     const middle = this.#offsets.length >> 1;
     const least = this.#offsets[middle - 1] ?? Number.NEGATIVE_INFINITY;
     const most = this.#offsets[middle] ?? Number.POSITIVE_INFINITY;

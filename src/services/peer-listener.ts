@@ -49,7 +49,7 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
     },
     up(node) {
       troubles.end(`link ${node}`);
-      if (links.comparesClockWith(node)) common.up(node);
+      if (links.comparesClockWith(node, common.isChecked)) common.up(node);
       setting.releases?.up(node);
       setting.outcomeChecks?.forget(node);
       links.up(node);

@@ -44,11 +44,20 @@ test('where the clocks of two halves differ the earlier ones count, and nobody i
   assert.deepEqual(hearing(0, HOUR_MS, 0).error(NOON + HOUR_MS, 1_000), error);
 });
 
-test('an answer that took long, and one that is old, do not count', () => {
-  const time = hearing();
-  time.heard(nodeId(2), { askedMs: 1_000, wallMs: NOON }, 9_000);
+test('a late answer beside a prompt one, and one that is old, do not count', () => {
+  const time = hearing(HOUR_MS);
+  time.heard(nodeId(3), { askedMs: 1_000, wallMs: NOON }, 9_000);
   assert.equal(time.wallMs(NOON + HOUR_MS, 9_000), NOON + HOUR_MS);
   const later = hearing(0, 0);
   later.heard(nodeId(2), { askedMs: 90_000, wallMs: NOON + 8 * HOUR_MS }, 90_000);
   assert.equal(later.wallMs(NOON + 8 * HOUR_MS, 90_000), NOON + 8 * HOUR_MS);
+});
+
+test('a late first answer corrects a clock that is far ahead, and leaves a right one alone', () => {
+  const [time, startMs, hourMs] = [new CommonTime(), 1_700_000_000_000, 3_600_000];
+  time.heard(nodeId(2), { askedMs: 0, wallMs: startMs + 10 }, 3_000);
+  assert.equal(time.wallMs(startMs + 3_000, 3_000), startMs + 3_000);
+  assert.equal(time.wallMs(startMs + hourMs, 3_000), startMs + 10);
+  time.heard(nodeId(2), { askedMs: 3_000, wallMs: startMs + 3_001 }, 3_002);
+  assert.equal(time.wallMs(startMs + hourMs, 3_002), startMs + 3_002);
 });

@@ -74,8 +74,9 @@ export class NodeLinks {
     return this.#neighbours?.clocks ?? this.#o.known.others;
   }
 
-  comparesClockWith(node: NodeId): boolean {
-    return this.#neighbours?.clocks.includes(node) ?? true;
+  /** Until its clock is checked, a node asks each one that could elect it. */
+  comparesClockWith(node: NodeId, isChecked: boolean): boolean {
+    return (isChecked ? this.#neighbours?.clocks.includes(node) : this.#neighbours?.lasting.has(node)) ?? true;
   }
 
   /** The topology is a later one. */
