@@ -10,7 +10,7 @@ import { isInLog } from './beside-0.2.0.ts';
 import { withGatewaysOf, withReplacementsOf } from './file-edits.ts';
 import { highestOf } from './growth.ts';
 import { foundingsIn, type LiveCode, withFoundings } from './log-rules.ts';
-import { laterRewind } from './rewind.ts';
+import { haveSameOrigin, laterRewind } from './rewind.ts';
 import {
   type GroupPlan,
   type LogFeatures,
@@ -91,7 +91,8 @@ export function withHistory(given: Topology, before: Topology): Topology {
  */
 export function predatesRestore(old: Topology, restored: Topology): boolean {
   const { rewind } = restored;
-  return rewind?.cause === 'backup' && laterRewind(old, restored) === rewind && rewind !== old.rewind;
+  const isRestored = rewind?.cause === 'backup' || !haveSameOrigin(old, restored);
+  return isRestored && laterRewind(old, restored) === rewind && rewind !== old.rewind;
 }
 
 /**

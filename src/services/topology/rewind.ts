@@ -46,6 +46,8 @@ export interface KeptSessions {
 
 /** Clocks differ, so a backup's last entry may seem this much later than the backup. */
 const SKEW_MS_MAX = 5_000;
+/** The ID of a loss names the last restore, because releases before 0.3.0 can't read a further field. */
+const AFTER = '-after-';
 
 const id = text(1, 64);
 const time = integer(0, Number.MAX_SAFE_INTEGER);
@@ -102,7 +104,9 @@ export function firstSessionMs(rewind: Rewind | undefined): number {
 /** It's later than `before`, whatever the clock says. */
 export function rewindByLoss(before: Rewind | undefined, nowMs: number): Rewind {
   const atMs = Math.max(nowMs, (before?.atMs ?? 0) + 1);
-  return { cause: 'loss', id: `loss-${atMs}`, atMs, kept: null, keepsKeys: false, ...inheritedFrom(before) };
+  const origin = originOf(before);
+  const named = `loss-${atMs}${origin === undefined ? '' : AFTER + origin}`;
+  return { cause: 'loss', id: named, atMs, kept: null, keepsKeys: false, ...inheritedFrom(before) };
 }
 
 interface Rewound {
@@ -112,11 +116,24 @@ interface Rewound {
 
 /**
  * Returns the later rewind of two topologies, and that of `own` if both are the same one. The topology that has lost
- * more members decides: a machine may restore its backup after the others have gone on and accepted a loss.
+ * more members decides: a machine may restore its backup after the others have gone on and accepted a loss. The losses
+ * of worlds from different restores don't compare.
  */
 export function laterRewind(own: Rewound, other: Rewound): Rewind | undefined {
   const [mine, theirs] = [own.rewind, other.rewind];
   if (mine === undefined || theirs === undefined || mine.id === theirs.id) return mine ?? theirs;
-  const ahead = (other.lost?.length ?? 0) - (own.lost?.length ?? 0) || theirs.atMs - mine.atMs;
-  return ahead > 0 ? theirs : mine;
+  const moreLost = haveSameOrigin(own, other) ? (other.lost?.length ?? 0) - (own.lost?.length ?? 0) : 0;
+  return (moreLost || theirs.atMs - mine.atMs) > 0 ? theirs : mine;
+}
+
+/** Returns whether both worlds may come from the same restore, or from none. */
+export function haveSameOrigin(one: Rewound, other: Rewound): boolean {
+  const [mine, theirs] = [originOf(one.rewind), originOf(other.rewind)];
+  return mine === undefined || theirs === undefined || mine === theirs;
+}
+
+/** Names the world's last restore. A loss from before 0.3.0 doesn't tell. */
+function originOf(rewind: Rewind | undefined): string | undefined {
+  if (rewind === undefined) return 'founding';
+  return rewind.cause === 'backup' ? rewind.id : rewind.id.split(AFTER)[1];
 }

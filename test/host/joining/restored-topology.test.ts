@@ -11,7 +11,7 @@ import { TopologyAdopter } from '../../../src/host/joining/catching-up.ts';
 import { knownWorld } from '../../../src/host/joining/joining.ts';
 import { withKeptTopology } from '../../../src/host/topology-file.ts';
 import { KnownTopology } from '../../../src/services/topology/lineage.ts';
-import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
+import { rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 
@@ -62,4 +62,19 @@ test('a machine that restores late takes the topology of the others, and keeps i
   const late = { ...OLD, revision: 4, rewind: rewindToBackup(5, 300), engines: { cache: 'redis://own:1' } };
   for (const now of [started(late, others), await learned(late, others)])
     assert.deepEqual([now?.revision, now?.engines], [9, late.engines]);
+});
+
+test('an accepted loss on either side does not hide a restore', async () => {
+  const restored = { ...FOUNDED, revision: 4, rewind: rewindToBackup(5, 100) };
+  const afterLoss = (topology: Topology, atMs: number): Topology => {
+    return { ...topology, lost: [nodeId(3)], rewind: rewindByLoss(topology.rewind, atMs) };
+  };
+  for (const [old, now] of [[afterLoss(OLD, 50), restored] as const, [OLD, afterLoss(restored, 200)] as const]) {
+    assert.throws(() => started(now, old), /m2 still runs the world from before the restore/);
+    assert.throws(() => started(old, now), /m2 runs this world from a backup/);
+    assert.equal(await learned(now, old), now);
+    assert.equal(await learned(old, now), old);
+  }
+  const late = { ...restored, rewind: rewindToBackup(5, 300) };
+  assert.equal(started(late, afterLoss(restored, 200))?.rewind?.cause, 'loss', 'a late machine still follows');
 });
