@@ -15,6 +15,7 @@ import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-to
 import type { CopyReader } from '../ask-node.ts';
 import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
 import { EFFECTS } from '../../world/sagas/effects.ts';
+import { listed } from '../../base/listed.ts';
 
 /** These operator queries return the counts. */
 const HOLDINGS_AUDIT = 'holdings.audit';
@@ -205,9 +206,8 @@ export function stuckSagas(audits: readonly GroupAudit[]): readonly TroubleView[
   const kinds = Map.groupBy(all, ({ feature }) => (feature === EFFECTS ? 'effects' : 'sagas'));
   return Array.from(kinds, ([about, ofKind]) => {
     const stuck = ofKind.map(idOf);
-    const more = stuck.length > NAMED_MAX ? ` and ${stuck.length - NAMED_MAX} more` : '';
     const fault = about === 'sagas' ? "can't be undone" : "can't finish";
-    const text = `${stuck.slice(0, NAMED_MAX).join(', ')}${more} ${fault}: see \`bluemarble sagas ${stuck[0] ?? ''}\``;
+    const text = `${listed(stuck, NAMED_MAX)} ${fault}: see \`bluemarble sagas ${stuck[0] ?? ''}\``;
     return { node: about, about, text, times: 1, lastsMs: 0 };
   });
 }

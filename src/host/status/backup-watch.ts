@@ -11,6 +11,7 @@ import type { NodeStatus } from '../../wire/status/status.ts';
 import type { BackupView, TroubleView } from '../../wire/status/world-view.ts';
 import { formatDuration, formatLongSpan } from '../duration.ts';
 import { type Line, piece } from '../lines.ts';
+import { listed } from '../../base/listed.ts';
 
 /** A healthy backup is under 10 s old. A failover between two of a supervisor's rare polls can look like more. */
 const BEHIND_MS = 30_000;
@@ -73,9 +74,8 @@ export class BackupWatch {
 export function backupTroubles(backup: BackupView | undefined): readonly TroubleView[] {
   if (backup?.isBehind !== true) return [];
   const { newestAtMs, awaited, ageMs = 0 } = backup;
-  const logs = awaited.slice(0, LOGS_NAMED_MAX).join(', ') + (awaited.length > LOGS_NAMED_MAX ? ' and more' : '');
   const lacks = newestAtMs === undefined ? 'recent play' : `all play since ${new Date(newestAtMs).toISOString()}`;
-  const text = `a restore would lack ${lacks}. It waits for ${logs}`;
+  const text = `a restore would lack ${lacks}. It waits for ${listed(awaited, LOGS_NAMED_MAX)}`;
   return [{ node: 'backup', about: 'backup', text, times: 1, lastsMs: ageMs }];
 }
 

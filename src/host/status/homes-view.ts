@@ -7,6 +7,7 @@ import type { GroupAudit } from '../../wire/status/status.ts';
 import type { HomeView, TroubleView } from '../../wire/status/world-view.ts';
 import { count } from '../lines.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
+import { listed } from '../../base/listed.ts';
 
 /** A problem names this many players. The JSON has all. */
 const NAMED_MAX = 10;
@@ -36,6 +37,5 @@ function* problemsOf({ silent, late, unfit, repaired }: HomeView): Iterable<stri
   if (unfit > 0)
     yield `the rows of ${count(unfit, 'player')} don't fit the tables, so their calls fail. Bring the former tables back with \`bluemarble publish\``;
   if (repaired.length === 0) return;
-  const more = repaired.length > NAMED_MAX ? ` and ${repaired.length - NAMED_MAX} more` : '';
-  yield `a shard has lost entries, so these players may have lost or gained goods: ${repaired.slice(0, NAMED_MAX).join(', ')}${more}. Check each with \`bluemarble audit player ${repaired[0]}\``;
+  yield `a shard has lost entries, so these players may have lost or gained goods: ${listed(repaired, NAMED_MAX)}. Check each with \`bluemarble audit player ${repaired[0]}\``;
 }

@@ -2,12 +2,12 @@
 //
 // `status`, `up`, `topology --check` and the commands that choose nodes print these sentences.
 import { goalOf } from '../../services/changes/log-members.ts';
-import { listed } from '../../services/changes/unfinished-changes.ts';
 import { storeCopies } from '../../services/topology/store-plan.ts';
 import { machineLosses } from '../../services/topology/machine-losses.ts';
 import { MACHINES_MIN, networkOf } from '../../services/topology/network.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { MachineView, WorldView } from '../../wire/status/world-view.ts';
+import { listed } from '../../base/listed.ts';
 
 const SPREAD = 'run `bluemarble members all --spread`';
 const WAIT = 'wait for the changes that `bluemarble status` lists';

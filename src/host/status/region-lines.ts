@@ -51,10 +51,14 @@ export interface RegionLines {
 }
 
 /** Lists each region's zones under it. */
-export function regionLines(logs: readonly RegionView[], columns: number): RegionLines {
+export function regionLines(logs: readonly RegionView[], columns: number, isLive: boolean = true): RegionLines {
   const regions = regionsWithZones(logs).flatMap(({ region, zones }) => [region, ...zones]);
-  const isWide = columns >= WIDE_COLUMNS;
-  const widths = widthsOf(regions, columns, isWide);
+  const copies = regions.flatMap((region) => region.copies);
+  const wide = widthsOf(regions, columns, true, LAG_WIDTH);
+  // Operators copy names from `status`, which is drawn only once. So it keeps no room for lags to grow.
+  const isWide = columns >= WIDE_COLUMNS && (isLive || copies.every(({ name }) => name.length <= wide.name));
+  const lagWidth = isLive ? LAG_WIDTH : Math.max(0, ...copies.map((copy) => ` :${lagOf(copy)}`.length));
+  const widths = isWide ? wide : widthsOf(regions, columns, false, lagWidth);
   const busyHead = piece(cells(BUSY_COLUMNS), 'faint');
   const regionHead = 'REGION'.padEnd(widths.region);
   const firstHead = regionHead + 'PRIMARY'.padEnd(widths.primary) + FIGURES_HEAD;
@@ -69,8 +73,8 @@ export function regionLines(logs: readonly RegionView[], columns: number): Regio
   return { lines: [head, ...lines], further: [[piece(regionHead, 'faint'), busyHead], ...busy] };
 }
 
-/** Widths depend only on names, so columns don't shift when the figures change. */
-function widthsOf(regions: readonly RegionView[], columns: number, isWide: boolean): Widths {
+/** A live screen's widths depend only on names, so its columns don't shift when the figures change. */
+function widthsOf(regions: readonly RegionView[], columns: number, isWide: boolean, lagWidth: number): Widths {
   const names = regions.flatMap(({ region, zone }) => (zone === undefined ? [region] : []));
   const holders = [SOUGHT, ...regions.flatMap(({ copies }) => copies.map(({ name }) => name))];
   const at = (name: number): Widths => {
@@ -78,7 +82,7 @@ function widthsOf(regions: readonly RegionView[], columns: number, isWide: boole
       return rowWidth(
         region.copies.map((copy) => copy.name),
         name,
-        LAG_WIDTH,
+        lagWidth,
       );
     });
     return {
@@ -192,14 +196,17 @@ function primaryPieces(region: RegionView, widths: Widths): readonly Piece[] {
 /** Shows each copy's lag in entries, and its age where that helps. A cut-off copy sees no missing entries. */
 function copyPieces(region: RegionView, widths: Widths): readonly Piece[] {
   const others = region.copies.filter(({ name }) => name !== region.primary);
-  const pieces = others.map(({ name, lagEntries, lagMs, isHealthy }) => {
-    const lag = lagEntries === undefined ? '?' : grouped(lagEntries);
-    const isOld = (lagMs ?? 0) >= OLD_MS;
-    const age = lagMs === undefined || (lagEntries === 0 && !isOld) ? '' : `/${ageOf(lagMs)}`;
-    return piece(` ${shortened(name, widths.name)}:${lag}${age}`, isHealthy && !isOld ? 'plain' : 'bad');
+  const pieces = others.map((copy) => {
+    const { name, lagMs = 0, isHealthy } = copy;
+    return piece(` ${shortened(name, widths.name)}:${lagOf(copy)}`, isHealthy && lagMs < OLD_MS ? 'plain' : 'bad');
   });
   const width = pieces.reduce((sum, { text }) => sum + text.length, 0);
   return [...pieces, piece(' '.repeat(Math.max(0, widths.copies - width)))];
+}
+
+function lagOf({ lagEntries, lagMs }: RegionView['copies'][number]): string {
+  const lag = lagEntries === undefined ? '?' : grouped(lagEntries);
+  return lagMs === undefined || (lagEntries === 0 && lagMs < OLD_MS) ? lag : `${lag}/${ageOf(lagMs)}`;
 }
 
 function ageOf(lagMs: number): string {

@@ -69,7 +69,7 @@ const TONES = {
 
 /** `events` must be sorted oldest first. */
 export function renderScreen(view: WorldView, events: readonly string[], size: ScreenSize): readonly Line[] {
-  const regions = regionLines(notableLogs(view.regions, size.rows), size.columns);
+  const regions = regionLines(notableLogs(view.regions, size.rows), size.columns, size.rows !== Infinity);
   const body: Line[] = [
     titleLine(view),
     ...groupLines(view, size.columns),
@@ -120,7 +120,7 @@ function linesWithin(body: readonly Line[], room: number): readonly Line[] {
 export function renderPlain(view: WorldView): string {
   const up = view.nodes.filter(({ condition }) => condition === 'up').length;
   const { done, rejected, unavailable, uncertain } = view.outcomesPerSecond;
-  const leaders = view.groups.map(({ group, leader }) => `${group} ${leader ?? 'nobody'}`);
+  const leaders = view.groups.map((each) => `${each.group} ${each.leader ?? missingLeader(each)}`);
   const parts = [
     formatDuration(view.upMs),
     `${up}/${view.nodes.length} nodes up`,
@@ -158,6 +158,8 @@ export function renderCrowd(stats: CrowdStats): string {
 function titleLine(view: WorldView): Line {
   const up = view.nodes.filter(({ condition }) => condition === 'up').length;
   const players = view.regions.reduce((sum, region) => sum + region.players, 0);
+  const { connections = 0 } = view;
+  const connected = connections > players ? `, ${grouped(connections)} connected` : '';
   const problems = problemsOf(view).length;
   const isStarting = view.nodes.some(({ condition }) => condition === 'starting');
   const isLevel = view.regions.every(({ copies }) => copies.every(({ isHealthy }) => isHealthy));
@@ -170,7 +172,7 @@ function titleLine(view: WorldView): Line {
     problems === 0 ? health : piece(`${problems} PROBLEM${problems === 1 ? '' : 'S'}`, 'bad'),
     piece('  '),
     piece(`${up} of ${view.nodes.length} nodes`, up === view.nodes.length ? 'good' : 'bad'),
-    piece(`  ${grouped(players)} players  ${view.world} up ${formatDuration(view.upMs)}`),
+    piece(`  ${grouped(players)} players${connected}  ${view.world} up ${formatDuration(view.upMs)}`),
   ];
 }
 
@@ -222,9 +224,13 @@ function groupWidths(groups: readonly GroupView[], columns: number): GroupWidths
   return at(name);
 }
 
+function missingLeader({ mayHaveLeader }: GroupView): string {
+  return mayHaveLeader === true ? '?' : 'nobody';
+}
+
 function groupLine(group: GroupView, widths: GroupWidths): Line {
   const followers = group.members.filter(({ name }) => name !== group.leader);
-  const name = group.leader === undefined ? 'nobody' : shortened(group.leader, widths.name);
+  const name = group.leader === undefined ? missingLeader(group) : shortened(group.leader, widths.name);
   const leader = name.padEnd(widths.leader);
   return [
     piece(shortened(group.group, widths.name).padEnd(widths.group)),

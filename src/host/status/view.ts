@@ -2,6 +2,8 @@
 //
 // `watch.ts` builds one every second from the nodes' reports and the supervisor's facts. It's pure. Rates come from two
 // samples, and a counter that went down means that the process restarted.
+import type { NodeId } from '../../base/id.ts';
+import { majority } from '../../base/quorum.ts';
 import { playersAddress } from '../../crowd/gateways.ts';
 import { EDGES_MS, quantileMs } from '../../services/gateway/answer-times.ts';
 import { isPlanned, lossesOf, lostEntries } from '../../services/placement/placed-copy.ts';
@@ -9,7 +11,7 @@ import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts'
 import { storeCopies } from '../../services/topology/store-plan.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { machineLosses, spareNodes } from '../../services/topology/machine-losses.ts';
-import { nodeName, type RegionPlan, type Topology } from '../../services/topology/topology.ts';
+import { type GroupPlan, nodeName, type RegionPlan, type Topology } from '../../services/topology/topology.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { GroupStatus, NodeAudit, NodeStatus, OutcomeCounts, SpaceStatus } from '../../wire/status/status.ts';
 import type {
@@ -90,9 +92,10 @@ export function viewOf(
     world: topology.world,
     upMs: around.upMs,
     nodes,
-    groups: topology.groups.map((plan) => groupView(topology, plan.name, plan.members, now)),
+    groups: topology.groups.map((plan) => groupView(topology, plan, now, nodes)),
     regions,
     gateways: gatewayViews(topology, now, before),
+    connections: [...now.statuses.values()].reduce((sum, { gateway }) => sum + (gateway?.connections ?? 0), 0),
     outcomesPerSecond: outcomeRates(now, before),
     ...answerTimes(now, before),
     leaderChanges: around.leaderChanges,
@@ -176,14 +179,29 @@ function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
   };
 }
 
-function groupView(topology: Topology, group: string, members: readonly number[], now: Sample): GroupView {
+/** Returns the reports of a group's members that have answered. */
+export function memberStatuses({ statuses }: Pick<Sample, 'statuses'>, group: string): readonly GroupStatus[] {
+  return [...statuses.values()].flatMap((status) => status.groups.filter((each) => each.group === group));
+}
+
+function groupView(
+  topology: Topology,
+  { name: group, members }: GroupPlan,
+  now: Sample,
+  nodes: readonly NodeView[],
+): GroupView {
   const leader = leaderStatus(now, group);
-  const statuses = [...now.statuses.values()].flatMap((status) => status.groups.filter((each) => each.group === group));
+  const statuses = memberStatuses(now, group);
+  const isSilent = (id: NodeId | undefined): boolean =>
+    id !== undefined && nodes.some(({ name, condition }) => condition === 'silent' && name === nodeName(topology, id));
+  const mayBeLed = (): boolean =>
+    statuses.some((status) => isSilent(status.leader)) || members.filter(isSilent).length >= majority(members.length);
   const highest = (pick: (status: GroupStatus) => number): number =>
     statuses.reduce((most, status) => Math.max(most, pick(status)), 0);
   return {
     group,
     leader: leader?.node,
+    ...(leader === undefined && mayBeLed() && { mayHaveLeader: true }),
     term: leader?.status.term ?? highest((status) => status.term),
     commit: leader?.status.commit ?? highest((status) => status.commit),
     waiting: statuses.reduce((sum, status) => sum + status.waiting, 0),
@@ -343,9 +361,9 @@ function standingOf(topology: Topology, { name, condition }: NodeFacts, statuses
   for (const { placement } of statuses.values()) {
     const known = placement?.nodes.find(({ node }) => node === id);
     if (known === undefined) continue;
-    const majority = (known.witnesses ?? globals) / 2;
-    if (known.failedBy > majority) return 'failed';
-    if (known.suspectedBy > majority) standing = 'suspected';
+    const half = (known.witnesses ?? globals) / 2;
+    if (known.failedBy > half) return 'failed';
+    if (known.suspectedBy > half) standing = 'suspected';
     else standing ??= 'trusted';
   }
   return standing;

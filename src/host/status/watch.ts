@@ -13,7 +13,7 @@ import { Agreement, type ReplicaStanding } from './agreement.ts';
 import { readJsonOf } from '../ask-node.ts';
 import { backupTroubles, BackupWatch } from './backup-watch.ts';
 import { Primaries } from './primaries.ts';
-import { leaderStatus, type NodeFacts, type Sample, viewOf, type WorldView } from './view.ts';
+import { leaderStatus, memberStatuses, type NodeFacts, type Sample, viewOf, type WorldView } from './view.ts';
 import type { HoldingsTotals, TroubleView } from '../../wire/status/world-view.ts';
 import { holdingsTotals } from './audits.ts';
 
@@ -273,7 +273,8 @@ export class Leaders {
     if (now === undefined) {
       if (known.leader === undefined || known.isLeaderless) return undefined;
       known.isLeaderless = true;
-      return `${group}: leader ${known.leader} has failed, electing a new one`;
+      const isMissed = memberStatuses(sample, group).some(({ leader }) => leader === undefined);
+      return `${group}: leader ${known.leader} ${isMissed ? 'has failed, electing a new one' : "doesn't answer"}`;
     }
     const { leader, term, isLeaderless } = known;
     if (now.status.term < term) return undefined;
@@ -282,7 +283,7 @@ export class Leaders {
     known.isLeaderless = false;
     if (leader === undefined) return undefined;
     if (now.status.term === term) {
-      return isLeaderless ? `${group}: ${now.node} leads again in term ${term}` : undefined;
+      return isLeaderless ? `${group}: ${now.node} still leads in term ${term}` : undefined;
     }
     this.#changes += 1;
     return `${group}: ${now.node} leads in term ${now.status.term} (before: ${leader}, ${term})`;

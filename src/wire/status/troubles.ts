@@ -2,14 +2,13 @@
 //
 // The screen (`host/status/screen.ts`) and the page show them. Pure.
 import type { HoldingsTotals, NodeCondition, WorldView } from './world-view.ts';
+import { listed } from '../../base/listed.ts';
 
 type TroubleSources = Pick<WorldView, 'nodes' | 'troubles'> &
   Partial<Pick<WorldView, 'groups' | 'holdings' | 'regions' | 'upMs'>>;
 
 /** A slow machine needs so long to start a whole world. */
 const START_MS_MAX = 60_000;
-/** A problem that more nodes share only counts the rest. */
-const NAMES_MAX = 12;
 
 export interface Problem {
   readonly text: string;
@@ -20,6 +19,7 @@ export interface Problem {
 const NOT_RUNNING = "A node doesn't run";
 const DATA_ERROR = "DATA ERROR: gold or items don't add up";
 const NO_LEADER = 'A group has no leader';
+const SLOW = 'The world is slow';
 const NO_PRIMARY = 'A region has no primary';
 /** By what a node reports a trouble about; the first that fits counts. */
 const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
@@ -40,7 +40,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   [/^lost$/, 'A group lost most of its members'],
   [/^blank copies$/, NO_PRIMARY],
   [/^machine$/, 'A certificate is damaged or ends soon'],
-  [/^(log-ins|slow-query|slow-rule)$/, 'The world is slow'],
+  [/^(log-ins|slow-query|slow-rule)$/, SLOW],
   [/^load of /, 'A region is overloaded'],
   [/^(archive|streams|cache|log |log-in services$)/, 'An external service fails'],
   [/^(group |region |store)/, 'A folder went back in time'],
@@ -97,22 +97,21 @@ export function problemsOf({
     add(node, text, ENTRIES.find(([pattern]) => pattern.test(about))?.[1] ?? NOT_RUNNING);
   // A world that starts has no leaders yet, and nothing is wrong with it. Later, a node may start again and again.
   if (upMs > START_MS_MAX || !nodes.some(({ condition }) => condition === 'starting')) {
-    for (const { group, leader } of groups) {
-      if (leader === undefined) add(group, "no leader, so players can't change anything there", NO_LEADER);
+    for (const { group, leader, mayHaveLeader } of groups) {
+      if (mayHaveLeader === true) add(group, 'no leader answered in time, so players may have to wait', SLOW);
+      else if (leader === undefined) add(group, "no leader, so players can't change anything there", NO_LEADER);
     }
-    for (const { region, isSought } of regions) {
-      if (isSought) add(region, "no primary, so players can't enter, chat or craft there", NO_PRIMARY);
+    const isSlow = nodes.some(({ kind, condition }) => kind === 'region' && condition === 'silent');
+    for (const { region, isSought, epoch } of regions) {
+      // Epoch 0 means that no node has described the region.
+      if (epoch === 0 && isSlow) add(region, 'no primary answered in time, so players may have to wait', SLOW);
+      else if (isSought) add(region, "no primary, so players can't enter, chat or craft there", NO_PRIMARY);
     }
   }
   return [
     ...(holdings === undefined || isBalanced(holdings) ? [] : [{ text: unbalanced(holdings), entry: DATA_ERROR }]),
-    ...[...found].map(([text, { names, entry }]) => ({ text: `${someOf([...names])}: ${text}`, entry })),
+    ...[...found].map(([text, { names, entry }]) => ({ text: `${listed([...names])}: ${text}`, entry })),
   ];
-}
-
-function someOf(names: readonly string[]): string {
-  const more = names.length - NAMES_MAX;
-  return names.slice(0, NAMES_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 export function troublesOf(watched: TroubleSources): readonly string[] {

@@ -60,6 +60,8 @@ export interface MemberView {
 export interface GroupView {
   readonly group: string;
   readonly leader: string | undefined;
+  /** It's set if no leader has answered, but one may only be slow. */
+  readonly mayHaveLeader?: boolean;
   readonly term: number;
   readonly commit: number;
   readonly waiting: number;
@@ -130,6 +132,8 @@ export interface WorldView {
   readonly groups: readonly GroupView[];
   readonly regions: readonly RegionView[];
   readonly gateways: readonly GatewayView[];
+  /** Counts the connections of all gateways, also those of players without a position. */
+  readonly connections?: number;
   /** At all gateways together, each second. */
   readonly outcomesPerSecond: OutcomeCounts;
   /** How long players' calls took in the latest second, as gateways see it; absent while nobody asks anything. */

@@ -163,7 +163,7 @@ test('names of 32 characters push nothing out of 80 columns', () => {
   const head = lines.find((line) => line.startsWith('REGION')) ?? '';
   assert.match(head, /^REGION +PRIMARY +EPOCH +LOST +PLAYERS +LAG OF COPIES$/);
   const first = lines.find((line) => line.startsWith('na-')) ?? '';
-  assert.match(first, /^na-…xst na-…xst +1 +1,234 +4,321 (?: \S+…\S+:12,345\/0 ms){2}$/);
+  assert.match(first, /^na-w…xst na-w…xst +1 +1,234 +4,321 (?: \S+…\S+:12,345\/0 ms){2}$/);
   assert.equal(first.indexOf('4,321') + 5, head.indexOf('PLAYERS') + 7, 'figures stand below their heads');
   const economy = lines.find((line) => line.startsWith('ec…my')) ?? '';
   assert.match(economy, /^ec…my +gl…-2 +7 +1,000 +5 +(?:g\d…-\d:27 ){4}$/);
@@ -304,4 +304,38 @@ test('a small terminal counts the lines that it leaves out', () => {
   const all = shown(100);
   assert.deepEqual(shown(all.length + 1), all);
   assert.deepEqual(shown(all.length), [...all.slice(0, -2), '... 2 more lines: see `bluemarble status`']);
+});
+
+function statusOf(sample: ReturnType<typeof sampleOf>, nodes = factsOf()): string {
+  const view = viewOf(topology, sample, undefined, {
+    upMs: 0,
+    nodes,
+    leaderChanges: 0,
+    linkFaults: [],
+    crowd: undefined,
+  });
+  return textOf(renderScreen(view, [], { columns: 200, rows: Infinity })).join('\n');
+}
+
+test('a leader that is only slow is not reported as missing, but a stopped one is', () => {
+  const followers = sampleOf({ auth: { leader: 1, term: 1 } }, { answering: ['global-2', 'global-3'] });
+  assert.match(statusOf(followers), /auth.*: no leader answered in time/);
+  assert.match(statusOf(followers, factsOf({ 'global-1': 'down' })), /auth.*: no leader, so/);
+  assert.doesNotMatch(statusOf(sampleOf({}, { answering: [] })), /no (leader|primary), so/);
+});
+
+test('the first line also counts players without a position', () => {
+  const sample = sampleOf({});
+  const statuses = new Map([...sample.statuses].map(([name, status]) => [name, { ...status, spaces: [] }]));
+  assert.match(statusOf({ ...sample, statuses }), / 0 players, 200 connected /);
+});
+
+test('`status` shows the names of added nodes whole while their copies keep up', () => {
+  const view = busyView();
+  const regions = view.regions.map((region) => {
+    const copies = region.copies.map((copy) => ({ ...copy, name: `${copy.name}-12`, lagEntries: 0, lagMs: 0 }));
+    return { ...region, primary: copies[0]?.name, copies };
+  });
+  for (const columns of [80, 120])
+    assert.doesNotMatch(textOf(renderScreen({ ...view, regions }, [], { columns, rows: Infinity })).join(), /na-\w*…/);
 });
