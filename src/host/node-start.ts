@@ -8,7 +8,6 @@ import {
   LAST_FILE,
   lastFileIn,
 } from '../adapters/node/files/data-folder.ts';
-import { listed } from '../services/changes/unfinished-changes.ts';
 import {
   contradictionsOf,
   editedFields,
@@ -22,8 +21,9 @@ import type { LastFile } from '../services/topology/start-file.ts';
 import { parseTopology, type Topology } from '../services/topology/topology.ts';
 import { orRefuse } from './refusals.ts';
 import { withKeptTopology } from './topology-file.ts';
+import { listed } from '../base/listed.ts';
 
-export interface NodeStartOptions {
+export interface NodeFiles {
   readonly topologyFile: string;
   readonly name: string;
   readonly data: string;
@@ -40,7 +40,7 @@ export interface NodeStart {
 }
 
 /** Throws `StartError` for a damaged folder. */
-export function planNodeStart(file: Topology, options: NodeStartOptions): NodeStart {
+export function planNodeStart(file: Topology, options: NodeFiles): NodeStart {
   const { topologyFile, name, data, isSupervised } = options;
   const inFolder = withKeptTopology(file, data);
   const { stored, given } = readLastFile(data) ?? {};

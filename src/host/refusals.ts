@@ -4,9 +4,9 @@
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { shellWord } from '../base/shell-word.ts';
-import { listed } from '../services/changes/unfinished-changes.ts';
 import { holdersOf } from '../services/topology/growth.ts';
 import type { Topology } from '../services/topology/topology.ts';
+import { listed } from '../base/listed.ts';
 
 const LISTS = { node: 'nodes', group: 'groups', region: 'regions' } as const;
 

@@ -28,7 +28,14 @@ import {
 } from './publish/change-trial.ts';
 import { sweepPreviews } from './staff/rows/saved-preview.ts';
 import { claimWorld } from './claim.ts';
-import { withFormerCode, type AskOthers, askOthers, type KnownWorld, refuseFewerShards } from './joining/joining.ts';
+import {
+  refuseUnseenMachines,
+  withFormerCode,
+  type AskOthers,
+  askOthers,
+  type KnownWorld,
+  refuseFewerShards,
+} from './joining/joining.ts';
 import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
 import { defaultFileFor, type DefaultWorldOptions } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
@@ -103,7 +110,7 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
     toTry,
     world: planned,
   } = await onceBooted(async () => {
-    const plan = await planUp(options, entropy, askOthers(options.folder));
+    const plan = await planUp(options, entropy, askOthers(options.folder, terminal.note));
     const { here, topology } = plan.world;
     if (here !== undefined) await requireHosts(topology.nodes.filter(({ name }) => here.includes(name)));
     return plan;
@@ -293,6 +300,7 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
       : []),
   ];
   refuseFewerShards(world.topology, reported?.others);
+  if (reported !== undefined && addsShards(reported, world)) refuseUnseenMachines(reported);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
   if (isTaken && reported !== undefined && file !== undefined) checkStartDuringUpgrade(reported, file);
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };

@@ -39,7 +39,7 @@ export interface GroupRequestServerOptions {
   readonly forwardsOnRequest?: boolean;
   /** A command of the group was answered here, or this node was elected to lead it. */
   readonly changed?: (group: number) => void;
-  /** Names a member of a group that isn't here. A node whose map has only former members finds the group that way. */
+  /** Names a member of a group that isn't here. A node whose topology has only former members finds the group that way. */
   readonly memberOf?: (group: number) => NodeId | undefined;
   /** Where several shards share the economy. */
   readonly late?: LateAnswers | undefined;

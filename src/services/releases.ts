@@ -16,7 +16,8 @@ import { AnnouncedRules, listedLogFor } from './announced-rules.ts';
 import { ReleaseSurvey } from './release-survey.ts';
 import { logRules, type WorldCode } from './topology/log-rules.ts';
 import { findNode, type NodePlan, type Topology } from './topology/topology.ts';
-import { shortened, WorldUpgrade, type WorldUpgradeOptions } from './world-upgrade.ts';
+import { WorldUpgrade, type WorldUpgradeOptions } from './world-upgrade.ts';
+import { listed } from '../base/listed.ts';
 
 const UPGRADING_RETRY_MS = 1_000;
 
@@ -57,7 +58,7 @@ export class Releases {
     this.#survey = new ReleaseSurvey({
       ...options,
       topology: () => options.topology,
-      awaitedHere: () => shortened(this.#differences),
+      awaitedHere: () => listed(this.#differences),
       differenceOf: (node) => this.#differenceOf(node),
       changed: () => this.#notify(),
     });
@@ -93,7 +94,7 @@ export class Releases {
     if (this.#isTogether) return '';
     // In a small world, a node is linked to all others and needn't ask.
     const hasHeardAll = this.#others.every(({ id }) => this.#said.has(id) && isLinked(this.#o.peers, id));
-    return hasHeardAll ? shortened(this.#differences) : this.#survey.awaited;
+    return hasHeardAll ? listed(this.#differences) : this.#survey.awaited;
   }
 
   /** `changed` is called whenever `awaited` may have. */
@@ -139,8 +140,8 @@ export class Releases {
     const theirs = this.#said.get(from)?.rules;
     if (theirs === undefined || theirs.isLike(this.#rules)) return false;
     const { call } = mode === 'command' ? decodeCommand(body) : decodeQuery(body);
-    const listed = listedLogFor(group, this.#o)?.number ?? 0;
-    const features = [theirs, this.#rules].flatMap((rules) => rules.versionsOf(listed) ?? []);
+    const log = listedLogFor(group, this.#o)?.number ?? 0;
+    const features = [theirs, this.#rules].flatMap((rules) => rules.versionsOf(log) ?? []);
     // The engine's own calls belong to no feature.
     if (!features.some(({ name }) => call.startsWith(`${name}.`))) return false;
     if (!this.#readsOtherwise(theirs, call, group)) return false;

@@ -11,9 +11,9 @@ import { REVISION } from '../world/revision.ts';
 import { Timers } from './timers.ts';
 import { worldGroupOf } from './topology/sites.ts';
 import type { NodePlan, Topology } from './topology/topology.ts';
+import { listed } from '../base/listed.ts';
 
 const GATHER_EVERY_MS = 2_000;
-const NAMED_MAX = 12;
 const TROUBLE = 'upgrade';
 /** The revision that the node knows, and then the one that all nodes know. */
 const SUFFIX = /\+r(\d+)\.(\d+)$/;
@@ -109,7 +109,7 @@ export class WorldUpgrade {
     const { troubles } = this.#o;
     if (!this.#isInWorldGroup || this.#isNew.values().every((isNew) => isNew)) return troubles?.end(TROUBLE);
     const isOld = ({ id }: NodePlan): boolean => this.#isNew.get(id) === false;
-    const names = shortened(
+    const names = listed(
       this.#awaited()
         .filter((node) => isOld(node) || !this.#isFinished)
         .map((node) => `${node.name} (${isOld(node) ? 'older release' : 'unreachable'})`),
@@ -121,10 +121,4 @@ export class WorldUpgrade {
         : `upgrade in progress, old rules still apply. Waiting for ${names}`,
     );
   }
-}
-
-/** Joins the names of awaited nodes, and only counts those that don't fit. */
-export function shortened(names: readonly string[]): string {
-  const more = names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '';
-  return names.slice(0, NAMED_MAX).join(', ') + more;
 }

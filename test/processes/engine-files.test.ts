@@ -41,7 +41,7 @@ test('files for TLS that are of no use are refused before a world remembers them
     [at({ cert, key: open }), 'Other users can read'],
     [`archive=postgres://u:secret@localhost/a?sslrootcert=${join(folder, 'none')}`, 'is missing'],
     ['cache=rediss://secret@localhost', 'must have a user and a password'],
-    ['redis://:secret@localhost', 'An engine is named as DOOR=ADDRESS'],
+    ['redis://:secret@localhost', 'An engine is named as PURPOSE=ADDRESS'],
   ] as const) {
     assert.throws(
       () => enginesOf([word]),

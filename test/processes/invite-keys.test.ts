@@ -9,6 +9,7 @@ import { Certificates } from '../../src/adapters/node/keys/certificates.ts';
 import { pinOf } from '../../src/adapters/node/keys/machine-authority.ts';
 import { PLAIN } from '../../src/adapters/node/peers/peer-wire.ts';
 import { openPeers } from '../../src/adapters/node/peers/peers.ts';
+import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { nodeId } from '../../src/base/id.ts';
 import { loadNodeCredentials } from '../../src/host/machines/booting.ts';
 import { certify, keepCertificates, machineAuthority } from '../../src/host/machines/own-certificates.ts';
@@ -19,6 +20,10 @@ import type { Ending } from '../support/players.ts';
 import { runCommand } from '../support/program.ts';
 import { folderOf } from '../support/real-world.ts';
 import { PATIENCE_MS, until } from '../support/wait-until.ts';
+import { refuseUnseenMachines, askOthers } from '../../src/host/joining/joining.ts';
+import { joinWorld } from '../../src/host/growth/join-world.ts';
+import { loadOrCreateWorldKey } from '../../src/adapters/node/keys/world-key.ts';
+import { systemClock } from '../../src/adapters/node/clock.ts';
 
 async function openedFolder(t: Ending) {
   const folder = folderOf(t);
@@ -88,6 +93,45 @@ test("an open connection loses its rights when its authority's machine leaves", 
   await keepCertificates(staying);
   await setImmediate();
   assert.deepEqual(await caller.ask(to, {}, PATIENCE_MS), { kind: 'answered', answer: '' });
+});
+
+/** Serves one answer with the certificate in this folder, and returns the port. */
+async function supervisorIn(t: Ending, folder: string, answer: object): Promise<number> {
+  const [port, certificates] = [await freeBasePort(), new Certificates({ folder, name: 'eu', world: 'w' })];
+  const server = await openMachineServer({ hosts: ['127.0.0.1'], port, certificates }, async () => answer);
+  t.after(() => server.close());
+  return port;
+}
+
+test('a replaced machine that starts again says that the others refuse it, and adds no shards', async (t) => {
+  const [staying, replaced] = [await openedFolder(t), await openedFolder(t)];
+  writeFileSync(`${replaced.folder}/certs/authority.crt`, staying.own.certificate + replaced.own.certificate);
+  loadOrCreateWorldKey(`${replaced.folder}/world.key`);
+  const seed = seedTopology({ world: 'w' });
+  const nodes = seed.nodes.map((node) => (node.name === 'eu' ? { ...node, host: '127.0.0.2' } : node));
+  const given = { ...seed, nodes, operatorPort: await supervisorIn(t, staying.folder, {}) };
+  const notes: string[] = [];
+  const ask = async (topology: typeof given) => {
+    const found = { folder: replaced.folder, basePort: 7_400, topology };
+    return (await askOthers(found.folder, (line) => notes.push(line))({ found, given, here: ['eu'] })) ?? assert.fail();
+  };
+  refuseUnseenMachines(await ask({ ...given, operatorPort: await freeBasePort() }));
+  assert.equal(notes.length, 0, 'a stopped supervisor is no hindrance');
+  const known = await ask(given);
+  assert.throws(() => refuseUnseenMachines(known), /127.0.0.1 can't be reached and may still run/);
+  assert.match(notes.join(), /127.0.0.1 seems to refuse this machine's certificate.*replaced/);
+});
+
+test('a joining machine asks the next supervisor if the first one is behind', async (t) => {
+  const { folder } = await openedFolder(t);
+  const topology = seedTopology({ world: 'w' });
+  const join: string[] = [];
+  for (const nodes of [[], topology.nodes]) {
+    const report = { kind: 'machine', apiLevel: 3, relays: true, topology: { ...topology, nodes } };
+    join.push(`127.0.0.1:${await supervisorIn(t, folder, report)}`);
+  }
+  const terminal = { note: (line: string): void => assert.fail(line) } as Terminal;
+  assert.ok((await joinWorld({ folder, join }, { clock: systemClock, terminal }))?.here.includes('eu'));
 });
 
 test('a used folder refuses a new token, and a public address needs a firewall', async (t) => {

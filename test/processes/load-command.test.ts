@@ -65,6 +65,7 @@ test('load refuses a plain program, falling steps and external services before i
     ['--json', { 'bots/main.ts': 'console.log(1);' }, /doesn't export `startBot`/],
     ['--players 50,20', {}, /more players than the one before/],
     ['--topology real.json', { 'real.json': '{"engines":{"log":"etcd://127.0.0.1:1"}}' }, /may hold your real data/],
+    ['--topology real.json', { 'real.json': '{"backup":{"to":"real","keepMs":60000}}' }, /Remove "backup"/],
   ] as const;
   for (const [words, files, sentence] of refusals) {
     const { code, err } = await (await load(t, words, files)).ended;

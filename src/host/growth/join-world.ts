@@ -8,7 +8,7 @@ import { whyNotListen } from '../../adapters/node/http/listen.ts';
 import { type MachineAddress, MachineCaller } from '../../adapters/node/http/machine-server.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { AddNodes } from '../../services/changes/added-nodes.ts';
-import { isDrained, listed } from '../../services/changes/unfinished-changes.ts';
+import { isDrained } from '../../services/changes/unfinished-changes.ts';
 import { OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { isReportTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
 import type { CommandPorts } from '../ask.ts';
@@ -20,9 +20,11 @@ import { findWorld } from '../world-folder.ts';
 import type { ChangeAnswer } from './change-desk.ts';
 import { revokedSentence } from '../../services/topology/revocations.ts';
 import { speakerOf } from '../machines/certificate-rights.ts';
+import { listed } from '../../base/listed.ts';
 
 const AGAIN_MS = 1_000;
-const REPORT_MS_MAX = 2_000;
+/** Each attempt begins with a TLS handshake, which takes seconds on a busy machine. */
+const REPORT_MS_MAX = 5_000;
 const CHANGE_MS_MAX = 15_000;
 
 export interface JoinOptions {
@@ -90,6 +92,7 @@ async function askAs(
   const caller = new MachineCaller(new Certificates({ folder, name, world }));
   try {
     const tried: string[] = [];
+    let hindrance: string | undefined;
     for (const address of join) {
       const machine = { ...addressOf(address), world, names: [name], mayHaveOthers: true };
       const reply = await caller.ask(machine, { kind: 'machine' }, REPORT_MS_MAX);
@@ -99,11 +102,13 @@ async function askAs(
         const found = findWorld(folder);
         if (found !== undefined) refuseAcrossRestore(found, report.topology, machine.host);
         if (report.limit === 'revoked' && gateway === undefined) return revokedSentence(name);
-        return await joinAt(caller, machine, { report, name, certified, gateway });
-      }
-      tried.push(`${address} (${reply.why ?? 'no answer'})`);
+        const joined = await joinAt(caller, machine, { report, name, certified, gateway });
+        if (typeof joined !== 'string') return joined;
+        // This machine may be starting or cut off, while the next one works.
+        hindrance ??= joined;
+      } else tried.push(`${address} (${reply.why ?? 'no answer'})`);
     }
-    return `No supervisor answers at ${tried.join(', ')}.`;
+    return hindrance ?? `No supervisor answers at ${tried.join(', ')}.`;
   } finally {
     caller.close();
   }

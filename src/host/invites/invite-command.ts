@@ -78,7 +78,12 @@ export async function invite(
     ...lines,
     ...(invited.length > 0 ? [AS_SERVICE, ending] : []),
   ]);
+  if (replaces !== null && invited.length > 0) terminal.note(lostKeyWarning(replaces));
   return 0;
+}
+
+function lostKeyWarning(host: string): string {
+  return `The lost world.key of ${host} can still make tokens and keys. If others may get it, run \`bluemarble replace-key\`.\n`;
 }
 
 /** Each node serves its status and audit pages at its machine's address, and asks for no key. */

@@ -19,6 +19,7 @@ import { trustedReports } from '../machines/certificate-rights.ts';
 import { completeWorldKey } from './whole-key.ts';
 import { keepSkips } from '../code/kept-skips.ts';
 import { storedSkips } from '../hangs/stored-skips.ts';
+import { HUNG_UP } from '../../adapters/node/http/machine-server.ts';
 
 /** The start ignores a machine that takes longer to answer. */
 const JOIN_MS_MAX = 2_000;
@@ -39,6 +40,8 @@ export interface Joining {
 /** A world, plus the topology and code of the other machines that answered. */
 export interface KnownWorld extends World {
   readonly others?: readonly SharedWorld[];
+  /** See `Machines.outOfReach`. */
+  readonly outOfReach?: readonly string[];
 }
 
 /**
@@ -105,6 +108,15 @@ export function refuseFewerShards(topology: Topology, others: readonly SharedWor
   );
 }
 
+/** Call it before a start adds shards. Throws `StartError` if a machine may still run without them. */
+export function refuseUnseenMachines({ outOfReach: [host] = [] }: KnownWorld): void {
+  if (host === undefined) return;
+  throw new StartError(
+    `No shard was added, because ${host} can't be reached and may still run. ` +
+      'Start without --shards, and use `bluemarble shard add`.',
+  );
+}
+
 function isSameCode(one: Pick<SharedWorld, 'own' | 'stock'>, other: Pick<SharedWorld, 'own' | 'stock'>): boolean {
   const [mine, theirs] = [one.stock ?? {}, other.stock ?? {}];
   const names = Object.keys({ ...mine, ...theirs });
@@ -150,7 +162,7 @@ export type AskOthers = (known: {
  * Returns a function that asks the other machines about the existing or future world in this folder. It also fetches
  * and stores any code that this machine missed.
  */
-export function askOthers(folder: string): AskOthers {
+export function askOthers(folder: string, note?: (line: string) => void): AskOthers {
   return async ({ found, given, here }) => {
     const topology = found?.topology ?? given;
     if (topology === undefined) return undefined;
@@ -162,6 +174,8 @@ export function askOthers(folder: string): AskOthers {
       await machines.look(JOIN_MS_MAX);
       machines.refuseTooOld();
       const heard = trustedReports(topology, machines.reports);
+      const refusing = topology.nodes.find(({ host }) => machines.whySilent(host) === HUNG_UP);
+      if (heard.size === 0 && refusing !== undefined) note?.(distrustedBy(refusing.host));
       const known = knownWorld({ folder, found, given, keyMark, heard });
       await completeWorldKey(folder, machines, heard);
       // Logs need the code that decided their entries for as long as they exist.
@@ -169,7 +183,8 @@ export function askOthers(folder: string): AskOthers {
       for (const host of isNews ? heard.keys() : []) await fetchCode(folder, machines, host);
       keepSkips(codeFolder(folder), storedSkips(known?.topology ?? topology, [...heard.values()]).decided);
       const digest = known?.published?.own.digest;
-      if (digest === undefined || isCodeKept(folder, digest)) return known;
+      if (digest === undefined || isCodeKept(folder, digest))
+        return known && { ...known, outOfReach: machines.outOfReach };
       throw new StartError(
         'No other machine sends the features that were published in this world: start again in a moment.',
         { mayPass: true },
@@ -178,4 +193,11 @@ export function askOthers(folder: string): AskOthers {
       await apart.close();
     }
   };
+}
+
+function distrustedBy(host: string): string {
+  return (
+    `${host} seems to refuse this machine's certificate, so the nodes here will wait. Run \`bluemarble status\` there. ` +
+    'If this machine was replaced or drained, stop it. It can join again only with an empty folder.\n'
+  );
 }

@@ -127,10 +127,11 @@ export class TemporaryWorld implements LoadedServers {
 }
 
 function refuseExternalServices(file: string): void {
-  const { engines } = Object(readTopologyFile(file)) as { readonly engines?: object | null };
-  if (Object.keys(engines ?? {}).length === 0) return;
+  const fields = Object(readTopologyFile(file)) as Readonly<Record<string, object | null>>;
+  const named = ['engines', 'backup'].filter((field) => Object.keys(fields[field] ?? {}).length > 0);
+  if (named.length === 0) return;
   throw new StartError(
-    `${file} names external services, which may hold your real data. Remove "engines" in a copy, and pass that copy.`,
+    `${file} names external services, which may hold your real data. Remove "${named.join('" and "')}" in a copy, and pass that copy.`,
   );
 }
 

@@ -74,6 +74,12 @@ export class Machines {
     return this.#tooOld.has(host) ? `it ${TOO_OLD}` : this.#silences.get(host)?.why;
   }
 
+  /** These machines store data, and may be running behind a cut. One that refuses the connection has stopped. */
+  get outOfReach(): readonly string[] {
+    const storing = storingHosts(this.#options.topology());
+    return [...this.#silences].flatMap(([host, { why }]) => (storing.has(host) && why !== 'ECONNREFUSED' ? host : []));
+  }
+
   /** The facts about all nodes on other machines. */
   get facts(): readonly NodeFacts[] {
     const { topology, here } = this.#options;

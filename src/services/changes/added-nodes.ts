@@ -10,9 +10,10 @@ import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { nextNodeId } from '../topology/growth.ts';
 import { type NodePlan, OPERATOR_PORT, type Topology } from '../topology/topology.ts';
 import { goalOf, logNamed, plainName, plainNames, withMembers } from './log-members.ts';
-import { changeOf, listed, noSuchNode } from './unfinished-changes.ts';
+import { changeOf, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
 import { ADDED_KINDS, type AddedKind, addedKindOf } from '../../wire/topology/node-kinds.ts';
+import { listed } from '../../base/listed.ts';
 
 /** `null` leaves a setting as it is. */
 interface GatewaySettings {

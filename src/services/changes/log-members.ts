@@ -8,9 +8,10 @@ import { distinct, list, nullable, object, oneOf, type Schema, text } from '../.
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import type { Topology } from '../topology/topology.ts';
 import { COPIES_MAX, COPIES_MIN } from '../topology/topology-rules.ts';
-import { changeOf, confirmedOf, listed, type LogPlan, logsOf, namesOf, noSuchNode } from './unfinished-changes.ts';
+import { changeOf, confirmedOf, type LogPlan, logsOf, namesOf, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
 import { canHold, type NodeKind } from '../../wire/topology/node-kinds.ts';
+import { listed } from '../../base/listed.ts';
 
 export interface SetMembers {
   readonly kind: 'set-members';
@@ -57,6 +58,10 @@ export function goalOf(log: LogPlan): readonly NodeId[] {
   return log.wanted ?? confirmedOf(log);
 }
 
+export function isInEtcd(log: LogPlan): boolean {
+  return 'log' in log && log.log === 'etcd';
+}
+
 export function nodeKindOf(log: LogPlan): NodeKind {
   return 'members' in log ? 'global' : 'region';
 }
@@ -82,7 +87,7 @@ export function membersFault(now: Topology, log: LogPlan, wanted: readonly NodeI
   const most = kind === 'global' ? VOTERS_MAX : COPIES_MAX;
   if (wanted.length < COPIES_MIN || wanted.length > most)
     return `${name} needs ${COPIES_MIN} to ${most} nodes, and would have ${wanted.length}.`;
-  if ('log' in log && log.log === 'etcd') return `The log of ${name} is in etcd, so its members can't change.`;
+  if (isInEtcd(log)) return `The log of ${name} is in etcd, so its members can't change.`;
   const lost = now.nodes.find(({ id }) => now.lost?.includes(id) === true && [...wanted, ...goalOf(log)].includes(id));
   if (lost !== undefined) return `${lost.name} was given up. First run \`bluemarble replace ${lost.name}\`.`;
   for (const node of now.nodes.filter(({ id }) => wanted.includes(id))) {

@@ -5,9 +5,10 @@ import { object, oneOf } from '../../wire/schema.ts';
 import { storeCopies } from '../topology/store-plan.ts';
 import { isSpread, spreadNodes } from '../topology/spread-copies.ts';
 import type { Topology } from '../topology/topology.ts';
-import { goalOf, nodeKindOf, withMembers } from './log-members.ts';
-import { listed, type LogPlan, logsOf, memberChanges } from './unfinished-changes.ts';
+import { isInEtcd, goalOf, nodeKindOf, withMembers } from './log-members.ts';
+import { type LogPlan, logsOf, memberChanges } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
+import { listed } from '../../base/listed.ts';
 
 export interface SpreadLogs {
   readonly kind: 'spread-logs';
@@ -42,5 +43,5 @@ export const spreadLogs: ChangeKind<SpreadLogs> = {
 
 /** A group whose log is in etcd needs no majority, and can't change its members. */
 function crowdedLogs(now: Topology): readonly LogPlan[] {
-  return logsOf(now).filter((log) => !('log' in log && log.log === 'etcd') && !isSpread(now, goalOf(log)));
+  return logsOf(now).filter((log) => !isInEtcd(log) && !isSpread(now, goalOf(log)));
 }

@@ -6,11 +6,10 @@ import { storeHolders } from '../topology/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
 import { invitationClauses } from '../topology/network.ts';
 import { type GroupPlan, nodeName, type NodePlan, type RegionPlan, type Topology } from '../topology/topology.ts';
+import { listed } from '../../base/listed.ts';
 
 export type LogPlan = GroupPlan | RegionPlan;
 
-/** A sentence names this many nodes, and counts the rest. */
-const NAMED_MAX = 12;
 const STORE = 'the store';
 
 /** Returns a clause for each change that isn't finished. */
@@ -112,11 +111,6 @@ export function confirmedOf(log: LogPlan): readonly NodeId[] {
 
 export function namesOf(topology: Topology, ids: readonly NodeId[]): string {
   return listed(ids.map((id) => nodeName(topology, id)));
-}
-
-export function listed(names: readonly string[], max: number = NAMED_MAX): string {
-  const more = names.length - max;
-  return names.slice(0, max).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 export function noSuchNode({ nodes }: Topology, name: string): string {

@@ -11,13 +11,13 @@ import { MAPS_ORIGIN, PLOTS } from '../../world/maps/terrain.ts';
 import { within } from '../../world/space/region-map.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { tilesAround } from './tile-choice.ts';
-import { listed } from './unfinished-changes.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import { freeNodes, usableNodes } from '../topology/free-nodes.ts';
 import { holdersOf, nextLogNumber, tileOwnersOf, zoneName, zonesOf } from '../topology/growth.ts';
 import { featuresNow, featureVersionsOf, type WorldCode } from '../topology/log-rules.ts';
 import type { TakenArea } from '../topology/tile-plans.ts';
 import type { NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
+import { listed } from '../../base/listed.ts';
 
 /** A client notices a silent gateway, reconnects and enters again within this time. */
 export const RETURN_MS_MAX = 20_000;

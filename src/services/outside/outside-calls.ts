@@ -25,7 +25,6 @@ import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
 import { askZones, type Gathering } from '../calls/zone-calls.ts';
-import { listed } from '../changes/unfinished-changes.ts';
 import { isZone, namedRegions } from '../topology/growth.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { countedAgainstLimits, playersIn, shownArgsOf } from './amounts.ts';
@@ -43,6 +42,7 @@ import { NOTE_KEY } from '../../wire/staff/issued-keys.ts';
 import type { IssuedKeys } from './issued-keys.ts';
 import { readOwnedRows } from './owned-rows.ts';
 import { FIND_ROWS, findRows, RESTORE, type RowSearch } from '../../wire/staff/row-search.ts';
+import { listed } from '../../base/listed.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
 const COMMAND_ID = 6;

@@ -68,7 +68,7 @@ export function enginesIn(words: readonly string[]): Readonly<Record<string, str
       if (!enginePurposes.some((known) => known === purpose) || given === '') {
         // What was given may have a password in it.
         throw new InvalidInputError(
-          `An engine is named as DOOR=ADDRESS or DOOR=none, with ${enginePurposes.join(', ')} for DOOR`,
+          `An engine is named as PURPOSE=ADDRESS or PURPOSE=none, with ${enginePurposes.join(', ')} for PURPOSE`,
         );
       }
       // A world that has another one keeps it: its archive says what is wrong, and all else goes on.

@@ -160,7 +160,7 @@ export interface RegionPlan {
   readonly sightMetres?: number;
   /**
    * Where players can appear and own land: on the Earth's `land` (the default), or `everywhere` for a game with its own
-   * topology.
+   * map.
    */
   readonly ground?: 'land' | 'everywhere';
   /** The copies that the region is changing to. Only commands write it. */

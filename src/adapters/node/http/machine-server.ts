@@ -26,6 +26,8 @@ const ANSWER_BYTES_MAX: number = 64 * 1024 * 1024;
 const CONNECTIONS_MAX = 256;
 /** Supervisors ask each other every second: their connections stay. */
 const IDLE_MS_MAX = 30_000;
+/** TLS gives a caller no better sign that the server doesn't trust its authority. */
+export const HUNG_UP = "it hangs up, and may not trust this machine's certificate";
 const JSON_TYPE = 'application/json';
 
 type Shown = Pick<Certificates, 'credentials'>;
@@ -167,8 +169,9 @@ export class MachineCaller {
     });
     call.on('error', (cause) => {
       const code = 'code' in cause ? String(cause.code) : cause.name;
-      const isLate = code === 'ABORT_ERR';
-      resolve({ kind: isLate ? 'silent' : 'nobody', why: isLate ? 'no answer in time' : code });
+      if (code === 'ABORT_ERR') return resolve({ kind: 'silent', why: 'no answer in time' });
+      const isAfterHandshake = (call.socket as TLSSocket | null)?.authorized === true && !call.reusedSocket;
+      resolve({ kind: 'nobody', why: isAfterHandshake ? HUNG_UP : code });
     });
     call.end(JSON.stringify(question));
     return promise;
