@@ -26,6 +26,7 @@ import { failedCopies } from '../status/lone-primaries.ts';
 import type { NodeView, RegionView, WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
+import { shardsOf } from '../../services/topology/homes.ts';
 
 const PROMOTE_MS_MAX = 6_000;
 /** A busy primary may have entries that it hasn't sent when it's fenced. Placement then appoints it again. */
@@ -39,6 +40,13 @@ const ONE_SIDED =
   'Other logs keep the requests and events of lost entries, so their goods may be doubled or lost. ' +
   'Regions log each request that has lost its reply as `request-unanswered`. ' +
   'Check a player with `bluemarble audit player NUMBER`';
+
+/** Returns the warning for a loss in these groups. */
+function lossWarning(topology: Topology, concerned: readonly StrandedGroup[]): string {
+  const shards = shardsOf(topology).map(({ name }) => name);
+  const isShard = shards.length > 1 && concerned.some(({ group }) => shards.includes(group));
+  return isShard ? `${ONE_SIDED}. Trades between shards may stay half done: see docs/operate/runbook.md` : ONE_SIDED;
+}
 
 export interface Promotion {
   readonly region: string;
@@ -256,7 +264,8 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   const others = stranded.filter((each) => each !== wanted && each.silent.every((node) => lost.includes(node)));
   const concerned = [wanted, ...others];
   const names = lost.map(({ name }) => name);
-  const advice = adviceIfFatal(topology, concerned) ?? (acceptLoss ? undefined : adviceOn(names));
+  const advice =
+    adviceIfFatal(topology, concerned) ?? (acceptLoss ? undefined : adviceOn(names, lossWarning(topology, concerned)));
   if (advice !== undefined) return refused(`${concerned.map(lineOf).join('\n')}\n${advice}`);
   if (unsettled !== undefined) return refused(unsettled);
   const elsewhere = world.inHandElsewhere?.();
@@ -327,7 +336,7 @@ async function goOnWithout(
   const next = isDone
     ? `Put new nodes in their places: ${names.map((name) => `\`bluemarble replace ${name}\``).join(', ')}.`
     : 'The group continues as soon as all survivors answer: see `bluemarble status`.';
-  return { done: isDone, text: `${lines.join('\n')}\n${ONE_SIDED}.\n${next}` };
+  return { done: isDone, text: `${lines.join('\n')}\n${lossWarning(topology, concerned)}.\n${next}` };
 }
 
 /** Returns the topology with these nodes marked as lost. `stranded` has all groups without a majority. */
@@ -397,11 +406,11 @@ function lineOf(stranded: StrandedGroup): string {
   return `${group}: ${survivors.length} of ${size} members ${survivors.length === 1 ? 'answers' : 'answer'}; ${restOf(stranded)}`;
 }
 
-function adviceOn(names: readonly string[]): string {
+function adviceOn(names: readonly string[], warning: string): string {
   const [them, are] = [names.join(' and '), names.length === 1 ? 'is' : 'are'];
   return (
     `Nothing is changed. Bring ${names.join(' or ')} back, and nothing is lost. If ${them} ${are} gone for good, add --accept-loss: ` +
-    `what only ${them} had is lost then. ${ONE_SIDED}. First make sure that nobody starts the old machines again.`
+    `what only ${them} had is lost then. ${warning}. First make sure that nobody starts the old machines again.`
   );
 }
 

@@ -77,4 +77,6 @@ test('an accepted loss on either side does not hide a restore', async () => {
   }
   const late = { ...restored, rewind: rewindToBackup(5, 300) };
   assert.equal(started(late, afterLoss(restored, 200))?.rewind?.cause, 'loss', 'a late machine still follows');
+  const released = { ...afterLoss(restored, 200), rewind: { ...rewindByLoss(undefined, 200), id: 'loss-200' } };
+  assert.equal(started(late, released)?.rewind?.id, 'loss-200', 'also if 0.2.0 has accepted the loss');
 });
