@@ -45,7 +45,8 @@ const ONE_SIDED =
 function lossWarning(topology: Topology, concerned: readonly StrandedGroup[]): string {
   const shards = shardsOf(topology).map(({ name }) => name);
   const isShard = shards.length > 1 && concerned.some(({ group }) => shards.includes(group));
-  return isShard ? `${ONE_SIDED}. Trades between shards may stay half done: see docs/operate/runbook.md` : ONE_SIDED;
+  const warning = `A new saga may repeat a lost saga's idempotency key, so check your external services. ${ONE_SIDED}`;
+  return isShard ? `${warning}. Trades between shards may stay half done: see docs/operate/runbook.md` : warning;
 }
 
 export interface Promotion {
