@@ -31,6 +31,8 @@ import { FirstListings } from './same-rows.ts';
 import { shownTo } from '../audit/staff-history.ts';
 import type { World } from '../world-folder.ts';
 
+const REPEAT = 'Repeat it once `bluemarble status` shows no problem.';
+
 type Lacks = Pick<MergedStory, 'silent' | 'missing' | 'expected'>;
 
 interface ExportRequest {
@@ -153,6 +155,9 @@ async function printRows(
 ): Promise<string | undefined> {
   const { groups, regions } = world.topology;
   const listings = new FirstListings(world.topology);
+  // Release 0.2.0 doesn't say what it has taken, and exports must work during an upgrade.
+  const taken = Object.fromEntries(regions.map(({ number }) => [number, Infinity]));
+  const awaitsNothing = { sent: {}, taken, isUnpacking: false };
   let hindrance: string | undefined;
   const read = async (region: string): Promise<Outcome<LogRows>> => {
     const log = region === STORE_AS_LOG ? STORE_NAME : region;
@@ -171,7 +176,7 @@ async function printRows(
       // A row may be missing if it has come after the first page, or left before the last one.
       traffic = page.traffic && { ...(traffic ?? page.traffic), sent: page.traffic.sent };
     } while (from !== null);
-    return done({ rows: [], next: null, traffic });
+    return done({ rows: [], next: null, traffic: traffic ?? awaitsNothing });
   };
   const plans = [...groups, ...regions, { number: STORE, name: STORE_AS_LOG }];
   // A region and its zones are read again while things cross between them.
@@ -180,7 +185,7 @@ async function printRows(
     const ask = (number: number) => read(logs.find((each) => each.number === number)?.log ?? '');
     const [late] = (await lookAt(logs, { ask, clock })).absent;
     if (late !== undefined)
-      return hindrance ?? `Rows are on their way to ${late.log}, so this export is not complete. Repeat it.`;
+      return hindrance ?? `Rows are on their way to ${late.log}, so this export is not complete. ${REPEAT}`;
   }
   return undefined;
 }
@@ -189,7 +194,7 @@ function hindranceAt(log: string, outcome: StaffAnswer): string {
   const incomplete = 'so this export is not complete';
   if (outcome.kind === 'rejected' && outcome.detail !== undefined)
     return `${log} refused, ${incomplete}: ${outcome.detail}. Then repeat the export.`;
-  return `${log} doesn't answer, ${incomplete}. Repeat it once \`bluemarble status\` shows no problem.`;
+  return `${log} doesn't answer, ${incomplete}. ${REPEAT}`;
 }
 
 /** Prints the player's older chat messages from the audit logs of all machines. */

@@ -43,7 +43,7 @@ test('staff read what a world has about a player', async (t) => {
     const [region] = file.topology.regions;
     describe({ regions: [region, { ...region, number: 200, name: 'zone', zoneOf: region.number }] });
     const node = seed.node(REGION);
-    let looksLeft = 1;
+    let [looksLeft, isOldRelease] = [1, false];
     const page = (keys: number[], more: object) => {
       const rows = keys.map((key) => ({ of: 'camp.tents', key, row: {} }));
       return done({ rows, next: null, traffic: { sent: {}, taken: {}, isUnpacking: false, ...more } });
@@ -51,6 +51,7 @@ test('staff read what a world has about a player', async (t) => {
     const call: typeof node.call = async (asked) => {
       if (asked.call === FIND_PERSONAL && asked.region === region.name) return page([1], { sent: { 200: 5 } });
       if (asked.region !== 'zone') return node.call?.(asked) ?? assert.fail();
+      if (isOldRelease) return done({ rows: [], next: null });
       return looksLeft-- > 0 ? page([], {}) : page([2], { taken: { [region.number]: 5 } });
     };
     seed.nodes.set(REGION, { ...node, call });
@@ -61,6 +62,8 @@ test('staff read what a world has about a player', async (t) => {
     );
     looksLeft = Infinity;
     assert.match((await exported()).err, /on their way to zone, so this export is not complete/);
+    isOldRelease = true;
+    assert.equal((await exported()).code, 0);
   });
 
   await t.test('`audit` and `undo` take nothing from an archive with entries that a restore has lost', async () => {
