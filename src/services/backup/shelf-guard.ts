@@ -6,12 +6,13 @@
 import { MOMENT_EVERY_MS } from '../../base/moment.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { boolean, type Infer, integer, list, object, text } from '../../wire/schema.ts';
-import { BackupError, ignoreDamage } from './backup-error.ts';
-import { findEither, indexKey, nodeIndex, type Shelf } from './format.ts';
+import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
+import { findEither, FOLDER_BUNDLES, INDEX_FOLDER, indexKey, nodeIndex, type Shelf } from './format.ts';
 import { endOfShelf } from './node-index.ts';
 
 /** A running original stores another bundle within this time. */
 const WATCH_MS = MOMENT_EVERY_MS;
+export const NEW_TIMELINE_HELP = 'Run `bluemarble backup --stop`, and then `backup --to`.';
 const OVERTAKEN =
   "This node's disk was copied or rolled back. It ships again once most members of `world` vouch for it.";
 
@@ -68,13 +69,13 @@ export class ShelfGuard {
     if (known !== undefined && own === undefined) {
       // A copy must not get around the check by an accepted loss, which begins a timeline.
       const former = await writerOf({ ...shelf, timeline: known.timeline }).catch(ignoreDamage);
-      if (former !== undefined && !covers(known, former)) this.#refuse();
+      if (former !== undefined && !covers(known, former) && !isOlder(former, known)) this.#refuse();
     }
     const found = await writerOf(shelf);
-    if (own !== undefined && found !== undefined && !covers(own, found)) this.#refuse();
+    if (own !== undefined && found !== undefined && !covers(own, found)) this.#refuse(isOlder(found, own));
     if (this.#receipt === undefined) {
-      // A world with a later timeline has swept this one away.
-      if (own?.hasIndex === true && found === undefined) this.#refuse();
+      // Either a world with a later timeline has swept this one away, or the bucket has lost it.
+      if (own?.hasIndex === true && found === undefined) this.#refuse(await isLastTimeline(shelf));
       // The last process's index may still be on its way. An emptied disk has no receipt, and continues the shelf.
       const writers = own?.writers.filter(({ name }, at) => at === 0 || name === found?.name) ?? (found ? [found] : []);
       this.#receipt = { timeline: shelf.timeline, hasIndex: found !== undefined, writers };
@@ -99,7 +100,9 @@ export class ShelfGuard {
     this.#receipt = later;
   }
 
-  #refuse(): never {
+  /** A fault of the bucket must never fence a world. */
+  #refuse(isBucketsFault: boolean = false): never {
+    if (isBucketsFault) throw new BackupError('away', `The bucket has lost uploads. ${NEW_TIMELINE_HELP}`);
     this.isOvertaken = true;
     throw new BackupError('away', OVERTAKEN);
   }
@@ -114,4 +117,14 @@ async function writerOf(shelf: Shelf): Promise<Writer | undefined> {
 
 function covers({ writers }: Receipt, found: Writer): boolean {
   return writers.some(({ name, next }) => name === found.name && next >= found.next);
+}
+
+/** Each writer begins a new folder of bundles, so a rival is never in an earlier one. */
+function isOlder(found: Writer, { writers }: Receipt): boolean {
+  const folderOf = ({ next }: Writer): number => Math.floor(next / FOLDER_BUNDLES);
+  return writers.length > 0 && writers.every((writer) => folderOf(found) < folderOf(writer));
+}
+
+async function isLastTimeline({ bucket, timeline }: Shelf): Promise<boolean> {
+  return valueOf(await bucket.list(INDEX_FOLDER)).every(({ key }) => (key.split('/')[1] ?? '') <= timeline);
 }

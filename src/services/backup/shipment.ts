@@ -9,13 +9,13 @@ import { BaseUploads, type BaseUploadsOptions } from './base-uploads.ts';
 import { BucketJob } from './bucket-job.ts';
 import type { LogTail } from './log-tail.ts';
 import { OpenStretch, type Progress } from './open-stretch.ts';
+import { NEW_TIMELINE_HELP } from './shelf-guard.ts';
 import { ShelfWriter, type ShelfWriterOptions } from './shelf-writer.ts';
 
 /** The logs of a bundle share this, and each may add one more chunk. */
 const BUNDLE_BYTES: number = 4 * 1024 * 1024;
 /** Entries that wait longer count as trouble. */
 const SLOW_MS = 10_000;
-const NEW_TIMELINE_HELP = 'Run `bluemarble backup --stop`, and then `backup --to`.';
 
 export interface ShippingLimits {
   /** A log gets a new base after this time, or after half of the retention. Erased data leaves with the old one. */

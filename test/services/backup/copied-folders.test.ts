@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { mayWrite } from '../../../src/services/backup/backup-id.ts';
+import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { rewindByLoss } from '../../../src/services/topology/rewind.ts';
 import { ShippingNodes } from './shipping-nodes.ts';
 
@@ -98,4 +99,30 @@ test('one rolled-back disk ships again once most members vouch for the world', a
   await nodes.checkSpans(1);
   await nodes.check(nodes.moment);
   assert.deepEqual(nodes.troubles.list(), []);
+});
+
+test('a bucket that goes back or loses its objects fences nobody, and a new timeline repairs it', async () => {
+  for (const isEmptied of [false, true]) {
+    const nodes = await running();
+    const old = isEmptied ? [] : [...nodes.bucket.objects];
+    const restart = (): Promise<void> => ([1, 2, 3].forEach((node) => nodes.start(node)), nodes.pass(4));
+    await restart().then(restart);
+    nodes.bucket.objects.clear();
+    for (const [key, bytes] of old) nodes.bucket.objects.set(key, bytes);
+    await restart();
+    assert.match(nodes.troubles.list()[0]?.text ?? '', /has lost uploads.*Play goes on/);
+    nodes.adopt(withBackup(withBackup(nodes.topology, undefined), nodes.topology.backup));
+    await nodes.pass(8);
+    await nodes.check(nodes.moment);
+  }
+});
+
+test('a copy whose timeline a later one has swept away is fenced', async () => {
+  const nodes = await running();
+  const copy = nodes.copy();
+  nodes.adopt({ ...nodes.topology, rewind: rewindByLoss(undefined, 1) });
+  await nodes.pass(60);
+  assert.ok(!nodes.has(copy.topology.timeline?.id ?? ''));
+  await copy.pass(5);
+  assertFenced(copy);
 });
