@@ -114,7 +114,7 @@ class Studio {
 
   /** Returns a time whose moment has everything so far, once the bucket has that moment. */
   async backedUp(): Promise<string> {
-    const moment = Math.ceil(Date.now() / 1_000) + 1;
+    const moment = 2 * Math.ceil((Date.now() + 1_000) / 2_000);
     await waitUntil('the bucket has the moment', async () => {
       const timelines = await withBackupAt(this.bucket, listBackup);
       return timelines.some(({ spans }) => spans.some(({ to }) => to >= moment));

@@ -3,7 +3,7 @@
 // It needs only the bucket, and writes nothing. Every function throws `BackupError`, and never falls back to an
 // older moment by itself.
 import type { NodeId } from '../../base/id.ts';
-import { momentOfEntry, timeOfMoment } from '../../base/moment.ts';
+import { momentAt, momentOfEntry, timeOfMoment } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
 import type { Entry } from '../../protocols/state-machine.ts';
 import type { Bucket } from '../../runtime/ports.ts';
@@ -81,9 +81,16 @@ export async function listBackup(bucket: Bucket): Promise<readonly Timeline[]> {
 export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}): Promise<WorldCut> {
   const catalogs = ranked(await readCatalogs(bucket), timeline);
   const moment = atMs === undefined ? newestMoment(catalogs) : Math.floor(atMs / timeOfMoment(1));
-  const catalog = catalogs.find(({ spans }) => spans.some(({ from, to }) => from <= moment && moment <= to));
+  const catalog = catalogs.find((each) => hasMoment(each, moment));
   if (catalog === undefined) throw absence(catalogs, moment);
-  const reader = new LogReader();
+  return cutAt(catalog, moment, new LogReader());
+}
+
+function hasMoment({ spans }: Catalog, moment: number): boolean {
+  return spans.some(({ from, to }) => from <= moment && moment <= to);
+}
+
+async function cutAt(catalog: Catalog, moment: number, reader: LogReader): Promise<WorldCut> {
   const serving = (key: string): LinkedStretch | undefined =>
     catalog.logs.get(key)?.find(({ from, last }) => from <= moment && moment <= last.moment);
   const read = async (stretch: LinkedStretch | undefined): Promise<ReadLog> => {
@@ -95,7 +102,12 @@ export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}
       `The backup lacks ${stretch?.name ?? 'that log'} at ${shown(moment)}. ${LIST_HELP}`,
     );
   };
-  const { layout } = await read([...catalog.logs.keys()].map(serving).find((each) => each?.layouts[0] !== undefined));
+  const world = await read([...catalog.logs.keys()].map(serving).find((each) => each?.layouts[0] !== undefined));
+  const { layout, next } = world;
+  // A cut between two markers would keep play from after its time. So the cut moves to a marker, if possible the earlier.
+  const isBetween = momentAt(timeOfMoment(moment)) < moment && next !== undefined && momentOfEntry(next) > moment;
+  const marked = isBetween ? [moment - 1, moment + 1].find((each) => hasMoment(catalog, each)) : undefined;
+  if (marked !== undefined && moment !== catalog.spans.at(-1)?.to) return cutAt(catalog, marked, reader);
   if (layout === undefined) throw new BackupError('damaged', `The backup lacks the topology of ${shown(moment)}.`);
   return {
     timeline: catalog.id,

@@ -210,8 +210,10 @@ export class ShippingNodes {
     return (await listBackup(this.bucket)).at(-1)?.spans ?? [];
   }
 
-  async check(moment: number): Promise<void> {
-    const cut = await findCut(this.bucket, { atMs: timeOfMoment(moment) });
+  async check(wanted: number): Promise<void> {
+    const cut = await findCut(this.bucket, { atMs: timeOfMoment(wanted) });
+    const { moment } = cut;
+    assert.ok(Math.abs(moment - wanted) <= wanted % 2);
     this.economy.check(await cut.read(ECONOMY), moment);
     this.world.check(await cut.read(WORLD), moment);
     const copies = await cut.readStore();

@@ -310,3 +310,12 @@ test('a clock that jumps past the retention leaves half of the history, and a wr
   await nodes.pass(1);
   assert.match(nodes.troubles.list()[0]?.text ?? '', /times are 14\d\d min ahead/);
 });
+
+test('a time between two markers gives the earlier one, so no later play stays', async () => {
+  const nodes = await running();
+  const { moment } = nodes;
+  await nodes.pass(2);
+  const cut = await findCut(nodes.bucket, { atMs: timeOfMoment(moment + 1) });
+  assert.equal(cut.moment, moment);
+  nodes.economy.check(await cut.read(ECONOMY), moment);
+});
