@@ -52,6 +52,7 @@ export type Limit =
   | 'staff-calls'
   | 'case-reports'
   | 'undo-drafts'
+  | 'undo-refunds'
   | 'renewed-keys'
   | 'earlier-names'
   | 'devices'

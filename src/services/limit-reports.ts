@@ -80,6 +80,8 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   appointments: "A region keeps its last 8 changes of primary, and now forgets older ones. The nodes' logs have them",
   'staff-calls': 'The world keeps 300,000 staff calls, and now forgets older ones. The audit log has them',
   'case-reports': 'A case has 100 reports, so a further one was counted without its text. See `bluemarble reports`',
+  'undo-refunds':
+    'An undo moved only a part of a refund, because the player had spent it or holds the most of its kind. See `bluemarble audit player`',
   'undo-drafts':
     'A new undo plan replaced the oldest plan that nobody had approved. Draft that one again if you need it',
   'renewed-keys': 'A key was renewed over 8 times in a day, so the replaced key ended at once. Use the newest key',

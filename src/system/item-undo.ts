@@ -25,11 +25,13 @@ import {
   addLosses,
   type Desk,
   dueLoss,
+  fetchingRefunds,
   giveBack,
   LOSSES_AT_ONCE,
   type LossRow,
   lossesOf,
   PLANS_MAX,
+  refundWithin,
   settle,
   type StackColumn,
   TAKEN_AT_ONCE,
@@ -41,6 +43,7 @@ import {
   undoColumns,
 } from './undo.ts';
 import { isBagNumber } from '../wire/economy/bags.ts';
+import { amountWithin } from '../base/reached-limits.ts';
 
 /** One loss names at most this many kinds of stacks. */
 const KINDS_MAX = 1_000;
@@ -148,7 +151,10 @@ const commands = desk.commandsBy('operator', {
         itemsTaken.find(({ kind }) => ledger.catalogue.isStack(kind));
       if (unfit !== undefined) return reject('unknown-kind', unfit.kind);
       const refund = summed(
-        stacksRefunded.map(({ kind, count }) => ({ kind, count: Math.min(count, ledger.stacks.free(player, kind)) })),
+        stacksRefunded.map(({ kind, count }) => ({
+          kind,
+          count: refundWithin(state, count, ledger.stacks.free(player, kind)),
+        })),
       );
       const comes = { gold: goldTaken, items: itemsTaken.length, stacks: stacksTaken };
       const refused = ledger.bagRefusal(found.holder, comes, { stacks: refund });
@@ -190,21 +196,13 @@ export function itemUndo(catalogue?: Catalogue): Feature {
     commands: { ...former.commands, ...plan.commands },
     queries: { ...former.queries, ...plan.queries },
   };
-  const made = stockFeature('undo', { ...own, '~plan': all }) as Feature;
-  return {
-    ...made,
-    commands: { ...made.commands, giveBack: { ...made.commands['giveBack'], travels: refundOf } },
-  } as Feature;
+  return fetchingRefunds(stockFeature('undo', { ...own, '~plan': all }) as Feature, refundOf);
 }
 
-/** Names the refund that `giveBack` takes back, so that it's fetched from the player's shard. `spends` sees no rows. */
-function refundOf(key: ObjectOf<typeof one>, state?: { readonly reading: Pick<Desk, 'losses'> }): WideTravel {
-  const { player } = key;
-  const row: LossRow | undefined = state?.reading.losses.get(key);
-  if (row === undefined || row.state === 'given-back') return { player };
+function refundOf(row: LossRow): WideTravel {
   const { refund, stacksRefunded = [] } = row;
   const [first, furtherStacks] = [stacksRefunded.slice(0, STAKE_KINDS_MAX), stacksRefunded.slice(STAKE_KINDS_MAX)];
-  return { player, gold: takenShareOf(row, refund), stacks: first, furtherStacks, isAtMost: true };
+  return { gold: takenShareOf(row, refund), stacks: first, furtherStacks, isAtMost: true };
 }
 
 /** Returns the context as the rules of `undo.ts` see it. They pass the further columns of a loss through. */
@@ -244,7 +242,7 @@ function refundStacks(ledger: ItemLedger, row: LossRow): Stacks {
     .map(({ kind, count: whole }) => {
       const paid = stacksRefunded.find((each) => each.kind === kind)?.count ?? 0;
       const room = STACK_MAX - ledger.stacks.free(player, kind) - ledger.stacks.locked(player, kind);
-      return { kind, count: Math.min(room, takenShareOf(row, whole) - paid) };
+      return { kind, count: amountWithin(takenShareOf(row, whole) - paid, room, 'undo-refunds') };
     });
   ledger.stacks.mint(player, summed(due));
   return summed([...stacksRefunded, ...due]);

@@ -7,7 +7,7 @@
 //    taken.
 // 3. Taken goods can be given back once, as exactly the same gold and items.
 // Worlds with a catalogue run `item-undo.ts`, which shares these rules. Only its losses have stacks and properties.
-import { firstWithin, noteLimit } from '../base/reached-limits.ts';
+import { amountWithin, firstWithin, noteLimit } from '../base/reached-limits.ts';
 import {
   call,
   type ContextOf,
@@ -26,6 +26,8 @@ import type { Stacks } from '../wire/economy/goods.ts';
 import { CARRIED_ITEMS_MAX } from '../wire/economy/journeys.ts';
 import { verdicts } from './taint/verdicts.ts';
 import type { Holder, Stake } from '../world/ledger/ledger.ts';
+import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import type { WideTravel } from '../world/shards/transfers.ts';
 
 export const PLANS_MAX = 100;
 /** All plans together hold this many losses. One staff call for each takes some minutes in total. */
@@ -211,7 +213,6 @@ const calls = desk
         takes: one,
         returns: { gold, items },
         refuses: ['not-in-plan', 'nothing-taken', 'not-open', 'too-much-gold', 'too-many-items'],
-        spends: ({ player }) => ({ player }),
       },
       (desk, { plan, player }) => {
         const found = takenLoss(desk, { plan, player });
@@ -259,10 +260,30 @@ const calls = desk
     else plans.update(plan, { forgottenAtMs: now + 1_000 });
   });
 
-export const undo: StockFeature<typeof calls> = stockFeature('undo', calls);
+export const undo: StockFeature<typeof calls> = fetchingRefunds(stockFeature('undo', calls), (row) => ({
+  furtherGold: refundedFor(row),
+}));
 
 export const undoCalls: typeof calls = calls;
 export const undoColumns = { gold, items, numbered, one, planned, loss, text: plan.text } as const;
+
+/** Makes shards without homes fetch the refund that `giveBack` takes back. `spends` can't, because it sees no rows. */
+export function fetchingRefunds<Made extends { readonly commands: object }>(
+  made: Made,
+  refundOf: (row: LossRow) => WideTravel,
+): Made {
+  const travels = (key: LossKey, desk?: { readonly reading: Pick<Desk, 'losses'> }): WideTravel => {
+    const row = desk?.reading.losses.get(key);
+    return { player: key.player, ...(row !== undefined && row.state !== 'given-back' && refundOf(row)) };
+  };
+  const commands = made.commands as Readonly<Record<string, object>>;
+  return { ...made, commands: { ...commands, giveBack: { ...commands['giveBack'], travels } } };
+}
+
+/** Returns as much of a refund as can move, and reports the rest. A try without the player's goods reports nothing. */
+export function refundWithin(desk: Pick<Desk, 'here'>, refund: number, max: number): number {
+  return homeHooksOf(desk)?.isLacking === true ? Math.min(refund, max) : amountWithin(refund, max, 'undo-refunds');
+}
 
 export function addLosses(
   state: Desk,
@@ -323,7 +344,7 @@ export function takenLoss(
 export function giveBack(state: Desk, { row, holder }: HeldLoss): Stake & { readonly plan: number } {
   state.ledger.admit(holder, { gold: row.goldTaken, items: row.itemsTaken });
   // The player gets the items back, so take the refund back.
-  state.ledger.move(holder.gold, state.ledger.mint, Math.min(refundedFor(row), holder.gold.balance));
+  state.ledger.move(holder.gold, state.ledger.mint, refundWithin(state, refundedFor(row), holder.gold.balance));
   change(state, row, { ...withNothingLeft(row), state: 'given-back' });
   return { plan: row.plan, gold: row.goldTaken, items: row.itemsTaken.map(({ id }) => id) };
 }

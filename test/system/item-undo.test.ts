@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, t, world } from 'bluemarble';
 import { worldFeatures } from '../../src/presets/registry.ts';
-import type { ItemsView } from '../../src/wire/economy/goods.ts';
+import { type ItemsView, STACK_MAX } from '../../src/wire/economy/goods.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { ChangingLog } from '../support/changing-log.ts';
+import { takeReachedLimits } from '../../src/base/reached-limits.ts';
+import { timesReached } from '../support/reached-limits.ts';
 
 const IN_LOG = ['holdings', 'holdings-staff', 'undo', '$setup'];
 const featuresOf = (own: readonly Feature[]) => worldFeatures(own).filter(({ name }) => IN_LOG.includes(name));
@@ -32,4 +34,19 @@ test('a plan from before the catalogue takes its rest, and gives back all that i
   assert.deepEqual(log.ask(0, 'undo.giveBack', one), { gold: 100, items: [1, 3], stacks: [] });
   const { gold, items } = log.ask(1, 'holdings.mine') as ItemsView;
   assert.deepEqual([gold, items.map(({ kind }) => kind)], [1_000, ['compass', 'lantern', 'rope']]);
+});
+
+test('a refund beyond the largest stack is reported', () => {
+  const log = new ChangingLog(featuresOf([]), []);
+  log.ask(1, 'holdings.open');
+  log.publish(featuresOf(catalogued));
+  takeReachedLimits();
+  for (const [plan, count] of [STACK_MAX, 1].map((each, at) => [at + 1, each] as const)) {
+    const lost = { gold: 0, items: [plan], stacks: [], refund: 0, stacksRefund: [{ kind: 'gems', count }] };
+    log.ask(0, 'undo.open', { cause: 'a quest', planned: 1 });
+    log.ask(0, 'undo.add', { plan, losses: [{ player: 1, verdict: 'guilty', evidence: '', ...lost }] });
+    log.ask(0, 'undo.approve', { plan, revision: 1, why: 'ticket 9', text: 'Sorry.' });
+    log.ask(0, 'undo.take', { plan, player: 1, goldLeft: 0, itemsLeft: [plan], stacksLeft: [] });
+    assert.equal(timesReached('undo-refunds') > 0, plan === 2);
+  }
 });

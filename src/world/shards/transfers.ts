@@ -179,10 +179,12 @@ function inParts<Item extends Purse['items'][number]>(items: readonly Item[]): r
   return parts.length === 0 ? [[]] : parts;
 }
 
-/** The goods of a stock feature's command that needs more kinds than one stake can name. */
+/** The goods of a stock feature's command that needs more than its `spends` of 0.2.0 has named. */
 export interface WideTravel extends Travel {
   /** Only a revised log fetches these. They must be whole amounts of other kinds than `stacks`. */
   readonly furtherStacks?: Stacks;
+  /** Only a revised log fetches this gold, too. */
+  readonly furtherGold?: number;
 }
 
 /** Whether a command of a service has to wait for what it may spend; its place in the log is its name then. */
@@ -192,9 +194,10 @@ export function waitsForGoods(
   command: Omit<WaitingCommand, 'order' | 'sinceMs'>,
   { order, nowMs: sinceMs, here }: { readonly order: number; readonly nowMs: number; readonly here: Surroundings },
 ): boolean {
-  const { player = 0, gold = 0, items = [], stacks, furtherStacks = NO_STACKS } = wholeIfRevised(travel, here);
+  const named = wholeIfRevised(travel, here);
+  const { player = 0, gold = 0, items = [], stacks, furtherStacks = NO_STACKS, furtherGold = 0 } = named;
   const needed = isRevised(here)
-    ? { player, gold, items, furtherStacks }
+    ? { player, gold: gold + furtherGold, items, furtherStacks }
     : { player, gold: Math.min(gold, GOLD_MAX), items: items.slice(0, CARRIED_ITEMS_MAX) };
   if (!state.fetch({ ...needed, stacks: state.stacksOf({ stacks }) }, commandDue, { order }, undefined)) return false;
   if (furtherStacks.length > 0 && !isRevised(here)) noteLimit('refund-kinds', command.call);

@@ -5,6 +5,8 @@ import { feature, holdings, t, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
+import { undo } from '../../../src/system/undo.ts';
+import type { Feature } from '../../../src/world/feature.ts';
 import type { ItemsView } from '../../../src/wire/economy/goods.ts';
 import { ItemLedger } from '../../../src/world/ledger/item-ledger.ts';
 import { REVISE } from '../../../src/world/revision.ts';
@@ -89,6 +91,32 @@ for (const [title, isRevised, kept] of [
     shards.settle();
     assert.deepEqual([held().stacks.length, held().items.length], [kept, 1]);
     assert.equal(timesReached('refund-kinds') > 0, !isRevised);
+  });
+}
+
+for (const [title, isRevised, kept] of [
+  ['without a catalogue, a give-back of 0.2.0 replays without its refund, and reports that', false, 40],
+  ['without a catalogue, a revised log takes the refund back from another shard', true, 0],
+] as const) {
+  test(title, () => {
+    const shards = new LinkedShards([undo as Feature], unrevisedMachine);
+    if (isRevised) for (const log of shards.logs) log.apply(REVISE);
+    shards.enter(1, SECOND);
+    shards.settle();
+    const held = () => (shards.look(1) as { readonly value: ItemsView }).value;
+    const [{ gold }, items, one] = [held(), held().items.map(({ id }) => id), { plan: 1, player: 1 }];
+    const loss = { player: 1, gold: 0, items, refund: 40, verdict: 'guilty', evidence: '' };
+    shards.hub.serve('undo.open', { cause: 'a forge', planned: 1 });
+    shards.hub.serve('undo.add', { plan: 1, losses: [loss] });
+    shards.hub.serve('undo.approve', { plan: 1, revision: 1, why: 'ticket 9', text: 'Sorry.' });
+    shards.step(1, 'undo.take', { ...one, goldLeft: 0, itemsLeft: items });
+    shards.settle();
+    assert.equal(held().gold, gold + 40);
+    takeReachedLimits();
+    shards.step(2, 'undo.giveBack', one);
+    shards.settle();
+    assert.deepEqual([held().gold, held().items.length], [gold + kept, items.length]);
+    assert.equal(timesReached('undo-refunds') > 0, !isRevised);
   });
 }
 
