@@ -18,6 +18,7 @@ import type { NodeSetting } from '../node-role.ts';
 import { shardsOf } from '../topology/shards.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { arrived, type MemberStep, nextMemberStep } from './member-steps.ts';
+import { completeSanctions } from './shard-sanctions.ts';
 
 const STANDING = { name: `${HOMES}.standing`, shape: homesStanding };
 /** No feature has this query. Only a leader that a majority still follows refuses it. */
@@ -91,7 +92,7 @@ export class GroupChanges implements TaskSource {
     else if (step.kind === 'confirm') await this.#record(plan, arrived);
     else if (step.kind === 'admit')
       await this.#record(plan, (now) => ({ ...now, admitted: [...(now.admitted ?? []), step.node] }));
-    else if (step.kind === 'open-shard' && (await this.#prepareHub(plan)))
+    else if (step.kind === 'open-shard' && (await this.#mayOpen(plan)))
       await this.#record(plan, ({ isOpening: _, ...now }) => now);
   }
 
@@ -105,7 +106,11 @@ export class GroupChanges implements TaskSource {
       ports.logger.log('warn', 'step-not-recorded', { group: plan.name, why: result.sentence });
   }
 
-  /** Tells the hub's rules by an entry that there are other shards. Returns whether the shard may get players. */
+  async #mayOpen(plan: GroupPlan): Promise<boolean> {
+    return (await this.#prepareHub(plan)) && completeSanctions(this.#route, this.#setting.topology, plan.number);
+  }
+
+  /** Tells the hub's rules by an entry that there are other shards. Returns whether the hub is ready for them. */
   async #prepareHub({ homes }: GroupPlan): Promise<boolean> {
     const group = shardsOf(this.#setting.topology)[0]?.number ?? 0;
     const marked = await askService(this.#route, { group, mode: 'command' }, JOIN, HUB_MARK);
@@ -121,6 +126,8 @@ export class GroupChanges implements TaskSource {
       const { name, members } = step.shard;
       return `${name} hasn't opened, so it gets no players. It needs ${namesOf(members).join(', ')}. Find the one that is down with \`bluemarble status\`, and start or replace it`;
     }
+    if (step.kind === 'open-shard')
+      return `${group} hasn't opened. It still copies the bans and holds, or a group that it needs doesn't answer. See \`bluemarble status\``;
     const names = namesOf(step.kind === 'wait' ? step.nodes : []);
     if (names.length === 0)
       return `${group} can't finish its change, because a group that it needs doesn't answer. Find it with \`bluemarble status\``;

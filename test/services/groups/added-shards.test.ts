@@ -10,7 +10,7 @@ import { shardIn } from '../../../src/services/gateway/token.ts';
 import { withShardAdded, withShards } from '../../../src/services/topology/shards.ts';
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
-import { encodeQuery, serviceCommand } from '../../../src/wire/calls/command.ts';
+import { encodeQuery, serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
 import { HUB_MARK } from '../../../src/wire/economy/journeys.ts';
 import { integer, nothing } from '../../../src/wire/schema.ts';
 import { shape } from '../../../src/wire/calls/call-shape.ts';
@@ -23,6 +23,8 @@ import { hubMark } from '../../../src/world/shards/hub-mark.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { type TradingWorld, tradingWorld } from '../../support/trading-world.ts';
 import { HOMES_AUDIT, type HomesAudit } from '../../../src/wire/economy/homes.ts';
+import { REGION } from '../../support/seed-world.ts';
+import { SANCTIONS_AT_ONCE, sanctionsKnown } from '../../../src/wire/staff/sanction-calls.ts';
 
 const SEED = withAllFeatures(seedTopology({ world: 'seed' }), []);
 const HUB = 2;
@@ -108,6 +110,20 @@ test('a world with one shard gets a second one, and a gift from before is not ma
   );
   await world.trade();
   await assertBalanced(world);
+});
+
+test('a new shard opens only once it has the newest sanction', async () => {
+  const world = await tradingWorld(0, SEED);
+  for (let at = 0; at <= SANCTIONS_AT_ONCE; at++)
+    await world.operate(REGION, { call: 'moderation.close', args: { call: `shop.buy${at}`, reason: 'A check.' } });
+  const knownIn = (log: string): number => {
+    const replies = [...world.nodes.values()].flatMap((node) => node.read?.(log, serviceQuery(sanctionsKnown, {})) ?? []);
+    return Math.max(...replies.map((reply) => serviceValue(sanctionsKnown, reply)?.upTo ?? 0));
+  };
+  await addShards(world, 2);
+  await world.until('the shard opens', () => world.groupPlan('economy-2').isOpening === undefined, 2);
+  assert.ok(knownIn('economy') > 0);
+  assert.equal(knownIn('economy-2'), knownIn('economy'));
 });
 
 test("a shard that doesn't run gets no players, and the hub says so", { skip: untilNight }, async () => {

@@ -1,0 +1,28 @@
+// Keeps a new shard closed until it knows all bans and holds. Otherwise a held player could trade there.
+//
+// `group-changes.ts` asks before it opens the shard. `sanctions-outbox.ts` sends the list, which may take minutes.
+import {
+  decidedSanctions,
+  learnSanctions,
+  MODERATION,
+  SANCTIONS_AT_ONCE,
+  sanctionsKnown,
+} from '../../wire/staff/sanction-calls.ts';
+import { askService } from '../calls/ask-service.ts';
+import type { AskingRoute } from '../calls/group-calls.ts';
+import type { Topology } from '../topology/topology.ts';
+
+/** Returns whether the shard has all sanctions now. It sends the last page itself, because new ones may keep coming. */
+export async function completeSanctions(route: AskingRoute, { groups }: Topology, shard: number): Promise<boolean> {
+  const source = groups.find(({ features }) => features.includes(MODERATION))?.number;
+  if (source === undefined) return true;
+  // A log rejects these queries if a studio's features have taken their names. Such a world has no sanctions.
+  const known = await askService(route, { group: shard, mode: 'query' }, sanctionsKnown, {});
+  if (known.kind !== 'done') return known.kind === 'rejected';
+  const rest = await askService(route, { group: source, mode: 'query' }, decidedSanctions, { after: known.value.upTo });
+  if (rest.kind !== 'done') return rest.kind === 'rejected';
+  const { list } = rest.value;
+  if (list.length === 0) return true;
+  const learned = await askService(route, { group: shard, mode: 'command' }, learnSanctions, { list });
+  return learned.kind === 'done' && list.length < SANCTIONS_AT_ONCE;
+}
