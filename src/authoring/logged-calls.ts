@@ -49,6 +49,7 @@ import { AWAITS_REPLY } from '../wire/events/requests.ts';
 import { runCostly, withCost } from './region-goods/costs.ts';
 import { bagRefusalsOf, listsGoods } from './region-goods/region-part.ts';
 import { readerOf } from './event-schema.ts';
+import { withoutBags } from '../wire/economy/bags.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
 /** How many due rows one entry of the log sees to: the next entry goes on. */
@@ -64,6 +65,8 @@ export interface Described {
   readonly names: Names;
   /** The features that take an event of this one. */
   readonly takersOf: (event: string) => readonly Taker[];
+  /** Some table of the world has a bag. */
+  readonly isAmongBags?: boolean;
   /** Absent in a world without requests. */
   readonly requests?: Requests | undefined;
   /** What its state has for features that are written by hand. */
@@ -117,7 +120,7 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   const by = plan.callers[call] ?? 'player';
   const mayAsk = requests !== undefined && plan.guarantee === 'regional' && by === 'player';
   const asking = mayAsk ? applyAsking({ requests, feature, command: call, run, options }) : undefined;
-  const bare = command(by, shapeOf(run), asking ?? apply);
+  const bare = command(by, shapeFor(o, by, run), asking ?? apply);
   const ofBags = run.answered === undefined ? [] : bagRefusalsOf(plan);
   const made = ofBags.length === 0 ? bare : { ...bare, refusals: [...new Set([...bare.refusals, ...ofBags])] };
   const plainCommand = lookingCommand(
@@ -132,7 +135,14 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   return asDescribed(run, brought);
 }
 
-export function queryOf({ name: feature, plan }: Described, call: string, run: Run): Query<FeatureState> {
+function shapeFor({ isAmongBags }: Described, by: Command['by'], run: Run): ReturnType<typeof shapeOf> {
+  const shape = shapeOf(run);
+  const mayNameBags = isAmongBags === true && by === 'player' && run.args !== undefined;
+  return mayNameBags ? { ...shape, args: withoutBags(shape.args) } : shape;
+}
+
+export function queryOf(o: Described, call: string, run: Run): Query<FeatureState> {
+  const { name: feature, plan } = o;
   const name = `${feature}.${call}`;
   const by = plan.callers[call] ?? 'player';
   const isOutside = by === 'player' ? outsideTest(feature, plan) : undefined;
@@ -154,7 +164,7 @@ export function queryOf({ name: feature, plan }: Described, call: string, run: R
       ),
     );
   };
-  const described = asDescribed(run, query(by, shapeOf(run), read));
+  const described = asDescribed(run, query(by, shapeFor(o, by, run), read));
   return isOutside === undefined ? described : withNotHere(described);
 }
 

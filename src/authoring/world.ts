@@ -32,6 +32,7 @@ import { changedFeatures } from './changed/changed-feature.ts';
 import { regionGoodsFeatures } from './region-goods/region-goods.ts';
 import { effectsOf, withOutcomeHandlers } from './effects/effect-rules.ts';
 import { effectsFeature } from './effects/effects-feature.ts';
+import { hasBags } from './region-goods/region-part.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -82,12 +83,12 @@ function worldFrom(features: Features, options: unknown, others: readonly Featur
   const { copies, senders } = mirrorFeatures(features, names);
   const maps = worldMapsOf(features);
   const effects = effectsOf(features);
-  const whole = { features, names, requests, maps };
+  const whole = { features, names, requests, maps, isAmongBags: Object.values(features).some(hasBags) };
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
   all.push(...Object.entries(features).flatMap(([name, each]) => changedFeatures(describedIn(name, each, whole))));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
   if (effects.size > 0) all.push(effectsFeature(effects) as Feature);
-  if (all.some(({ bags }) => bags !== undefined)) all.push(bagStaff());
+  if (whole.isAmongBags) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);
   const added = [...visitFeatures(plans, maps !== undefined), ...(maps === undefined ? [] : [plotsOf(maps, whole)])];
   const goods = regionGoodsFeatures(
@@ -100,6 +101,7 @@ function worldFrom(features: Features, options: unknown, others: readonly Featur
 interface WholeWorld extends Pick<Described, 'names' | 'requests'> {
   readonly features: Features;
   readonly maps: WorldMaps | undefined;
+  readonly isAmongBags: boolean;
 }
 
 function plotsOf(maps: WorldMaps, o: WholeWorld): Feature {
@@ -152,7 +154,8 @@ function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld
       return handler ? [{ name: taker, guarantee, isOnMaps: o.maps !== undefined, owner: handler.owner }] : [];
     });
   const placed = o.maps !== undefined && plan.guarantee === 'regional' ? { ...plan, maps: o.maps } : plan;
-  return { name, plan: withOutcomeHandlers(name, placed, o.features), names: o.names, requests: o.requests, takersOf };
+  const { names, requests, isAmongBags } = o;
+  return { name, plan: withOutcomeHandlers(name, placed, o.features), names, requests, isAmongBags, takersOf };
 }
 
 /** A client has its own `session` and `position`, and `await` would call a `then`. */

@@ -33,9 +33,9 @@ export interface DrawingEntry {
   readonly secret: Uint8Array | undefined;
 }
 
-/** Of a log that nobody gives a secret: tests, and tools that replay. */
 /** A seed's name may hold a call's arguments. A longer one is hashed once, and not for each draw. */
 const NAME_MAX = 512;
+/** Tests, and tools that replay, give their logs no secret. */
 const NO_SECRET: Uint8Array = new Uint8Array(KEY_BYTES);
 
 /** Work that may run several times, or in several logs, draws the same numbers from the same seed. */
@@ -44,10 +44,12 @@ export interface Seed {
   readonly secret: Uint8Array | undefined;
   /** No other work has this name. */
   readonly name: string;
+  /** Hears of each draw, also of one that is undone later. */
+  readonly onDraw?: (() => void) | undefined;
 }
 
 export class EntryChance implements Chance {
-  #entry: DrawingEntry;
+  #entry: DrawingEntry & Pick<Seed, 'onDraw'>;
   #scope: string;
   /** How often it was asked. Who undoes what has drawn sets it back, as if that had never been. */
   drawn = 0;
@@ -59,9 +61,9 @@ export class EntryChance implements Chance {
   }
 
   /** Runs work whose draws depend on the seed alone. The entry's own draws continue afterwards. */
-  seeded<Result>({ secret, name }: Seed, work: () => Result): Result {
+  seeded<Result>({ secret, name, onDraw }: Seed, work: () => Result): Result {
     const [entry, scope, drawn] = [this.#entry, this.#scope, this.drawn];
-    [this.#entry, this.#scope, this.drawn] = [{ index: 0, timeMs: 0, secret }, name, 0];
+    [this.#entry, this.#scope, this.drawn] = [{ index: 0, timeMs: 0, secret, onDraw }, name, 0];
     try {
       return work();
     } finally {
@@ -87,7 +89,8 @@ export class EntryChance implements Chance {
 
   /** 53 bits. */
   #draw(): number {
-    const { index, timeMs, secret = NO_SECRET } = this.#entry;
+    const { index, timeMs, secret = NO_SECRET, onDraw } = this.#entry;
+    onDraw?.();
     if (this.#scope.length > NAME_MAX) {
       const digest = keyedHash(secret, new ByteWriter().text(this.#scope).finish());
       this.#scope = `digest ${digest.high} ${digest.low}`;

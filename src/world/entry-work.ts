@@ -51,6 +51,7 @@ import { isAllowed, isForOthers, refusalBySanctions } from './command-rights.ts'
 import { finish, applyCall } from './budgeted-calls.ts';
 import { StepSanctions } from './step-sanctions.ts';
 import type { WantedRules } from './hand-written-bytes.ts';
+import { HOLDINGS } from './homes/home-features.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -81,7 +82,6 @@ export interface EntryWorkOptions {
   readonly homes: HomeHolder;
 }
 
-const HOLDINGS = 'holdings';
 const OPEN_HOLDINGS = 'holdings.open';
 const NO_REPLY: Uint8Array = new Uint8Array(0);
 const NO_COMMAND = { player: 0, session: 0, number: 0 } as const;
@@ -134,6 +134,7 @@ export class EntryWork {
     emitSurely: (event, args, to) =>
       invariant(this.#put(event, args, { to, keep: 'always', isAnswer: true }), 'an answer always finds room'),
     mark: () => this.#marks.mark().takeBack,
+    changed: () => this.#scope?.changeCount ?? 0,
     failed: (at, cause) => {
       if (this.#isAgain) return;
       if (this.#o.homes.hooks?.isLacking !== true) this.#o.failed({ log: this.#o.here.name, at, cause });
@@ -156,7 +157,6 @@ export class EntryWork {
       this.#isAgain ? undefined : this.#o.faults().callFailed(command, this.#step?.timeMs ?? 0),
     seeded: (seed, run) => this.#chanceOf(this.#step as Step).seeded(seed, run),
     decided: () => this.#marks.decidedWithin,
-    changed: () => this.#scope?.changeCount ?? 0,
     timePassed: () => this.effects.attribution.timePassed(this.#moved()),
   };
 

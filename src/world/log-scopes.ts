@@ -141,8 +141,8 @@ function stepOf(entry: Step, isAsked: boolean, edits: readonly RowEdit[]): Step 
 function setsOf(parts: readonly RunningFeature[]): readonly ReadonlySet<RunningFeature>[] {
   const sets: Set<RunningFeature>[] = [];
   const features = parts.map(({ feature }) => feature);
-  const zoned = [...withZones(features), ...withHomes(features)];
-  const areMoved = (...both: readonly Feature[]): boolean => both.every((feature) => zoned.includes(feature));
+  const moved = [...withZones(features), ...withHomes(features)];
+  const areMoved = (...both: readonly Feature[]): boolean => both.every((feature) => moved.includes(feature));
   for (const part of parts) {
     const met = sets.filter((set) =>
       [...set].some((other) => touches(part.feature, other.feature) || areMoved(part.feature, other.feature)),

@@ -35,6 +35,8 @@ export interface NestedCommandContext extends CommandId {
    * items, pushes, events. So several events go or none: where one finds no room, what came before it is taken back.
    */
   mark(): () => void;
+  /** Returns how many rows the entry has changed. */
+  changed(): number;
   /** Has the node report what threw; the entry goes on. */
   failed(at: string, cause: unknown): void;
   /** Why a player's gold and items may not go to others now. */
@@ -59,6 +61,7 @@ export function nestedContext(
     undo: means.undo,
     emitSurely: means.emitSurely,
     mark: means.mark,
+    changed: means.changed,
     failed: means.failed,
     restrictionOf: means.restrictionOf,
     commandsNamed: means.commandsNamed,

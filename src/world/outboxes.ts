@@ -23,6 +23,7 @@ import {
 import type { Keep } from './feature.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 import { UndoableMap } from './undoable-map.ts';
+import { serialAfter, serialMs } from './serials.ts';
 
 /** Some minutes of busy crafting, while the economy is away. */
 export const ALWAYS_EVENTS_MAX = 4_096;
@@ -30,8 +31,6 @@ export const ALWAYS_EVENTS_MAX = 4_096;
 export const ANSWERED_EVENTS_MAX: number = 2 * ALWAYS_EVENTS_MAX;
 /** As many as the histories of a region's channels can show, and room for a burst. */
 export const LATEST_EVENTS_MAX = 512;
-/** Numbers per millisecond of the log's time: exact in a double until the year 2240. */
-const NUMBERS_PER_MS = 1_024;
 /** What a batch spends on each event besides its body. */
 const NUMBER_BYTES = 16;
 
@@ -74,7 +73,7 @@ export class Outboxes {
     const isCrowded = keep === 'latest' && box.latest.size >= LATEST_EVENTS_MAX;
     if (isCrowded) noteLimit('latest-events');
     const waiting = isCrowded ? box.latest.without(1) : box[keep];
-    const lastNumber = Math.max(box.lastNumber + 1, nowMs * NUMBERS_PER_MS);
+    const lastNumber = serialAfter(box.lastNumber, nowMs);
     const event: Pending = { number: lastNumber, body, keep, order };
     this.#boxes.set(to, { ...box, lastNumber, [keep]: waiting.with(event) });
     return true;
@@ -93,13 +92,13 @@ export class Outboxes {
 
   /** Returns when the last event for this log was emitted, or 0. */
   lastMs(to: number): number {
-    return Math.floor(this.lastNumber(to) / NUMBERS_PER_MS);
+    return serialMs(this.lastNumber(to));
   }
 
   /** Returns whether an event that must arrive has waited for this log since this time. */
   waitsSince(to: number, sinceMs: number): boolean {
     const { always } = this.#boxes.get(to) ?? EMPTY;
-    return always.size > 0 && (always.at(0) as Pending).number < (sinceMs + 1) * NUMBERS_PER_MS;
+    return always.size > 0 && serialMs((always.at(0) as Pending).number) <= sinceMs;
   }
 
   /** Lists the events that must arrive, and that this log still lacks if it has taken all up to `upTo`. */

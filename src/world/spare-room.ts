@@ -1,7 +1,7 @@
 // Says whether an outbox has room for events that can wait in a table, such as news that a later event replaces.
 //
 // The features that `world()` adds ask here. Their events then never fill the queue that players' calls need.
-import { EVENTS, type EventState } from './events.ts';
+import { eventStateIn } from './events.ts';
 import type { EntryContext } from './feature.ts';
 import { runningFeaturesOf } from './log-features.ts';
 import { ALWAYS_EVENTS_MAX } from './outboxes.ts';
@@ -11,8 +11,5 @@ const SPARE_EVENTS_MAX: number = ALWAYS_EVENTS_MAX / 4;
 export const NO_ROOM_MS = 1_000;
 
 export function hasSpareRoom(context: Pick<EntryContext, 'here'>, to: number): boolean {
-  const events = runningFeaturesOf(context).findLast(({ feature }) => feature.name === EVENTS)?.state as
-    | EventState
-    | undefined;
-  return events?.outboxes.hasRoom(to, SPARE_EVENTS_MAX) === true;
+  return eventStateIn(runningFeaturesOf(context))?.outboxes.hasRoom(to, SPARE_EVENTS_MAX) === true;
 }

@@ -34,7 +34,7 @@ interface TopologyState {
   readonly parts: Map<string, StoredPart>;
   /** The revision of the last whole topology. */
   wholeAt: number;
-  /** The parts of whole maps that wait for their last pages. Several nodes may write different revisions at once. */
+  /** These parts wait for their topology's last page. Several nodes may write different revisions at once. */
   readonly staged: Map<string, StoredPart>;
   /** The current entry's rows for the audit log. They aren't saved. */
   readonly noted: Fact[];

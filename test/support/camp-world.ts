@@ -35,7 +35,7 @@ export const campOf = (price = 5) =>
       chop: takes({ count: t.int }, ({ goods, player }, { count }) =>
         goods.give(player, 'wood', { count }).reportTo('chopped', { player }),
       ),
-      pack: ({ goods, packs, player }) => goods.give(packs.put({ player }).bag, 'wood'),
+      pack: ({ goods, packs, player }) => goods.give(packs.put({ player }).bag, 'wood').reportTo('chopped', { player }),
       die: takes({ place: t.place }, ({ chests, goods, player, now }, { place }) => {
         const corpse = chests.insert({ place, rotsAt: now + ROT_MS });
         goods.move(player, corpse.bag, 'all', { endOffers: true });

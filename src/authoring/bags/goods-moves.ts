@@ -125,6 +125,6 @@ export function endOffers(tools: Tools, player: Owner, options: MoveOptions | un
 function mustHaveHomes({ ledger, call }: Tools): void {
   if (ledger.guard !== undefined || !hasOtherShards(runningFeaturesOf(call), call.here)) return;
   throw new InvalidInputError(
-    "bags and move() need shards with homes, and this world's shards have none yet: see docs/scale/shards.md",
+    "bags and move() need shards with homes, and this world's shards have none yet: see docs/upgrade/older-shards.md",
   );
 }

@@ -31,13 +31,12 @@ import type { Table } from '../../world/tables/table.ts';
 import type { Sender } from './mirror-source.ts';
 import { homeHooksOf } from '../../world/homes/home-hooks.ts';
 import type { SlotPart } from '../../world/homes/slot-part.ts';
+import { serialAfter } from '../../world/serials.ts';
 
 /** A player who can't be sent now waits this long. An absent region thus costs few entries. */
 const WAIT_MS = 3_000;
 /** An event spends this much on each player besides their JSON. */
 const PLAYER_BYTES = 12;
-/** Versions for each millisecond of the log's time. They stay exact integers until the year 2240. */
-const VERSIONS_PER_MS = 1_024;
 /** No world has more logs. */
 const REGIONS_MAX = 1_000;
 
@@ -189,7 +188,7 @@ function sendRows(state: State, region: number, marked: readonly Owed[], context
     return content === undefined || digestOf(content) === row.digest ? [] : [{ player: row.player, ...content }];
   });
   if (news.length === 0) return true;
-  const version = Math.max(lastVersion(state) + 1, context.nowMs * VERSIONS_PER_MS);
+  const version = serialAfter(lastVersion(state), context.nowMs);
   state.versions.put({ id: 0, last: version });
   for (const { player, isTooLarge } of news)
     if (isTooLarge) nestedContextOf(context).failed(state.name, tooLarge(player));

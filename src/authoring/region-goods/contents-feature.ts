@@ -24,11 +24,11 @@ import { createTable } from '../../world/tables/of-tables.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { readItems } from '../item-holdings.ts';
 import { homeHooksOf } from '../../world/homes/home-hooks.ts';
+import { serialAfter } from '../../world/serials.ts';
 
 /** News that nobody waits for is tried again after this time, while the region's outbox is full. */
 const WAIT_MS = 3_000;
 const NEWS_PER_ENTRY_MAX = 256;
-const VERSIONS_PER_MS = 1_024;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const HIDDEN = { told: [], isFrozen: false } as const;
@@ -37,6 +37,7 @@ const HIDDEN = { told: [], isFrozen: false } as const;
 function create(needed: NeededStates) {
   const ledger = itemLedgerOf(needed);
   const { undoLog } = ledger;
+  // A row with `finished` orders has an `atMs` of 0, and goes out in its own entry. Any other row is news.
   const columns = { bag: count, log: count, finished: count, atMs: count };
   const owed = createTable(
     { ...HIDDEN, name: 'owed', columns, key: ['bag', 'log'], by: ['bag'], ordered: ['atMs'] },
@@ -124,10 +125,8 @@ function sendOwed(state: Contents, context: EntryContext): void {
       owed.put({ ...row, atMs: nowMs + WAIT_MS });
       continue;
     }
-    const { last: version } = versions.put({
-      id: 0,
-      last: Math.max((versions.get(0)?.last ?? 0) + 1, nowMs * VERSIONS_PER_MS),
-    });
+    const version = serialAfter(versions.get(0)?.last ?? 0, nowMs);
+    versions.put({ id: 0, last: version });
     const pieces = piecesOf(state.ledger, bag);
     for (const [at, json] of pieces.entries())
       emitSurely(contentsSent, { bag, version, finished: at === 0 ? finished : 0, at, of: pieces.length, json }, log);

@@ -85,6 +85,7 @@ function takeOutcome(
   const rule = rules.find(({ feature, name }) => feature === part?.feature.name && name === report?.name);
   state.zoned.follow(context);
   if (rule === undefined || report === null) {
+    // The search sends the outcome to the bag's zone, behind the bag's contents.
     for (const bag of sent.bags.slice(0, 1)) state.find(bag);
   } else {
     const { name, run, options } = rule;

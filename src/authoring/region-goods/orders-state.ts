@@ -111,8 +111,12 @@ export class OrdersState {
   /** Pieces that follow a row through zones may come in any order. */
   store({ bag, version, finished, at, of, json }: ContentsPiece): void {
     const copy = this.find(bag);
-    // A report also takes a bag off the economy's list, once staff have emptied it.
-    if (copy === undefined) return void ((json !== '' || finished === 0) && at === 0 && this.review(bag, true));
+    if (copy === undefined) {
+      // A report also takes a bag off the economy's list, once staff have emptied it.
+      const isEmptiedByOrder = json === '' && finished > 0;
+      if (at === 0 && !isEmptiedByOrder) this.review(bag, true);
+      return;
+    }
     const openOrders = Math.max(0, copy.openOrders - finished);
     if (version < copy.version) return void this.copies.update(bag, { openOrders });
     const pieces = [...(version === copy.version ? copy.pieces : []), { at, json }];

@@ -1,7 +1,8 @@
 // Collects the orders of a regional rule, and sends them when the rule has succeeded.
 //
 // `region-part.ts` gives one to the call of each feature that lists the goods.
-// The rule's changes and its orders belong to one entry. So all of them happen, or none.
+// 1. The rule's changes and its orders belong to one entry. So the log keeps both, or neither.
+// 2. A player gets an order's refusal only if the rule has changed nothing else, or hears of the refusal first.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
@@ -21,6 +22,7 @@ import type { ItemStake } from '../item-holdings.ts';
 import { wholeStake } from '../ledger-holdings.ts';
 import type { OrderedWork } from './order-types.ts';
 import { type OrdersState, sendToEconomy } from './orders-state.ts';
+import { nestedContextOf } from '../../world/nested-context.ts';
 
 /** A rule with more orders might never find room in the outbox. */
 const RULE_ORDERS_MAX = 1_024;
@@ -33,18 +35,21 @@ interface Placed {
 
 export class RuleOrders implements SentAtEnd {
   isAwaited = false;
-  readonly state: OrdersState;
+  readonly #state: OrdersState;
   readonly #call: Call;
   /** Lists the orders under the objects that the rule got for them. */
   readonly #placed = new Map<unknown, Placed>();
+  /** The entry had changed this many rows before the rule. */
+  #changedBefore = 0;
 
   constructor(state: OrdersState, call: Call) {
-    this.state = state;
+    this.#state = state;
     this.#call = call;
   }
 
   begin(): void {
     this.isAwaited = false;
+    this.#changedBefore = nestedContextOf(this.#call.entry).changed();
     if (this.#placed.size > 0) this.#placed.clear();
   }
 
@@ -71,16 +76,18 @@ export class RuleOrders implements SentAtEnd {
   }
 
   send(result: unknown, options: RuleOptions): Decision<never> | undefined {
+    if (this.#placed.size === 0) return undefined;
     const { entry } = this.#call;
+    const by = callerOf(entry, options);
+    if (options.hasCaller === true) this.#mustBeRefusable(result, by);
     for (const [order, { work, json, report }] of this.#placed) {
       const bags = [...new Set(ownersIn(work).filter(isBag).map(bagNumber))];
       const isEmptying = work.kind === 'take' && work.stake === 'all';
       for (const bag of bags) {
-        const copy = this.state.find(bag);
+        const copy = this.#state.find(bag);
         if (copy === undefined) return rejected('no-such-bag', 'no row of this region has the bag');
-        this.state.copies.update(bag, { openOrders: copy.openOrders + 1, isEmptying });
+        this.#state.copies.update(bag, { openOrders: copy.openOrders + 1, isEmptying });
       }
-      const by = callerOf(entry, options);
       const isAwaited = order === result && by.player > 0;
       const sent = {
         by,
@@ -94,6 +101,22 @@ export class RuleOrders implements SentAtEnd {
       if (!sendToEconomy(ordered, sent, entry)) this.#call.isCrowded = true;
     }
     return undefined;
+  }
+
+  /** Throws unless the economy's refusal of a returned order would be a true answer to the command. */
+  #mustBeRefusable(result: unknown, { call, player }: Caller): void {
+    const returned = this.#placed.get(result);
+    if (returned === undefined || returned.report !== undefined) return;
+    if (player === 0) {
+      throw new InvalidInputError(
+        `${call} returns an order, but only a player can wait for one: add .reportTo(name), or use a linearizable feature`,
+      );
+    }
+    if (this.#placed.size === 1 && nestedContextOf(this.#call.entry).changed() === this.#changedBefore) return;
+    throw new InvalidInputError(
+      `${call} returns an order, whose refusal wouldn't undo the rule's other changes: ` +
+        'take a price with costs, or add .reportTo(name) and undo them in .reported(name, …)',
+    );
   }
 }
 

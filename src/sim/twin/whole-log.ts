@@ -133,6 +133,7 @@ export class WholeLog {
       emitSurely: ignore,
       failed: ignore,
       commandsNamed: () => [],
+      changed: () => this.#undoLogs.reduce((sum, { size }) => sum + size, 0),
       restrictionOf: (owner) => this.#left.restrictions.get(owner),
       mark: () => {
         const marks = this.#undoLogs.map((log) => log.mark());

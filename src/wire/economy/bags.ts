@@ -18,7 +18,8 @@ export const FIRST_BAG: number = 2 ** 52;
 /** Each log numbers its bags in a span of this size. It has room for each Unix millisecond until the year 2109. */
 export const BAG_SPAN: number = 2 ** 42;
 const END_OF_BAGS: number = FIRST_BAG + (LOG_NUMBER_MAX + 1) * BAG_SPAN;
-const BAG = /^bag:\d{16}:[1-9]\d{0,3}$/;
+const BAG_IN_TEXT = /bag:\d{16}:[1-9]\d{0,3}/;
+const BAG = new RegExp(`^${BAG_IN_TEXT.source}$`);
 
 /** A rule gets this refusal if it deletes a row whose bag holds goods. */
 export const BAG_NOT_EMPTY = 'bag-not-empty';
@@ -73,10 +74,21 @@ export const bagSchema = text(22, 25, BAG, 'a bag') as Schema<string> as Schema<
 export function bagColumn(size: number): Column<Bag, 'bag'> {
   if (!Number.isInteger(size) || size < 1 || size > HELD_ITEMS_MAX)
     throw new InvalidInputError(`a bag has 1 to ${HELD_ITEMS_MAX} places, and not ${size}: write goods.bag(24)`);
-  const parse = (_input: unknown, path: string): never => {
-    throw new InvalidInputError(`${path} is a bag, which no caller may name: take the key of its row instead`);
-  };
+  const parse = (_input: unknown, path: string): never => refuseBag(path);
   return column({ ...bagSchema, parse }, { kept: bagSchema, traits: ['bag'], bagSize: size });
+}
+
+/** Returns a schema of arguments that refuses a bag in any text. Node runs a rule even if its types are wrong. */
+export function withoutBags<Args>(schema: Schema<Args>): Schema<Args> {
+  const parse = (input: unknown, path: string): Args => {
+    const args = schema.parse(input, path);
+    return BAG_IN_TEXT.test(JSON.stringify(args)) ? refuseBag(`a text in ${path}`) : args;
+  };
+  return { ...schema, parse };
+}
+
+function refuseBag(path: string): never {
+  throw new InvalidInputError(`${path} is a bag, which no caller may name: take the key of its row instead`);
 }
 
 /** Returns the number of the log that made a bag. */

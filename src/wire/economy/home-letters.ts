@@ -92,6 +92,7 @@ const answer = object({
   result: oneOf(['decided', 'undone', 'lacking', 'crossed']),
   reply: bytes,
   neededCaller: boolean(),
+  hasDrawn: boolean(),
   homes: list(object({ player: count, log: count }), MANY),
 });
 export type JobAnswer = Infer<typeof answer>;

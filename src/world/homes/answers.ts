@@ -11,6 +11,7 @@ import { isCall, isOutdated, type Outcome } from './jobs.ts';
 import { post } from './letters.ts';
 import { NEW_JOB, remove } from './lines.ts';
 import type { Shard } from './shard.ts';
+import { keepSeed } from './draws.ts';
 
 /** An answer names the homes of this many touched players, so that the next call can visit. */
 const HOMES_MAX = 2;
@@ -21,6 +22,7 @@ export function finish(shard: Shard, job: Job, outcome: Outcome): void {
   const { work } = job;
   remove(shard, job);
   if (job.sender !== 0) return answerShard(shard, job, outcome);
+  if (work.kind === 'timer' && outcome.result === 'undone') keepSeed(shard, work);
   if (isCall(work)) answerSession(shard, job, outcome);
   if (work.kind === 'request') answerRegion(shard, work, outcome);
   if (work.serial > 0 && work.player > 0 && !shard.isResident(work.player)) {
@@ -31,12 +33,13 @@ export function finish(shard: Shard, job: Job, outcome: Outcome): void {
   }
 }
 
-function answerShard(shard: Shard, { sender, sendersJob, work }: Job, { result, reply, players }: Outcome): void {
+function answerShard(shard: Shard, { sender, sendersJob, work }: Job, outcome: Outcome): void {
+  const { result, reply, players, hasDrawn = false } = outcome;
   const named = new Set([work.player, ...(players?.values().take(HOMES_MAX) ?? [])]);
   const known = [...named].filter((player) => (shard.isHub ? shard.shards.isKnown(player) : shard.isResident(player)));
   const homes = known.map((player) => ({ player, log: shard.homeOf(player) }));
   const neededCaller = players?.has(work.player) === true;
-  post(shard, sender, { kind: 'answer', body: { job: sendersJob, result, reply, neededCaller, homes } });
+  post(shard, sender, { kind: 'answer', body: { job: sendersJob, result, reply, neededCaller, hasDrawn, homes } });
 }
 
 function answerSession(shard: Shard, { id, index, work }: Job, { result, reply }: Outcome): void {

@@ -42,6 +42,8 @@ function admitsToHub(shard: Shard, origin: number, { player, ticket }: Slot): bo
   noteRepair(shard, player);
   if (!shards.isKnown(player)) {
     shards.livesIn(player, origin);
+    // A drain must reach this player, too.
+    if (player > state.sweep.get().highest) state.sweep.update({ highest: player });
     return true;
   }
   if (home !== origin) post(shard, origin, { kind: 'moved', body: { player, log: home } });

@@ -26,7 +26,8 @@ export function inPlaceOfEdits(shard: Shard, edits: readonly RowEdit[]): Located
   const part = shard.parts.find(({ feature }) => feature.name === HOMES);
   if (absent.length === 0 || part === undefined) return undefined;
   const call = command('service', { ...editRows, refusals: [ELSEWHERE, SHARD_AWAY] }, () => {
-    if (shard.isHub && absent.filter((owner) => !borrow(shard, owner, AWAY_MS)).length > 0) return rejected(SHARD_AWAY);
+    const overdue = shard.isHub ? absent.filter((owner) => !borrow(shard, owner, AWAY_MS)) : [];
+    if (overdue.length > 0) return rejected(SHARD_AWAY);
     if (shard.isHub || absent.every((owner) => shard.isResident(owner))) shard.means.undo();
     return rejected(ELSEWHERE, "the row's owner lives in another shard: send the edit to the hub");
   });

@@ -30,6 +30,7 @@ import { trafficOf } from './books.ts';
 import { searchOverdue } from './losses.ts';
 import { sweepSlots } from './sweeps.ts';
 import { blankErased } from './edits.ts';
+import { forgetSeeds, withKeptSeed } from './draws.ts';
 
 /** Features with owned rows run no further timers while this many wait for slots. */
 const OWNED_TIMERS_MAX = 1_024;
@@ -66,8 +67,7 @@ export class HomeLog implements HomeHooks {
   }
 
   takesFrom(origin: number): boolean {
-    const { jobs, peers } = this.shard.state;
-    return jobs.size < JOBS_MAX / 2 || peers.has(origin);
+    return this.shard.state.jobs.size < JOBS_MAX / 2 || this.isShard(origin);
   }
 
   isShard(log: number): boolean {
@@ -154,7 +154,7 @@ export class HomeLog implements HomeHooks {
       return true;
     }
     const asOwner = (): void => void (this.guard.touches(timer.player) || run());
-    const work = this.#work({ kind: 'timer', ...timer });
+    const work = withKeptSeed(this.shard, this.#work({ kind: 'timer', ...timer }));
     return this.#submit(work, timer.player > 0 ? asOwner : run, row)?.result === 'decided';
   }
 
@@ -221,6 +221,7 @@ export class HomeLog implements HomeHooks {
     shard.effort = 0;
     sweepSlots(shard);
     settleLoans(shard);
+    forgetSeeds(shard);
     searchOverdue(shard);
     blankErased(shard, shard.means.changed() > changed);
   }

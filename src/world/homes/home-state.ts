@@ -10,9 +10,9 @@ import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import { RowChanges } from '../row-changes.ts';
 import { drains } from '../../wire/economy/home-changes.ts';
+import { serialAfter } from '../serials.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;
-const SERIALS_PER_MS = 1_024;
 const count = integer(0, MANY);
 const name = text(0, MANY);
 const bytes = octets(MANY);
@@ -91,6 +91,8 @@ const jobColumns = {
   /** The job of a timer or a hook has these. They name its feature, and its row or hook. */
   timerOf: nullable(name),
   row: nullable(name),
+  /** Names the rule and player of a call or request that has drawn. No outage ends such a job (`draws.ts`). */
+  draw: nullable(name),
 };
 /** A job is work that couldn't be decided at once. */
 export type Job = RowOf<typeof jobColumns>;
@@ -113,6 +115,7 @@ const loanColumns = {
 /** The log has just made the slot itself, so it needs no check. */
 const ownSlot = { ...slotSchema, parse: (slot: unknown) => slot as Slot };
 const awayColumns = { player: count, log: count, sinceMs: count, copy: ownSlot };
+const movedColumns = { player: count, copy: ownSlot, dueMs };
 
 function slotTables(undoLog: UndoLog) {
   return {
@@ -123,6 +126,8 @@ function slotTables(undoLog: UndoLog) {
     ),
     /** A home lists the slots that it has sent to the hub, or on a visit. Only `losses.ts` brings a copy back. */
     away: createTable({ ...OF_PLAYERS, name: 'away', columns: awayColumns }, undoLog),
+    /** The hub keeps copies of the slots that it has lately sent to new homes (`moved-slots.ts`). */
+    moved: createTable({ ...OF_PLAYERS, ...TIMED, name: 'moved', columns: movedColumns }, undoLog),
     /** A home owes the hub these slots. */
     wanted: createTable({ ...OF_PLAYERS, ...TIMED, name: 'wanted', columns: { player: count, dueMs } }, undoLog),
     loans: createTable({ ...OF_PLAYERS, ...TIMED, name: 'loans', columns: loanColumns }, undoLog),
@@ -142,6 +147,7 @@ function slotTables(undoLog: UndoLog) {
 }
 
 function workTables(undoLog: UndoLog) {
+  const seed = { timer: name, seed: name, secret: nullable(bytes), dueMs };
   const letter = { place: name, rules: count, sentMs: count, bytes };
   return {
     jobs: createTable(
@@ -150,13 +156,15 @@ function workTables(undoLog: UndoLog) {
         name: 'jobs',
         columns: jobColumns,
         key: 'id',
-        by: ['awaitedLog', 'awaitedJob', 'isLate', 'timerOf', 'row'],
+        by: ['awaitedLog', 'awaitedJob', 'isLate', 'timerOf', 'row', 'draw'],
         ordered: ['place', 'dueMs'],
         many: { needing: ({ needs }) => needs },
         manyOf: ['needs'],
       },
       undoLog,
     ),
+    /** These timers rest, because a shard is away. */
+    seeds: createTable({ ...OWN, ...TIMED, name: 'seeds', columns: seed, key: 'timer' }, undoLog),
     peers: createTable({ ...OWN, ...TIMED, name: 'peers', columns: peerColumns, key: 'log' }, undoLog),
     pieces: createTable(
       { ...OWN, name: 'pieces', columns: { id: count, origin: count, bytes }, key: 'id', by: ['origin'] },
@@ -195,9 +203,8 @@ function create() {
 export type HomeState = ReturnType<typeof create>;
 export const createHomeState: () => HomeState = create;
 
-/** Numbers grow with the time, so a log that has lost entries uses none twice. */
 export function nextSerial({ head }: HomeState, nowMs: number): number {
-  const serial = Math.max(head.get().serial + 1, nowMs * SERIALS_PER_MS);
+  const serial = serialAfter(head.get().serial, nowMs);
   head.update({ serial });
   return serial;
 }
@@ -225,23 +232,13 @@ export function firstDue<Row extends { readonly dueMs: number | null }>(
 }
 
 /** Returns when the log next has work of `$homes`. */
-export function dueOf({
-  head,
-  switching,
-  sweep,
-  rulesInForce,
-  jobs,
-  peers,
-  loans,
-  wanted,
-  unfit,
-  erased,
-}: HomeState): number | undefined {
+export function dueOf(state: HomeState): number | undefined {
+  const { head, switching, sweep, rulesInForce, jobs, peers, loans, wanted, unfit, erased, moved, seeds } = state;
   const { isOn, rules, searchMs } = head.get();
   if (!isOn) return switching.get().dueMs ?? undefined;
   if (rules !== rulesInForce) return 0;
   let earliestMs = Math.min(searchMs ?? Infinity, sweep.get().dueMs ?? Infinity);
-  for (const table of [jobs, peers, loans, wanted, unfit, erased])
+  for (const table of [jobs, peers, loans, wanted, unfit, erased, moved, seeds])
     earliestMs = Math.min(earliestMs, (table.least('dueMs') as number | undefined) ?? Infinity);
   return earliestMs === Infinity ? undefined : earliestMs;
 }

@@ -15,6 +15,7 @@ import { countTaken, putSlot, takeSlot } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
 import { bookArrival } from './books.ts';
 import { answerSearch, takeMissing } from './losses.ts';
+import { withDraw } from './draws.ts';
 
 /** A letter waits for its sender's time, so that a player's time never goes back. It doesn't wait for a wrong clock. */
 const SKEW_MS_MAX = 500;
@@ -102,11 +103,11 @@ function tryVisit(shard: Shard, job: Job): Outcome {
   return LACKING;
 }
 
-function outcomeOf({ state, hub }: Shard, { isKept, reply, players, absent, cause }: Try): Outcome {
+function outcomeOf(shard: Shard, { isKept, reply, players, absent, cause, hasDrawn }: Try): Outcome {
   if (isKept) return { result: 'decided', reply, players };
-  const isVisiting = (player: number): boolean => (state.away.get(player)?.log ?? hub) !== hub;
-  const isCrossed = cause === undefined && absent.size > 0 && absent.values().every(isVisiting);
-  return isCrossed ? { result: 'crossed', reply: NO_REPLY } : LACKING;
+  const isCrossed =
+    cause === undefined && absent.size > 0 && absent.values().every((player) => shard.isVisiting(player));
+  return { result: isCrossed ? 'crossed' : 'lacking', reply: NO_REPLY, hasDrawn };
 }
 
 /** Returns the features whose owned rows may be due, because slots have arrived since the entry began. */
@@ -120,9 +121,10 @@ export function dueOwners({ owning, nowMs, step }: Shard): Shard['owning'] {
 
 function takeAnswer(shard: Shard, origin: number, answer: JobAnswer): void {
   const { jobs, needCaller } = shard.state;
-  const job = jobs.get(answer.job);
+  const sent = jobs.get(answer.job);
   // A log that an operator has rescued may have lost the job.
-  if (job?.sentTo !== origin) return;
+  if (sent?.sentTo !== origin) return;
+  const job = withDraw(shard, sent, answer.hasDrawn);
   for (const { player, log } of shard.isHub ? [] : answer.homes)
     if (log !== shard.number && shard.homeOf(player) !== log) shard.shards.wasMetIn(player, log);
   if (answer.neededCaller && !needCaller.has(job.work.rule)) needCaller.insert({ rule: job.work.rule });

@@ -18,6 +18,7 @@ import type { Shard } from './shard.ts';
 import { countSent } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
 import { isOwnFeature } from '../stock-mark.ts';
+import { followsLateDraw, withDraw } from './draws.ts';
 
 /** With this many jobs, a log refuses calls that would have to wait. With half as many, it stops taking events. */
 export const JOBS_MAX = 65_536;
@@ -31,6 +32,8 @@ export const KEEP_MS = 500;
 export interface Outcome extends Pick<JobAnswer, 'result' | 'reply'> {
   /** The rule has touched these players. */
   readonly players?: ReadonlySet<number>;
+  /** A visit that was in vain has drawn random numbers. */
+  readonly hasDrawn?: boolean;
 }
 
 export const UNDONE: Outcome = { result: 'undone', reply: NO_REPLY };
@@ -48,22 +51,26 @@ export function isOutdated(shard: Shard, work: Work): boolean {
 export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | undefined {
   const { work } = job;
   if (job.sentTo !== 0) return awaitAnswer(shard, job);
-  if (isOutdated(shard, work)) return UNDONE;
+  if (isOutdated(shard, work) || followsLateDraw(shard, job)) return UNDONE;
   const isRefused = job.id === NEW_JOB && isCall(work) && shard.state.jobs.size >= JOBS_MAX;
   if (isBehind(shard, job)) return isRefused ? UNDONE : waitInLine(shard, job, run);
   if (!shard.canDecide) return void park(shard, job, { dueMs: 0 });
   if (shard.isHub && !job.needs.every((player) => shard.has(player))) return gather(shard, job, job.needs);
   const tried = tryJob(shard, job, { run });
   if (tried.isKept) return decided(shard, tried);
-  if (isRefused) return UNDONE;
+  return isRefused ? UNDONE : seekMissing(shard, withDraw(shard, job, tried.hasDrawn), tried);
+}
+
+/** Lets a job wait for what its try has lacked, or sends it there. */
+function seekMissing(shard: Shard, job: Job, tried: Try): Outcome | undefined {
   const timer = timerBefore(shard, job, tried);
   const needs = shard.isHub ? [...new Set([...job.needs, ...tried.players])] : [];
   const fault = crowdFault(shard, needs);
   if (fault !== undefined) return refuse(shard, job, fault);
   if (timer !== undefined) return void park(shard, job, { awaitedJob: timer.id, needs });
   const host = hostFor(shard, tried);
-  if (host !== undefined && reach(shard, host) !== 'away') return sendOff(shard, tried, host);
-  return shard.isHub ? gather(shard, job, needs) : sendOff(shard, tried, shard.hub);
+  if (host !== undefined && reach(shard, host) !== 'away') return sendOff(shard, job, tried, host);
+  return shard.isHub ? gather(shard, job, needs) : sendOff(shard, job, tried, shard.hub);
 }
 
 /** Pursues a job that has waited. If that throws, as with a full list of skipped events, the other jobs go on. */
@@ -141,7 +148,7 @@ function hostFor(shard: Shard, { job, players, absent, cause }: Try): number | u
   return others.length === 0 && host !== shard.number && host !== shard.hub ? host : undefined;
 }
 
-function sendOff(shard: Shard, { job, players }: Try, to: number): Outcome | undefined {
+function sendOff(shard: Shard, job: Job, { players }: Try, to: number): Outcome | undefined {
   const { nowMs, state, hub } = shard;
   const { work } = job;
   const { player } = work;
@@ -173,11 +180,15 @@ function awaitAnswer(shard: Shard, job: Job): undefined {
   return void park(shard, job, isOverdue ? lateIn(job, job.work.player) : { dueMs: shard.nowMs + CHECK_MS });
 }
 
-function hasWaitedTooLong({ nowMs }: Shard, { work, sinceMs }: Job): boolean {
-  return (isCall(work) || work.kind === 'request') && nowMs - sinceMs >= OVERDUE_MS;
+function hasWaitedTooLong({ nowMs }: Shard, job: Job): boolean {
+  return isRefusable(job) && nowMs - job.sinceMs >= OVERDUE_MS;
 }
 
-/** A shard is away. Calls are refused, and timers rest. Other work leaves its line, and runs when the shard is back. */
+function isRefusable({ work, draw }: Job): boolean {
+  return (isCall(work) || work.kind === 'request') && draw === null;
+}
+
+/** A shard is away. Timers rest, and most calls are refused. Other work leaves its line until the shard is back. */
 function giveUp(shard: Shard, job: Job, awaited: Partial<Job>): Outcome | undefined {
   const { work } = job;
   if (isCall(work) && work.player === 0 && hasSpends(shard, work))
@@ -186,7 +197,7 @@ function giveUp(shard: Shard, job: Job, awaited: Partial<Job>): Outcome | undefi
     const part = shard.guarded(work.feature);
     part?.feature.timers?.rest(part.state, work.body, shard.nowMs);
   }
-  if (isCall(work) || work.kind === 'request' || work.kind === 'timer') return UNDONE;
+  if (isRefusable(job) || work.kind === 'timer') return UNDONE;
   return void park(shard, job, { ...awaited, ...lateIn(job, work.player || (awaited.needs?.[0] ?? 0)) });
 }
 

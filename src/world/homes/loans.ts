@@ -12,6 +12,7 @@ import type { Shard } from './shard.ts';
 import { countSent, putSlot, takeSlot } from './slots.ts';
 import { admits, noteRepair, withoutDoubles } from './doubles.ts';
 import { firstHomeOf } from '../../wire/economy/journeys.ts';
+import { noteDeparture, orCopyIfLost } from './moved-slots.ts';
 
 /** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
 export const OVERDUE_MS: number = 2 * AWAY_MS;
@@ -63,7 +64,7 @@ export function seek(shard: Shard, player: number): number | undefined {
   if (shard.has(player)) return shard.number;
   // The slot's layout is outdated, so it must pass the hub.
   if (shard.holds(player)) return void noteWanted(shard, player);
-  if (state.unfit.has(player) || (state.away.get(player)?.log ?? hub) !== hub) return undefined;
+  if (state.unfit.has(player) || shard.isVisiting(player)) return undefined;
   const log = shard.isHub ? shard.homeOf(player) : hub;
   // The slot may lie in a letter that waits for a publish. Both logs would then name each other.
   return state.peers.get(log)?.dueMs === null && firstIn(state.letters, log) !== undefined ? undefined : log;
@@ -92,11 +93,13 @@ export function postSlot(shard: Shard, to: number, slot: Slot): void {
 }
 
 /** Takes a slot that is lent to this hub, or that comes home. */
-export function receive(shard: Shard, origin: number, slot: Slot): void {
+export function receive(shard: Shard, origin: number, arrived: Slot): void {
   const { nowMs, state } = shard;
-  const { player } = slot;
+  const { player } = arrived;
   state.unfit.delete(player);
-  if (!admits(shard, origin, slot)) return;
+  if (!admits(shard, origin, arrived)) return;
+  const slot = shard.isHub ? orCopyIfLost(shard, arrived) : arrived;
+  // The first try may have failed for an item that exists twice.
   const failure = putSlot(shard, slot) && putSlot(shard, withoutDoubles(shard, slot));
   if (failure !== undefined) {
     state.unfit.put({ player, slot, origin, dueMs: nowMs + UNFIT_AGAIN_MS });
@@ -149,6 +152,7 @@ export function move(shard: Shard, player: number, wanted: number): void {
   if (to !== hub) return shards.livesIn(player, to);
   shards.tables.homes.delete(player);
   state.loans.delete(player);
+  state.moved.delete(player);
 }
 
 export function forgetResident(shard: Shard, player: number, home: number): void {
@@ -172,17 +176,21 @@ export function followMove(shard: Shard, origin: number, player: number, home: n
 /** Ends an entry: a home lends the slots that it owes, and the hub returns those that it no longer needs. */
 export function settleLoans(shard: Shard): void {
   const { nowMs, state } = shard;
-  const { wanted, loans, unfit } = state;
+  const { wanted, loans, unfit, moved } = state;
+  for (let row; (row = firstDue(moved, nowMs)) && shard.takesStep();) {
+    moved.update(row.player, { dueMs: null });
+    borrow(shard, row.player);
+  }
   for (let row; (row = firstDue(unfit, nowMs)) && shard.takesStep();) receive(shard, row.origin, row.slot);
   for (let row; (row = firstDue(wanted, nowMs)) && shard.takesStep();) lend(shard, row.player);
   for (let row; (row = firstDue(loans, nowMs)) && shard.takesStep();) giveBack(shard, row.player);
 }
 
 function giveBack(shard: Shard, player: number): void {
-  const { loans, jobs, unopened } = shard.state;
+  const { loans, jobs } = shard.state;
   if (jobs.count('needing', player) > 0) return void loans.update(player, { dueMs: null });
   const slot = takeSlot(shard, player, loans.get(player)?.ticket ?? 0);
   loans.delete(player);
-  if (!slot.goods.isOpen) unopened.put({ player });
+  noteDeparture(shard, slot);
   postSlot(shard, shard.homeOf(player), slot);
 }

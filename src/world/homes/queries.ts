@@ -57,8 +57,7 @@ function wayFromHome(shard: Shard, { players, absent, cause }: Needs): Way {
   if (cause !== undefined) return { log: hub, lacks: 'shared' };
   // The hub may have a missed item, or the remaining rows of a slot with an outdated layout.
   if (absent.size === 0 || shard.holds(first)) return { log: hub, lacks: 'slots' };
-  const isVisiting = (player: number): boolean => (state.away.get(player)?.log ?? hub) !== hub;
-  if ([...absent].every(isVisiting)) return { log: shard.number, lacks: 'slot' };
+  if ([...absent].every((player) => shard.isVisiting(player))) return { log: shard.number, lacks: 'slot' };
   if (players.size > 1) return { log: hub, lacks: 'slots' };
   return { log: state.away.has(first) ? hub : shard.homeOf(first), lacks: 'slot' };
 }

@@ -26,13 +26,12 @@ import { SingleRow } from '../tables/single-row.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import { HOLDINGS } from './home-features.ts';
 import { AWAY_MS } from './letters.ts';
+import { serialAfter, serialMs } from '../serials.ts';
 
 /** Work that a shard has taken is decided after this time, or has left its line. */
 const FINISHED_MS = 30_000;
 /** A log keeps this many routes. Beyond that, a new one replaces the least recently used that has no work under way. */
 export const ROUTES_MAX = 32_768;
-/** Serial numbers grow with the log's time, so a restored log never repeats one. */
-const SERIALS_PER_MS = 1_024;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 /** `serial` numbers the player's last event. It's 0 before the first. */
@@ -132,7 +131,7 @@ export class Routes {
   send(player: number, { taker: name, body }: Omit<RoutedEvent, 'serial'>, heedsOwners = false): boolean {
     const { emit, nowMs } = this.#context;
     const last = this.#state.routes.get(player)?.serial ?? 0;
-    const [to, serial] = player > 0 ? [this.logOf(player), Math.max(last + 1, nowMs * SERIALS_PER_MS)] : [this.hub, 0];
+    const [to, serial] = player > 0 ? [this.logOf(player), serialAfter(last, nowMs)] : [this.hub, 0];
     const isSent = emit(routedEvent, { serial, taker: name, body }, { to, keep: 'always', heedsOwners });
     if (isSent && player > 0) this.#keep({ player, log: to, serial });
     return isSent;
@@ -159,7 +158,7 @@ export class Routes {
   }
 
   #isIdle({ log, serial }: Route): boolean {
-    return this.#hasFinished(log, Math.floor(serial / SERIALS_PER_MS));
+    return this.#hasFinished(log, serialMs(serial));
   }
 
   #hasFinished(log: number, sentMs: number): boolean {

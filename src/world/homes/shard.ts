@@ -1,6 +1,6 @@
 // One shard of an economy with homes, as the other files of this folder see it: its states, and the entry under way.
 //
-// `home-log.ts` makes a new one whenever the log's features or states are replaced. It stores nothing itself.
+// `home-holder.ts` makes a new one whenever the log's features or states are replaced. It stores nothing itself.
 import { HOMES } from '../../wire/economy/homes.ts';
 import { firstHomeOf, SHARDS } from '../../wire/economy/journeys.ts';
 import type { Seed } from '../chance.ts';
@@ -25,7 +25,7 @@ const EFFORT_OF_A_STEP = 10;
 const CHANGES_BEFORE_A_STEP_MAX = 30_000;
 
 /** `entry-work.ts` offers these for the entry under way. */
-export interface HomeMeans extends Pick<NestedCommandContext, 'mark' | 'failed' | 'answerLate' | 'undo'> {
+export interface HomeMeans extends Pick<NestedCommandContext, 'mark' | 'changed' | 'failed' | 'answerLate' | 'undo'> {
   context(): CommandContext;
   /** Decides a command as if it were the entry's own. */
   answer(command: NestedCommand): Uint8Array;
@@ -34,8 +34,6 @@ export interface HomeMeans extends Pick<NestedCommandContext, 'mark' | 'failed' 
   seeded<Result>(seed: Seed, run: () => Result): Result;
   /** Returns how many commands the entry has decided. */
   decided(): number;
-  /** Returns how many rows the entry has changed. */
-  changed(): number;
   /** Tells the audit log that the last moves belong to a timer. */
   timePassed(): void;
 }
@@ -95,10 +93,12 @@ export class Shard {
     this.layoutNumber = layouts + Number(layout !== this.layout);
   }
 
+  /** Returns the log's number. */
   get number(): number {
     return this.here.number;
   }
 
+  /** Counts the shards from 0, which is the hub. */
   get shard(): number {
     return this.here.shard ?? 0;
   }
@@ -142,6 +142,11 @@ export class Shard {
   holds(player: number): boolean {
     if (this.isHub) return this.has(player);
     return player === this.guest || (this.isResident(player) && !this.state.away.has(player));
+  }
+
+  /** Returns whether a resident's slot is in another home, or on its way there or back. */
+  isVisiting(player: number): boolean {
+    return (this.state.away.get(player)?.log ?? this.hub) !== this.hub;
   }
 
   isResident(player: number): boolean {

@@ -1,6 +1,6 @@
 // Takes a player's slot out of a shard's tables, and puts an arriving one in.
 //
-// 1. A slot is in one log's tables, in one letter, or kept as unfit by one log. It is never dropped or copied.
+// 1. A slot is in one log's tables, in one letter, or kept as unfit by one log. Copies count only after a loss.
 // 2. Rows keep their order, and the audit log books no move of goods.
 // 3. Rows that a log still has of an arriving player join the slot. So older locks and newly owned rows find their home.
 import { InvalidInputError } from '../../base/errors.ts';

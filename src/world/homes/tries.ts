@@ -23,6 +23,8 @@ export class Try extends Needs {
   readonly isEarly: boolean;
   reply: Uint8Array = NO_REPLY;
   isKept = false;
+  /** A random number may have decided which shards the rule needs. */
+  hasDrawn = false;
 
   constructor(job: Job, isEarly: boolean) {
     super();
@@ -51,7 +53,9 @@ export function tryJob(shard: Shard, job: Job, { run, isEarly = false }: TryOpti
   const printed = outputMark;
   // A player may use the number of an undone call again. They must not change their bet and keep its draws.
   const name = work.session === 0 ? work.seed : `${work.seed} ${work.rule} ${octetText(work.body)}`;
-  const seed = { secret: work.secret ?? shard.step.secret, name };
+  // A home's try that needs the hub already goes there, whatever it draws next.
+  const onDraw = (): void => void (tried.hasDrawn ||= shard.isHub || tried.cause === undefined);
+  const seed = { onDraw, secret: work.secret ?? shard.step.secret, name };
   try {
     means.seeded(seed, () => watch.during(tried, work.player, run ?? (() => runWork(shard, work, tried))));
   } catch (cause) {

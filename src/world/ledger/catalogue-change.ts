@@ -58,7 +58,8 @@ export function catalogueRefusal(
   const faults = isAmongShards
     ? props
     : [...itemFaults(ledger, after), ...(ledger instanceof ItemLedger ? laterFaults(ledger, after, props, here) : [])];
-  return faults.length === 0 ? undefined : faults.slice(0, NAMED_MAX).join('. ');
+  const more = faults.length > NAMED_MAX && isRevised(here) ? ` (and ${faults.length - NAMED_MAX} more)` : '';
+  return faults.length === 0 ? undefined : faults.slice(0, NAMED_MAX).join('. ') + more;
 }
 
 /** The hub goes by its mark and its players' homes, because a replay may have a topology with more shards. */

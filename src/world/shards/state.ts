@@ -3,7 +3,7 @@
 // `feature.ts` changes it with each command, event and entry. The first shard, the hub, knows where everybody lives;
 // the others know of those who lived or traded here, and ask the hub for all else.
 import { InvalidInputError, rejected } from '../../base/errors.ts';
-import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { joined, type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { playerId } from '../../base/id.ts';
 import { type Loading, savedInSlices, savedTogether, type Slices } from '../../base/slices.ts';
 import { GOLD_MAX } from '../../wire/calls/calls.ts';
@@ -436,7 +436,7 @@ export class Shards implements OtherShards {
     const all = [...(table.get(log)?.pieces ?? []), bytes.slice()];
     if (isMore) return void table.put({ log, pieces: all });
     table.delete(log);
-    return all.reduce((writer, each) => writer.raw(each), new ByteWriter()).finish();
+    return joined(all);
   }
 
   protected versionOf<Args>(event: EventShape<Args>): EventShape<Args> {

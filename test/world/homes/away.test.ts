@@ -65,7 +65,8 @@ test('a refused call tells nothing about the draws of another call with its numb
   const homes = without(2);
   const bet = (on: number) => homes.hub.apply(homes.hub.command(3, 'bank.bet', { to: on }, { number: 9 }));
   bet(2);
-  homes.pass(AWAY_MS + 1_000);
+  homes.publish(game, 'b');
+  homes.pass(2_000);
   assert.deepEqual([homes.hub.answer('bank.bet', bet(3)).kind, draws.size], ['done', 2]);
 });
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random } from '../../../src/base/random.ts';
 import { SEARCH_MS } from '../../../src/world/homes/letters.ts';
-import { forgeHomes, PLAYERS, stir } from '../../support/home-books.ts';
+import { forgeHomes, PLAYERS, stir, totalsOf } from '../../support/home-books.ts';
 import type { LinkedHomes, WatchedLog } from '../../support/linked-homes.ts';
 
 const SEEDS = Number(process.env['LOSS_SEEDS'] ?? 6);
@@ -61,6 +61,32 @@ test('a hub that has lost a move or a new player finds their home again', () => 
   homes.pass(1_000);
   homes.play(7, 'forge.rob', { from: [1] });
   assert.deepEqual([recover(homes).sort(), homes.goodsOf(7).gold], [[1, 7], 20]);
+});
+
+for (const player of [1, 3]) {
+  test(`player ${player} keeps their goods and rows if their new home loses the move`, () => {
+    const homes = forgeHomes();
+    const [hub, , next] = homes.shards;
+    homes.play(player, 'forge.make', {});
+    const before = homes.goodsOf(player);
+    loses(next, () => [hub.serve('shards.move', { from: player, upTo: player, to: next.number }), homes.pass(1_000)]);
+    hub.restart();
+    assert.deepEqual([recover(homes), homes.goodsOf(player)], [[player], before]);
+    assert.deepEqual([next.query(player, 'forge.streak').value, hub.stateOf('$homes').moved.size], [1, 0]);
+    assert.equal(totalsOf(homes).goldHeld, 67);
+  });
+}
+
+test('a move without a loss causes no repair, and the hub names a player whose home loses them later', () => {
+  const homes = forgeHomes();
+  const [hub, , next] = homes.shards;
+  loses(next, () => {
+    hub.serve('shards.move', { from: 1, upTo: 1, to: next.number });
+    homes.play(1, 'forge.make', {}, next);
+    assert.deepEqual([recover(homes), homes.goodsOf(1).gold, hub.stateOf('$homes').moved.size], [[], 17, 0]);
+  });
+  homes.play(3, 'forge.rob', { from: [1] });
+  assert.deepEqual(recover(homes), [1]);
 });
 
 test('a home that has lost the making of an item goes on with the next number', () => {

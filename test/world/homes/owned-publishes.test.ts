@@ -77,6 +77,21 @@ test('a removed table strands no slot, and can come back as a shared and then an
   assert.deepEqual([homes.play(1, 'diary.read').value, homes.play(2, 'diary.read').value], [[], [0]]);
 });
 
+test("a row under way that no longer fits its column stops its player's calls, until the former table is back", () => {
+  const homes = written(owned);
+  lend(homes);
+  const narrow = table({ ...columns, reads: t.int(0, 0).default(0) }).ownedBy('player');
+  assert.equal(homes.publish(gameWith(narrow), 'b', homes.shards.toReversed()), undefined);
+  const answer = homes.ask(1, 'diary.read');
+  homes.pass(25_000);
+  assert.deepEqual([answer().reason, homes.hub.query(0, '$homes.standing').value.unfit], ['too-many-outstanding', 1]);
+  assert.match(String(homes.faults[0]?.cause), /diary.notes doesn't fit/);
+  assert.deepEqual(homes.play(2, 'diary.read').value, []);
+  homes.publish(gameWith(owned), 'c');
+  homes.pass(6_000);
+  assert.deepEqual(homes.play(1, 'diary.read').value, [1, 1]);
+});
+
 const REFUSED: Record<string, [Loose, RegExp]> = {
   'drops .ownedBy': [gameWith(shared), /must keep \.ownedBy\('player'\)/],
   'leaves the table out': [without(), /first publish `notes: removed`/],
