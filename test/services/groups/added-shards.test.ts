@@ -117,7 +117,9 @@ test('a new shard opens only once it has the newest sanction', async () => {
   for (let at = 0; at <= SANCTIONS_AT_ONCE; at++)
     await world.operate(REGION, { call: 'moderation.close', args: { call: `shop.buy${at}`, reason: 'A check.' } });
   const knownIn = (log: string): number => {
-    const replies = [...world.nodes.values()].flatMap((node) => node.read?.(log, serviceQuery(sanctionsKnown, {})) ?? []);
+    const replies = [...world.nodes.values()].flatMap(
+      (node) => node.read?.(log, serviceQuery(sanctionsKnown, {})) ?? [],
+    );
     return Math.max(...replies.map((reply) => serviceValue(sanctionsKnown, reply)?.upTo ?? 0));
   };
   await addShards(world, 2);
