@@ -89,7 +89,7 @@ import { checkOwnedChange } from './homes/owned-changes.ts';
 import { inPlaceOfEdits } from './homes/edits.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
 import { lendSanctions } from './player-status.ts';
-import { savedWhole, takeFacts } from './hand-written-bytes.ts';
+import { noteAllFacts, savedWhole, takeFacts } from './hand-written-bytes.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -268,7 +268,7 @@ class FeatureMachine implements StateMachine {
   }
 
   allFacts(): readonly Fact[] {
-    for (const { feature, state } of this.#parts.all) feature.noteAll?.(state);
+    for (const part of this.#parts.all) noteAllFacts(part, this.#factsFailed);
     return this.#parts.all.flatMap((part) => takeFacts(part, this.#factsFailed) ?? []);
   }
 
@@ -596,7 +596,7 @@ class FeatureMachine implements StateMachine {
         before.handsOver(feature, to, this.#rules);
       // The archive adds up the moves of all homes. One shard's balances must not replace those sums.
       const isSummed = this.#homes.hooks !== undefined && feature.name === HOLDINGS;
-      if (!isKnown && !isSummed) feature.noteAll?.(state);
+      if (!isKnown && !isSummed) noteAllFacts({ feature, state }, this.#factsFailed);
     }
     const isNewCode = to.some(
       ({ code, isAsleep }) =>

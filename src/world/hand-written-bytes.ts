@@ -90,16 +90,25 @@ export function* loadedByHand(
   }
 }
 
+type Failed = (at: string, cause: unknown) => void;
+
 /** `failed` gets the exception of a hand-written `facts`. Every replay would otherwise end at the same entry. */
-export function takeFacts(
-  { feature, state }: Part,
-  failed: (at: string, cause: unknown) => void,
-): readonly Fact[] | undefined {
+export function takeFacts({ feature, state }: Part, failed: Failed): readonly Fact[] | undefined {
   try {
     return feature.facts?.(state);
   } catch (cause) {
     if (!isHandWritten(feature)) throw cause;
     failed(`${feature.name}.facts`, cause);
     return undefined;
+  }
+}
+
+/** `failed` gets the exception of a hand-written `noteAll`, which runs within a publish's entry. */
+export function noteAllFacts({ feature, state }: Part, failed: Failed): void {
+  try {
+    feature.noteAll?.(state);
+  } catch (cause) {
+    if (!isHandWritten(feature)) throw cause;
+    failed(`${feature.name}.noteAll`, cause);
   }
 }

@@ -144,3 +144,8 @@ test('an endless due of an idle feature stops no entry', () => {
   };
   assert.deepEqual([logOf({ ...sound, due, [isIdle]: () => true }).add(2), hasEnded], [2, false]);
 });
+
+test('a noteAll that throws stops no publish', () => {
+  const { add, faults, publish } = logOf(sound, { ...sound, noteAll: (purse) => void withoutDebt(purse) });
+  assert.deepEqual([add(-3), publish().kind, add(5), faults], [-3, 'done', 2, ['purse.noteAll']]);
+});

@@ -6,9 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { headingKey, trimmedCell } from '../../base/sheet.ts';
 import type { Columns } from '../../wire/columns.ts';
 import { columnFinder, type GivenRow, type GivenRows, quoted } from './given-rows.ts';
-
-/** Shorter names often differ by one letter on purpose, as `hp` and `mp` do. */
-const MISSPELLED_LENGTH_MIN = 4;
+import { isMisspelling } from '../../base/misspelling.ts';
 
 export function jsonRows(list: readonly unknown[], columns: Columns): GivenRows {
   const origin = Reflect.get(list, JSON_ORIGIN) as JsonOrigin | undefined;
@@ -48,14 +46,4 @@ function faultIn(
       return `has ${quoted(near.field)}, but no "${missing}". Correct the name, or add "${missing}"`;
   }
   return undefined;
-}
-
-/** Whether one letter was added, left out or changed, or two were swapped. */
-export function isMisspelling(word: string, name: string): boolean {
-  if (name.length < MISSPELLED_LENGTH_MIN) return false;
-  let same = 0;
-  while (same < name.length && word[same] === name[same]) same++;
-  const [a, b] = [word.slice(same), name.slice(same)];
-  const swapped = a.charAt(1) + a.charAt(0) + a.slice(2);
-  return a.slice(1) === b || a === b.slice(1) || a.slice(1) === b.slice(1) || swapped === b;
 }

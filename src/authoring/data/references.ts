@@ -6,7 +6,7 @@ import type { Columns } from '../../wire/columns.ts';
 import type { Atlas } from '../../world/maps/atlas.ts';
 import { type DataRow, FAULTS_MAX, mistakesError } from './checked-rows.ts';
 import { type GivenRows, quoted } from './given-rows.ts';
-import { isMisspelling } from './json-rows.ts';
+import { isMisspelling } from '../../base/misspelling.ts';
 
 /** Says where a table's rows come from. */
 export interface DataOrigin {

@@ -6,6 +6,7 @@ import { findFeature } from '../../presets/registry.ts';
 import type { FormerWorld, NamedFeatures } from '../../presets/changes/former-world.ts';
 import { isCodeKept, keptFile, keptNamed } from './kept-code.ts';
 import { listedIn } from '../../presets/changes/retired-stock.ts';
+import { isMisspelling } from '../../base/misspelling.ts';
 
 /**
  * Returns a sentence for each name that this file adds to `retired`, and that the world never had. `world` is absent
@@ -17,7 +18,7 @@ export function retiredNotes(world: FormerWorld | undefined, file: NamedFeatures
   const present = [...Object.keys(world?.own?.versions ?? {}), ...(world?.own?.stock ?? [])];
   const candidates = [...present, ...listedIn(features).map(({ name }) => name)];
   return [...new Set(unknown)].flatMap((name) => {
-    const meant = candidates.find((each) => isMisspelling(name, each));
+    const meant = candidates.find((each) => isMisspelling(name.toLowerCase(), each.toLowerCase()));
     if (world === undefined && meant === undefined) return [];
     const advice = meant === undefined ? 'Check its spelling' : `If you meant "${meant}", write '${meant}' there`;
     return [`"${name}" in retired removes nothing, because this world never had such a feature. ${advice}.`];
@@ -40,13 +41,4 @@ function isKnown(name: string, { folder, own, topology }: FormerWorld): boolean 
     if (cause instanceof StartError) return true;
     throw cause;
   }
-}
-
-/** Whether the names differ by case, and by at most one added, missing, changed or moved letter. */
-function isMisspelling(one: string, other: string): boolean {
-  const shortened = (name: string): readonly string[] =>
-    [name, ...Array.from(name, (_, place) => name.slice(0, place) + name.slice(place + 1))].map((each) =>
-      each.toLowerCase(),
-    );
-  return shortened(one).some((each) => shortened(other).includes(each));
 }
