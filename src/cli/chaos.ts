@@ -6,11 +6,10 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
 import { NEMESES, type NemesisName } from '../chaos/schedule.ts';
 import { spanOf } from '../host/duration.ts';
-import { duration, folder, SHARDS_MAX, topologyOption, wholeNumber } from './options.ts';
+import { duration, folder, SEED_MAX, SHARDS_MAX, topologyOption, wholeNumber } from './options.ts';
 import { isClone } from './version.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
 
-const SEED_MAX = 1_000_000_000;
 const BASE_PORT_MAX = 65_435;
 const CLIENTS_MAX = 256;
 const OWN_PLAYERS_MAX = 1_000;

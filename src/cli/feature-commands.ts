@@ -16,8 +16,10 @@ import {
   type AskOptions,
   duration,
   EXIT_HELP,
+  EXIT_INTERRUPTED,
   folder,
   names,
+  SEED_MAX,
   SHARDS_MAX,
   wholeNumber,
   withData,
@@ -29,7 +31,6 @@ import type { TwinTestOptions } from './twin-test.ts';
 const VARIABLE = 'BLUEMARBLE_URL';
 /** As `host/world-folder.ts` writes it; that would load the whole world. */
 const TOPOLOGY_FILE = 'topology.json';
-const SEED_MAX = 1_000_000_000;
 /** Options of Node whose value is a path, and no pattern. */
 const TAKES_FILE = /^(?:-r|--require|--import|--env-file[\w-]*|--test-(?:reporter[\w-]*|global-setup|rerun-failures))$/;
 
@@ -175,9 +176,6 @@ ${EXIT_HELP}`,
     });
 }
 
-/** As a shell reports a process that Ctrl-C ended. */
-const EXIT_STOPPED = 130;
-
 interface PublishOptions extends AskOptions {
   readonly dryRun: boolean;
   readonly trialLimit?: number;
@@ -229,7 +227,7 @@ ${EXIT_HELP}`,
         };
         const rehearse = (change: ChangeToTry): Promise<readonly string[]> => rehearseChange(change, trials);
         const { withWorldState } = await import('../host/publish/far-publish.ts');
-        const ports = { terminal, clock, exit: () => process.exit(EXIT_STOPPED) };
+        const ports = { terminal, clock, exit: () => process.exit(EXIT_INTERRUPTED) };
         process.exitCode = await withWorldState(data, ports, (state, send) =>
           publishFile({ folder: state, file, isDryRun, isJson, trialMs, rehearse, send }, ports),
         );

@@ -15,6 +15,10 @@ import { TOPOLOGY_NAMES } from '../wire/topology/topology-names.ts';
 export const PORT = 7_400;
 /** As in `wire/economy/journeys`, which is not loaded for it. */
 export const SHARDS_MAX = 32;
+/** Shells report this code for a process that Ctrl-C has ended. */
+export const EXIT_INTERRUPTED = 130;
+/** Limits the seeds of the simulator, of `chaos` and of the twin test. */
+export const SEED_MAX = 1_000_000_000;
 const BYTES_OF: Readonly<Record<string, number>> = { MB: 1e6, GB: 1e9, TB: 1e12 };
 
 /** At the end of the help of every command that has no codes of its own. */

@@ -20,6 +20,7 @@ import { type EconomyActivity, economyScopeOf } from '../world/checks/economy-re
 import { isConvergent } from '../world/convergent/feature.ts';
 import { troubleOf } from './all-cores.ts';
 import { ignoreKilledPromises } from './killed-promises.ts';
+import { EXIT_INTERRUPTED } from './options.ts';
 import { isClone } from './version.ts';
 import { SimProgress } from './sim-progress.ts';
 import { type Result, seedsOnAllCores } from './sim-worker.ts';
@@ -30,8 +31,6 @@ const TOLD_MAX = 3;
 const EXIT_SAFETY = 1;
 const EXIT_NOT_ASKED = 2;
 const EXIT_LIVENESS = 3;
-/** As a shell reports a process that Ctrl-C ended. */
-const EXIT_STOPPED = 130;
 
 export interface SeedsOptions extends WorldFiles {
   readonly from: number;
@@ -99,7 +98,7 @@ export async function runSeeds(options: SeedsOptions, terminal: Terminal): Promi
 function exitCodeOf(tally: Tally): number {
   if (tally.failures.some(({ verdict }) => verdict.result === 'safety')) return EXIT_SAFETY;
   if (tally.failures.length > 0) return EXIT_LIVENESS;
-  if (tally.isStopped) return EXIT_STOPPED;
+  if (tally.isStopped) return EXIT_INTERRUPTED;
   return unasked(tally).length > 0 ? EXIT_NOT_ASKED : 0;
 }
 

@@ -4,10 +4,9 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { isClone } from './version.ts';
-import { duration, folder, SHARDS_MAX, topologyOption, wholeNumber } from './options.ts';
+import { duration, folder, SEED_MAX, SHARDS_MAX, topologyOption, wholeNumber } from './options.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
 
-const SEED_MAX = 1_000_000_000;
 const SEEDS_MAX = 10_000_000;
 const SEEDS = 1_000;
 const PLANTED_SEEDS = 250;

@@ -2,10 +2,7 @@
 import type { Command } from 'commander';
 import { systemClock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { type AskOptions, EXIT_HELP, withData, withJson } from './options.ts';
-
-/** Shells report this code after Ctrl-C. */
-const EXIT_INTERRUPTED = 130;
+import { type AskOptions, EXIT_HELP, EXIT_INTERRUPTED, withData, withJson } from './options.ts';
 
 interface SkipOptions extends AskOptions {
   readonly untilPublish: boolean;
