@@ -392,6 +392,18 @@ export class ByteReader {
   }
 }
 
+/** Reads a count, and then that many items. A false count allocates nothing, because the bytes end first. */
+export function readList<Item>(reader: ByteReader, read: () => Item): Item[] {
+  const items: Item[] = [];
+  for (let left = reader.varint(); left > 0; left--) items.push(read());
+  return items;
+}
+
+export function startsWith(bytes: Uint8Array, start: Uint8Array): boolean {
+  for (let at = 0; at < start.length; at++) if (bytes[at] !== start[at]) return false;
+  return true;
+}
+
 /** A copy with memory of its own, even of a Node `Buffer`, whose own `slice` is a view. */
 export function copyOf(bytes: Uint8Array, start: number = 0, end: number = bytes.length): Uint8Array {
   const length = end - start;

@@ -92,6 +92,16 @@ export function stackFrom(error: Error, caller: (...given: never[]) => unknown):
   (Error as StackCapture).captureStackTrace?.(error, caller);
 }
 
+/** Returns `undefined` if `read` throws `InvalidInputError`. */
+export function readable<Read, Given = Uint8Array>(given: Given, read: (given: Given) => Read): Read | undefined {
+  try {
+    return read(given);
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return undefined;
+    throw cause;
+  }
+}
+
 // Stored bytes that are whole and that this program can't read. Checkpoints and the journal are read through it. What a
 // checksum holds for was written so: a state that can't be read is not damaged, and setting it aside would lose it for
 // the program that wrote it.

@@ -7,6 +7,8 @@ import { ByteReader, ByteWriter } from './bytes.ts';
 
 /** A node's moment rises this often. */
 export const MOMENT_EVERY_MS = 2_000;
+/** No `Date` can show a later time. */
+export const DATE_MS_MAX = 8.64e15;
 /** Moments count Unix seconds. They rise by two, or by one while they are ahead of the clock. */
 const MOMENT_UNIT_MS = 1_000;
 /** No entry has this time, so it can announce a moment in the bytes of a snapshot's mark. */

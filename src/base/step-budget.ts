@@ -119,7 +119,7 @@ export function markBudget(): () => number {
   const marked = [limits, stepsLeft, runningRule, runningLimit, overrun] as const;
   const rowsBefore = rowsRead.count;
   return () => {
-    const progress = (runningLimit ?? UNLIMITED) - stepsLeft + ((rowsRead.count - rowsBefore) >>> 0);
+    const progress = stepsTaken() + ((rowsRead.count - rowsBefore) >>> 0);
     [limits, stepsLeft, runningRule, runningLimit, overrun] = marked;
     return progress;
   };

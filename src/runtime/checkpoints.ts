@@ -278,7 +278,8 @@ function checkpointName(group: string, { term, index }: { readonly term: number;
 
 function faultOf(bytes: Uint8Array): string | undefined {
   const end = bytes.length - CRC_BYTES;
-  if (end < 0) return `it has ${bytes.length} bytes`;
+  // Four zeros are the right checksum of nothing.
+  if (end <= 0) return `it has ${bytes.length} bytes`;
   if (crc32c(bytes, 0, end) !== new ByteReader(bytes, end).u32()) return 'its checksum is wrong';
   return undefined;
 }

@@ -8,7 +8,7 @@
 // durable one, and a reader can look for later records behind a damaged one.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
-import { InvalidInputError } from '../base/errors.ts';
+import { InvalidInputError, readable } from '../base/errors.ts';
 import {
   readEntry,
   readHardState,
@@ -51,11 +51,7 @@ export function nextSector(end: number): number {
 }
 
 /** Writes one whole record into `writer`, which must be empty. */
-export function writeRecord(
-  writer: ByteWriter,
-  batch: number,
-  items: readonly JournalItem[],
-): void {
+export function writeRecord(writer: ByteWriter, batch: number, items: readonly JournalItem[]): void {
   writer.u32(0).u32(0).varint(batch);
   for (const item of items) writeItem(writer, item);
   writer.patchU32(0, writer.length - FRAME_BYTES);
@@ -71,8 +67,12 @@ export function recordAt(bytes: Uint8Array, offset: number): JournalRecord | und
   const end = offset + FRAME_BYTES + length;
   if (length === 0 || end > bytes.length) return undefined;
   if (checksum(bytes, offset, end) !== stored) return undefined;
-  const batch = reader.varint();
-  return { batch, start: reader.offset, end };
+  // A torn record may hold a player's bytes that have a right checksum, and nothing else of a record.
+  return readable(new ByteReader(bytes, reader.offset, end), (body) => ({
+    batch: body.varint(),
+    start: body.offset,
+    end,
+  }));
 }
 
 /** Throws `InvalidInputError` when the record holds what this program does not know. */

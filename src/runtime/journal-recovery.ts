@@ -9,16 +9,10 @@
 // read is another program's: `ForeignDataError`.
 // Limit: the very last batch, durable and then damaged, can't be told from a torn one.
 // Source: Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018).
-import { CorruptionError, understood } from '../base/errors.ts';
+import { CorruptionError, readable, understood } from '../base/errors.ts';
 import type { Entry, LogWrite, Recovered } from '../protocols/raft/messages.ts';
 import { type GroupHeader, JournalGroup } from './journal-group.ts';
-import {
-  type JournalItem,
-  nextSector,
-  readItems,
-  recordAt,
-  SECTOR_BYTES,
-} from './journal-record.ts';
+import { type JournalItem, nextSector, readItems, recordAt, SECTOR_BYTES } from './journal-record.ts';
 import type { ReadDisk } from './ports.ts';
 
 export interface RecoveredJournal {
@@ -97,7 +91,10 @@ class Replay {
       this.#segments.push(segment);
       this.#end = at;
     }
-    if (!isZero(bytes, at.offset)) this.#judge(at);
+    if (isZero(bytes, at.offset)) return;
+    // The file before may have lost its end too. Then no number fits, although the records are durable.
+    if (at.offset === 0 && hasOwnRecord(bytes, segment)) throw damaged(at, 'later records are whole');
+    this.#judge(at);
   }
 
   finish(): RecoveredJournal {
@@ -283,6 +280,16 @@ function segmentFiles(disk: ReadDisk): readonly number[] {
     if (segment !== before + 1) throw corruption(`${segmentName(before + 1)} is missing`);
   });
   return files;
+}
+
+/** Returns true if any sector begins a whole record that names this segment. */
+function hasOwnRecord(bytes: Uint8Array, segment: number): boolean {
+  for (let at = 0; at < bytes.length; at += SECTOR_BYTES) {
+    const record = recordAt(bytes, at);
+    const [header] = (record && readable(record, (whole) => readItems(bytes, whole))) ?? [];
+    if (header?.kind === 'header' && header.segment === segment) return true;
+  }
+  return false;
 }
 
 function dropUpTo(entries: Entry[], index: number): void {

@@ -41,6 +41,10 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+export function isListOf(value: unknown, fits: (item: unknown) => boolean): boolean {
+  return Array.isArray(value) && value.every(fits);
+}
+
 /** Whether lists and objects are nested more than `JSON_DEPTH_MAX` times. */
 export function isTooDeep(value: unknown, levelsLeft: number = JSON_DEPTH_MAX): boolean {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false;

@@ -1,6 +1,7 @@
 // Keeps a digest of each service key that `bluemarble key` has issued, so that these keys outlast a drain.
 //
 // The feature joins the log of the group `world` with the first such key. `services/outside/issued-keys.ts` asks it.
+import { readList } from '../base/bytes.ts';
 import { done, rejected } from '../base/errors.ts';
 import { hasKey, ISSUED_KEYS, noteKey } from '../wire/staff/issued-keys.ts';
 import { command, type Feature, query } from './feature.ts';
@@ -34,7 +35,7 @@ export const issuedKeysFeature: Feature<KeyEnds> = {
     for (const [digest, endsAtMs] of keys) noteKey.args.encode(writer, { digest, endsAtMs });
   },
   *load(reader) {
-    const keys = Array.from({ length: reader.varint() }, () => noteKey.args.decode(reader));
+    const keys = readList(reader, () => noteKey.args.decode(reader));
     return new Map(keys.map(({ digest, endsAtMs }) => [digest, endsAtMs]));
   },
 };

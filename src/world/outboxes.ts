@@ -9,7 +9,7 @@
 //    from each other: an event that is taken makes room at its origin for the one that answers it, so no
 //    more than a limit and a reserve can wait on both ways together, and one of them has room.
 // 4. The undo log takes back what an entry has emitted and forgotten, numbers included.
-import type { ByteReader, ByteWriter } from '../base/bytes.ts';
+import { type ByteReader, type ByteWriter, readList } from '../base/bytes.ts';
 import { CorruptionError, invariant } from '../base/errors.ts';
 import { Queue } from '../base/queue.ts';
 import { noteLimit } from '../base/reached-limits.ts';
@@ -189,7 +189,7 @@ export class Outboxes {
 
 function loadBox(reader: ByteReader): Outbox {
   const lastNumber = reader.varint();
-  const events = Array.from({ length: reader.varint() }, (): Pending => {
+  const events = readList(reader, (): Pending => {
     const [number, order] = [reader.varint(), reader.varint()];
     const keep = reader.u8() === 1 ? 'always' : 'latest';
     return { number, order, keep, body: reader.bytes(EVENT_BYTES_MAX) };

@@ -19,6 +19,8 @@ import { isOwnFeature } from './stock-mark.ts';
 import type { RunningFeature } from './running-features.ts';
 import { isRevised } from './revision.ts';
 
+export { readable } from '../base/errors.ts';
+
 /** Leaves room in a frame for its head, and for the reply of `shards.carry` around a command's own. */
 const COMMAND_REPLY_BYTES_MAX: number = FRAME_BYTES_MAX - 96;
 
@@ -86,14 +88,4 @@ export function valueReply(schema: Schema<unknown>, decision: Decision<unknown>,
 
 export function refusal(reason: GroupRefusal | SanctionRefusal, order: number, detail?: string): Uint8Array {
   return encodeReply({ ...rejected(reason, detail), order });
-}
-
-/** Bytes from outside, read: what no sender makes honestly is `undefined`, to be refused by the caller. */
-export function readable<Read>(bytes: Uint8Array, read: (bytes: Uint8Array) => Read): Read | undefined {
-  try {
-    return read(bytes);
-  } catch (cause) {
-    if (cause instanceof InvalidInputError) return undefined;
-    throw cause;
-  }
 }

@@ -4,7 +4,7 @@
 // with the set that `changed` gives. Bytes, format 1: each feature's name, version, length and state, in the
 // log's order. Format 2, from the first change of rules on, says of each also whose code decides, since when,
 // and whether it is disabled.
-import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import { ByteReader, ByteWriter, readList } from '../base/bytes.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError, invariant } from '../base/errors.ts';
 import { atOnce, type Loading, type Slices, UnsavedError } from '../base/slices.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
@@ -291,7 +291,7 @@ export class RunningFeatures {
       each(part, from, reader.offset);
       yield undefined;
     }
-    const disabled = isFounded ? [] : Array.from({ length: reader.varint() }, () => DisabledFeature.read(reader));
+    const disabled = isFounded ? [] : readList(reader, () => DisabledFeature.read(reader));
     reader.end();
     if (isFounded) mustBeWhole(parts, rules);
     return new RunningFeatures(parts, disabled, isFounded);
@@ -505,6 +505,8 @@ function* stateIn(
   length: number,
   { feature, states }: { readonly feature: Feature; readonly states: ReadonlyMap<string, unknown> },
 ): Loading<unknown> {
+  const unmet = feature.needs.find((needed) => !states.has(needed));
+  if (unmet !== undefined) throw new CorruptionError(`${feature.name} is saved without ${unmet}, which it needs`);
   const after = reader.remaining - length;
   const state = yield* feature.load(reader, neededBy(feature, states));
   // The saved length has 32 bits. A state that has outgrown them must still load.

@@ -4,6 +4,7 @@
 // 1. A write counts only if nobody has changed the topology since its author read it. So two operators never overwrite
 //    each other.
 // 2. A reader gets no part of a whole topology before the last page of that topology is written.
+import { readList } from '../base/bytes.ts';
 import { done, rejected } from '../base/errors.ts';
 import { integer } from '../wire/schema.ts';
 import {
@@ -74,7 +75,7 @@ export const topologyFeature: Feature<TopologyState> = {
   },
   *load(reader) {
     const readPart = (): StoredPart => ({ revision: reader.varint(), ...topologyPart.decode(reader) });
-    const readParts = (): StoredPart[] => Array.from({ length: count.decode(reader) }, readPart);
+    const readParts = (): StoredPart[] => readList(reader, readPart);
     const [revision, wholeAt] = [count.decode(reader), count.decode(reader)];
     const parts = new Map(readParts().map((part) => [part.key, part]));
     return { revision, wholeAt, parts, noted: [], staged: new Map(readParts().map((part) => [stagedKey(part), part])) };

@@ -8,6 +8,8 @@ import { InvalidInputError } from '../../base/errors.ts';
 const TOKEN = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"|[^ \t\r\n"{}[\],:]+|[^ \t\r\n]/g;
 /** Lists in objects that are nested deeper get no origin, and messages name their rows by number. */
 const DEPTH_MAX = 3;
+/** The scanner calls itself for each level. */
+const BRACKETS_MAX = 1_000;
 const SHOWN_MAX = 30;
 
 interface Scanned {
@@ -65,27 +67,28 @@ class Scanner {
   }
 
   all(): Scanned {
-    const root = this.#value();
+    const root = this.#value(0);
     this.#expect('', 'the end of the file');
     return root;
   }
 
-  #value(): Scanned {
+  #value(depth: number): Scanned {
+    if (depth > BRACKETS_MAX) throw this.#unexpected(`at most ${BRACKETS_MAX} open brackets`);
     const at = this.#at;
-    if (this.#takes('[')) return this.#members(at, ']');
-    if (this.#takes('{')) return this.#members(at, '}');
+    if (this.#takes('[')) return this.#members(at, ']', depth);
+    if (this.#takes('{')) return this.#members(at, '}', depth);
     this.#scalar('a value');
     return { at };
   }
 
-  #members(at: number, end: ']' | '}'): Scanned {
+  #members(at: number, end: ']' | '}', depth: number): Scanned {
     const members = new Map<string, Scanned>();
     let repeated: string | undefined;
     while (!this.#takes(end)) {
       if (members.size > 0) this.#expect(',', `a comma or ${end}`);
       const name = end === ']' ? String(members.size) : this.#name();
       if (members.has(name)) repeated ??= name;
-      members.set(name, this.#value());
+      members.set(name, this.#value(depth + 1));
     }
     return { at, members, repeated };
   }

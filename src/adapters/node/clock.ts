@@ -18,13 +18,13 @@ const TIMEOUT_MS_MAX: number = 2 ** 31 - 1;
 const PHASE_MS: number = (Number(process.hrtime.bigint() / 1_000n) / 1_000 - performance.now()) % 1_000;
 
 /** All that waits for one millisecond shares a timer. A timer of Node.js costs more than most periodic work does. */
-interface Moment {
+interface Alarm {
   readonly atMs: number;
   readonly waiters: Set<{ readonly wake: () => void }>;
   timer: NodeJS.Timeout | undefined;
 }
 
-const moments = new Map<number, Moment>();
+const alarms = new Map<number, Alarm>();
 /** No waiter may inherit the context of another, because `stray-faults.ts` forgives errors in a studio's context. */
 const ownContext = new AsyncResource('clock');
 
@@ -32,13 +32,13 @@ export const systemClock: Clock = {
   monotonicMs,
   wallMs: () => Date.now(),
   wakeAt(atMs, wake) {
-    const moment = moments.get(atMs) ?? plan(atMs);
+    const alarm = alarms.get(atMs) ?? plan(atMs);
     const waiter = { wake };
-    moment.waiters.add(waiter);
+    alarm.waiters.add(waiter);
     return () => {
-      if (!moment.waiters.delete(waiter) || moment.waiters.size > 0) return;
-      clearTimeout(moment.timer);
-      forget(moment);
+      if (!alarm.waiters.delete(waiter) || alarm.waiters.size > 0) return;
+      clearTimeout(alarm.timer);
+      forget(alarm);
     };
   },
   defer(run) {
@@ -46,31 +46,31 @@ export const systemClock: Clock = {
   },
 };
 
-function plan(atMs: number): Moment {
-  const moment: Moment = { atMs, waiters: new Set(), timer: undefined };
-  moments.set(atMs, moment);
-  arm(moment);
-  return moment;
+function plan(atMs: number): Alarm {
+  const alarm: Alarm = { atMs, waiters: new Set(), timer: undefined };
+  alarms.set(atMs, alarm);
+  arm(alarm);
+  return alarm;
 }
 
-function arm(moment: Moment): void {
-  const delayMs = Math.min(Math.max(moment.atMs - monotonicMs(), 0), TIMEOUT_MS_MAX);
-  moment.timer = setTimeout(fire, delayMs, moment);
+function arm(alarm: Alarm): void {
+  const delayMs = Math.min(Math.max(alarm.atMs - monotonicMs(), 0), TIMEOUT_MS_MAX);
+  alarm.timer = setTimeout(fire, delayMs, alarm);
 }
 
-function fire(moment: Moment): void {
+function fire(alarm: Alarm): void {
   // Node.js may fire a little early by this clock, and a long sleep comes in pieces.
-  if (monotonicMs() < moment.atMs) return arm(moment);
-  forget(moment);
+  if (monotonicMs() < alarm.atMs) return arm(alarm);
+  forget(alarm);
   try {
-    ownContext.runInAsyncScope(wakeAll, undefined, moment);
+    ownContext.runInAsyncScope(wakeAll, undefined, alarm);
   } finally {
     // A waiter that throws must not take the others with it.
-    if (moment.waiters.size > 0) arm(moment);
+    if (alarm.waiters.size > 0) arm(alarm);
   }
 }
 
-function wakeAll({ waiters }: Moment): void {
+function wakeAll({ waiters }: Alarm): void {
   for (const waiter of waiters) {
     waiters.delete(waiter);
     waiter.wake();
@@ -78,8 +78,8 @@ function wakeAll({ waiters }: Moment): void {
 }
 
 /** Later waiters for the same millisecond get a new timer, so input is read before they run. */
-function forget(moment: Moment): void {
-  if (moments.get(moment.atMs) === moment) moments.delete(moment.atMs);
+function forget(alarm: Alarm): void {
+  if (alarms.get(alarm.atMs) === alarm) alarms.delete(alarm.atMs);
 }
 
 function monotonicMs(): number {

@@ -21,6 +21,7 @@ import {
 } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
+import { DATE_MS_MAX } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -54,15 +55,17 @@ export interface BackupContents {
 }
 
 const name = text(1, 32);
+/** A restore must write nothing outside the world's folder. */
+const innerPath = text(1, 1_024, /^(?!(?:.*[/\\])?\.\.(?:[/\\]|$))/s, 'a path inside the backup');
 const contents: Schema<BackupContents> = object({
   format: integer(FORMAT, FORMAT),
   world: name,
-  takenAtMs: integer(0, Number.MAX_SAFE_INTEGER),
+  takenAtMs: integer(0, DATE_MS_MAX),
   heldMs: integer(0, Number.MAX_SAFE_INTEGER),
   nodes: list(name, NODES_MAX),
   away: list(name, NODES_MAX),
   files: list(
-    object({ path: text(1, 1_024), bytes: integer(0, Number.MAX_SAFE_INTEGER), sha256: text(64, 64, /^[0-9a-f]+$/) }),
+    object({ path: innerPath, bytes: integer(0, Number.MAX_SAFE_INTEGER), sha256: text(64, 64, /^[0-9a-f]+$/) }),
     FILES_MAX,
   ),
 });

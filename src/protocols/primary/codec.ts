@@ -5,7 +5,7 @@
 // Layout: u8 kind, varint epoch, then the fields in the order of `messages.ts`.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { readMarkTime, writeMarkTime } from '../../base/moment.ts';
+import { momentOfEntry, readMarkTime, writeMarkTime } from '../../base/moment.ts';
 import type { Entry } from '../state-machine.ts';
 import {
   APPEND_ENTRIES_MAX,
@@ -147,14 +147,18 @@ function writeEntries(writer: ByteWriter, entries: readonly Entry[], before: num
 
 function readEntries(reader: ByteReader, before: number): readonly Entry[] {
   const count = reader.varint();
-  if (count > APPEND_ENTRIES_MAX) throw new InvalidInputError(`an append of ${count} entries`);
+  if (count > APPEND_ENTRIES_MAX || !Number.isSafeInteger(before + count))
+    throw new InvalidInputError(`an append of ${count} entries`);
   const entries: Entry[] = [];
   for (let i = 1; i <= count; i++) {
     const term = reader.varint();
     const kind = ENTRY_KINDS[reader.u8()];
     if (kind === undefined) throw new InvalidInputError('an unknown kind of entry');
     const timeMs = reader.varint();
-    entries.push({ term, index: before + i, kind, timeMs, data: reader.view(ENTRY_BYTES_MAX) });
+    const entry = { term, index: before + i, kind, timeMs, data: reader.view(ENTRY_BYTES_MAX) };
+    // An unreadable marker in the log would end this copy at each start.
+    if (kind === 'noop') momentOfEntry(entry);
+    entries.push(entry);
   }
   return entries;
 }

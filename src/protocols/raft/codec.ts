@@ -5,8 +5,9 @@
 // Layout: u8 kind, varint term, then the fields in the order of `messages.ts`.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { momentOfEntry } from '../../base/moment.ts';
 import type { Digest } from './digests.ts';
-import { readEntry, readMark, writeEntry, writeMark } from './entry-codec.ts';
+import { decodeMembership, readEntry, readMark, writeEntry, writeMark } from './entry-codec.ts';
 import {
   APPEND_ENTRIES_MAX,
   type AppendResult,
@@ -242,6 +243,9 @@ function readAppend(term: number, reader: ByteReader): Message {
   for (let i = 1; i <= count; i++) {
     const entry = readEntry(reader, 'view');
     if (entry.index !== prevIndex + i) throw new InvalidInputError('an append with a gap');
+    // A member reads this data only after it has taken the entry, when it can't refuse it any more.
+    if (entry.kind === 'configuration') decodeMembership(entry.data);
+    else if (entry.kind === 'noop') momentOfEntry(entry);
     entries.push(entry);
   }
   const kind = 'append';

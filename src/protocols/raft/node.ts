@@ -271,7 +271,7 @@ export class RaftNode {
   }
 
   /**
-   * Appends a `noop` with a few bytes of data, to mark a position. Returns `false` if this member isn't the leader, or
+   * Appends a `noop` whose data is one varint, to mark a position. Returns `false` if this member isn't the leader, or
    * is transferring the leadership.
    */
   mark(data: Uint8Array, wallMs: number): boolean {

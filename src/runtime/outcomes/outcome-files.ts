@@ -4,6 +4,7 @@
 // backup can link them. They are never synced: a power cut loses the last checksums, and those entries replay unchecked.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { crc32c } from '../../base/crc32c.ts';
+import { readable } from '../../base/errors.ts';
 import { emptyRun, type OutcomeRun, positionOf, readRun, writeRun } from '../../wire/peers/outcomes.ts';
 import type { Disk, DiskFile, ReadDisk } from '../ports.ts';
 import { CHECKSUM_FORMAT } from './checksum.ts';
@@ -116,8 +117,9 @@ function* runsIn(bytes: Uint8Array): Generator<OutcomeRun> {
     const [length, sum] = [reader.u32(), reader.u32()];
     if (length === 0 || length > reader.remaining) return;
     const body = reader.rawView(length);
-    if (crc32c(body) !== sum) return;
-    yield readRun(new ByteReader(body));
+    const run = crc32c(body) === sum ? readable(new ByteReader(body), readRun) : undefined;
+    if (run === undefined) return;
+    yield run;
   }
 }
 

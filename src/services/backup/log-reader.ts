@@ -3,6 +3,7 @@
 // `reader.ts` asks for states, and retention asks which bundles they need. Each bundle names its stretches' newest
 // bases, so a binary search finds a base without listing anything.
 import { ByteReader, joined } from '../../base/bytes.ts';
+import { momentOfEntry } from '../../base/moment.ts';
 import { readEntry, readMark } from '../../protocols/raft/entry-codec.ts';
 import type { Entry, Snapshot } from '../../protocols/raft/messages.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
@@ -157,7 +158,9 @@ function entriesAfter(state: StoredState, key: string, chunk: Chunk): readonly E
   const entries: Entry[] = [];
   decoded(key, () => {
     while (reader.remaining > 0) entries.push(readEntry(reader, 'view'));
+    entries.forEach(momentOfEntry);
   });
+  if (entries.some(({ index }, at) => index !== chunk.after.index + 1 + at)) throw misfit(key);
   const known = end.index - chunk.after.index;
   const joint = known === 0 ? chunk.after : entries[known - 1];
   if (joint?.term !== end.term || (end.index > 0 && joint.timeMs !== end.timeMs)) throw misfit(key);

@@ -3,7 +3,7 @@
 // It needs only the bucket, and writes nothing. Every function throws `BackupError`, and never falls back to an
 // older moment by itself.
 import type { NodeId } from '../../base/id.ts';
-import { momentAt, momentOfEntry, timeOfMoment } from '../../base/moment.ts';
+import { DATE_MS_MAX, momentAt, momentOfEntry, timeOfMoment } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
 import type { Entry } from '../../protocols/state-machine.ts';
 import type { Bucket } from '../../runtime/ports.ts';
@@ -196,5 +196,5 @@ function absence(catalogs: readonly Catalog[], moment: number): BackupError {
 
 function shown(moment: number): string {
   // oxlint-disable-next-line no-restricted-globals -- This formats a given time, and reads no clock.
-  return new Date(timeOfMoment(moment)).toISOString().replace('.000', '');
+  return new Date(Math.min(timeOfMoment(moment), DATE_MS_MAX)).toISOString().replace('.000', '');
 }

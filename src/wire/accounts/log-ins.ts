@@ -4,6 +4,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { isLoopback } from '../../base/host.ts';
 import type { Rejection } from '../calls/offer.ts';
+import { isObject } from '../json-checks.ts';
 
 /**
  * A log-in through a service that issues ID tokens by OpenID Connect, such as Google, Apple, Microsoft, Epic or your
@@ -68,7 +69,7 @@ const UNSAFE: readonly string[] = ['javascript:', 'data:', 'vbscript:', 'file:',
 
 /** Throws `InvalidInputError` with what to change. */
 export function readLogIns(given: unknown = {}): LogIns {
-  if (!isFields(given)) throw new InvalidInputError('logIns must be an object: the services by name');
+  if (!isObject(given)) throw new InvalidInputError('logIns must be an object: the services by name');
   const entries = Object.entries(given);
   if (entries.length > LOG_INS_MAX)
     throw new InvalidInputError(`logIns has ${entries.length} services, and ${LOG_INS_MAX} are the most`);
@@ -96,7 +97,7 @@ function readLogIn(name: string, given: unknown): IssuerLogIn | StoreLogIn {
       `logIns has a service "${name}", which is a word of log-ins without a service: choose another name`,
     );
   if (typeof given === 'function') return given as StoreLogIn;
-  if (!isFields(given)) throw new InvalidInputError(`logIns.${name} must be { issuer, client } or a function`);
+  if (!isObject(given)) throw new InvalidInputError(`logIns.${name} must be { issuer, client } or a function`);
   const fault = faultIn(given);
   if (fault !== undefined) throw new InvalidInputError(`logIns.${name}.${fault}`);
   return given as unknown as IssuerLogIn;
@@ -152,10 +153,6 @@ function isText(given: unknown): given is string {
 }
 
 type Fields = Readonly<Record<string, unknown>>;
-function isFields(given: unknown): given is Fields {
-  return typeof given === 'object' && given !== null && !Array.isArray(given);
-}
-
 // Log-ins through a browser, between a node's HTTP server and its gateway.
 
 /** A game opens `/v1/log-in/SERVICE` in a browser. */

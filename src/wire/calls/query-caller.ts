@@ -1,7 +1,7 @@
 // Tells whose query a log runs. A gateway asks for a live query in its own name, and puts the player into the arguments.
 //
 // Time limits and skips go by the result, so that one player's live query can't cost the others theirs.
-import { InvalidInputError } from '../../base/errors.ts';
+import { readable } from '../../base/errors.ts';
 import type { QueryCaller } from '../../base/query-runner.ts';
 import { RUN } from '../clients/live-news.ts';
 import { LOOK, look } from '../clients/live-queries.ts';
@@ -12,12 +12,8 @@ const WATCHED = [`.${RUN}`, `.${LOOK}`];
 
 export function callerOf(query: QueryEnvelope): QueryCaller {
   if (query.player > 0 || !WATCHED.some((end) => query.call.endsWith(end))) return query;
-  try {
-    const { player, call } = decodeWith(look.args, query.args);
-    return { player, call: query.call.slice(0, query.call.lastIndexOf('.') + 1) + call };
-  } catch (cause) {
-    // The log refuses such a query before any rule runs.
-    if (cause instanceof InvalidInputError) return query;
-    throw cause;
-  }
+  const asked = readable(query.args, (args) => decodeWith(look.args, args));
+  // The log refuses such a query before any rule runs.
+  if (asked === undefined) return query;
+  return { player: asked.player, call: query.call.slice(0, query.call.lastIndexOf('.') + 1) + asked.call };
 }

@@ -9,6 +9,7 @@ import { stated } from '../../base/json-text.ts';
 import type { PlaceAtOne } from '../../base/acked-at-one.ts';
 import { shortened } from '../../base/shortened.ts';
 import { type AckLevel, ackLevels, BOUND_MS_MAX } from '../calls/levels.ts';
+import { isObject } from '../json-checks.ts';
 import { integer, object, type Schema, text } from '../schema.ts';
 
 /** A longer text frame is malformed. Counted in UTF-16 units here; a gateway also bounds the bytes. */
@@ -253,7 +254,7 @@ function ackOf(given: unknown): AckLevel {
 }
 
 function boundOf(given: unknown): StatedBound {
-  const { msOld, epoch, order } = isFields(given) ? stated(given) : {};
+  const { msOld, epoch, order } = isObject(given) ? stated(given) : {};
   const isPlace = epoch !== undefined || order !== undefined;
   if (isCount(msOld) && msOld <= BOUND_MS_MAX && !isPlace) return { msOld };
   if (isCount(epoch) && isCount(order) && msOld === undefined) return { epoch, order };
@@ -333,7 +334,7 @@ export function serverFrameOf(given: unknown): ServerFrame {
 }
 
 function placeOf(given: unknown, outcome: Outcome<unknown>): PlaceAtOne {
-  const { region, epoch } = isFields(given) ? given : {};
+  const { region, epoch } = isObject(given) ? given : {};
   const order = 'order' in outcome ? outcome.order : undefined;
   if (!isShortText(region) || !isCount(epoch) || order === undefined) {
     throw new InvalidInputError('an answer at a place that is none');
@@ -342,7 +343,7 @@ function placeOf(given: unknown, outcome: Outcome<unknown>): PlaceAtOne {
 }
 
 function outcomeOf(given: unknown): Outcome<unknown> {
-  if (!isFields(given)) throw new InvalidInputError('an answer without an outcome');
+  if (!isObject(given)) throw new InvalidInputError('an answer without an outcome');
   const { kind, value = null, reason, detail, retryAfterMs, place: inLine, slip } = given;
   switch (kind) {
     case 'done':
@@ -386,12 +387,8 @@ function jsonIn(text: string): unknown {
 }
 
 function fieldsOf(given: unknown): Fields {
-  if (!isFields(given)) throw new InvalidInputError('a text frame must be a JSON object');
+  if (!isObject(given)) throw new InvalidInputError('a text frame must be a JSON object');
   return given;
-}
-
-export function isFields(given: unknown): given is Fields {
-  return typeof given === 'object' && given !== null && !Array.isArray(given);
 }
 
 function isCount(given: unknown): given is number {

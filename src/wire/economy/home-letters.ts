@@ -1,7 +1,7 @@
 // Describes the letters between the shards of an economy with homes.
 //
 // A letter travels in pieces, as events. So the letters from one log to another arrive once, and in order.
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { ByteReader, ByteWriter, startsWith } from '../../base/bytes.ts';
 import type { EventShape } from '../events/events.ts';
 import { PIECE_BYTES_MAX } from '../events/wide-events.ts';
 import {
@@ -141,5 +141,5 @@ export const homePiece: EventShape<HomePiece> = { name: `${HOMES}.piece`, args: 
 const PIECE_START = new ByteWriter().text(homePiece.name).finish();
 
 export function isHomePiece(event: Uint8Array): boolean {
-  return PIECE_START.every((byte, at) => event[at] === byte);
+  return startsWith(event, PIECE_START);
 }

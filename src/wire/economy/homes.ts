@@ -1,7 +1,7 @@
 // Describes the calls of `$homes`, and the events between it and regions.
 //
 // docs/internals/homes.md explains the protocol. `home-letters.ts` has the messages between shards.
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { ByteReader, ByteWriter, startsWith } from '../../base/bytes.ts';
 import { shape } from '../calls/call-shape.ts';
 import { EVENT_BYTES_MAX, EVENT_NAME_MAX, type EventShape } from '../events/events.ts';
 import { boolean, type Infer, integer, list, nothing, object, octets, text } from '../schema.ts';
@@ -75,7 +75,7 @@ export const ROUTED_BYTES_MAX = 1_950;
 const ROUTED_START = new ByteWriter().text(routedEvent.name).finish();
 
 export function isRouted(event: Uint8Array): boolean {
-  return ROUTED_START.every((byte, at) => event[at] === byte);
+  return startsWith(event, ROUTED_START);
 }
 
 /** Returns `undefined` for any other event. Throws `InvalidInputError` if the bytes end early. */

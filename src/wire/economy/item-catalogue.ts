@@ -5,6 +5,7 @@
 // older than a property needs no change.
 import { ByteReader, octetsOf, octetText } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { checkedFields } from '../json-checks.ts';
 import { boolean, encodeWith, type Form, integer, nullable, oneOf, type Schema, text } from '../schema.ts';
 
 /** Each event between shards has room for items with this many bytes of properties. */
@@ -43,6 +44,15 @@ export interface Catalogue {
 interface PackedProp extends ItemProp {
   readonly schema: Schema<PropValue>;
   readonly packedInitial: string;
+}
+
+/** Reads the JSON that a ledger has saved. Throws `InvalidInputError`. */
+export function savedCatalogue(json: string): CatalogueIndex {
+  try {
+    return new CatalogueIndex(checkedFields(JSON.parse(json), 'a catalogue') as unknown as Catalogue);
+  } catch (cause) {
+    throw new InvalidInputError("the saved catalogue can't be read", { cause });
+  }
 }
 
 /** Answers questions about a catalogue without a search. */

@@ -5,6 +5,7 @@
 // Source: Maelstrom, doc/protocol.md, whose terms this file uses.
 import { InvalidInputError } from '../../base/errors.ts';
 import { stated } from '../../base/json-text.ts';
+import { isObject } from '../json-checks.ts';
 
 /** Deeper requests are refused: whoever walks over one may then recurse. */
 const DEPTH_MAX = 64;
@@ -55,7 +56,7 @@ export function readEnvelope(line: string): Envelope {
   } catch (cause) {
     throw new InvalidInputError('the line is no JSON', { cause });
   }
-  if (!isFields(envelope)) throw new InvalidInputError('the line is no JSON object');
+  if (!isObject(envelope)) throw new InvalidInputError('the line is no JSON object');
   const { src, dest, body } = envelope;
   if (typeof src !== 'string' || typeof dest !== 'string') {
     throw new InvalidInputError('the message lacks "src" or "dest"');
@@ -65,7 +66,7 @@ export function readEnvelope(line: string): Envelope {
 
 /** Throws `InvalidInputError` for a body that no node can understand. */
 export function readBody(body: unknown): MaelstromBody {
-  if (!isFields(body)) throw new InvalidInputError('"body" must be an object');
+  if (!isObject(body)) throw new InvalidInputError('"body" must be an object');
   if (isDeeperThan(body, DEPTH_MAX)) {
     throw new InvalidInputError(`"body" must not be nested deeper than ${DEPTH_MAX}`);
   }
@@ -77,7 +78,7 @@ export function readBody(body: unknown): MaelstromBody {
 
 /** The number of a body that may be otherwise unreadable, so that even then somebody is answered. */
 export function idOf(body: unknown): number | undefined {
-  const id = isFields(body) ? body['msg_id'] : undefined;
+  const id = isObject(body) ? body['msg_id'] : undefined;
   return isWhole(id) ? id : undefined;
 }
 
@@ -85,10 +86,6 @@ export function idOf(body: unknown): number | undefined {
 export function fieldOf(request: Fields, name: string): unknown {
   if (Object.hasOwn(request, name)) return request[name];
   throw new InvalidInputError(`"${name}" is missing`);
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isWhole(value: unknown): value is number {

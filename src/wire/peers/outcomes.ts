@@ -52,6 +52,7 @@ export function readRun(reader: ByteReader): OutcomeRun {
   const run = emptyRun();
   for (let index = 0; run.indexes.length < count;) {
     index += reader.varint();
+    if (!Number.isSafeInteger(index)) throw new InvalidInputError('an outcome has an index beyond 2^53');
     run.indexes.push(index);
     run.entries.push(reader.u32());
     run.outcomes.push(reader.u32());

@@ -5,6 +5,7 @@
 // Invariant: a frame that was cut or has anything behind its end is refused whole.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { isListOf, isObject, parsedJson } from '../json-checks.ts';
 import { type Audience, GROUPS_MAX } from './audiences.ts';
 import { readSeen, type Spot, spot, writeSeen } from '../spot.ts';
 
@@ -263,15 +264,14 @@ export function decodeThings(bytes: Uint8Array, nowMs: number): ThingsFrame {
 
 function describedIn(reader: ByteReader): Described {
   if (reader.remaining === 0) return {};
-  let given: unknown;
-  try {
-    given = JSON.parse(decoder.decode(reader.rawView(reader.remaining)));
-  } catch (cause) {
-    throw new InvalidInputError('things without their rows', { cause });
-  }
-  if (typeof given !== 'object' || given === null || Array.isArray(given))
-    throw new InvalidInputError('things without their rows');
-  return given;
+  const given = parsedJson(decoder.decode(reader.rawView(reader.remaining)), 'the rows of things');
+  if (isObject(given) && isListOf(given['rows'] ?? [], isRow) && isListOf(given['gone'] ?? [], Number.isInteger))
+    return given;
+  throw new InvalidInputError('things without their rows');
+}
+
+function isRow(given: unknown): boolean {
+  return isObject(given) && typeof given['of'] === 'string' && isObject(given['row']);
 }
 
 function listOf<Item>(reader: ByteReader, max: number, read: () => Item): readonly Item[] {

@@ -3,8 +3,9 @@
 // Features note moves and facts, each member of the log writes its lines down (`adapters/node/audit/audit-log-file`),
 // `bluemarble audit` reads them and the archive is made of them.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
-import { InvalidInputError } from '../../base/errors.ts';
+import { InvalidInputError, readable } from '../../base/errors.ts';
 import { writeJson } from '../json-bytes.ts';
+import { isListOf, isObject, isTooDeep, parsedJson } from '../json-checks.ts';
 
 /**
  * Player 0 is the mint: from it things come into the world, to it they go out. `isLocked`: it stands in an offer, a
@@ -122,7 +123,7 @@ export function* decodeLines(bytes: Uint8Array, beyond: number = -1): Generator<
     if (reader.remaining < length) return;
     const after = reader.remaining - length;
     const order = reader.varint();
-    if (order <= beyond) {
+    if (order <= beyond && reader.remaining >= after) {
       reader.rawView(reader.remaining - after);
       continue;
     }
@@ -146,6 +147,18 @@ export function* lineHeads(bytes: Uint8Array): Generator<LineHead, void> {
     yield { start, end, order: reader.varint(), atMs: reader.varint(), call: reader.text() };
     start = end;
   }
+}
+
+/** A power cut may leave zeros in place of unsynced bytes. Returns the lines before them. */
+export function beforeZeros(bytes: Uint8Array): Uint8Array {
+  for (let start = 0, end = 0; bytes.length - start >= LENGTH_BYTES; start = end) {
+    end = start + LENGTH_BYTES + new ByteReader(bytes, start).u32();
+    if (bytes[end - 1] !== 0 || bytes.subarray(end, end + LENGTH_BYTES).some((byte) => byte !== 0)) continue;
+    // A mark ends in a zero by itself. Any other line may be cut, and the replay writes it again.
+    const [line] = readable(bytes.subarray(start, end), (one) => [...decodeLines(one)]) ?? [];
+    if (line?.call !== COVERED && line?.call !== RESUMED) return bytes.subarray(0, start);
+  }
+  return bytes;
 }
 
 /** Where the last whole line ends, and its place in the log: 0 and 0 where there is none. Reads no other line. */
@@ -183,20 +196,22 @@ function readLine(reader: ByteReader, order: number): AuditLine {
     const kind = reader.text();
     if ((flags & STACK) !== 0) moves.push({ from, to, isLocked, kind, count: thing });
     else if (thing !== NO_ITEM) moves.push({ from, to, isLocked, item: thing, kind });
-    else if (isLocked) shares = listIn<AttributedMoves>(kind);
-    else facts = listIn<Fact>(kind);
+    else if (isLocked) shares = listIn<AttributedMoves>(kind, isShare);
+    else facts = listIn<Fact>(kind, isObject);
   }
   const line = { order, atMs, call, player, commandId, moves };
   if (shares === undefined && facts === undefined) return line;
   return { ...line, ...(shares === undefined ? {} : { shares }), ...(facts === undefined ? {} : { facts }) };
 }
 
-function listIn<Item>(text: string): readonly Item[] {
-  try {
-    return JSON.parse(text) as readonly Item[];
-  } catch (cause) {
-    throw new InvalidInputError(`what a line has besides its moves is not what was written: ${String(cause)}`);
-  }
+function listIn<Item>(text: string, fits: (item: unknown) => boolean): readonly Item[] {
+  const items = parsedJson(text, 'the details of an audit line');
+  if (isListOf(items, fits)) return items as readonly Item[];
+  throw new InvalidInputError('the details of an audit line are damaged');
+}
+
+function isShare(item: unknown): boolean {
+  return isObject(item) && Number.isInteger(item['upTo']) && !isTooDeep(item, 1);
 }
 
 /** A line for each mover, with what they moved. All have the same place in the log. */

@@ -1,7 +1,7 @@
 // Describes the letters that the logs of a region send each other: rows, claims, and events that follow their rows.
 //
 // `world/zones/letters.ts` cuts each letter into events. So a letter may have any size, and arrives once and in order.
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { ByteReader, ByteWriter, startsWith } from '../../base/bytes.ts';
 import type { EventShape } from '../events/events.ts';
 import { boolean, type Infer, integer, list, object, octets, oneOf, type Schema, text } from '../schema.ts';
 import { tileOwner, ZONES } from './zones.ts';
@@ -18,8 +18,7 @@ const PIECE_HEAD: Uint8Array = new ByteWriter().text(letterPiece.name).finish();
 
 /** Each event of a log without zones passes here, so this reads no name. */
 export function isLetterPiece(event: Uint8Array): boolean {
-  for (let at = 0; at < PIECE_HEAD.length; at++) if (event[at] !== PIECE_HEAD[at]) return false;
-  return true;
+  return startsWith(event, PIECE_HEAD);
 }
 
 // Only logs write letters, and each sender has limits of its own. A limit here could only lose a letter.

@@ -2,7 +2,7 @@
 //
 // `states.ts` has one, and changes the states by calls. A feature without code here sleeps: its updates are taken, compared and handed
 // on like those of any other, so that nothing is missing when it comes, or returns.
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { ByteReader, ByteWriter, readList } from '../../base/bytes.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError } from '../../base/errors.ts';
 import type { Slices } from '../../base/slices.ts';
 import { decode, decodeContext, decodeInSlices, encode, encodeContext } from '../../protocols/crdt/codec.ts';
@@ -200,7 +200,7 @@ export class Holdings {
 
   #comparedTo(seen: Uint8Array): readonly Comparison[] {
     const [reader, all] = [new ByteReader(seen), this.#compared];
-    const compared = Array.from({ length: reader.varint() }, () => {
+    const compared = readList(reader, () => {
       const name = reader.text(FEATURE_NAME_MAX);
       const context = decodeContext(reader.view());
       if (context.kind === 'rejected') throw new InvalidInputError(`what a copy has seen is ${context.reason}`);

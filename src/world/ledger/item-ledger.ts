@@ -19,7 +19,7 @@ import {
   STACKS_FACT,
   summedStacks,
 } from '../../wire/economy/goods.ts';
-import { type Catalogue, CatalogueIndex, type Props } from '../../wire/economy/item-catalogue.ts';
+import { CatalogueIndex, type Props, savedCatalogue } from '../../wire/economy/item-catalogue.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
 import type { Counting } from '../counting.ts';
 import type { NeededStates } from '../feature.ts';
@@ -322,7 +322,7 @@ export class ItemLedger extends Ledger {
 
   static override *load(reader: ByteReader): Loading<ItemLedger> {
     const ledger = yield* Ledger.loadInto(new ItemLedger(), reader);
-    ledger.catalogue = new CatalogueIndex(JSON.parse(reader.text()) as Catalogue);
+    ledger.catalogue = savedCatalogue(reader.text());
     for (const table of ledger.#tables) yield* table.load(reader);
     return ledger;
   }

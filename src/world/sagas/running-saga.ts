@@ -2,7 +2,7 @@
 //
 // `saga-states.ts` keeps them and moves them on. Arguments, and what takes a step back, are written down before
 // anything is asked, so that a saga whose code is gone can still be undone.
-import type { ByteReader } from '../../base/bytes.ts';
+import { type ByteReader, readList } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { textWithin } from '../../base/reached-limits.ts';
 import { withinBudget } from '../../base/step-budget.ts';
@@ -177,14 +177,14 @@ export const savedSaga: Schema<Omit<RunningSaga, 'saga'>> = {
     const [name, version, player] = [began === undefined ? first : reader.text(), reader.varint(), reader.varint()];
     const [input, startedAtMs, stepCount] = [reader.bytes(), reader.varint(), reader.varint()];
     const [state, reason] = [sagaStates[reader.u8()] ?? 'stuck', reader.text()];
-    const steps = Array.from({ length: reader.varint() }, (): RunningStep => {
+    const steps = readList(reader, (): RunningStep => {
       const [step, args, stepState] = [reader.text(), reader.bytes(), stepStates[reader.u8()] ?? 'failed'];
       const [value, tries, why] = [reader.bytes(), reader.varint(), reader.text()];
       const [call, undo] = [loadCall(reader), loadCall(reader)];
       const reported = { value, tries, reason: why };
       return { name: step, call, args, undo: undo.name === '' ? undefined : undo, state: stepState, ...reported };
     });
-    const history = Array.from({ length: reader.varint() }, (): Happened => {
+    const history = readList(reader, (): Happened => {
       const [place, what] = [reader.varint() - 1, sagaDeeds[reader.u8()] ?? 'failed'];
       const [atMs, lastAtMs, times] = [reader.varint(), reader.varint(), reader.varint()];
       return { place, what, atMs, lastAtMs, times, reason: reader.text() };

@@ -4,7 +4,7 @@
 // answers until it is told that they have arrived. `saga-states.ts` has a send window for each log that it asks.
 // Invariant: a log takes every number that is given out. It refuses those that are too far ahead of the lowest
 // one without an answer, so that here questions wait in line for theirs.
-import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { type ByteReader, type ByteWriter, readList } from '../../base/bytes.ts';
 import { Queue } from '../../base/queue.ts';
 import { SERVICE_OUTSTANDING_MAX } from '../../wire/calls/command.ts';
 import type { Undoable, UndoLog } from '../tables/undo-log.ts';
@@ -111,8 +111,8 @@ export class SendWindows {
   load(reader: ByteReader): void {
     for (let windows = reader.varint(); windows > 0; windows--) {
       const [home, last] = [reader.varint(), reader.varint()];
-      const open = Array.from({ length: reader.varint() }, () => reader.varint());
-      const waiting = Array.from({ length: reader.varint() }, () => loadQuestion(reader));
+      const open = readList(reader, () => reader.varint());
+      const waiting = readList(reader, () => loadQuestion(reader));
       this.#windows.set(home, windowOf(last, open, Queue.of(waiting)));
     }
   }

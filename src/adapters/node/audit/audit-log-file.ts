@@ -18,6 +18,7 @@ import { join } from 'node:path';
 import {
   type AuditLine,
   type AuditLogWriter,
+  beforeZeros,
   COVERED,
   decodeLines,
   encodeLine,
@@ -156,13 +157,13 @@ export function recoverAuditEnd(folder: string, group: string): End {
   const { file } = auditFilesOf(folder, group).at(-1) ?? {};
   if (file === undefined) return { last: 0, file, bytes: 0, endsAtMs: Infinity };
   const found = readFileSync(file);
-  const { order: last, bytes } = endOfLines(found);
+  const { order: last, bytes } = endOfLines(beforeZeros(found));
   if (bytes === 0) {
     rmSync(file);
     return recoverAuditEnd(folder, group);
   }
   if (bytes < found.length) truncateSync(file, bytes);
-  const hasGap = lineHeads(found).some(({ call }) => call === RESUMED);
+  const hasGap = lineHeads(found.subarray(0, bytes)).some(({ call }) => call === RESUMED);
   return { last, file: hasGap ? undefined : file, bytes, endsAtMs: recordsErasure(found) ? 0 : Infinity };
 }
 

@@ -204,8 +204,8 @@ function settingsFor({ settings }: Project): object {
 }
 
 function typeRootsAbove(folder: string): readonly string[] {
-  const findUpwards = dirname(folder);
-  return [join(folder, 'node_modules/@types'), ...(findUpwards === folder ? [] : typeRootsAbove(findUpwards))];
+  const parent = dirname(folder);
+  return [join(folder, 'node_modules/@types'), ...(parent === folder ? [] : typeRootsAbove(parent))];
 }
 
 /** Whatever it thinks of the types: only what it has written counts. */

@@ -79,8 +79,10 @@ export function withChecksum(folder: string, path: string): ChecksummedFile {
 
 /** What is wrong with the file, in a few words; `undefined` when it is as it was summed up. */
 export function checksumFault(folder: string, { path, bytes, sha256 }: ChecksummedFile): string | undefined {
-  const size = fs.statSync(join(folder, path), { throwIfNoEntry: false })?.size;
-  if (size === undefined) return `${path} is missing`;
+  // `statSync` throws for a path that no file can have.
+  const found = fs.existsSync(join(folder, path)) ? fs.statSync(join(folder, path)) : undefined;
+  if (found?.isFile() !== true) return `${path} is missing`;
+  const { size } = found;
   if (size !== bytes) return `${path} has ${size} bytes instead of ${bytes}`;
   return withChecksum(folder, path).sha256 === sha256 ? undefined : `${path} has changed since the backup`;
 }

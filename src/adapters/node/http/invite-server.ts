@@ -12,6 +12,7 @@ import type { Pem } from '../keys/tls-files.ts';
 import { addressTowards } from '../peers/peer-handshake.ts';
 import { listen } from './listen.ts';
 import { jsonIn, type MachineServer } from './machine-server.ts';
+import { familyOf } from './player-address.ts';
 
 const SECRET_BYTES_MAX = 256;
 const ANSWER_BYTES_MAX: number = 16 * 1024 * 1024;
@@ -107,7 +108,6 @@ function shown({ certificate: cert, key }: Pem) {
 
 /** An IPv6 address has many spellings. */
 function isSameAddress(one: string, other: string): boolean {
-  const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
   const list = new BlockList();
   list.addAddress(one, familyOf(one));
   return list.check(other, familyOf(other));

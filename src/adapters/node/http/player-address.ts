@@ -57,7 +57,7 @@ function homeOf(address: string): string {
   return `${groups.slice(0, 3).join(':')}:${last.toString(16)}::/${IPV6_HOME_BITS}`;
 }
 
-function familyOf(address: string): 'ipv4' | 'ipv6' {
+export function familyOf(address: string): 'ipv4' | 'ipv6' {
   return address.includes(':') ? 'ipv6' : 'ipv4';
 }
 

@@ -3,7 +3,7 @@
 // A node starts it if the world has a studio's code, and so does the trial of a change. The supervisor reads the note.
 // The note is written early, because a full heap ends the process without warning.
 import { isMainThread, Worker } from 'node:worker_threads';
-import { InvalidInputError } from '../../../base/errors.ts';
+import { readable } from '../../../base/errors.ts';
 import { MARK, MARK_COUNT, NO_CALLER, watchRules } from '../../../base/running-rule.ts';
 import { type Hang, hangSchema, type RuleRun } from '../../../wire/status/hangs.ts';
 import { hasFile, readJson, removeFile } from '../files/process-files.ts';
@@ -117,12 +117,7 @@ export function readHang(folder: string): Hang | undefined {
   // There is hardly ever a note, and a failed read costs an exception.
   if (!hasFile(`${folder}/${NOTE}`)) return undefined;
   const found = readJson(folder, NOTE);
-  try {
-    return found.kind === 'json' ? hangSchema.parse(found.value, NOTE) : undefined;
-  } catch (cause) {
-    if (cause instanceof InvalidInputError) return undefined;
-    throw cause;
-  }
+  return found.kind === 'json' ? readable(found.value, (note) => hangSchema.parse(note, NOTE)) : undefined;
 }
 
 export function removeHang(folder: string): void {
