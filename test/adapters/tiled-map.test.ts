@@ -215,3 +215,13 @@ test("a map counts toward the limit of a world's data", async (t) => {
   save('world.mjs', "import './large.json' with { type: 'json' }; import './maps/a.tmj';");
   await assert.rejects(load(), /data exceed 16 MB/);
 });
+
+test('a name with many stars, a deep value and a shape with many corners cost little', () => {
+  const layers = [`collider${'*'.repeat(40)}!`, `collider${'s'.repeat(40)}`].map((name) => tiles(name));
+  assert.deepEqual(read(saved([tiles('walls'), ...layers])).rows, ROWS);
+  const deep = '['.repeat(20_000) + ']'.repeat(20_000);
+  assert.throws(() => read(saved([]).replace('"orthogonal"', deep)), /"orientation" must be a text/);
+  const polyline = Array.from({ length: 20_000 }, (_, at) => ({ x: at % 7, y: (at % 2) * 32_000 }));
+  const zigzag = { ...things({ id: 1, x: 1, y: 1, polyline }), name: 'collision' };
+  assert.throws(() => read(saved([zigzag], { height: 2_000 })), /too many corners/);
+});

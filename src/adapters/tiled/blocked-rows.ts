@@ -3,13 +3,15 @@
 // Layers are painted from the bottom up. A wall wins over water, and ground frees all that lies below it.
 import type { Blocks, MapPick } from '../../base/map-blocks.ts';
 import { GROUND, objectLabel, TILE_LETTERS, WALL, WATER } from '../../base/tile-grid.ts';
-import { coveredTiles, runsBetweenTiles } from './covered-tiles.ts';
+import { coveredTiles, rowsOf, runsBetweenTiles } from './covered-tiles.ts';
 import type { InheritedTile } from './linked-files.ts';
 import { propertiesOf } from './map-objects.ts';
 import { checkTileCount, forEachTile, PAINTED_TILES_MAX } from './tile-layers.ts';
 import type { DrawnLayer, TiledMap } from './tiled-map.ts';
 
 const UNPICKED = -1;
+/** Each edge of a shape is tried on each of its rows. This limits the time and the memory that a small file can take. */
+const CROSSINGS_MAX = 4_000_000;
 
 /** A pick sees this much of a tile or an object. */
 export interface Traits {
@@ -71,11 +73,20 @@ function hasShape(tile: InheritedTile | undefined): boolean {
   return tile?.tile.has('objectgroup') === true && tile.tile.part('objectgroup').parts('objects', []).length > 0;
 }
 
+/** A regular expression would backtrack for hours over a name with many stars. */
 function isNamed(name: string, pattern: string | undefined): boolean {
   if (pattern === undefined) return true;
-  if (!pattern.includes('*')) return name.trim().toLowerCase() === pattern.trim().toLowerCase();
-  const pieces = pattern.split('*').map((piece) => piece.replaceAll(/\W/g, '\\$&'));
-  return new RegExp(`^${pieces.join('.*')}$`, 'i').test(name.trim());
+  const text = name.trim().toLowerCase();
+  const [first = '', ...pieces] = pattern.trim().toLowerCase().split('*');
+  const last = pieces.pop();
+  if (last === undefined) return text === first;
+  let end = first.length;
+  for (const piece of pieces) {
+    const at = text.indexOf(piece, end);
+    if (at < 0) return false;
+    end = at + piece.length;
+  }
+  return text.startsWith(first) && text.slice(end).endsWith(last);
 }
 
 /** Such a pick needs no tileset. */
@@ -88,6 +99,7 @@ class Painter {
   readonly #map: TiledMap;
   readonly #grid: Uint8Array;
   #covered = 0;
+  #crossings = 0;
 
   constructor(map: TiledMap) {
     this.#map = map;
@@ -136,12 +148,15 @@ class Painter {
             'Move it onto tiles, or pick the other objects by their class under blocks.',
         );
       }
+      this.#crossings += shape.points.length * rowsOf(shape, size).length;
+      if (this.#crossings > CROSSINGS_MAX)
+        throw part.refusal('its shapes have too many corners for their height. Simplify them, or paint tiles.');
       for (const [y, left, right] of coveredTiles(shape, size)) {
         for (let x = left; x < right; x++) this.#put(y * size.width + x, value);
         this.#covered += right - left;
+        if (this.#covered > PAINTED_TILES_MAX)
+          throw part.refusal(`its objects cover more than ${PAINTED_TILES_MAX} tiles. Remove those that overlap.`);
       }
-      if (this.#covered > PAINTED_TILES_MAX)
-        throw part.refusal(`its objects cover more than ${PAINTED_TILES_MAX} tiles. Remove those that overlap.`);
     }
   }
 

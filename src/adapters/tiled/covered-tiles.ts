@@ -9,15 +9,19 @@ type Edge = readonly [Point, Point];
 /** The tiles of one row, from `left` to before `right`. */
 type Span = readonly [y: number, left: number, right: number];
 
-/** Leaves out the tiles beyond the map. */
-export function coveredTiles(shape: Shape, { width, height }: MapSize): readonly Span[] {
-  const edges = edgesOf(shape);
-  const [top, bottom] = rangeOf(shape.points.map(({ y }) => y));
+/** Returns the rows of the map that a shape touches. */
+export function rowsOf({ points }: Shape, { height }: MapSize): readonly number[] {
+  const [top, bottom] = rangeOf(points.map(({ y }) => y));
   const first = Math.max(0, Math.floor(top));
-  const rows = Array.from({ length: Math.min(height, Math.ceil(bottom)) - first }, (_, at) => first + at);
+  return Array.from({ length: Math.min(height, Math.ceil(bottom)) - first }, (_, at) => first + at);
+}
+
+/** Leaves out the tiles beyond the map. */
+export function coveredTiles(shape: Shape, size: MapSize): readonly Span[] {
+  const [edges, rows] = [edgesOf(shape), rowsOf(shape, size)];
   const inside = shape.isLine ? [] : rows.flatMap((y) => spansInside(edges, y)).filter(hasTiles);
   const spans = inside.length > 0 ? inside : rows.flatMap((y) => edges.flatMap((edge) => spansCrossed(edge, y)));
-  return spans.map(([y, left, right]): Span => [y, Math.max(0, left), Math.min(width, right)]).filter(hasTiles);
+  return spans.map(([y, left, right]): Span => [y, Math.max(0, left), Math.min(size.width, right)]).filter(hasTiles);
 }
 
 /** Returns true if a line runs on the border between two tiles, where it covers neither. */

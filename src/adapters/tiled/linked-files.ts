@@ -2,9 +2,10 @@
 //
 // A file is read only on demand. So a server needs no images, and only the tilesets that objects or `blocks` use.
 import { posix, win32 } from 'node:path';
+import { isObject } from '../../wire/json-checks.ts';
 import { parseWithOrigins } from '../json/json-origins.ts';
 import { TILE_ID_BITS } from './tile-layers.ts';
-import { isFields, TiledPart } from './tiled-part.ts';
+import { TiledPart } from './tiled-part.ts';
 import { xmlAsJson } from './xml-as-json.ts';
 
 /** Returns a parsed file, or `undefined` if there is none. Paths have forward slashes. */
@@ -98,7 +99,7 @@ function linkedPath(from: string, link: string): string {
 
 function tilesOf(tileset: TiledPart): ReadonlyMap<number, TiledPart> {
   const { tiles = {}, tileproperties = {} } = tileset.fields;
-  if (!isFields(tiles) || !isFields(tileproperties)) {
+  if (!isObject(tiles) || !isObject(tileproperties)) {
     return new Map(tileset.parts('tiles', []).map((tile) => [tile.integer('id', 0), tile]));
   }
   // Before 1.2, Tiled kept tiles and their properties in two objects, by ID.

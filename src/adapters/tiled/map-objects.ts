@@ -2,8 +2,9 @@
 //
 // Source: `MapObject::syncWithTemplate` and `MapObject::alignment` in Tiled's `libtiled`.
 import { type MapObjectData, objectLabel, type Point } from '../../base/tile-grid.ts';
+import { isObject } from '../../wire/json-checks.ts';
 import type { InheritedTile, LinkedFiles, TileOwner } from './linked-files.ts';
-import { DEPTH_MAX, isFields, shown, TiledPart } from './tiled-part.ts';
+import { DEPTH_MAX, shown, TiledPart } from './tiled-part.ts';
 
 /** Rounding hides the last digits of sine and cosine, which would give two machines different digests. */
 const STEPS_PER_TILE = 1_000_000;
@@ -113,7 +114,7 @@ type Property = readonly [string, string | number | boolean];
 export function propertiesOf(part: TiledPart): readonly Property[] {
   const { properties } = part.fields;
   // Before 1.2, Tiled wrote an object instead of a list.
-  const given = isFields(properties)
+  const given = isObject(properties)
     ? Object.entries(properties)
     : part.parts('properties', []).map((property) => [property.text('name'), property.fields['value']] as const);
   return given.flatMap(([name, value]) => flattened(part, name, value, 0));
@@ -123,7 +124,7 @@ export function propertiesOf(part: TiledPart): readonly Property[] {
 function flattened(part: TiledPart, name: string, value: unknown, depth: number): readonly Property[] {
   if (typeof value === 'string' || typeof value === 'boolean') return [[name, value]];
   if (typeof value === 'number' && Number.isFinite(value)) return [[name, value]];
-  const inner = Array.isArray(value) ? value.map((item: unknown) => (isFields(item) ? item['value'] : item)) : value;
+  const inner = Array.isArray(value) ? value.map((item: unknown) => (isObject(item) ? item['value'] : item)) : value;
   if (typeof inner !== 'object' || inner === null || depth > DEPTH_MAX) {
     throw part.damage(`the property ${shown(name)} has no valid value`);
   }

@@ -96,7 +96,7 @@ function suspectsIn(map: TiledMap): readonly MapPick[] {
   const tiles = describedTiles(map);
   const objects = map.layers.flatMap((layer) => layer.objects.map(({ data }) => data));
   const objectLayers = map.layers.flatMap(({ hasTiles, path }) => (hasTiles ? [] : path.slice(-1)));
-  const layers = [...suspect(map.layers.flatMap(({ path }) => path)), ...objectLayers.filter(isBlockingName)];
+  const layers = [...suspect(map.layers.flatMap(({ path }) => path)), ...new Set(objectLayers.filter(isBlockingName))];
   return [
     ...layers.map((layer) => ({ layer })),
     ...suspect([...objects, ...tiles].map(({ type }) => type)).map((type) => ({ class: type })),
@@ -109,7 +109,7 @@ function isBlockingName(name: string): boolean {
 }
 
 /** Skips the tilesets that can't be read. A server needs none for a map that blocks by layers. */
-function describedTiles(map: TiledMap): readonly Traits[] {
+export function describedTiles(map: TiledMap): readonly Traits[] {
   return map.tilesets.flatMap((tileset) => {
     const tiles = orRefusal(() => map.links.tilesIn(tileset, map).map(traitsOf));
     return tiles instanceof InvalidInputError ? [] : tiles;

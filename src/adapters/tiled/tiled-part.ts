@@ -1,5 +1,6 @@
 // Reads the fields of one part of a Tiled file, such as a layer or an object, and names the part in each error.
 import { InvalidInputError } from '../../base/errors.ts';
+import { isObject, isTooDeep } from '../../wire/json-checks.ts';
 
 const SHOWN_CHARS_MAX = 40;
 /** Groups and properties are read recursively, so their depth needs a limit. */
@@ -7,17 +8,13 @@ export const DEPTH_MAX = 64;
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 export class TiledPart {
   /** The file and the part, as a message begins. */
   readonly place: string;
   readonly fields: Fields;
 
   constructor(value: unknown, place: string) {
-    if (!isFields(value)) throw damaged(place, `Tiled writes an object here, not ${shown(value)}`);
+    if (!isObject(value)) throw damaged(place, `Tiled writes an object here, not ${shown(value)}`);
     this.place = place;
     this.fields = value;
   }
@@ -87,6 +84,6 @@ export function damaged(place: string, clause: string): InvalidInputError {
 }
 
 export function shown(value: unknown): string {
-  const text = JSON.stringify(value) ?? String(value);
+  const text = isTooDeep(value) ? 'a deeply nested value' : (JSON.stringify(value) ?? String(value));
   return text.length > SHOWN_CHARS_MAX ? `${text.slice(0, SHOWN_CHARS_MAX)}…` : text;
 }

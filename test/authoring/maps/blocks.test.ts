@@ -177,3 +177,18 @@ test('data files have their endings in any letter case', async (t) => {
   for (const exports of [code.exports, loadKept(join(project, 'code'), code.digest)])
     assert.deepEqual(exports['default'], [7, 'csv']);
 });
+
+test("a studio is warned once of fences and one-way tiles, which don't block", async (t) => {
+  const { mock } = t.mock.method(process, 'emitWarning', () => {});
+  const line = drawn('polyline', '20,0 20,10');
+  const { read, save, saveMap } = studioWith(t, tiles('walls', '00001') + objects('patrols', line), 'walls');
+  await read();
+  assert.equal(mock.callCount(), 0);
+  save('land.tsx', TILESET.replace('depth', 'enter_from'));
+  saveMap(tiles('walls', '00001') + objects('fences', line));
+  assert.equal(wallsOf((await read()).features), '....#');
+  assert.deepEqual(
+    mock.calls.map((call) => String(call.arguments[0]).split('. ')[0]),
+    ['land.tsx marks one-way tiles with "enter_from"', 'town.TMX has fences between tiles'],
+  );
+});

@@ -1,14 +1,15 @@
 // Reads Tiled maps from disk, and remembers each result until one of its files changes.
 //
 // `map-import.ts` calls it. So a save in `dev` parses only the changed maps, and all maps share a parsed tileset.
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { parseTiled } from '../../tiled/linked-files.ts';
+import { partialBlocks } from '../../tiled/partial-blocks.ts';
 import { openTiledMap, type TiledMap } from '../../tiled/tiled-map.ts';
 import type { TiledPart } from '../../tiled/tiled-part.ts';
 import { sha256 } from './code-digest.ts';
-import { dataTextOf } from './data-text.ts';
+import { dataTextOf, warnOnce } from './data-text.ts';
 
 /** A map's file is larger than what the world keeps of it, because it also has the layers that only clients draw. */
 const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
@@ -58,12 +59,14 @@ export function readMapFile<Value>(
     return hash === MISSING ? undefined : parsedFile(path, name, hash);
   });
   const value = read(map);
+  partialBlocks(map).forEach(warnOnce);
   remember(results, key, { value, hashes: used });
   return value;
 }
 
 function hashOf(path: string): string {
-  const stats = statSync(path, { throwIfNoEntry: false });
+  // `statSync` throws for a path that no file can have.
+  const stats = existsSync(path) ? statSync(path, { throwIfNoEntry: false }) : undefined;
   if (stats?.isFile() !== true) return MISSING;
   const stamp = `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
   if (stats.size > FILE_BYTES_MAX) return stamp;

@@ -46,7 +46,7 @@ export function decodeText(bytes: Uint8Array, firstLine: number = 1): string {
     throw new InvalidInputError('it is a workbook or an archive, so save it as "CSV UTF-8" or as plain text');
   }
   // A file with both UTF-8 and other bytes was joined from two, or has another code page. Any guess would spoil names.
-  const isLegacy = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes) && !UTF8_SEQUENCE.test(buffer.toString('latin1'));
+  const isLegacy = !isUnicode(bytes) && !UTF8_SEQUENCE.test(buffer.toString('latin1'));
   const text = isLegacy ? decodeWindows1252(buffer) : decodeUnicode(bytes, firstLine);
   if (text.includes('\0')) throw unknownEncoding(text, '\0', firstLine);
   // A tool may add a second mark, and `copy` of Windows ends a joined file with Ctrl-Z.
@@ -56,7 +56,7 @@ export function decodeText(bytes: Uint8Array, firstLine: number = 1): string {
 /** Like `decodeText`, but also throws if a file that isn't Unicode seems to have another code page than Windows-1252. */
 export function decodeWestern(bytes: Uint8Array): string {
   const text = decodeText(bytes);
-  if (encodingOf(bytes) !== 'utf-8' || isUtf8(bytes)) return text;
+  if (isUnicode(bytes)) return text;
   const [wrong] = FOREIGN_PAGES.flatMap((signs) => signs.exec(text)?.[0] ?? []);
   if (wrong !== undefined) throw unknownEncoding(text, wrong, 1);
   return text;
@@ -71,6 +71,10 @@ export function decodeUnicode(bytes: Uint8Array, firstLine: number = 1): string 
     if (!(cause instanceof TypeError)) throw cause;
     throw unknownEncoding(new TextDecoder(encoding).decode(bytes), '\ufffd', firstLine);
   }
+}
+
+export function isUnicode(bytes: Uint8Array): boolean {
+  return encodingOf(bytes) !== 'utf-8' || isUtf8(bytes);
 }
 
 export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
