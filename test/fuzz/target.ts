@@ -1,0 +1,49 @@
+// Defines a target of the fuzzer, and lists all targets.
+//
+// Each file of `targets/` exports a `draw`. The seed alone decides a case, so `--from SEED --cases 1` repeats it.
+import { InvalidInputError } from '../../src/base/errors.ts';
+import type { Random } from '../../src/base/random.ts';
+
+/** `stopped` means that a node noticed a lie of another member, and ended itself. */
+export type Verdict = 'taken' | 'refused' | 'stopped';
+
+/** Gives one mutated input to a parser, and checks the result. Any exception is a failure. */
+export type Case = () => Verdict | Promise<Verdict>;
+
+/** Makes the input of a case. This may play a whole game first, so it gets more time than the case. */
+export type Draw = (random: Random, seed: number) => Case | Promise<Case>;
+
+/** `cases` is the size of a whole run. */
+export const TARGETS: Readonly<Record<string, { readonly cases: number; readonly about: string }>> = {
+  players: { cases: 100_000, about: 'frames between players and gateways, with the arguments of calls' },
+  links: { cases: 50_000, about: 'handshakes and streams of frames between nodes' },
+  peers: { cases: 200_000, about: 'messages between nodes, and all that they carry' },
+  replication: { cases: 10_000, about: 'false messages to running members of groups and regions' },
+  journals: { cases: 30_000, about: 'write-ahead logs' },
+  checkpoints: { cases: 50_000, about: 'checkpoints, checksums of outcomes, and audit logs' },
+  states: { cases: 5_000, about: 'saved states of groups, regions and the CRDT store' },
+  maps: { cases: 15_000, about: 'Tiled files, kept maps and chunks' },
+  texts: { cases: 10_000, about: 'encodings, CSV, JSON and topologies' },
+  backups: { cases: 10_000, about: 'objects of a continuous backup, and the list of a backup folder' },
+};
+
+export function moduleOf(target: string): string {
+  return new URL(`targets/${target}.ts`, import.meta.url).href;
+}
+
+/** Only `parse` may refuse, and only with one of `refusals`. `check` throws unless the value is valid. */
+export function judge<Value>(
+  parse: () => Value,
+  check: (value: Value) => unknown,
+  refusals: readonly (new (...words: never[]) => Error)[] = [InvalidInputError],
+): Verdict {
+  let value: Value;
+  try {
+    value = parse();
+  } catch (cause) {
+    if (refusals.some((refusal) => cause instanceof refusal)) return 'refused';
+    throw cause;
+  }
+  check(value);
+  return 'taken';
+}

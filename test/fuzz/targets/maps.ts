@@ -1,0 +1,74 @@
+// Mutates Tiled files, the maps that a world keeps of them, and the chunks of layers.
+import assert from 'node:assert/strict';
+import { parseTiled } from '../../../src/adapters/tiled/linked-files.ts';
+import { pickedRows, usualRows } from '../../../src/adapters/tiled/map-walls.ts';
+import { objectsOn, openTiledMap } from '../../../src/adapters/tiled/tiled-map.ts';
+import { blueprintOf } from '../../../src/authoring/maps/blueprint.ts';
+import { mapDataOf } from '../../../src/authoring/maps/map-data.ts';
+import { checkedBlocks } from '../../../src/base/blocks-option.ts';
+import type { Blocks } from '../../../src/base/map-blocks.ts';
+import { drawnAt, GROUND, type MapData, WALL } from '../../../src/base/tile-grid.ts';
+import { CHUNK_TILES } from '../../../src/base/tile-layers.ts';
+import { readChunkNews } from '../../../src/client/chunk-news.ts';
+import { packPlane, visitPlane } from '../../../src/wire/space/chunks.ts';
+import { anyOf } from '../../support/odd-values.ts';
+import { mutatedJson, mutatedText } from '../mutated-text.ts';
+import { type Draw, judge, type Verdict } from '../target.ts';
+import { drawTiledFiles } from '../tiled-files.ts';
+
+const EVERYTHING = checkedBlocks('*');
+const PICKS = checkedBlocks({
+  walls: [{ class: 'rock' }, { property: 'collides' }, { hasShape: true }],
+  ground: 'low',
+});
+const USE = { name: 'fuzzed', isStart: false, isInstanced: false, metresPerTile: 1, shift: { x: 0, y: 0 } };
+
+const drawTiled: Draw = (random) => {
+  const files = drawTiledFiles(random);
+  const name = anyOf(random, ['map', 'map', 'map', 'tileset', 'template']);
+  files[name] = mutatedText(files[name] ?? '', random);
+  return () => judgeMap(() => imported(files, anyOf(random, [undefined, EVERYTHING, PICKS])));
+};
+
+const drawKept: Draw = (random) => {
+  const text = mutatedJson(imported(drawTiledFiles(random), EVERYTHING), random);
+  return () => judgeMap(() => JSON.parse(text));
+};
+
+const drawChunk: Draw = (random) => {
+  const plane = new Uint32Array(CHUNK_TILES).fill(7, random.integer(0, 99), random.integer(0, CHUNK_TILES));
+  const planes = [packPlane(plane), packPlane(plane, new Uint32Array(CHUNK_TILES))];
+  const text = mutatedJson({ keep: [0, 0, 3, 3], chunks: [{ x: 1, y: 2, planes }] }, random);
+  const check = (tile: number, value: number): void => assert.ok(tile < CHUNK_TILES && value === value >>> 0);
+  return () =>
+    judge(
+      () => readChunkNews(JSON.parse(text)),
+      ({ chunks }) => chunks.flatMap((chunk) => chunk.planes).forEach((packed) => visitPlane(packed, check)),
+    );
+};
+
+export const draw: Draw = (random, seed) =>
+  (random.chance(4, 5) ? drawTiled : anyOf(random, [drawKept, drawChunk]))(random, seed);
+
+function imported(files: Readonly<Record<string, string>>, blocks: Blocks | undefined): MapData {
+  const map = openTiledMap('map', (file) =>
+    Object.hasOwn(files, file) ? parseTiled(files[file] ?? '', file) : undefined,
+  );
+  return {
+    kind: 'map',
+    file: 'map',
+    rows: blocks ? pickedRows(map, blocks) : usualRows(map).rows,
+    objects: objectsOn(map),
+  };
+}
+
+function judgeMap(read: () => MapData): Verdict {
+  return judge(
+    () => blueprintOf(mapDataOf(read(), USE.name), USE),
+    ({ grid, spawn, objects }) => {
+      assert.ok(grid.tiles.length === grid.width * grid.height && grid.tiles.every((tile) => tile <= WALL));
+      assert.equal(drawnAt(grid, Math.floor(spawn.y) * grid.width + Math.floor(spawn.x)), GROUND);
+      assert.ok(objects.every(({ x, y }) => x >= 0 && x < grid.width && y >= 0 && y < grid.height));
+    },
+  );
+}

@@ -1,0 +1,114 @@
+// Mutates the frames that players send to gateways, and those that they get back.
+//
+// If a gateway takes a call's arguments, the log must be able to read them.
+import assert from 'node:assert/strict';
+import { ByteWriter, joined } from '../../../src/base/bytes.ts';
+import type { Random } from '../../../src/base/random.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
+import { accountCalls } from '../../../src/wire/calls/calls.ts';
+import * as frames from '../../../src/wire/clients/player.ts';
+import { isObject } from '../../../src/wire/json-checks.ts';
+import { decodeWith, encodeWith, formOf, type Schema } from '../../../src/wire/schema.ts';
+import * as motion from '../../../src/wire/space/motion.ts';
+import { positionCalls } from '../../../src/wire/space/position-calls.ts';
+import { decodeThings, encodeThings } from '../../../src/wire/space/things.ts';
+import { isForClients, namedCalls } from '../../../src/world/named-calls.ts';
+import { anyOf, extremeOf } from '../../support/odd-values.ts';
+import { ByteSample } from '../byte-sample.ts';
+import { mutatedJson, mutatedText } from '../mutated-text.ts';
+import { type Draw, judge, type Verdict } from '../target.ts';
+
+const CALLS = [
+  ...namedCalls(stockFeatures).filter(isForClients),
+  ...Object.values(accountCalls.account),
+  ...Object.values(positionCalls.position),
+];
+const PLACE = { lat: 485_000_000, lon: 115_000_000 };
+const STEP = { ...PLACE, sequence: 7, timeMs: 1_000, north: 100, east: -100 };
+const ANSWERS = [
+  frames.formatOutcome(1, { kind: 'done', value: [1], order: 9, epoch: 2 }, { region: 'eu', epoch: 2, order: 9 }),
+  frames.formatOutcome(2, { kind: 'rejected', reason: 'too-poor', detail: 'by 5' }),
+  frames.formatOutcome(3, { kind: 'unavailable', retryAfterMs: 50, place: 3, slip: 'slip' }),
+  frames.formatPush('chat.said', '{"text":"hello"}'),
+  frames.formatError('no frame'),
+];
+
+const update = new ByteSample(motion.encodeUpdate(STEP), motion.decodeUpdate);
+const tick = new ByteWriter();
+motion.writeTickHead(tick, 1_000);
+motion.writeAvatar(tick, { ...STEP, player: 1, atMs: 1_000 }, 1_000);
+const serverMotion = [tick.finish(), motion.encodeCorrection({ ...STEP, reason: 'blocked' })].map(
+  (bytes) => new ByteSample(bytes, motion.decodeServerMotion),
+);
+const thing = { of: 'wilds.wolves', key: '1', place: PLACE, row: '{"health":5}' };
+const shown = joined(encodeThings({ isAll: true, put: [{ number: 1, region: 'eu', thing }], gone: [2] }, 0));
+const things = new ByteSample(shown, (bytes) => decodeThings(bytes, 0));
+
+export const draw: Draw = (random) => () =>
+  anyOf(random, [readCalls, readCalls, readArgs, readArgs, readArgs, readStep, readAnswers, readMotion, readThings])(
+    random,
+  );
+
+function readCalls(random: Random): Verdict {
+  const bound = anyOf(random, [{ msOld: 100 }, { epoch: 1, order: 5 }]);
+  const call = { id: 1, call: 'chat.say', args: {}, commandId: '4.2', answeredBelow: 1, slip: 'slip', calls: '' };
+  const frame = frames.formatPlayerFrame({ ...call, region: 'eu', ack: 'one', bound, gateways: true });
+  const text = mutatedText(anyOf(random, [frame, `[${frame},${frame}]`]), random);
+  const check = ({ id, commandId = '' }: frames.PlayerFrame): void => {
+    assert.ok(Number.isSafeInteger(id) && id > 0);
+    const parsed = frames.parseCommandId(commandId);
+    if (parsed !== undefined) assert.equal(frames.formatCommandId(parsed), commandId);
+  };
+  return judge(
+    () => frames.playerFramesIn(text).map(frames.playerFrameOf),
+    (all) => all.forEach(check),
+  );
+}
+
+function readArgs(random: Random): Verdict {
+  const schema: Schema<unknown> = anyOf(random, CALLS).args;
+  const given: unknown = JSON.parse(mutatedJson(extremeOf(formOf(schema), random), random));
+  return judge(
+    () => schema.parse(given, 'args'),
+    (args) => decodeWith(schema, encodeWith(schema, args)),
+  );
+}
+
+function readStep(random: Random): Verdict {
+  const bytes = update.mutated(random);
+  return judge(
+    () => motion.decodeUpdate(bytes),
+    (step) => assert.deepEqual(motion.encodeUpdate(step), bytes),
+  );
+}
+
+function readAnswers(random: Random): Verdict {
+  const text = mutatedText(anyOf(random, [...ANSWERS, `[${ANSWERS.join()}]`]), random);
+  return judge(
+    () => frames.framesIn(text).map(frames.serverFrameOf),
+    (all) => assert.ok(all.every((frame) => frame.kind !== 'outcome' || Number.isSafeInteger(frame.id))),
+  );
+}
+
+function readMotion(random: Random): Verdict {
+  const bytes = anyOf(random, serverMotion).mutated(random);
+  return judge(
+    () => motion.decodeServerMotion(bytes),
+    (read) =>
+      assert.ok((read.kind === 'tick' ? read.avatars : [read.correction]).every(({ lat }) => Math.abs(lat) <= 9e8)),
+  );
+}
+
+/** The frame ends in JSON. */
+function readThings(random: Random): Verdict {
+  const at = Buffer.from(shown).indexOf('{"rows"');
+  const json = Buffer.from(mutatedText(Buffer.from(shown).toString('utf8', at), random));
+  const bytes = random.chance(1, 2) ? things.mutated(random) : joined([shown.subarray(0, at), json]);
+  return judge(
+    () => decodeThings(bytes, 0),
+    (frame) => {
+      assert.ok(frame.gone.every((number) => typeof number === 'number'));
+      assert.ok(frame.things.every(({ of, row }) => typeof of === 'string' && isObject(row)));
+    },
+  );
+}

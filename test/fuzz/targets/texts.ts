@@ -1,0 +1,46 @@
+// Mutates the text files that people write: spreadsheets, JSON and topologies.
+import assert from 'node:assert/strict';
+import { tablesIn } from '../../../src/adapters/csv/tables.ts';
+import { parseWithOrigins } from '../../../src/adapters/json/json-origins.ts';
+import { decodeText } from '../../../src/adapters/node/files/text-files.ts';
+import { parseJsonText } from '../../../src/base/json-text.ts';
+import type { Random } from '../../../src/base/random.ts';
+import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
+import { anyOf, spoiledBytes } from '../../support/odd-values.ts';
+import { mutatedText } from '../mutated-text.ts';
+import { type Draw, judge, type Verdict } from '../target.ts';
+
+const SHEET = 'kind;name;price\r\naxe;"Épée; ""fine""";5\r\nrope;"two\nlines";="002"\r\n';
+const ROWS = JSON.stringify({ items: [{ kind: 'axe', price: 5, tags: ['é\n', null, true] }, {}] }, undefined, 1);
+const TOPOLOGY = JSON.stringify(seedTopology({ world: 'fuzzed' }));
+
+export const draw: Draw = (random) => () => anyOf(random, [readSheet, readJson, readTopology])(random);
+
+function readSheet(random: Random): Verdict {
+  const bytes = Buffer.from(mutatedText(SHEET, random), anyOf(random, ['utf8', 'utf16le', 'latin1'] as const));
+  return judge(
+    () => tablesIn(decodeText(random.chance(1, 4) ? spoiledBytes(bytes, random) : bytes)),
+    (sheets) => assert.ok(sheets.every(({ rows }) => rows.every(({ line }, at) => line > (rows[at - 1]?.line ?? 0)))),
+  );
+}
+
+/** If both of our readers take a text, they must agree. */
+function readJson(random: Random): Verdict {
+  const text = mutatedText(ROWS, random);
+  return judge(
+    () => parseWithOrigins(text, 'rows.json'),
+    (strict) =>
+      judge(
+        () => parseJsonText(text),
+        (lenient) => assert.deepEqual(lenient, strict),
+      ),
+  );
+}
+
+function readTopology(random: Random): Verdict {
+  const text = mutatedText(TOPOLOGY, random);
+  return judge(
+    () => parseTopology(parseJsonText(text)),
+    (topology) => assert.deepEqual(parseTopology(JSON.parse(JSON.stringify(topology))), topology),
+  );
+}
