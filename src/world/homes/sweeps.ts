@@ -44,8 +44,10 @@ function askForBatch(shard: Shard): boolean {
   for (const player of awaited) borrow(shard, player);
   let { passed } = sweep.get();
   const last = awaited.length > 0 ? passed : Math.min(highest, passed + LOOKED_AT_MAX);
+  let isGap = passed < last;
   while (passed < last && awaited.length < BATCH_MAX) {
     const home = shard.shards.homeOf(++passed);
+    isGap &&= home === undefined;
     const isDrained = drains.some(({ log }) => log === home);
     if (home === undefined || !(isDrained || isOfAll)) continue;
     // `move` replaces a drained shard by another. An operator's move keeps its goal.
@@ -53,8 +55,16 @@ function askForBatch(shard: Shard): boolean {
     else borrow(shard, passed);
     awaited.push(passed);
   }
+  if (isGap) passed = endOfGap(shard, passed, highest);
   sweep.update({ passed, batch: awaited });
   return awaited.length > 0 || passed < highest;
+}
+
+/** A restore makes players' numbers jump by hundreds of millions. Walking through those would take hours. */
+function endOfGap({ shards }: Shard, passed: number, highest: number): number {
+  let end = highest;
+  for (const { player } of shards.tables.homes) if (player > passed) end = Math.min(end, player - 1);
+  return end;
 }
 
 /** The older protocol has left a home with empty holdings of everybody who has traded there. */

@@ -216,3 +216,15 @@ test('a drain moves one batch at a time, waits for a shard that is away, and tur
   );
   assert.equal(world.play(1, 'trade.give', { to: 2, gold: 1, items: [] }).value.gold, START_GOLD - 1);
 });
+
+test("a drain takes no longer because a restore has made players' numbers jump", () => {
+  const world = new LinkedHomes([]);
+  const [hub, drained, other] = world.shards;
+  for (const player of [1, 300_000_000, 300_000_001, 600_000_000]) world.enter(player, drained);
+  hub.serve('$homes.drain', [{ log: drained.number, among: [other.number] }]);
+  world.pass(5_000);
+  assert.deepEqual(
+    world.shards.map((log) => log.stateOf('holdings').players),
+    [0, 0, 4],
+  );
+});
