@@ -16,6 +16,7 @@ import { nodeName, type RegionPlan, type Topology } from '../services/topology/t
 import type { Place } from '../wire/calls/calls.ts';
 import { placeInside, tracksPlayers } from '../world/checks/standing-players.ts';
 import type { Feature } from '../world/feature.ts';
+import { shardsForbidden } from '../world/findings/findings.ts';
 import { zonedFeatures } from '../world/zones/zoned-features.ts';
 import { homesIn } from './residents.ts';
 import { shuffled } from './schedule.ts';
@@ -57,9 +58,14 @@ export function planGrowth(topology: Topology, versions: readonly (readonly Feat
   const random = new Random(seed).split('growth');
   const [features = []] = versions;
   const region = mapsRegionOf({ topology, features }) ?? oneOf(topology.regions, random);
-  const zonings = versions.map((each) => zonedFeatures(each.filter(({ promise }) => promise === 'regional')));
+  const zonings = versions.map((each) =>
+    zonedFeatures(
+      each,
+      each.flatMap(({ name, promise }) => (promise === 'regional' ? name : [])),
+    ),
+  );
   const [noZone] = zonings.flatMap(({ faults }) => faults);
-  const grown = withShardAdded(topology, { count: shardsOf(topology).length + 1 });
+  const grown = shardsForbidden(versions.flat()) ?? withShardAdded(topology, { count: shardsOf(topology).length + 1 });
   const noShard = typeof grown === 'string' ? grown : undefined;
   const tasks = [
     exchange('global', (now) => oneOf(now.groups, random), random),

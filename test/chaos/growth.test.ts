@@ -62,3 +62,10 @@ test('a command in a split region must run once, in any of its logs, with the an
   assert.equal(judged({ ...done, value: 8 }, ['eu']), 'broken');
   assert.equal(judged({ kind: 'unavailable', retryAfterMs: 1 }, ['eu-105']), 'broken');
 });
+
+test('a world that is not divisible gets neither a shard nor a zone', () => {
+  const notes = feature('linearizable', { notes: table({ player: t.player.key }) });
+  const { kinds, leftOut } = planned(world({ notes }, { apiLevel: 3, stock: [], divisible: false }), 1);
+  assert.ok(!kinds.includes('add-shard') && !kinds.includes('split-zone'), kinds.join());
+  assert.equal(leftOut.length, 2);
+});
