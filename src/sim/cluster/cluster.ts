@@ -8,13 +8,12 @@ import type { Voters } from '../../base/quorum.ts';
 import { Random } from '../../base/random.ts';
 import { isDrained, unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
 import type { WorldNode } from '../../services/node.ts';
-import { findRegion, tileOwnersOf } from '../../services/topology/growth.ts';
+import { findRegion } from '../../services/topology/growth.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { NodePlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { withoutMoment } from '../../wire/peers/frame-moment.ts';
 import type { Appointment } from '../../wire/topology/placement.ts';
-import { regionAt } from '../../world/space/region-map.ts';
 import { MachineClock } from '../machine/queue.ts';
 import type { Drive } from '../machine/drive.ts';
 import { GlobalHost } from './global-host.ts';
@@ -26,6 +25,7 @@ import { RegionHost } from './region-host.ts';
 import type { ClusterSetting, World } from './setting.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import { startShippedNode } from './shipped-node.ts';
+import { logAt } from './virtual-zones.ts';
 
 /** For the digest. */
 const STEP_NUMBERS: Readonly<Record<StepKind, number>> = {
@@ -224,8 +224,7 @@ export class Cluster {
   /** Returns the region or zone that has a place. */
   logAt(place: Place): RegionPlan | undefined {
     const { topology } = this.world;
-    const region = regionAt(topology.regions, place);
-    return region && findRegion(topology, tileOwnersOf(topology, region.number).logAt(place));
+    return findRegion(topology, logAt(topology, place) ?? 0);
   }
 
   /** Returns the region's appointments, oldest first, from the region node that knows the newest one. */

@@ -35,7 +35,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   /** Each log has yet to hear that its players stood at these places. */
   readonly #stops = new Map<number, Map<PlayerId, readonly Place[]>>();
   #stays: VirtualStays | undefined;
-  #cluster: Cluster | undefined;
+  protected cluster: Cluster | undefined;
   /** These players have left their regions. Rules that look around still find them, as released tests expect. */
   readonly #loggedOut = new Set<PlayerId>();
   /** By region, and by table and key. */
@@ -53,7 +53,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     this.topology = cluster.world.topology;
     cluster.watch((later) => (this.topology = later));
     this.#stays = new VirtualStays(cluster);
-    this.#cluster = cluster;
+    this.cluster = cluster;
   }
 
   /** It's `undefined` in a world without maps. */
@@ -131,7 +131,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   }
 
   #shownTo(viewer: PlayerId): ReturnType<typeof shownToViewer> {
-    return shownToViewer(this.#cluster, viewer, (player) => this.placeIn({ place: player }));
+    return shownToViewer(this.cluster, viewer, (player) => this.placeIn({ place: player }));
   }
 
   #rowsAround(player: PlayerId): readonly ShownRow[] {

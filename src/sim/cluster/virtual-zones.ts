@@ -1,6 +1,6 @@
 // Says which log of a simulated region has a place, once the region has zones.
 //
-// `virtual-space.ts` and `virtual-stays.ts` ask it. Like a gateway, it goes by the topology.
+// `cluster.ts`, `virtual-space.ts` and `virtual-stays.ts` ask it. Like a gateway, it goes by the topology.
 import type { TileOwners } from '../../base/zone-tiles.ts';
 import { findRegion, namedRegions, tileOwnersOf } from '../../services/topology/growth.ts';
 import type { Topology } from '../../services/topology/topology.ts';

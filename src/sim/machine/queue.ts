@@ -7,8 +7,6 @@
 const MILLION = 1_000_000;
 /** Where every wall clock would stand without skew when a simulated world begins. Unix ms. */
 export const WALL_START_MS = 1_800_000_000_000;
-/** More events than a run ever has: time and order are one number then, which is quick to compare. */
-const ORDERS: number = 2 ** 24;
 
 /** How long one run of a process's loop takes: so much later comes what it defers. */
 const SOON_US = 20;
@@ -16,6 +14,8 @@ const SOON_US = 20;
 /** Something that will happen, unless `cancelled` is set before. */
 export interface Scheduled {
   readonly atUs: number;
+  /** Events of one moment happen in this order. */
+  readonly order: number;
   readonly happen: () => void;
   cancelled: boolean;
 }
@@ -24,11 +24,8 @@ export class EventQueue {
   nowUs = 0;
   /** A binary heap: no entry is due before the one at half its place. */
   readonly #heap: Scheduled[] = [];
-  /** When each of them is due, and then in which order they were scheduled. */
-  readonly #dues: number[] = [];
   /** What comes soon, behind `#soonAt`: always the same time later, so that it needs no sorting. */
-  readonly #soon: (() => void)[] = [];
-  readonly #soonDues: number[] = [];
+  readonly #soon: Scheduled[] = [];
   #soonAt = 0;
   #order = 0;
 
@@ -42,12 +39,8 @@ export class EventQueue {
 
   /** Schedules for `atUs`, or for now when that has passed. */
   at(atUs: number, happen: () => void): Scheduled {
-    const scheduled = {
-      atUs: Math.max(this.nowUs, Math.ceil(atUs)),
-      happen,
-      cancelled: false,
-    };
-    this.#rise(scheduled, scheduled.atUs * ORDERS + this.#order++);
+    const scheduled = { atUs: Math.max(this.nowUs, Math.ceil(atUs)), order: this.#order++, happen, cancelled: false };
+    this.#rise(scheduled);
     return scheduled;
   }
 
@@ -57,80 +50,68 @@ export class EventQueue {
 
   /** Schedules for when one run of a loop is over: much cheaper than `after`, and never cancelled. */
   soon(happen: () => void): void {
-    this.#soon.push(happen);
-    this.#soonDues.push((Math.ceil(this.nowUs) + SOON_US) * ORDERS + this.#order++);
+    this.#soon.push({ atUs: Math.ceil(this.nowUs) + SOON_US, order: this.#order++, happen, cancelled: false });
   }
 
   /** Does what is due next, if it is due by `untilUs`. False when nothing is: it is then `untilUs`. */
   step(untilUs: number): boolean {
     for (;;) {
-      const due = this.#dues[0] ?? Number.POSITIVE_INFINITY;
-      const soonDue = this.#soonDues[this.#soonAt] ?? Number.POSITIVE_INFINITY;
-      const atUs = Math.floor(Math.min(due, soonDue) / ORDERS);
-      if (atUs > untilUs) {
+      const timed = this.#heap[0];
+      const soon = this.#soon[this.#soonAt];
+      const first = soon !== undefined && (timed === undefined || isBefore(soon, timed)) ? soon : timed;
+      if (first === undefined || first.atUs > untilUs) {
         this.nowUs = Math.max(this.nowUs, untilUs);
         return false;
       }
-      const first = soonDue < due ? this.#takeSoon() : this.#removeFirst();
-      if (first === undefined) continue;
-      this.nowUs = atUs;
-      first();
+      if (first === soon) this.#removeSoon();
+      else this.#removeFirst();
+      if (first.cancelled) continue;
+      this.nowUs = first.atUs;
+      first.happen();
       return true;
     }
   }
 
-  #takeSoon(): (() => void) | undefined {
-    const happen = this.#soon[this.#soonAt];
+  #removeSoon(): void {
     this.#soonAt += 1;
-    if (this.#soonAt < this.#soon.length) return happen;
+    if (this.#soonAt < this.#soon.length) return;
     this.#soon.length = 0;
-    this.#soonDues.length = 0;
     this.#soonAt = 0;
-    return happen;
   }
 
-  #rise(scheduled: Scheduled, due: number): void {
-    const [heap, dues] = [this.#heap, this.#dues];
+  #rise(scheduled: Scheduled): void {
+    const heap = this.#heap;
     let place = heap.length;
-    heap.push(scheduled);
-    dues.push(due);
     while (place > 0) {
       const above = (place - 1) >> 1;
-      const other = dues[above] as number;
-      if (due >= other) break;
-      heap[place] = heap[above] as Scheduled;
-      dues[place] = other;
+      const other = heap[above] as Scheduled;
+      if (isBefore(other, scheduled)) break;
+      heap[place] = other;
       place = above;
     }
     heap[place] = scheduled;
-    dues[place] = due;
   }
 
-  /** `undefined`: it was cancelled. */
-  #removeFirst(): (() => void) | undefined {
-    const [heap, dues] = [this.#heap, this.#dues];
-    const first = heap[0] as Scheduled;
-    const happen = first.cancelled ? undefined : first.happen;
+  #removeFirst(): void {
+    const heap = this.#heap;
     const last = heap.pop() as Scheduled;
-    const due = dues.pop() as number;
     const size = heap.length;
-    if (size === 0) return happen;
+    if (size === 0) return;
     let place = 0;
-    for (;;) {
-      let below = 2 * place + 1;
-      if (below >= size) break;
-      const right = below + 1;
-      if (right < size && (dues[right] as number) < (dues[below] as number)) below = right;
-      const other = dues[below] as number;
-      if (other >= due) break;
-      heap[place] = heap[below] as Scheduled;
-      dues[place] = other;
+    for (let below = 1; below < size; below = 2 * place + 1) {
+      if (below + 1 < size && isBefore(heap[below + 1] as Scheduled, heap[below] as Scheduled)) below += 1;
+      const other = heap[below] as Scheduled;
+      if (isBefore(last, other)) break;
+      heap[place] = other;
       place = below;
     }
     heap[place] = last;
-    dues[place] = due;
-    return happen;
   }
+}
+
+/** One number for both would lose the order after nine minutes. */
+function isBefore(one: Scheduled, other: Scheduled): boolean {
+  return one.atUs < other.atUs || (one.atUs === other.atUs && one.order < other.order);
 }
 
 // A machine's clocks in a simulated world: a monotonic one that drifts, a wall clock that jumps. One per node; it goes on

@@ -125,7 +125,7 @@ export function settleIn(stage: Stage, gateway: () => number, player: number, se
 
 /** Neither a session nor a player. */
 const NOBODY: Identity = { client: 0, player: 0, session: 0, expiresAtMs: 0, shard: 0 };
-/** A call that nobody can decide for so long ends as `unavailable`. */
+/** A call that nobody can decide for so long ends as `unavailable`, unless it may have happened. */
 const ASKED_MS_MAX = 15_000;
 
 /** No saga and no staff call has this session. */
@@ -184,6 +184,7 @@ export function callFromOutside(
       if (ended.kind === 'uncertain' && plan.mode === 'command' && !mayWait) return settle(ended);
       leftMs -= RETRY_MS;
       if (leftMs > 0) stage.after(RETRY_MS, attempt);
+      else if (mayWait && call.mayHappen) settle({ kind: 'uncertain' });
       else settle({ kind: 'unavailable', retryAfterMs: RETRY_MS });
     });
   attempt();

@@ -13,20 +13,13 @@ import { Cells } from '../../world/space/cells.ts';
 import { QUIT_MS, Quitters } from '../../world/space/quitters.ts';
 import { lookersInto, regionAt } from '../../world/space/region-map.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
-import type { Cluster } from '../cluster/cluster.ts';
 import { VirtualSpace } from '../cluster/virtual-space.ts';
 import { isInRegionOf, logAt } from '../cluster/virtual-zones.ts';
 
 export class FaithfulSpace extends VirtualSpace {
   readonly #grid = new Cells(DEFAULT_SIGHT_METRES);
   readonly #quitters = new Quitters((player) => this.placeOf(playerId(player)) !== undefined);
-  #cluster: Cluster | undefined;
   #lingersUntilMs = 0;
-
-  override follow(cluster: Cluster): void {
-    super.follow(cluster);
-    this.#cluster = cluster;
-  }
 
   override get lingerMs(): number {
     return Math.max(0, this.#lingersUntilMs - this.nowMs());
@@ -37,7 +30,7 @@ export class FaithfulSpace extends VirtualSpace {
     super.leave(player);
     if (place === undefined) return;
     if (this.stays !== undefined) this.#lingersUntilMs = this.nowMs() + QUIT_MS;
-    else if (this.#cluster?.world.features.some(({ looking }) => looking?.seesQuitters) !== true) return;
+    else if (this.cluster?.world.features.some(({ looking }) => looking?.seesQuitters) !== true) return;
     this.#quitters.add({ player, lat: place.lat, lon: place.lon }, this.nowMs());
   }
 

@@ -44,7 +44,9 @@ export class GameTwin {
 
   /** Gives new players the shards in turn, and the hub last. */
   async house(player: number): Promise<void> {
-    const shards = shardsOf(this.#o.judged.cluster.world.topology).filter(({ isOpening }) => isOpening !== true);
+    const shards = shardsOf(this.#o.judged.cluster.world.topology).filter(
+      ({ isOpening, drainedPercent }) => isOpening !== true && drainedPercent === undefined,
+    );
     if (shards.length < 2 || this.#housed.has(player)) return;
     const shard = shards[this.#housed.add(player).size % shards.length];
     await this.#o.growth.moveToShard({ session: { player } }, shard?.name as Group);

@@ -117,12 +117,14 @@ export interface GrowingGame {
 
 export class GameGrowth implements Growth {
   readonly #o: GrowingGame;
-  #splits = 0;
+  #splits: number;
   /** The nonces of unfinished splits, by their arguments. A repeated call continues its split. */
   readonly #unfinishedSplits = new Map<string, number>();
 
   constructor(game: GrowingGame) {
     this.#o = game;
+    // A restored world's zones keep their nonces, and each split has raised its revision.
+    this.#splits = this.#now.revision ?? 0;
   }
 
   get topology(): SeenTopology {

@@ -40,6 +40,7 @@ export class CallLine {
   readonly #arrivals = new Map<string, { readonly log: number; readonly place: number }>();
   /** Has the latest arrival that was decided, by session and the log that it reached first. */
   readonly #latest = new Map<string, { readonly place: number; readonly name: string }>();
+  #arrived = 0;
 
   asked(call: RecordedCall, open: OpenCall): void {
     this.#open.set(call, { ...open, possible: new Set() });
@@ -55,7 +56,12 @@ export class CallLine {
 
   arrived({ session, number }: CommandEnvelope, log: number): void {
     const id = `${session}.${number}`;
-    if (!this.#arrivals.has(id)) this.#arrivals.set(id, { log, place: this.#arrivals.size });
+    if (!this.#arrivals.has(id)) this.#arrivals.set(id, { log, place: ++this.#arrived });
+  }
+
+  /** The log has given the command up without an effect, so the client's repeat arrives anew. */
+  undone({ session, number }: Pick<CommandEnvelope, 'session' | 'number'>): void {
+    this.#arrivals.delete(`${session}.${number}`);
   }
 
   decided({ kind, name, args, context, effects }: RuleRun, wholeLog: number): Contrast | undefined {

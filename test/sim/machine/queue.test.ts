@@ -44,7 +44,10 @@ test('what comes soon takes its turn among all that is scheduled, in the order o
     });
   }
   while (queue.step(3_000));
-  assert.deepEqual(happened, awaited.sort((a, b) => a[0] - b[0] || a[1] - b[1]));
+  assert.deepEqual(
+    happened,
+    awaited.sort((a, b) => a[0] - b[0] || a[1] - b[1]),
+  );
   assert.equal(queue.size, 0);
 });
 
@@ -69,4 +72,14 @@ test('a clock that drifts counts faster, never backwards, and says when it will 
   clock.jumpWall(-3_600_000);
   assert.equal(clock.wallMs, before - 3_600_000);
   assert.equal(clock.monotonicUs, 1_600_000);
+});
+
+test('events of one moment keep their order after an hour of virtual time', () => {
+  const queue = new EventQueue();
+  queue.step(3_600_000_000);
+  const scheduled = Array.from({ length: 50 }, (_, place) => place);
+  const happened: number[] = [];
+  for (const place of scheduled) queue.after(200, () => happened.push(place));
+  while (queue.step(queue.nowUs + 200));
+  assert.deepEqual(happened, scheduled);
 });

@@ -93,3 +93,10 @@ test('with homes the same calls make no difference, and the report says what kee
   assert.deepEqual(shareOf('inn.crown'), [2, 0]);
   assert.deepEqual(shareOf('inn on ferry.used'), [1, 1, 'inn.tickets']);
 });
+
+test('a twin test gives a newcomer no drained shard', () =>
+  simulate(world({}, { apiLevel: 3, stock: [], newPlayers: { gold: 7 } }), { twin: true }, async (game) => {
+    await game.drainShard('economy-2');
+    const ann = await game.player('ann');
+    assert.equal((await ann.holdings.mine().orThrow()).gold, 7);
+  }));
