@@ -24,6 +24,7 @@ export const LONG_PURE: readonly string[] = [
   'test/services/gateway/home-calls.test.ts',
   'test/sim/agreement.test.ts',
   'test/sim/backup/',
+  'test/sim/every-part/',
   'test/sim/failed-plans.test.ts',
 ];
 

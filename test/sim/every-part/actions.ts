@@ -1,0 +1,40 @@
+// Lists what the players of `drawn-world.ts` do, and the marks that each call must leave.
+import type { Part } from './drawn-world.ts';
+
+export interface Action {
+  readonly call: string;
+  /** Only worlds with this part have the call. */
+  readonly part?: Part;
+  /** The player draws these arguments. */
+  readonly takes: readonly ('note' | 'to' | 'area' | 'text' | 'chest' | 'wood' | 'name' | 'player' | 'from')[];
+  /** A successful call leaves these steps, in alphabetical order. */
+  readonly steps?: RegExp;
+}
+
+/** A call that the economy refuses leaves these steps. */
+export const REFUSED_STEPS = 'asked refused';
+
+export const ACTIONS: readonly Action[] = [
+  { call: 'heroes.sign', takes: ['note', 'text'], steps: /^signed$/ },
+  { call: 'heroes.tip', takes: ['note', 'to'], steps: /^earned paid$/ },
+  { call: 'heroes.loot', takes: ['note'], steps: /^looted$/ },
+  { call: 'field.sign', takes: ['note', 'text'], steps: /^signed$/ },
+  { call: 'field.slay', takes: ['note'], steps: /^earned lit slain$/ },
+  { call: 'roads.travel', takes: ['note', 'area'], steps: /^moved$/ },
+  { call: 'roads.travel', part: 'maps', takes: ['note', 'area'], steps: /^moved$/ },
+  { call: 'armory.forge', part: 'catalogue', takes: ['note', 'to'], steps: /^adorned forged$/ },
+  { call: 'bank.deposit', part: 'containers', takes: ['note'], steps: /^banked$/ },
+  { call: 'camp.chop', part: 'containers', takes: ['note'], steps: /^asked chopped$/ },
+  { call: 'camp.build', part: 'containers', takes: ['note'], steps: /^paid$/ },
+  { call: 'camp.shift', part: 'containers', takes: ['note', 'chest', 'wood'], steps: /^asked (stored|fetched)$/ },
+  { call: 'stalls.buy', part: 'requests', takes: ['note'], steps: /^asked bought paid$/ },
+  { call: 'arena.strike', part: 'mirrors', takes: ['note'], steps: /^struck$/ },
+  { call: 'mine.dig', part: 'layers', takes: ['note', 'area'], steps: /^dug$/ },
+  { call: 'keep.descend', part: 'instances', takes: ['note'], steps: /^descended$/ },
+  { call: 'herald.boast', part: 'effects', takes: ['note'], steps: /^done started$/ },
+  { call: 'till.redeem', part: 'effects', takes: ['note'], steps: /^done started$/ },
+  { call: 'parties.queue', part: 'parties', takes: ['name'] },
+  { call: 'parties.invite', part: 'parties', takes: ['player'] },
+  { call: 'parties.accept', part: 'parties', takes: ['from'] },
+  { call: 'parties.leave', part: 'parties', takes: [] },
+];

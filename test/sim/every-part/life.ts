@@ -1,0 +1,176 @@
+// One life of a drawn world: from its first start, or from a restore. It keeps the entries of the life before.
+import assert from 'node:assert/strict';
+import { inspect } from 'node:util';
+import { timeOfMoment } from '../../../src/base/moment.ts';
+import type { Random } from '../../../src/base/random.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { endOfState } from '../../../src/runtime/stored-log.ts';
+import { findCut } from '../../../src/services/backup/reader.ts';
+import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
+import { erasuresIn, repeatErasures } from '../../../src/services/restore/later-erasures.ts';
+import { openPastLog, type PastRules } from '../../../src/services/restore/past-log.ts';
+import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
+import { SavedCode } from '../../../src/services/topology/saved-code.ts';
+import { homeIn } from '../../../src/services/topology/surroundings.ts';
+import type { Topology } from '../../../src/services/topology/topology.ts';
+import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
+import type { Plan } from '../../../src/sim/plan/plan.ts';
+import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { planPublish } from '../../../src/sim/simulate/published-code.ts';
+import { type Moment, PlayRecord, type RecordedEntry } from '../../../src/sim/twin/play-record.ts';
+import type { Fault } from '../../../src/world/entry-work.ts';
+import { type Code, writeCut } from '../backup/troubled-world.ts';
+import type { Part } from './drawn-world.ts';
+
+/** A restored world starts this much later. */
+const DOWN_MS = 600_000;
+const PATIENCE_MS = 90_000;
+
+/** Both lives of a seed share this. */
+export interface Setting {
+  readonly seed: number;
+  readonly random: Random;
+  readonly parts: readonly Part[];
+  readonly codes: { readonly first: Code; readonly later: Code };
+  readonly plan: Partial<Plan>;
+  /** The outside service has seen these idempotency keys, by the number of their call. */
+  readonly posts: Map<number, Set<string>>;
+}
+
+interface Beginning {
+  readonly topology: Topology;
+  readonly code: Code;
+  readonly wallMs: number;
+}
+
+export class Life {
+  readonly setting: Setting;
+  readonly game: SimulatedGame;
+  readonly record = new PlayRecord();
+  readonly bucket = new MemoryBucket();
+  readonly #beganMs: number;
+  readonly #saved = new SavedCode();
+  readonly #published: { readonly atMs: number; readonly code: Code }[];
+  #inherited: readonly Moment[] = [];
+  /** A restore has cut each log after this entry. */
+  readonly #cutAt = new Map<number, number>();
+
+  constructor(setting: Setting, { topology, code, wallMs }: Beginning) {
+    const { seed, parts, codes, plan, posts } = setting;
+    const earlier = new Map(Object.values(codes).map(({ digest, features }) => [digest, worldFeatures(features)]));
+    const post = (input: unknown, { key }: { readonly key: string }): void => {
+      const { note } = input as { readonly note: number };
+      posts.set(note, (posts.get(note) ?? new Set<string>()).add(key));
+    };
+    const effects = parts.includes('effects') ? { 'herald.post': post, 'till.post': post } : {};
+    const copy = { topology, wallMs, digest: code.digest, earlier };
+    this.setting = setting;
+    this.game = new SimulatedGame(code.features, {
+      seed,
+      regions: true,
+      walking: true,
+      isDrawn: true,
+      copy,
+      plan,
+      effects,
+    });
+    this.#beganMs = wallMs;
+    this.#published = [{ atMs: 0, code }];
+    for (const [digest, features] of earlier) this.#saved.keep(digest, features);
+    const { cluster, verdicts } = this.game.judged;
+    const failed = ({ at, cause }: Fault) => verdicts.broken('DIE', `${at} threw ${inspect(cause)}`);
+    Object.assign(cluster.world, { record: this.record, backup: { bucket: this.bucket }, failed });
+  }
+
+  /** The true time, from which the nodes' clocks differ. */
+  get nowMs(): number {
+    return this.#beganMs + Math.floor(this.game.judged.queue.nowMs);
+  }
+
+  get rules(): PastRules {
+    const { world } = this.game.judged.cluster;
+    return { topology: world.topology, code: world };
+  }
+
+  /** Returns the committed entries since the world's very first start, and this life's calls. */
+  moments(): readonly Moment[] {
+    const { invariants, regionInvariants } = this.game.judged;
+    const logs = [...invariants.histories, ...regionInvariants.histories];
+    const own = this.record.committed(logs.map(([log, history]) => [log, history.applied()]));
+    return [...this.#inherited, ...own.filter((moment) => !this.#isBeforeCut(moment))];
+  }
+
+  /** Waits until `look` returns something. */
+  async until<Value>(what: string, look: () => Promise<Value | false | undefined>): Promise<Value> {
+    for (const endMs = this.nowMs + PATIENCE_MS; this.nowMs < endMs; await this.game.wait(200)) {
+      const found = await look();
+      if (found !== undefined && found !== false) return found;
+    }
+    return assert.fail(`the world is stuck before ${what}`);
+  }
+
+  /** Keeps time running for a node's promise. Returns `undefined` if the node dies first. */
+  async atNode<Value>(node: number, work: () => Promise<Value> | undefined): Promise<Value | undefined> {
+    const process = this.game.judged.cluster.life(node);
+    let ended: Promise<Value> | undefined;
+    process?.take('order', () => {
+      const promise = work();
+      void Promise.allSettled([promise]).then(() => void (ended = promise));
+    });
+    const isAwaited = () => ended === undefined && process?.alive === true;
+    for (const endMs = this.nowMs + PATIENCE_MS; isAwaited(); await this.game.wait(10))
+      assert.ok(this.nowMs < endMs, `node ${node} never answers`);
+    return process?.alive ? ended : undefined;
+  }
+
+  /** Unlike `game.publish`, it gives a file its former digest again, as a real rollback does. */
+  async publish(code: Code): Promise<void> {
+    const [former, next] = [
+      { ...this.#codeAt(Infinity), file: 'former' },
+      { ...code, file: 'next' },
+    ];
+    const logs = planPublish(this.game.judged.cluster, { former, next, saved: this.#saved });
+    if (logs instanceof Error) throw logs;
+    this.#published.push({ atMs: this.nowMs, code });
+    await this.game.become(code.features, code.digest, logs);
+  }
+
+  /** Starts a world from this one's bucket, with the steps of `up --backup`. */
+  async restored(moment: number): Promise<Life> {
+    const times = { toMs: timeOfMoment(moment), nowMs: this.nowMs + DOWN_MS };
+    const [cut, newest] = [await findCut(this.bucket, { atMs: times.toMs }), await findCut(this.bucket, {})];
+    const topology = restoredTopology(cut.topology, { id: 'abc', isSealed: false, ...times });
+    const next = new Life(this.setting, { topology, code: this.#codeAt(times.toMs), wallMs: times.nowMs });
+    for (const { number } of logsOf(topology)) next.#cutAt.set(number, endOfState(await cut.read(number)).index);
+    next.#inherited = this.moments().filter((each) => next.#isBeforeCut(each));
+    const auth = homeIn(topology, 'erasures') ?? assert.fail('no log has erasures');
+    const stored = await cut.read(auth);
+    const latest = erasuresIn(openPastLog(this.rules, auth, await newest.read(auth)));
+    const { entries, due } = repeatErasures(openPastLog(next.rules, auth, stored), latest, times.nowMs);
+    await writeCut(next.game, {
+      read: async (log) => (log === auth ? { ...stored, entries: [...stored.entries, ...entries] } : cut.read(log)),
+      readStore: () => cut.readStore(),
+    });
+    await next.game.start();
+    await next.until('the erasures are repeated', () => next.hasErased(due));
+    return next;
+  }
+
+  /** Returns whether all logs have applied the world's first erasures. */
+  async hasErased(count: number): Promise<boolean> {
+    const [node = 0, running] = this.setting.random.pick([...this.game.judged.cluster.running()]) ?? [];
+    return count === 0 || (await this.atNode(node, () => running?.unerasedLogs(count)))?.length === 0;
+  }
+
+  #codeAt(ms: number): Code {
+    return this.#published.findLast(({ atMs }) => atMs <= ms)?.code ?? assert.fail();
+  }
+
+  #isBeforeCut(moment: Moment): boolean {
+    return moment.kind === 'entry' && moment.entry.index <= (this.#cutAt.get(moment.entry.log) ?? 0);
+  }
+}
+
+export function entriesOf(moments: readonly Moment[], log: number): readonly RecordedEntry[] {
+  return moments.flatMap((moment) => (moment.kind === 'entry' && moment.entry.log === log ? moment.entry : []));
+}

@@ -1,0 +1,172 @@
+// The players of a drawn world. They use the whole shipped client, and remember each call with its outcome.
+import assert from 'node:assert/strict';
+import { InvalidInputError, type Outcome } from '../../../src/base/errors.ts';
+import type { Position } from '../../../src/client/player.ts';
+import type { AnyCalls, Player } from '../../../src/sim/simulate/index.ts';
+import { PLACES } from '../backup/noted-players.ts';
+import { type Action, ACTIONS } from './actions.ts';
+import type { Part } from './drawn-world.ts';
+import type { Life } from './life.ts';
+
+const THINK_MS_MAX = 900;
+
+export type Face = Pick<Player<unknown, Position>, 'session' | 'account'> & {
+  readonly position: Position & { layer(name: string): { get(tile: object): object | undefined } };
+};
+
+export interface Hero {
+  /** The name of the account. */
+  readonly name: string;
+  readonly player: number;
+  readonly face: Face;
+  readonly isLaterCharacter: boolean;
+  /** The last result of the hero's live query. */
+  watchedLevel?: unknown;
+}
+
+export interface NotedCall {
+  readonly note: number;
+  readonly action: Action;
+  readonly player: number;
+  readonly parts: readonly Part[];
+  readonly beganMs: number;
+  endedMs: number;
+  outcome: Outcome<unknown>;
+}
+
+export class Players {
+  /** These heroes play now. */
+  all: readonly Hero[] = [];
+  readonly #life: Life;
+  readonly #calls: NotedCall[];
+  readonly #actions: readonly Action[];
+  readonly #invitedBy = new Map<number, number>();
+
+  constructor(life: Life, calls: NotedCall[]) {
+    this.#life = life;
+    this.#calls = calls;
+    this.#actions = ACTIONS.filter(({ part }) => part === undefined || life.setting.parts.includes(part));
+  }
+
+  /** Logs an account in. In a world with characters, it plays two at once. */
+  async enter(name: string): Promise<void> {
+    const life = this.#life;
+    const face = (await life.until(`${name} logs in`, () => life.game.player(name).catch(unlessDown))) as Face;
+    await this.#join(name, face, false);
+    if (!life.setting.parts.includes('characters')) return;
+    const { characters } = face.account;
+    const known = (await this.insist('the list of characters', () => characters.list())).characters[1];
+    const { player } = known ?? (await this.insist('a new character', () => characters.create()));
+    await this.#join(
+      name,
+      (await this.insist("a character's log-in", () => characters.play({ player }))) as unknown as Face,
+      true,
+    );
+  }
+
+  leave(name: string): void {
+    for (const { face } of this.of(name)) face.session.close();
+    this.all = this.all.filter((hero) => hero.name !== name);
+  }
+
+  of(name: string): readonly Hero[] {
+    return this.all.filter((hero) => hero.name === name);
+  }
+
+  /** Makes one call after another, for any hero. */
+  async play(isOver: () => boolean): Promise<void> {
+    const { game, setting } = this.#life;
+    while (!isOver()) {
+      await this.act(setting.random.pick(this.#actions));
+      await game.wait(setting.random.integer(1, THINK_MS_MAX));
+    }
+  }
+
+  /** Uses each part once within this time, so that even a short operation meets calls that are under way. */
+  async rush(withinMs: number): Promise<void> {
+    const { game, setting } = this.#life;
+    const calls = [...Map.groupBy(this.#actions, ({ part }) => part).values()].map(async (actions) => {
+      await game.wait(setting.random.integer(0, withinMs));
+      await this.act(setting.random.pick(actions));
+    });
+    await Promise.all(calls);
+  }
+
+  /** Makes each call once, at the same time. */
+  async tryAll(): Promise<void> {
+    await Promise.all(this.#actions.map((action) => this.act(action)));
+  }
+
+  async act(action: Action | undefined, hero = this.#life.setting.random.pick(this.all)): Promise<Outcome<unknown>> {
+    assert.ok(action !== undefined && hero !== undefined);
+    const { player, isLaterCharacter } = hero;
+    const parts = [action.part ?? [], isLaterCharacter ? ('characters' as const) : []].flat();
+    const [note, beganMs] = [this.#calls.length + 1, this.#life.nowMs];
+    const call: NotedCall = { note, action, player, parts, beganMs, endedMs: Infinity, outcome: { kind: 'uncertain' } };
+    this.#calls.push(call);
+    call.outcome = await ask(hero, action.call, this.#argsOf(call));
+    call.endedMs = this.#life.nowMs;
+    return call.outcome;
+  }
+
+  /** Repeats a call until it's done. It may not be refused. */
+  async insist<Value>(what: string, call: () => PromiseLike<Outcome<Value>>): Promise<Value> {
+    const { value } = await this.#life.until(what, async () => {
+      const outcome = await call();
+      assert.ok(outcome.kind !== 'rejected', `${what}: ${JSON.stringify(outcome)}`);
+      return outcome.kind === 'done' && outcome;
+    });
+    return value;
+  }
+
+  async #join(name: string, face: Face, isLaterCharacter: boolean): Promise<void> {
+    const { parts, random } = this.#life.setting;
+    const hero: Hero = { name, face, player: face.session.player, isLaterCharacter };
+    const place = parts.includes('maps') ? undefined : random.pick(PLACES);
+    await this.#life.until(`${name} has holdings`, async () =>
+      ['done', 'rejected'].includes((await ask(hero, 'holdings.open')).kind),
+    );
+    await this.insist(`${name} enters`, () => (place ? face.position.enter(place) : face.position.enter()));
+    const { heroes } = face as unknown as {
+      heroes: { level: { watch(...listeners: ((seen: unknown) => void)[]): void } };
+    };
+    const show = (seen: unknown) => void (hero.watchedLevel = seen);
+    heroes.level.watch(show, show);
+    this.all = [...this.all, hero];
+  }
+
+  #argsOf({ action, note, player }: NotedCall): object | null {
+    const { random } = this.#life.setting;
+    const to = random.pick(this.all.filter((other) => other.player !== player))?.player ?? player;
+    const chests = this.#calls.flatMap(({ action, outcome }) =>
+      action.call === 'camp.build' && outcome.kind === 'done' ? [outcome.value] : [],
+    );
+    if (action.call === 'parties.invite') this.#invitedBy.set(to, player);
+    const drawn = {
+      note,
+      to,
+      player: to,
+      from: this.#invitedBy.get(player) ?? to,
+      area: random.integer(0, PLACES.length - 1),
+      text: mottoOf(player),
+      chest: random.pick(chests.slice(-3)) ?? 1,
+      wood: random.pick([2, 1, -1]),
+      name: 'raid',
+    };
+    return action.takes.length === 0 ? null : Object.fromEntries(action.takes.map((name) => [name, drawn[name]]));
+  }
+}
+
+export function mottoOf(player: number): string {
+  return `the motto of ${player}.`;
+}
+
+export async function ask({ face }: Hero, call: string, args: unknown = null): Promise<Outcome<unknown>> {
+  const [feature = '', name = ''] = call.split('.');
+  return (face as unknown as AnyCalls)[feature]?.[name]?.(args) ?? assert.fail(call);
+}
+
+function unlessDown(cause: unknown): undefined {
+  if (cause instanceof InvalidInputError && cause.message.includes('is down')) return undefined;
+  throw cause;
+}

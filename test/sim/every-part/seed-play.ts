@@ -1,0 +1,199 @@
+// Plays one seed. Players call, servers fail, and the operator and the staff work side by side, in a drawn order.
+//
+// The restore divides the operations between two lives of the world. Each life ends at rest, where all checks run.
+import assert from 'node:assert/strict';
+import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../../src/base/moment.ts';
+import { Random } from '../../../src/base/random.ts';
+import { shuffled } from '../../../src/chaos/schedule.ts';
+import { listBackup } from '../../../src/services/backup/reader.ts';
+import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
+import { drawPlan, drawTopology, SHORT_LOGS, strike, untilShipped } from '../backup/troubled-world.ts';
+import { type Census, takeCensus } from './census.ts';
+import { CHECKS, fateOf, type Known } from './checks.ts';
+import { drawParts, worldOf } from './drawn-world.ts';
+import { Life } from './life.ts';
+import { type Change, CHANGES, Operator } from './operator.ts';
+import { type NotedCall, Players } from './players.ts';
+import { checkAudit, checkTwin } from './replays.ts';
+import { Staff } from './staff.ts';
+
+export const OPERATIONS = [...CHANGES, 'ban', 'erase', 'undo', 'restore'] as const;
+type Operation = (typeof OPERATIONS)[number];
+
+/** This many calls are under way beside those that meet the start of an operation. */
+const HANDS = 3;
+const RUSH_MS = 30;
+const FAULT_MS_MAX = 2_000;
+const SKEW_MS_MAX = 40;
+/** A lost reservation or a silent gateway takes up to a minute. */
+const REST_MS_MAX = 100_000;
+
+export class SeedPlay implements Known {
+  life: Life;
+  readonly calls: NotedCall[] = [];
+  readonly erased = new Set<number>();
+  readonly posts = new Map<number, Set<string>>();
+  dropped: Known['dropped'];
+  /** These operations have succeeded. */
+  readonly finished: { readonly operation: Operation; readonly fromMs: number; readonly untilMs: number }[] = [];
+  faults = 0;
+  /** The last census, which has passed all checks. */
+  census: Census | undefined;
+  readonly #random: Random;
+  readonly #names = new Set(['ann', 'bob', 'cyd']);
+  readonly #order: readonly Operation[];
+  readonly #areas: number[];
+
+  constructor(seed: number) {
+    const random = new Random(`every part ${seed}`);
+    const parts = drawParts(random);
+    this.#order = shuffled(OPERATIONS, random).filter((each) => each === 'restore' || random.chance(1, 2));
+    const first = { digest: 'first', features: worldOf(parts, false) };
+    const codes = { first, later: { digest: 'later', features: worldOf(parts, true) } };
+    const plan = { ...drawPlan(random), ...(random.chance(1, 2) && SHORT_LOGS) };
+    const beginning = {
+      topology: drawTopology(random, first, random.integer(1, 2)),
+      code: first,
+      wallMs: WALL_START_MS,
+    };
+    this.life = new Life({ seed, random, parts, codes, plan, posts: this.posts }, beginning);
+    this.#random = random;
+    this.#areas = [...shuffled([0, 1, 2], random)];
+  }
+
+  async play(): Promise<void> {
+    const order = this.#order;
+    const { game, bucket } = this.life;
+    const { cluster } = game.judged;
+    for (const node of cluster.nodes) cluster.machine(node).jumpWall(this.#random.integer(-SKEW_MS_MAX, SKEW_MS_MAX));
+    try {
+      await game.start();
+      await untilShipped(game, bucket, 0);
+      await this.#live(order.slice(0, order.indexOf('restore')));
+      await this.#restore();
+      await this.#live(order.slice(order.indexOf('restore') + 1));
+    } catch (cause) {
+      throw this.life.game.explain(cause);
+    } finally {
+      this.life.game.end();
+    }
+  }
+
+  /** A part meets an operation if one of its calls succeeds meanwhile. It meets a restore by calls on both sides. */
+  meetings(): readonly string[] {
+    const done = this.calls.filter(({ outcome }) => outcome.kind === 'done');
+    const partsOf = (counts: (call: NotedCall) => boolean) =>
+      new Set(done.filter(counts).flatMap(({ parts }) => parts));
+    return this.finished.flatMap(({ operation, fromMs, untilMs }) => {
+      const kept = partsOf((call) => call.beganMs < fromMs && fateOf(call, this.dropped) === 'done');
+      const parts =
+        operation === 'restore'
+          ? kept.intersection(partsOf(({ beganMs }) => beganMs > untilMs))
+          : partsOf(({ beganMs, endedMs }) => beganMs <= untilMs && endedMs >= fromMs);
+      return [...parts].map((part) => `${part}: ${operation}`);
+    });
+  }
+
+  async #live(operations: readonly Operation[]): Promise<void> {
+    const { life } = this;
+    const players = new Players(life, this.calls);
+    const [operator, staff] = [new Operator(life, this.#areas), new Staff(life, players)];
+    // The restore may have gone back to the time of a ban.
+    for (const player of new Set(this.calls.map((call) => call.player)))
+      await staff.ask('moderation.unban', { player });
+    await Promise.all([...this.#names].map((name) => players.enter(name)));
+    // Half of all worlds have a zone from the start, so that more operations meet one.
+    if (this.dropped === undefined && this.#random.chance(1, 2)) await operator.make('split');
+    let isOver = false;
+    const work = Promise.all([
+      this.#operate(operations, operator, players),
+      this.#moderate(operations, staff, players),
+      life.game.wait(3_000),
+    ]);
+    await Promise.all([
+      work.finally(() => (isOver = true)),
+      this.#disturb(() => isOver),
+      ...Array.from({ length: HANDS }, () => players.play(() => isOver)),
+    ]);
+    await life.game.heal();
+    if (this.dropped !== undefined) await players.tryAll();
+    life.record.mark('stopped');
+    await this.#checkAtRest(players);
+  }
+
+  async #operate(operations: readonly Operation[], operator: Operator, players: Players): Promise<void> {
+    for (const change of operations.filter((each): each is Change => CHANGES.includes(each as Change)))
+      for (const each of [operator.neededBy(change) ?? [], change].flat())
+        await this.#perform(each, players, () => operator.make(each));
+  }
+
+  async #moderate(operations: readonly Operation[], staff: Staff, players: Players): Promise<void> {
+    for (const operation of operations) {
+      const hero = this.#random.pick(players.all) ?? assert.fail();
+      if (operation === 'ban' || operation === 'undo')
+        await this.#perform(operation, players, () => staff[operation](hero));
+      else if (operation === 'erase') {
+        for (const { player } of players.of(hero.name)) this.erased.add(player);
+        await this.#perform(operation, players, () => staff.erase(hero, this.erased.size));
+        this.#names.add('dee').delete(hero.name);
+        await players.enter('dee');
+      } else await this.life.game.wait(this.#random.integer(1, 1_500));
+    }
+  }
+
+  async #perform(operation: Operation, players: Players, work: () => Promise<void>): Promise<void> {
+    const { life } = this;
+    await life.game.wait(this.#random.integer(1, 500));
+    const timed = async () => {
+      await life.game.wait(RUSH_MS / 3);
+      const fromMs = life.nowMs;
+      await work();
+      this.finished.push({ operation, fromMs, untilMs: life.nowMs });
+    };
+    await Promise.all([players.rush(RUSH_MS), timed()]);
+  }
+
+  async #disturb(isOver: () => boolean): Promise<void> {
+    const [{ game }, random] = [this.life, this.#random];
+    for (await game.wait(random.integer(1, FAULT_MS_MAX)); !isOver(); this.faults++) {
+      const forMs = random.integer(50, FAULT_MS_MAX);
+      const end = strike(game, random, forMs);
+      await game.wait(forMs);
+      end();
+      await game.wait(random.integer(1, 2 * FAULT_MS_MAX));
+    }
+  }
+
+  /** Goes back to a moment at which players called, and perhaps an operation was under way. */
+  async #restore(): Promise<void> {
+    const { game, bucket } = this.life;
+    await untilShipped(game, bucket, momentAt(this.life.nowMs));
+    game.finish();
+    game.end();
+    const spans = (await listBackup(bucket)).flatMap((timeline) => timeline.spans);
+    const busy = this.calls.slice(this.calls.length / 3).map(({ beganMs }) => momentAt(beganMs + MOMENT_EVERY_MS / 2));
+    const listed = busy.filter((each) => spans.some(({ from, to }) => from <= each && each <= to));
+    const moment = this.#random.pick(listed) ?? spans.at(-1)?.from ?? 0;
+    this.dropped = { fromMs: timeOfMoment(moment), untilMs: this.life.nowMs };
+    this.life = await this.life.restored(moment);
+    this.finished.push({ operation: 'restore', ...this.dropped });
+  }
+
+  /** Events, goods and timers that are under way must end first. */
+  async #checkAtRest(players: Players): Promise<void> {
+    const { life } = this;
+    for (let waitMs = 1_500; ; waitMs *= 2) {
+      await life.game.wait(waitMs);
+      try {
+        this.census = await takeCensus(life, players.all);
+        for (const check of Object.values(CHECKS)) check(this.census, this);
+        break;
+      } catch (cause) {
+        if (!(cause instanceof assert.AssertionError) || 4 * waitMs > REST_MS_MAX) throw cause;
+      }
+    }
+    for (const ms of [130, 270]) await life.game.wait(ms).then(() => life.record.mark('rested'));
+    life.game.check();
+    for (const check of [checkTwin, checkAudit]) check(life, life.moments());
+  }
+}

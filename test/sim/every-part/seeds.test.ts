@@ -1,0 +1,45 @@
+// Every part meets every operation. `PART_SEEDS=17` repeats a seed, and `PART_SEEDS=1-100` plays a range.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { ACTIONS } from './actions.ts';
+import { PARTS } from './drawn-world.ts';
+import { assertMistakesNoticed } from './mistakes.ts';
+import { OPERATIONS, SeedPlay } from './seed-play.ts';
+
+/** This seed's world has all parts, and it erases a player. */
+const FULL_SEED = 2_715;
+/** A pair meets in about a quarter of all seeds. So chance alone fails one of a thousand such runs at most. */
+const LONG_RUN = 50;
+
+const range = process.env['PART_SEEDS'] ?? String(FULL_SEED);
+const [first = 1, last = first] = range.split('-').map(Number);
+assert.ok(first <= last, `PART_SEEDS=${range} names no seed`);
+
+const seen = new Set<string>();
+
+for (let seed = first; seed <= last; seed++) {
+  test(`goods, rows and the twin stay right through operations and faults: seed ${seed}`, async (t) => {
+    const play = new SeedPlay(seed);
+    await play.play();
+    const { calls, finished, faults } = play;
+    const done = calls.filter(({ outcome }) => outcome.kind === 'done');
+    for (const each of [...play.meetings(), ...done.map(({ action }) => action.call)]) seen.add(each);
+    const operations = finished.map(({ operation }) => operation).join(', ');
+    const story = `seed ${seed}: ${done.length} of ${calls.length} calls done, ${faults} faults, ${operations}`;
+    t.diagnostic(story);
+    assert.ok(3 * done.length > calls.length && faults > 0, story);
+    if (seed === FULL_SEED) await t.test('each check notices a planted mistake', () => assertMistakesNoticed(play));
+  });
+}
+
+test(
+  'in a long run, every call succeeds and every part meets every operation',
+  { skip: last - first + 1 < LONG_RUN },
+  () => {
+    const pairs = PARTS.flatMap((part) => OPERATIONS.map((operation) => `${part}: ${operation}`));
+    assert.deepEqual(
+      [...pairs, ...ACTIONS.map(({ call }) => call)].filter((each) => !seen.has(each)),
+      [],
+    );
+  },
+);
