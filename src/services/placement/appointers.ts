@@ -226,9 +226,12 @@ export class Appointers {
     const { number } = region;
     if (handedTo !== null) return;
     const appointer = this.#all.get(group);
-    const report = reminderOf(region, this.#appointed.region(number), this.#appointed.promised(number));
     const plan = this.#o.groups && findRegion(this.#o.groups.topology(), number);
-    if (report === undefined || plan === undefined) return;
+    if (plan === undefined) return;
+    // During a change, the topology doesn't say which copies count.
+    const copies = (plan.wanted ?? plan.admitted) === undefined ? plan.copies : undefined;
+    const report = reminderOf(region, this.#appointed.region(number), this.#appointed.promised(number), copies);
+    if (report === undefined) return;
     // The topology must list every copy that placement counts.
     if (![this.#o.self, ...report.copies].every((node) => holdersOf(plan).includes(node))) return;
     appointer?.calls.serve('placement.recall', recallRegion, report, ({ kind }) => {

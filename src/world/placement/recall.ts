@@ -3,6 +3,7 @@
 // `system/placement.ts` calls it with what a copy of the region still knows. Copies refuse older epochs, so the region
 // would otherwise never get another primary.
 // Invariant: a record only moves on to one that has followed from it. So an appointment made after the loss stays.
+import type { NodeId } from '../../base/id.ts';
 import type { PlacedRegion, SoughtRegion } from '../../wire/topology/placement.ts';
 
 /** No copy is this many epochs ahead of another that runs. */
@@ -25,16 +26,26 @@ export function recalled(
 /**
  * Returns what a copy reports if the group's record lacks something. `known` is in its node's memory, and the epoch
  * `promised` is on its disk. A copy that can't name the lost appointments asks for an election after all of them.
+ * The group may also have lost a change of the copies, so `copies` has those of the topology.
  */
 export function reminderOf(
   record: PlacedRegion,
   known: PlacedRegion | undefined,
   promised: number,
+  copies: readonly NodeId[] = record.copies,
 ): PlacedRegion | undefined {
   if (known !== undefined && follows(known, record)) return known;
+  const lastEpoch = record.fence?.epoch ?? record.epoch;
   // After a restart, a promise of the election's epoch may belong to a lost election.
-  const explained = known === undefined ? record.epoch : (record.fence?.epoch ?? record.epoch);
-  return promised > explained ? withElectionAfter(record, promised + SKIPPED_EPOCHS) : undefined;
+  if (promised <= (known === undefined ? record.epoch : lastEpoch)) return undefined;
+  // The push of a new election may only have overtaken this record.
+  const isLossProven = promised > lastEpoch && promised !== known?.fence?.epoch;
+  return withElectionAfter(isLossProven ? { ...record, copies, fence: null } : record, promised + SKIPPED_EPOCHS);
+}
+
+/** Returns whether the record has skipped epochs since its last appointment. Any copy may be the primary then. */
+export function hasSkippedEpochs({ epoch, appointments }: History): boolean {
+  return epoch - (appointments.at(-1)?.epoch ?? 0) >= SKIPPED_EPOCHS;
 }
 
 /** Skips to this epoch, and elects a primary for the next one. */

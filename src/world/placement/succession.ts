@@ -29,6 +29,7 @@ import {
   type SoughtRegion,
 } from '../../wire/topology/placement.ts';
 import { copiesAgreed, isCopyStep, promisersOf } from './copy-steps.ts';
+import { hasSkippedEpochs } from './recall.ts';
 
 /** After so long a region that was meant for one copy goes to the freshest, whoever that is. */
 const PATIENCE_MS_MAX = 3_000;
@@ -109,7 +110,7 @@ function causeOf(region: SoughtRegion, { cause, to }: Search, primary: NodeId): 
 }
 
 function choose(
-  { copies, primary, start, isBegun, appointments }: SoughtRegion,
+  { copies, epoch, primary, start, isBegun, appointments }: SoughtRegion,
   { cause, to, sinceMs, promises }: Search,
   hasFailed: (node: NodeId) => boolean,
   { nowMs, isRevised }: { readonly nowMs: number; readonly isRevised: boolean },
@@ -119,6 +120,8 @@ function choose(
   const mayLead = copies.includes(primary) && !hasFailed(primary) && cause !== 'founded';
   if (mayLead && !isThere(primary)) return undefined;
   if (cause === 'forced') return present.find(({ node }) => node === to);
+  const isPrimaryUnknown = isRevised && hasSkippedEpochs({ epoch, appointments });
+  if (isPrimaryUnknown && !copies.every((node) => isThere(node) || hasFailed(node))) return undefined;
   const isAllBlank = present.length === copies.length && present.every(({ isBlank }) => isBlank);
   // The primary of the newest epoch began with all that was acknowledged, and nobody has an entry of its
   // epoch that it did not have on disk before. By it alone nothing is lost; the others only fence.
@@ -130,7 +133,7 @@ function choose(
   const isUnused =
     isRevised && present.every(({ last, heard }) => Math.max(last.sequence, heard.sequence) <= emptyEntries);
   const isNew = cause === 'founded' || (!isBegun && (isUnused || isAllBlank));
-  const mayBeBlank = isNew || present.some(isComplete);
+  const mayBeBlank = isNew || (!isPrimaryUnknown && present.some(isComplete));
   const sound = present.filter(({ node, isBlank }) => (mayBeBlank || !isBlank) && !hasFailed(node));
   if (sound.length < majority(copies.length)) return undefined;
   const isPatient = isPatientAt({ sinceMs }, nowMs);

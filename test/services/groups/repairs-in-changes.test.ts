@@ -105,28 +105,37 @@ test('a node from the side that was given up does not overwrite the topology', {
   await replace(world, 4);
 });
 
-test('`world` learns of the copies that moved while its survivors were cut off', { skip: untilNight }, async () => {
-  const world = await tradingWorld(0);
-  for (const id of await world.addNodes(1)) world.join(id);
-  await world.clock.live(1_000);
-  const [near, gateway, wanted] = [[1, 2].map(nodeId), world.node(nodeId(7)), [8, 9, 10].map(nodeId)];
-  const far = [...world.nodes.keys()].filter((id) => !near.includes(id));
-  for (const one of far) for (const other of near) world.network.cut(one, other);
-  await world.clock.live(2_000);
-  const change = <Plan extends { readonly name: string }>(plan: Plan): Plan =>
-    plan.name === 'eu' ? { ...plan, wanted } : plan;
-  await world.resolved(gateway.changeTopology((now) => ({ ...now, regions: now.regions.map(change) })));
-  await world.until('eu has moved', () => gateway.topology().regions.some(({ copies }) => copies.join() === '8,9,10'));
-  await world.clock.live(500);
-  await killAll(world, [3, 4, 5]);
-  for (const one of far) for (const other of near) world.network.mend(one, other);
-  for (const id of near) world.node(id).adopt(gateway.topology());
-  await acceptLoss(world, 'world');
-  await world.kill(REGION);
-  await world.until('another copy serves', () => world.primaryOf('eu') !== undefined, 250);
-  const counted = world.copiesOf('eu').get(nodeId(9))?.copies;
-  assert.deepEqual([counted?.map(({ node }) => node), world.failures], [wanted, []]);
-});
+for (const restarted of [[], [8, 9, 10]])
+  test(
+    `\`world\` learns of copies that moved while its survivors were cut off, after ${restarted.length} restarts`,
+    { skip: untilNight },
+    async () => {
+      const world = await tradingWorld(0);
+      for (const id of await world.addNodes(1)) world.join(id);
+      await world.clock.live(1_000);
+      const [near, gateway, wanted] = [[1, 2].map(nodeId), world.node(nodeId(7)), [8, 9, 10].map(nodeId)];
+      const far = [...world.nodes.keys()].filter((id) => !near.includes(id));
+      for (const one of far) for (const other of near) world.network.cut(one, other);
+      await world.clock.live(2_000);
+      const change = <Plan extends { readonly name: string }>(plan: Plan): Plan =>
+        plan.name === 'eu' ? { ...plan, wanted } : plan;
+      await world.resolved(gateway.changeTopology((now) => ({ ...now, regions: now.regions.map(change) })));
+      await world.until('eu has moved', () =>
+        gateway.topology().regions.some(({ copies }) => copies.join() === '8,9,10'),
+      );
+      await world.clock.live(500);
+      await killAll(world, [3, 4, 5]);
+      for (const one of far) for (const other of near) world.network.mend(one, other);
+      for (const id of near) world.node(id).adopt(gateway.topology());
+      await killAll(world, restarted);
+      for (const id of restarted) world.join(nodeId(id), gateway.topology());
+      await acceptLoss(world, 'world');
+      await world.kill(REGION);
+      await world.until('another copy serves', () => world.primaryOf('eu') !== undefined, 250);
+      const counted = world.copiesOf('eu').get(nodeId(9))?.copies;
+      assert.deepEqual([counted?.map(({ node }) => node), world.failures], [wanted, []]);
+    },
+  );
 
 test('a region gets a primary although `world` has lost its appointments, and all copies have restarted', async () => {
   const world = await tradingWorld(0);

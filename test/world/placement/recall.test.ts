@@ -1,0 +1,73 @@
+// A placement group has lost appointments, and restarted copies know only their epochs.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { nodeId } from '../../../src/base/id.ts';
+import type { PlacedRegion, SoughtRegion } from '../../../src/wire/topology/placement.ts';
+import { recalled, reminderOf } from '../../../src/world/placement/recall.ts';
+import { placedRegion } from '../../../src/world/placement/state.ts';
+import { promised, search, succeeded } from '../../../src/world/placement/succession.ts';
+
+const start = { epoch: 2, sequence: 1 };
+const [copies, moved] = [[1, 2, 3].map(nodeId), [2, 3, 4].map(nodeId)];
+const own: SoughtRegion = {
+  number: 1,
+  copies,
+  epoch: 3,
+  primary: nodeId(1),
+  search: null,
+  start,
+  isBegun: true,
+  appointments: [],
+};
+const record = placedRegion(own);
+
+function electing(cause: 'moved' | 'forced'): PlacedRegion {
+  return placedRegion(search(own, { cause, to: nodeId(2) }, 0));
+}
+
+/** Returns the election that a copy with epoch 5 has asked for, after these promises. */
+function promisedBy(nodes: readonly number[], blank?: number): SoughtRegion {
+  const sought = recalled(own, reminderOf(record, undefined, 5) ?? assert.fail(), 0) ?? assert.fail();
+  const promise = { region: 1, epoch: sought.epoch + 1, last: start, heard: start };
+  return nodes.reduce(
+    (region, id) => promised(region, { ...promise, node: nodeId(id), isBlank: id === blank }),
+    sought,
+  );
+}
+
+test('an election after lost appointments waits for each copy that may still hold a lease', () => {
+  assert.equal(
+    succeeded(promisedBy([1, 2]), () => false, 60_000),
+    undefined,
+  );
+  assert.ok(succeeded(promisedBy([1, 2]), (node) => node === 3, 0));
+  assert.ok(succeeded(promisedBy([1, 2, 3]), () => false, 0));
+  assert.ok(
+    succeeded(promisedBy([1, 2]), () => false, 0, false),
+    'old entries replay as they were decided',
+  );
+});
+
+test("the recorded primary doesn't vouch for a blank copy, since a lost primary may have had more", () => {
+  assert.equal(
+    succeeded(promisedBy([1, 2], 2), (node) => node === 3, 0),
+    undefined,
+  );
+});
+
+test('a push that overtakes an answer changes no copies', () => {
+  assert.deepEqual(reminderOf(record, electing('moved'), 4, moved)?.copies, copies);
+});
+
+test('one election ends all reminders, also those of copies that restart later', () => {
+  const sought = promisedBy([1, 2, 3]);
+  const elected = placedRegion(succeeded(sought, () => false, 0) ?? assert.fail());
+  for (const known of [undefined, record, elected]) assert.equal(reminderOf(elected, known, elected.epoch), undefined);
+  assert.equal(reminderOf(placedRegion(sought), undefined, 5), undefined);
+});
+
+test("only a proven loss replaces the record's copies and its forced primary", () => {
+  const [unsure, lost] = [4, 5].map((epoch) => reminderOf(electing('forced'), undefined, epoch, moved));
+  assert.deepEqual([unsure?.copies, unsure?.fence?.cause], [copies, 'forced']);
+  assert.deepEqual([lost?.copies, lost?.fence?.cause], [moved, 'failed']);
+});
