@@ -39,6 +39,7 @@ test('a folder that goes away is not taken for an empty bucket, and works when i
   await done(bucket.put('a', BYTES));
   renameSync(folder, `${folder}.away`);
   for (const call of [bucket.put('b', BYTES), bucket.get('a'), bucket.list('')]) assert.match(await why(call), /away/);
+  assert.ok(!(await why(bucket.get('a'))).includes(folder), 'a node shows this reason without a key');
   assert.ok(!existsSync(folder));
   renameSync(`${folder}.away`, folder);
   await done(bucket.put('b', BYTES));

@@ -31,7 +31,7 @@ test('a wrong key is named as the cause, and is not printed', withS3, async (t) 
   t.after(() => Object.assign(process.env, S3_ENV));
   const bucket = await open(t);
   for (const call of [bucket.put('a', Uint8Array.of(1)), bucket.get('a'), bucket.list(''), bucket.remove(['a'])]) {
-    assert.match(await why(call), /^the bucket backups refuses the key(?!.*hush)/);
+    assert.match(await why(call), /^the bucket refuses the key(?!.*hush)/);
   }
 });
 
@@ -39,5 +39,5 @@ test('a call to a server that hangs or has crashed ends, and says so', withS3, a
   await (await server()).pause();
   assert.match(await why((await open(t, { callMsMax: 200 })).get('a')), /didn't answer within 0.2 s/);
   await (await server()).crash();
-  assert.match(await why((await open(t)).get('a')), /the bucket backups is away \(ECONN/);
+  assert.match(await why((await open(t)).get('a')), /the bucket is away \(ECONN/);
 });

@@ -76,7 +76,7 @@ export class FolderStore implements ObjectStore {
   close(): void {}
 
   explain(cause: NodeJS.ErrnoException): string {
-    return `the folder ${this.#root} ${TROUBLES[cause.code ?? ''] ?? "can't be used"} (${cause.code ?? cause.message})`;
+    return `the backup's folder ${TROUBLES[cause.code ?? ''] ?? "can't be used"} (${cause.code ?? cause.message})`;
   }
 
   #inTurn<Value>(signal: AbortSignal, work: () => Promise<Value>): Promise<Value> {

@@ -97,18 +97,19 @@ export class S3Store implements ObjectStore {
   /** A service's own message may quote the request, so the text has only its code. */
   explain(cause: NodeJS.ErrnoException & Partial<S3.S3ServiceException>): string {
     if (cause instanceof StartError) return cause.message.replace(/\.$/, '');
-    const [bucket, status] = [`the bucket ${this.#address.bucket}`, cause.$metadata?.httpStatusCode];
+    // A node shows this reason without a key, so it leaves out the bucket's name.
+    const status = cause.$metadata?.httpStatusCode;
     const code = (cause.code ?? cause.name).replace(/[^\w.]/g, '').slice(0, 64);
-    if (code === 'CredentialsProviderError') return `${bucket} needs a key: set ${KEY_HELP}`;
-    if (status === undefined) return `${bucket} is away (${code === 'Error' ? cause.message : code})`;
-    if (code === 'NoSuchBucket') return `${bucket} doesn't exist: create it`;
-    if (code === 'RequestTimeTooSkewed') return `${bucket} refuses this machine's time: set the clock`;
-    if (status === 507 || /quota|full/i.test(code)) return `${bucket} is full (${code})`;
+    if (code === 'CredentialsProviderError') return `the bucket needs a key: set ${KEY_HELP}`;
+    if (status === undefined) return `the bucket is away (${code === 'Error' ? cause.message : code})`;
+    if (code === 'NoSuchBucket') return "the bucket doesn't exist: create it";
+    if (code === 'RequestTimeTooSkewed') return "the bucket refuses this machine's time: set the clock";
+    if (status === 507 || /quota|full/i.test(code)) return `the bucket is full (${code})`;
     if (status === 401 || status === 403 || /token/i.test(code)) {
-      return `${bucket} refuses the key (${code}): check ${KEY_HELP}, and the key's rights`;
+      return `the bucket refuses the key (${code}): check ${KEY_HELP}, and the key's rights`;
     }
-    if (status >= 500) return `${bucket} is full or failing (${status} ${code})`;
-    return `${bucket} refuses the request (${status} ${code}): check its region and endpoint`;
+    if (status >= 500) return `the bucket is full or failing (${status} ${code})`;
+    return `the bucket refuses the request (${status} ${code}): check its region and endpoint`;
   }
 
   #named(key: string): { readonly Bucket: string; readonly Key: string } {

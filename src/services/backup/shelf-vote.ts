@@ -1,7 +1,7 @@
 // Tells one rolled-back disk from a copy of the whole world, by asking the members of the group `world`.
 //
 // `node-backup.ts` asks when its shelf is ahead of its disk. A world runs only with most of these members, and each of
-// them stores a bundle at every tick. So if most still have their own shelves, no other world has gone on.
+// them stores a bundle at every tick. So if half still have their own shelves, no other world has gone on.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import { decodeWith, encodeWith, type Infer, oneOf, text } from '../../wire/schema.ts';
@@ -22,7 +22,7 @@ export function serveShelfState(requests: ShelfRequests, stateIn: (timeline: str
   requests.serve(TOPIC, async (body) => encodeWith(shelfState, stateIn(decodeWith(timelineName, body))));
 }
 
-/** Returns `own` if most members say so, and `overtaken` if too few are left who could. */
+/** Returns `overtaken` if most members say so, and `own` if too few are left who could. */
 export async function stateOfMost(
   requests: ShelfRequests,
   members: readonly NodeId[],
@@ -30,9 +30,9 @@ export async function stateOfMost(
 ): Promise<ShelfState> {
   const body = encodeWith(timelineName, timeline);
   const replies = await Promise.all(members.map((node) => requests.ask(node, TOPIC, body, ANSWER_MS_MAX)));
-  const { own = [], unknown = [] } = Object.groupBy(replies, (reply) =>
+  const { own = [], overtaken = [] } = Object.groupBy(replies, (reply) =>
     reply === undefined ? 'unknown' : decodeWith(shelfState, reply),
   );
-  if (own.length >= majority(members.length)) return 'own';
-  return own.length + unknown.length < majority(members.length) ? 'overtaken' : 'unknown';
+  if (overtaken.length >= majority(members.length)) return 'overtaken';
+  return members.length - own.length < majority(members.length) ? 'own' : 'unknown';
 }

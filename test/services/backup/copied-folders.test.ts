@@ -5,6 +5,7 @@ import { mayWrite } from '../../../src/services/backup/backup-id.ts';
 import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { rewindByLoss } from '../../../src/services/topology/rewind.ts';
 import { ShippingNodes } from './shipping-nodes.ts';
+import { nodeId } from '../../../src/base/id.ts';
 
 async function running(): Promise<ShippingNodes> {
   const nodes = new ShippingNodes({ keepMs: 60_000 });
@@ -125,4 +126,16 @@ test('a copy whose timeline a later one has swept away is fenced', async () => {
   assert.ok(!nodes.has(copy.topology.timeline?.id ?? ''));
   await copy.pass(5);
   assertFenced(copy);
+});
+
+test('one rolled-back disk fences no world that has two members left', async () => {
+  const nodes = await running();
+  nodes.nodes.delete(3);
+  nodes.adopt({ ...nodes.topology, lost: [nodeId(3)] });
+  const old = nodes.receipts.get(1) ?? assert.fail();
+  await nodes.pass(3);
+  nodes.receipts.set(1, old);
+  nodes.start(1);
+  await nodes.pass(8);
+  assert.deepEqual([nodes.topology.backupId, nodes.troubles.list()], ['first', []]);
 });
