@@ -86,6 +86,10 @@ export const FIRST_LEVELS = {
   bags: 3,
   /** A difference in the twin test refuses `shard add`, `zone split` and `publish`. */
   'binding-twin': 3,
+  /** A saga's idempotency keys have its start, so they differ from those of a lost saga with its number. */
+  'unique-saga-keys': 3,
+  /** `up --shards` adds no shards while a machine can't be reached. */
+  'seen-machines': 3,
   /** The engine has revisions, and a world file may name its level. Supervisors ask this about machines. */
   revisions: 3,
 } as const;
@@ -96,6 +100,14 @@ export function supports(
   behaviour: keyof typeof FIRST_LEVELS,
 ): boolean {
   return (code?.apiLevel ?? FIRST_API_LEVEL) >= FIRST_LEVELS[behaviour];
+}
+
+/** Returns whether any feature was written at an API level that has the behaviour. */
+export function authoredWith(
+  features: readonly { readonly name: string; readonly authoredLevel?: number }[],
+  behaviour: keyof typeof FIRST_LEVELS,
+): boolean {
+  return features.some(({ authoredLevel: apiLevel = API_LEVEL }) => supports({ apiLevel }, behaviour));
 }
 
 /** From this level on, a world file must name its level to get it. Release 0.2.0 can't load such a file. */

@@ -10,10 +10,10 @@ import { isCodeKept, keptFile } from '../host/code/kept-code.ts';
 import { readWorldFile } from '../host/code/world-file.ts';
 import { spanOf } from '../host/duration.ts';
 import { featuresToTry, tryInThread } from '../host/publish/change-trial.ts';
-import { authoredWith } from '../sim/simulate/authored-level.ts';
 import { ChangeError } from '../sim/simulate/change-error.ts';
 import { playTwin, type TwinSeed } from '../sim/simulate/twin-play.ts';
 import { summedRules, type TwinDifference, type TwinReport, type TwinRule } from '../sim/twin/twin-report.ts';
+import { authoredWith } from '../base/api-level.ts';
 
 /** A thread may take this long between two calls of simulated players. */
 const SILENCE_MS_MAX = 60_000;

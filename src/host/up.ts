@@ -6,7 +6,7 @@
 import { supervisorOf } from '../adapters/node/processes/control.ts';
 import { hasFile } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { supports } from '../base/api-level.ts';
+import { authoredWith, supports } from '../base/api-level.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { contradictionsOf, withGatewaysOf } from '../services/topology/file-edits.ts';
@@ -29,7 +29,7 @@ import {
 import { sweepPreviews } from './staff/rows/saved-preview.ts';
 import { claimWorld } from './claim.ts';
 import {
-  refuseUnseenMachines,
+  checkUnseenMachines,
   withFormerCode,
   type AskOthers,
   askOthers,
@@ -300,7 +300,8 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
       : []),
   ];
   refuseFewerShards(world.topology, reported?.others);
-  if (reported !== undefined && addsShards(reported, world)) refuseUnseenMachines(reported);
+  if (reported !== undefined && addsShards(reported, world))
+    notes.push(...checkUnseenMachines(reported, authoredWith(file?.features ?? [], 'seen-machines')));
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
   if (isTaken && reported !== undefined && file !== undefined) checkStartDuringUpgrade(reported, file);
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };

@@ -20,7 +20,7 @@ import type { Ending } from '../support/players.ts';
 import { runCommand } from '../support/program.ts';
 import { folderOf } from '../support/real-world.ts';
 import { PATIENCE_MS, until } from '../support/wait-until.ts';
-import { refuseUnseenMachines, askOthers } from '../../src/host/joining/joining.ts';
+import { checkUnseenMachines, askOthers } from '../../src/host/joining/joining.ts';
 import { joinWorld } from '../../src/host/growth/join-world.ts';
 import { loadOrCreateWorldKey } from '../../src/adapters/node/keys/world-key.ts';
 import { systemClock } from '../../src/adapters/node/clock.ts';
@@ -115,10 +115,11 @@ test('a replaced machine that starts again says that the others refuse it, and a
     const found = { folder: replaced.folder, basePort: 7_400, topology };
     return (await askOthers(found.folder, (line) => notes.push(line))({ found, given, here: ['eu'] })) ?? assert.fail();
   };
-  refuseUnseenMachines(await ask({ ...given, operatorPort: await freeBasePort() }));
+  checkUnseenMachines(await ask({ ...given, operatorPort: await freeBasePort() }), true);
   assert.equal(notes.length, 0, 'a stopped supervisor is no hindrance');
   const known = await ask(given);
-  assert.throws(() => refuseUnseenMachines(known), /127.0.0.1 can't be reached and may still run/);
+  assert.match(checkUnseenMachines(known, false).join(), /^Warning: 127.0.0.1 can't be reached/);
+  assert.throws(() => checkUnseenMachines(known, true), /127.0.0.1 can't be reached and may still run/);
   assert.match(notes.join(), /127.0.0.1 seems to refuse this machine's certificate.*replaced/);
 });
 

@@ -33,6 +33,7 @@ import { noteRewind } from './backup-rewind.ts';
 import { OWNER } from './bucket-files.ts';
 import { orRefuse } from '../refusals.ts';
 import { findWorld, WORLD_FILE } from '../world-folder.ts';
+import { SAGA_KEYS_REPEAT } from '../../services/topology/rewind.ts';
 
 export const CONTENTS_FILE = 'backup.json';
 const FORMAT = 1;
@@ -181,8 +182,13 @@ export async function beginFromBackup({ backup, folder, only }: BeginOptions): P
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
   const hadBackup = findWorld(backup)?.topology.backup !== undefined;
-  const keepsKeys = findWorld(folder)?.topology.rewind?.keepsKeys === true;
-  return [SESSIONS_GO_ON, ...(keepsKeys ? [KEYS_GO_ON] : []), ...(hadBackup ? [NO_BACKUP] : [])].join('\n');
+  const { keepsKeys, restoredMs } = findWorld(folder)?.topology.rewind ?? {};
+  return [
+    SESSIONS_GO_ON,
+    ...(keepsKeys ? [KEYS_GO_ON] : []),
+    ...(restoredMs === undefined ? [SAGA_KEYS_REPEAT] : []),
+    ...(hadBackup ? [NO_BACKUP] : []),
+  ].join('\n');
 }
 
 export function hasWorldAlready(folder: string): StartError {

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { invariant } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
-import { rewindByLoss } from '../../services/topology/rewind.ts';
+import { SAGA_KEYS_REPEAT, rewindByLoss } from '../../services/topology/rewind.ts';
 import { worldGroupOf, placementGroupOf } from '../../services/topology/sites.ts';
 import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import { isStatusTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
@@ -45,7 +45,7 @@ const ONE_SIDED =
 function lossWarning(topology: Topology, concerned: readonly StrandedGroup[]): string {
   const shards = shardsOf(topology).map(({ name }) => name);
   const isShard = shards.length > 1 && concerned.some(({ group }) => shards.includes(group));
-  const warning = `A new saga may repeat a lost saga's idempotency key, so check your external services. ${ONE_SIDED}`;
+  const warning = `${SAGA_KEYS_REPEAT} ${ONE_SIDED}`;
   return isShard ? `${warning}. Trades between shards may stay half done: see docs/operate/runbook.md` : warning;
 }
 

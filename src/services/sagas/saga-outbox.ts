@@ -25,7 +25,7 @@ import {
 } from '../../wire/calls/saga-calls.ts';
 import { UNDER_WAY } from '../../wire/zones/zones.ts';
 import type { Feature } from '../../world/feature.ts';
-import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
+import { hasUniqueKeys, isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import { SagaStates } from '../../world/sagas/saga-states.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../dispatcher.ts';
@@ -150,14 +150,17 @@ export class SagaOutbox implements LogOutbox<SentStep, Answered> {
 
   /** A payment service would answer a lost saga's key with its old result. So later keys also have the saga's start. */
   #withUniqueKeys(name: string, steps: readonly StepToDo[]): readonly StepToDo[] {
-    const { restoredMs } = this.#o;
-    if (restoredMs === undefined || steps.length === 0) return steps;
-    const sagas = this.log.parts?.().find(({ feature }) => feature.name === name)?.state;
+    const { restoredMs = Infinity, former } = this.#o;
+    if (steps.every(({ home }) => home !== 0)) return steps;
+    const { state: sagas, feature: running } = this.log.parts?.().find(({ feature }) => feature.name === name) ?? {};
     if (!(sagas instanceof SagaStates)) return steps;
     return steps.map((step) => {
+      // The saga's own code decides, so a publish changes no key.
+      const afterMs = hasUniqueKeys(step.began === null ? running : former?.(step.began)) ? 0 : restoredMs;
+      if (afterMs === Infinity) return step;
       const [feature, saga, ...rest] = step.key.split('/');
       const startedAtMs = sagas.find(Number(saga))?.startedAtMs ?? 0;
-      if (startedAtMs <= restoredMs) return step;
+      if (startedAtMs <= afterMs) return step;
       return { ...step, key: [feature, `${saga}-${startedAtMs.toString(36)}`, ...rest].join('/') };
     });
   }

@@ -2,7 +2,7 @@
 //
 // `index.ts` opens one. The nodes are the shipped ones, and the test brings the players and the faults. The simulator
 // checks logs, disks and copies after every step. An error is thrown with the seed and the end of the timeline.
-import { API_LEVEL } from '../../base/api-level.ts';
+import { authoredWith, API_LEVEL } from '../../base/api-level.ts';
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
@@ -46,7 +46,6 @@ import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
 import { PlayRecord } from '../twin/play-record.ts';
 import { describeDifference, type TwinReport } from '../twin/twin-report.ts';
-import { authoredWith } from './authored-level.ts';
 import { ChangeError, HEAL_AND_REPEAT } from './change-error.ts';
 import { splitsOf, withFewCopies, type Zones } from './division.ts';
 import { ErasureWatch } from './erasure-watch.ts';

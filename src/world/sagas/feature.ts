@@ -135,6 +135,13 @@ export function isSagaFeature(feature: Feature): feature is SagaFeature {
   return 'sagas' in feature && 'outside' in feature;
 }
 
+/** `world()` adds this to the sagas of API level 3. */
+export const UNIQUE_KEYS = { '~hasUniqueKeys': true } as const;
+
+export function hasUniqueKeys(feature: object | undefined): boolean {
+  return feature !== undefined && '~hasUniqueKeys' in feature;
+}
+
 function storyFor(states: SagaStates, { saga }: { readonly saga: number }): Decision<SagaHistory, 'no-such-saga'> {
   const found = states.describe(saga);
   return found === undefined ? rejected('no-such-saga') : done(found);

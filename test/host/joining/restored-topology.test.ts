@@ -14,6 +14,8 @@ import { KnownTopology } from '../../../src/services/topology/lineage.ts';
 import { rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { smallTopology } from '../../support/small-topology.ts';
+import { noteRewind } from '../../../src/host/backup/backup-rewind.ts';
+import { findWorld, publishWorld } from '../../../src/host/world-folder.ts';
 
 const FOUNDED = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
 const OLD: Topology = { ...FOUNDED, revision: 9 };
@@ -79,4 +81,17 @@ test('an accepted loss on either side does not hide a restore', async () => {
   assert.equal(started(late, afterLoss(restored, 200))?.rewind?.cause, 'loss', 'a late machine still follows');
   const released = { ...afterLoss(restored, 200), rewind: { ...rewindByLoss(undefined, 200), id: 'loss-200' } };
   assert.equal(started(late, released)?.rewind?.id, 'loss-200', 'also if 0.2.0 has accepted the loss');
+});
+
+test('a restore on several machines writes only fields that a machine with 0.2.0 can read', (t) => {
+  const fieldsOn = (machines: number): readonly string[] => {
+    const folder = mkdtempSync(join(tmpdir(), 'bm-rewind-'));
+    t.after(() => rmSync(folder, { recursive: true }));
+    const nodes = FOUNDED.nodes.map((node, at) => ({ ...node, host: `127.0.0.${1 + (at % machines)}` }));
+    publishWorld({ folder, basePort: 7_400, topology: { ...FOUNDED, nodes } });
+    noteRewind(folder, 5);
+    return Object.keys(findWorld(folder)?.topology.rewind ?? {});
+  };
+  assert.deepEqual(fieldsOn(3), ['cause', 'id', 'atMs', 'kept', 'keepsKeys']);
+  assert.ok(fieldsOn(1).includes('restoredMs'));
 });
