@@ -28,7 +28,8 @@ const SESSION_OVER: GroupRefusal = 'session-expired';
 const UNDECIDED: readonly string[] = ['too-many-outstanding', 'too-many-sessions'] satisfies readonly GroupRefusal[];
 /** Refusals of a gateway, which doesn't know what became of an earlier attempt: the world may have changed since. */
 const UNSEEN: readonly string[] = ['unknown-call', 'not-allowed', 'bad-arguments'] satisfies readonly CommonRefusal[];
-const ENTRIES: readonly string[] = ['position.enter', 'position.appear'];
+/** These calls may pass held ones, but not each other. */
+const ENTRIES_AND_EXITS: readonly string[] = ['position.enter', 'position.appear', 'position.leave'];
 /** How far numbers may run ahead of the oldest unanswered one: what a group remembers is bounded. */
 const NUMBERS_AHEAD_MAX = 256;
 
@@ -89,7 +90,7 @@ interface Call {
   readonly madeAtMs: number;
   /** Within the session, from 1; 0 until a command is sent for the first time. */
   number: number;
-  /** Of a regional call, from its first attempt on: another region would take a repeat for new. */
+  /** A regional call keeps it from its turn on. Another region would take a repeat for new, and has other rows. */
   region: string | undefined;
   /** The frame whose answer is awaited; 0 when none is. */
   frame: number;
@@ -172,6 +173,7 @@ export class CallBook {
     for (let call = this.#nextInTurn(); call !== undefined; call = this.#nextInTurn()) {
       remove(this.#waiting, call);
       this.#active.push(call);
+      if (call.request.promise === 'regional') call.region ??= this.standsIn ?? this.home;
       if (this.awaitsEntry && this.#isHeld(call)) this.#mayRepeat = true;
       else this.#attempt(call, nowMs);
     }
@@ -272,10 +274,10 @@ export class CallBook {
       this.awaitsEntry &&
       Math.max(this.#active.length - 1, this.#inFlight.length) < this.#limits.outstandingMax &&
       this.#active.some((call) => this.#isHeld(call));
-    return mayBorrow ? this.#waiting.find(({ request }) => ENTRIES.includes(request.call)) : undefined;
+    return mayBorrow ? this.#waiting.find(({ request }) => ENTRIES_AND_EXITS.includes(request.call)) : undefined;
   }
 
-  #isHeld({ request, region = this.standsIn }: Call): boolean {
+  #isHeld({ request, region }: Call): boolean {
     return this.awaitsEntry && request.promise === 'regional' && region === this.standsIn;
   }
 
@@ -309,7 +311,6 @@ export class CallBook {
     call.frame = this.#nextFrame();
     call.sentAtMs = nowMs;
     this.#inFlight.push(call);
-    if (request.promise === 'regional') call.region ??= this.standsIn ?? this.home;
     const text = formatPlayerFrame({
       id: call.frame,
       call: request.call,

@@ -74,6 +74,8 @@ namespace BlueMarble
                 _waiting.Remove(call.Waiting);
                 call.Waiting = null;
                 _active.Add(call);
+                // The call keeps its region. Another one would take a repeat for a new command, and has other rows.
+                if (call.Facts.IsRegional && call.Region == null) call.Region = StandsIn ?? Home;
                 if (!IsHeld(call)) Attempt(call, link, nowMs);
             }
         }
@@ -162,12 +164,12 @@ namespace BlueMarble
             if (!AwaitsEntry || Math.Max(_active.Count - 1, _inFlight.Count) >= OutstandingMax || !_active.Exists(IsHeld)) return null;
             foreach (Request call in _waiting)
             {
-                if (call.IsEntry) return call;
+                if (call.IsEntryOrExit) return call;
             }
             return null;
         }
 
-        private bool IsHeld(Request call) => AwaitsEntry && call.Facts.IsRegional && (call.Region ?? StandsIn) == StandsIn;
+        private bool IsHeld(Request call) => AwaitsEntry && call.Facts.IsRegional && call.Region == StandsIn;
 
         private Request InFlight(long frame) => _inFlight.Find(call => call.Frame == frame);
 
@@ -184,8 +186,6 @@ namespace BlueMarble
         private void Attempt(Request call, Link link, double nowMs)
         {
             if (call.Facts.HasCommandId && call.Number == 0) call.Number = NextNumber++;
-            // From its first attempt on: another region would take a repeat for a new command.
-            if (call.Facts.IsRegional && call.Region == null) call.Region = StandsIn ?? Home;
             call.Frame = _nextFrame();
             call.SentAtMs = nowMs;
             _inFlight.Add(call);

@@ -75,7 +75,7 @@ namespace BlueMarble
 
         public bool IsInDoubt => MayHaveHappened || (Frame != 0 && Facts.MayChange);
 
-        public bool IsEntry => _name == "position.enter" || _name == "position.appear";
+        public bool IsEntryOrExit => _name == "position.enter" || _name == "position.appear" || _name == "position.leave";
 
         /// <summary>A copy, so that a repeat has the same arguments whatever the game does to them.</summary>
         public static JsonValue Checked(JsonValue args)
