@@ -35,11 +35,13 @@ export class ChangingLog {
   readonly #stock: readonly Feature[];
   readonly #files: (readonly Feature[])[];
   readonly #entries: { readonly index: number; readonly timeMs: number; readonly command: Uint8Array }[] = [];
+  readonly #revision: number | undefined;
   #live: VersionedMachine;
   #inForce = 0;
   #timeMs = 1_000;
 
-  constructor(first: readonly Feature[], stock: readonly Feature[] = [holdings as Feature]) {
+  constructor(first: readonly Feature[], stock: readonly Feature[] = [holdings as Feature], revision?: number) {
+    this.#revision = revision;
     this.#stock = stock;
     this.#files = [first];
     this.#live = this.#machine(0);
@@ -175,6 +177,7 @@ export class ChangingLog {
   #machine(wanted: number): VersionedMachine {
     const rules: FeatureRegistry = {
       founding: this.#versionsOf(0),
+      ...(this.#revision !== undefined && { foundingRevision: this.#revision }),
       wanted: this.#versionsOf(wanted),
       find: ({ name, version, code }) =>
         catalogueVersions.find((each) => code === '' && each.name === name && each.version === version) ??

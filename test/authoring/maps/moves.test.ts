@@ -3,6 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, reject, t, takes, tilemaps, world } from 'bluemarble';
 import type { Place } from '../../../src/wire/calls/calls.ts';
+import { onlyThese } from '../../../src/world/feature-versions.ts';
+import { createVersionedMachine } from '../../../src/world/group-machine.ts';
+import { REVISE } from '../../../src/world/revision.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
 
 const [ANN, BOB] = [1, 2];
@@ -35,8 +38,10 @@ const field = feature('regional', {
   });
 
 class Region extends AskedGroup {
-  constructor() {
-    super(world({ field }).filter(({ promise }) => promise === 'regional'));
+  constructor(foundingRevision = 1) {
+    const regional = world({ field }).filter(({ promise }) => promise === 'regional');
+    const here = { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined };
+    super(regional, here, () => createVersionedMachine({ ...onlyThese(regional), foundingRevision }, here).machine);
   }
 
   /** Returns a tile's middle on the player's map. */
@@ -69,7 +74,7 @@ test('a rule finds a player on their new map, though the primary saw them in the
 });
 
 test('near leaves out a player whom an earlier entry has taken to another map', () => {
-  const region = new Region();
+  const region = new Region(0);
   const others = { near: [ANN, BOB].map((player) => ({ player, ...region.place(player, player) })), located: [] };
   const shout = () =>
     (
@@ -79,5 +84,7 @@ test('near leaves out a player whom an earlier entry has taken to another map', 
     ).value;
   assert.deepEqual(shout(), [ANN, BOB]);
   region.ask(BOB, 'field.descend', { backAt: null });
+  assert.deepEqual(shout(), [ANN, BOB], 'entries before the revision replay as they were decided');
+  region.apply(REVISE);
   assert.deepEqual(shout(), [ANN]);
 });
