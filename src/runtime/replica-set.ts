@@ -77,6 +77,8 @@ export interface ReplicaSetOptions {
   readonly lease: 'granted' | 'always';
   /** Told by the primary only, and only of committed entries. */
   readonly onNotices: (notices: readonly Notice[]) => void;
+  /** Every copy calls it for each applied entry. It returns the notices that a primary sends. */
+  readonly onEntry?: (entry: Entry, notices: readonly Notice[], isPrimary: boolean) => readonly Notice[];
   /** Told first, once a majority has all that this copy had when it became primary. */
   readonly shown?: () => readonly Notice[];
   /** A command as it is to be appended: with what its rules may see. `unavailable` while that is not known. */
@@ -127,6 +129,7 @@ export class ReplicaSet implements Group, RuledLog {
   #shownIn = 0;
   /** The log ended here at that time. */
   #inherited = 0;
+  #reported = 0;
   /** What was last told of a folder that went back in time. */
   #reportedBack = '';
   #reportedStanding: CopySummary | undefined;
@@ -357,6 +360,11 @@ export class ReplicaSet implements Group, RuledLog {
     return this.#state.applied;
   }
 
+  /** A primary has reported the notices of all entries up to this index. */
+  get reported(): number {
+    return this.#reported;
+  }
+
   get standing(): CopySummary {
     return this.#copy.standing;
   }
@@ -444,6 +452,7 @@ export class ReplicaSet implements Group, RuledLog {
     const applied = this.#mustApply() && this.#admission.measure(() => this.#apply());
     this.#proposals.settle((level) => this.#copy.reached(level));
     this.#notices.notify(this.#copy.reached('quorum'), this.#options.onNotices);
+    this.#reported = Math.min(this.#state.applied, this.#copy.reached('quorum'));
     this.#state.checkpointIfDue();
     return this.#rulesBarrier.askAgain() || applied;
   }
@@ -455,9 +464,10 @@ export class ReplicaSet implements Group, RuledLog {
 
   #apply(): boolean {
     const ledEpoch = this.#copy.isPrimary ? this.#copy.promised : undefined;
-    const hasApplied = this.#state.apply((entry, notices, reply) => {
+    const hasApplied = this.#state.apply((entry, made, reply) => {
       this.#tap(entry, reply);
       if (reply !== undefined) this.#proposals.applied(entry.index, reply);
+      const notices = this.#options.onEntry?.(entry, made, ledEpoch !== undefined) ?? made;
       if (!this.#copy.isPrimary) return;
       // A former primary may have sent the pushes of its own entries.
       const unsent = entry.term === ledEpoch ? notices : notices.filter(isForNode);

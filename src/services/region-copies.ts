@@ -49,6 +49,7 @@ import { Arrivals } from './space/arrivals.ts';
 import { withPlaces } from './space/find-players.ts';
 import { mapLogOf } from './space/map-log.ts';
 import type { MapLog } from './space/map-space.ts';
+import { RecentMoves } from './space/recent-moves.ts';
 import { RegionTasks, type TaskSpace } from './space/region-tasks.ts';
 import { type SeenSpace, Turns } from './space/turns.ts';
 import { holdersOf, wasChanged } from './topology/growth.ts';
@@ -97,6 +98,7 @@ export class RegionCopies {
   readonly #turns: Turns | undefined;
   readonly #tasks: RegionTasks | undefined;
   readonly #arrivals = new Map<number, Arrivals>();
+  readonly #moves = new Map<number, RecentMoves>();
   /** Each new primary of a log does this work. */
   readonly #upkeep = new Map<number, readonly (LostAnswers | RouteLessons)[]>();
   readonly #machines = new Map<number, VersionedMachine>();
@@ -236,6 +238,7 @@ export class RegionCopies {
     this.#turns?.stop();
     this.#tasks?.stop();
     for (const arrivals of this.#arrivals.values()) arrivals.stop();
+    for (const moves of this.#moves.values()) moves.forget();
     for (const work of [...this.#upkeep.values()].flat()) work.stop();
     this.#upkeep.clear();
     for (const set of this.sets.values()) set.stop();
@@ -274,6 +277,8 @@ export class RegionCopies {
     this.#arrivals.get(number)?.stop();
     for (const work of this.#upkeep.get(number) ?? []) work.stop();
     this.#upkeep.delete(number);
+    this.#moves.get(number)?.forget();
+    this.#moves.delete(number);
     this.#openings.get(number)?.close();
     for (const part of [this.#dispatcher, this.#turns, this.#tasks]) part?.remove(number);
     for (const part of [preparations, outcomeChecks]) part?.close(number);
@@ -341,11 +346,9 @@ export class RegionCopies {
       life: 1 + new ByteReader(entropy.bytes(4)).u32(),
       timing: topology.lagEntriesMax === undefined ? {} : { lagEntriesMax: topology.lagEntriesMax },
       lease: 'granted',
-      onNotices: (notices) => this.#asked.notify(this.#space?.ofLog(number, notices) ?? notices),
-      shown: () => this.#shownIn(versionedMachine),
+      ...this.#noticeHooks(number, () => set, versionedMachine, held),
       look: (command) => this.#look(set, versionedMachine.space, command),
       holdQuery: (request) => this.#arrivals.get(number)?.holdQuery(request),
-      onInstall: (mark, shared) => held?.keepShared(mark, shared),
       onProgress: () => {
         held?.release(() => set.standing);
         reports.release(set);
@@ -362,6 +365,29 @@ export class RegionCopies {
     this.#upkeep.set(number, upkeep);
     this.#showSpace(plan, set, versionedMachine, clock);
     return set;
+  }
+
+  /** Returns the options through which a copy tells players and its node what the log has decided. */
+  #noticeHooks(
+    log: number,
+    copy: () => ReplicaSet,
+    machine: VersionedMachine,
+    held: HeldLines | undefined,
+  ): Pick<ReplicaSetOptions, 'onEntry' | 'onNotices' | 'shown' | 'onInstall'> {
+    const { clock } = this.#setting.ports;
+    const moves = new RecentMoves({ log, clock, copy, notify: (notices) => this.#asked.notify(notices) });
+    this.#moves.set(log, moves);
+    return {
+      // Gateways of 0.2.0 can't read a stamped move.
+      onEntry: (entry, notices, isPrimary) =>
+        machine.revision() > 0 ? moves.applied(entry, notices, isPrimary) : notices,
+      onNotices: (notices) => this.#asked.notify(this.#space?.ofLog(log, notices) ?? notices),
+      shown: () => this.#shownIn(machine),
+      onInstall(mark, shared) {
+        moves.forget();
+        held?.keepShared(mark, shared);
+      },
+    };
   }
 
   #progressed(log: number): void {

@@ -6,6 +6,7 @@ import type { PlayerId } from '../base/id.ts';
 import type { Cache } from '../runtime/ports.ts';
 import { PLACEMENT_PUSH } from '../wire/topology/placement.ts';
 import { STORE } from '../wire/calls/levels.ts';
+import { MOVED_PUSH } from '../world/shown-rows.ts';
 import { lookMetresOf } from '../world/space-rules.ts';
 import { hasMaps, needsLayers } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
@@ -177,7 +178,7 @@ function overheard(route: AskingRoute, { answered }: RegionProbe): AskingRoute {
 function notify(notice: Parameters<Gateway['notify']>[0], gateway: Gateway, sharing: Sharing | undefined): void {
   gateway.notify(notice);
   gateway.parts.profiles.heard(notice);
-  sharing?.heard(notice);
+  if (notice.push !== MOVED_PUSH) sharing?.heard(notice);
 }
 
 /** Where players can appear: on the Earth's land, and everywhere on a map of the game's own. */
@@ -253,6 +254,7 @@ function openSpaces(
     hasSight: () => featuresNow(setting).some(({ sight }) => sight !== undefined),
     sightIn: (log) => copies.sightIn(log),
     hasTakenOver: (log) => copies.sets.get(log)?.hasTakenOver === true,
+    progressOf: (log) => copies.sets.get(log),
     timeIn: (log) => copies.sets.get(log)?.timeMs(),
     failed: failedFeatures(setting),
     hasMaps: () => hasMaps(featuresNow(setting)),

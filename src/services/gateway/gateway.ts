@@ -7,8 +7,7 @@ import { InvariantError, type Outcome } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import type { PlayerLink, PlayerListener } from '../../runtime/ports.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
-import { parsedJson } from '../../wire/json-checks.ts';
-import { enter } from '../../wire/space/position-calls.ts';
+import { parseMove } from '../../wire/space/moves.ts';
 import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
 import { formatPush } from '../../wire/clients/player.ts';
 import { SANCTIONS_PUSH } from '../../wire/staff/sanction-calls.ts';
@@ -100,8 +99,10 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   /** Tells a player something, or all who are in a region, if they are connected here and read it. */
   notify({ player, region, push, value }: Extract<PeerMessage, { kind: 'notice' }>): void {
     if (push === SANCTIONS_PUSH) return this.parts.sanctions.heard(value);
-    if (push === MOVED_PUSH)
-      return this.parts.presences.put(playerId(player), enter.args.parse(parsedJson(value, push), push));
+    if (push === MOVED_PUSH) {
+      const { place, stamp } = parseMove(value);
+      return this.parts.presences.put(playerId(player), place, stamp);
+    }
     const frame = formatPush(push, value);
     if (player > 0) this.#players.get(playerId(player))?.offer(frame);
     else if (region !== undefined) this.#notifyRegion(region, frame);

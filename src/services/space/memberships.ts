@@ -8,7 +8,7 @@ import { isSameAudience, NO_GROUPS, type ViewerNews } from '../../wire/space/aud
 import { type Membership, NO_MEMBERSHIP } from '../../world/space/hidden-things.ts';
 
 /** A primary repeats its report each second. */
-const CONFIRMED_MS = 1_500;
+export const CONFIRMED_MS = 1_500;
 /** Players keep their groups' things for this long, so nothing flickers at the edge of a zone. */
 const KEPT_MS = 3_000;
 

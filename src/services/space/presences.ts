@@ -11,10 +11,12 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { Entered } from '../../wire/space/position-calls.ts';
 import { decodeServerMotion, decodeUpdate, encodeCorrection, encodeUpdate } from '../../wire/space/motion.ts';
+import type { MoveStamp } from '../../wire/space/moves.ts';
 import { type InRegion, PRESENT_MAX, type SpaceMessage, type StayMark } from '../../wire/space/space.ts';
 import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
 import { type EnterRefusal, Presence, type PresenceEffect, type Unavailable } from '../../world/space/presence.ts';
 import { DEFAULT_TICK_MS, UNSEEN_MS } from '../../world/space/region.ts';
+import { TakenMoves } from '../../world/space/taken-moves.ts';
 import { Territory } from '../../world/space/territory.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { MapLink, type MapViewer } from './map-link.ts';
@@ -60,6 +62,7 @@ interface Player {
   readonly viewer: Viewer;
   /** In a world with maps, it follows the player's steps, and `presence` only counts epochs. */
   readonly onMap: MapLink | undefined;
+  readonly moves: TakenMoves;
   settle: ((outcome: EnterOutcome) => void) | undefined;
   /** A region has let the player in, and none has refused them since. Their client enters again after a failover. */
   isAdmitted: boolean;
@@ -194,15 +197,17 @@ export class Presences {
   #enter(player: PlayerId, known: Player, place: Place, settle: (outcome: EnterOutcome) => void): void {
     known.settle?.({ kind: 'unavailable', retryAfterMs: 0 });
     known.settle = undefined;
+    known.moves.entered(this.#nowMs);
     const effects = known.presence.enter(place, this.#nowMs);
     known.settle = settle;
     this.#do(player, effects);
   }
 
   /** The world's rules have the player stand there from now on. On a map, the primary says so itself. */
-  put(player: PlayerId, place: Place): void {
+  put(player: PlayerId, place: Place, stamp?: MoveStamp): void {
     const known = this.#players.get(player);
     if (known === undefined || known.onMap !== undefined || !this.holds(player)) return;
+    if (!known.moves.take(stamp, { nowMs: this.#nowMs, wallMs: this.#options.clock.wallMs() })) return;
     known.viewer.offer(encodeCorrection({ sequence: known.sequence, reason: 'too-fast', ...place }));
     this.#do(player, known.presence.put(place, this.#nowMs));
   }
@@ -464,6 +469,7 @@ export class Presences {
       presence,
       viewer,
       onMap,
+      moves: new TakenMoves(),
       settle: undefined,
       isAdmitted: false,
       sequence: 0,

@@ -170,6 +170,13 @@ export class Sights {
     if (own !== undefined) this.#send(region, own);
   }
 
+  /** Sends the changes that wait, and returns whether all reported rows have left for that gateway. */
+  flush(region: number, gateway: NodeId): boolean {
+    this.sendGathered(region);
+    const own = this.#own.get(region);
+    return own === undefined || (own.rows.length === 0 && !own.outbox.isBusy(gateway));
+  }
+
   /** These players have just been sent motion. What has changed around them leaves in the same write. */
   showWith(motion: readonly Pick<SharedFrame, 'players'>[]): void {
     if (this.#viewers.size === 0) return;

@@ -28,7 +28,7 @@ import { ZoneEdges } from '../../world/space/zone-edges.ts';
 import { type MapLog, MapSpace } from './map-space.ts';
 import { type Claim, NewcomerClaims } from './newcomer-claims.ts';
 import { Overload, type OverloadOptions, SLOW_TICK_MS } from './overload.ts';
-import { ResidentSights } from './resident-sights.ts';
+import { ResidentSights, type SentRows } from './resident-sights.ts';
 import { TickBursts } from './tick-bursts.ts';
 import { RecentMax } from '../../base/recent-max.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -61,6 +61,7 @@ export interface SpaceOptions {
   lacksRowsOf?(player: PlayerId): boolean;
   /** Returns `undefined` in a world without `.sight`. */
   sight?(): LogSight | undefined;
+  readonly rows?: SentRows;
   audienceChanged?(player: PlayerId): void;
   /** The rule of `.sight` has thrown. */
   failed?(at: string, cause: unknown): void;
@@ -178,6 +179,7 @@ export class Space {
       region: this.#region,
       residents: this.#residents,
       toGateway: this.#options.toGateway,
+      rows: this.#options.rows,
       placed: () => this.placed(),
       failed: (at, cause) => this.#options.failed?.(at, cause),
       changed: (player) => {
@@ -187,6 +189,11 @@ export class Space {
     });
     this.#sights.review(log ?? OPEN_SIGHT, this.#nowMs);
     if (log === undefined) this.#sights = undefined;
+  }
+
+  /** See `ResidentSights.repeatExpulsions`. */
+  repeatExpulsions(gateway: NodeId): void {
+    this.#sights?.repeatExpulsions(gateway);
   }
 
   /** Zones or tiles have changed, or the world's rules. `news` go on to the gateways. */
@@ -456,6 +463,7 @@ export class Space {
     const due = Math.min(PHASES, passed) - ((this.#maps?.region.nextPhase ?? 0) % phases);
     const frames: TickFrame[] = [];
     this.reviewSights();
+    this.#sights?.admitJoining();
     if ((this.#phases % PHASES) + due >= PHASES) this.#residents.expire(startMs);
     for (let turn = 0; turn < due; turn++) this.#region.turn(startMs, (frame) => frames.push(frame));
     this.#show(frames);

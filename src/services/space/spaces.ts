@@ -85,6 +85,8 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   sightIn?(log: number): LogSight | undefined;
   /** See `ReplicaSet.hasTakenOver`. */
   hasTakenOver?(log: number): boolean;
+  /** See `ReplicaSet.applied` and `ReplicaSet.reported`. */
+  progressOf?(log: number): { readonly applied: number; readonly reported: number } | undefined;
   /** See `ReplicaSet.timeMs`. */
   timeIn?(log: number): number | undefined;
   failed?(fault: Fault): void;
@@ -140,7 +142,10 @@ export class Spaces {
         const primary = this.#primaries.get(region);
         if (primary !== undefined) this.#send(primary, region, message);
       },
-      toGateway: (gateway, region, message) => this.#send(gateway, region, message),
+      toGateway: (gateway, region, message) => {
+        this.#spaces.get(region)?.repeatExpulsions(gateway);
+        this.#send(gateway, region, message);
+      },
       standsIn: (region, player) => this.#spaces.get(region)?.placeOf(player),
       audienceOf: (log, player) => this.#spaces.get(log)?.audienceOf(player),
       membershipOf: (player) => this.#memberships.of(player),
@@ -403,6 +408,10 @@ export class Spaces {
       sight: () => {
         const sight = options.sightIn?.(number) ?? (this.#hasSight ? OPEN_SIGHT : undefined);
         return sight && (options.hasTakenOver?.(number) === true ? sight : UNKNOWN_SIGHT);
+      },
+      rows: {
+        applied: () => options.progressOf?.(number)?.applied ?? 0,
+        flush: (gateway) => (this.sights.flush(number, gateway) ? (options.progressOf?.(number)?.reported ?? 0) : 0),
       },
       audienceChanged: (player) => this.sights.showAgain(number, player),
       failed: (at, cause) => options.failed?.({ log: plan.name, at, cause }),

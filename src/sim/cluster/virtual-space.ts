@@ -11,11 +11,13 @@ import type { CopiedSpace } from '../../services/region-copies.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';
+import type { Move } from '../../wire/space/moves.ts';
 import type { Thing } from '../../wire/space/things.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { OWNERS_PUSH } from '../../world/zones/owner-notices.ts';
 import { plotAt } from '../../world/maps/plot-grid.ts';
+import { TakenMoves } from '../../world/space/taken-moves.ts';
 import { legAt, type WalkedWay } from '../../world/space/trail.ts';
 import type { Cluster } from './cluster.ts';
 import { shownToViewer } from './virtual-sight.ts';
@@ -32,6 +34,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   holdsTurns: boolean = false;
   protected topology: ZonedTopology;
   readonly #onEarth = new Map<PlayerId, Place>();
+  readonly #moves = new Map<PlayerId, TakenMoves>();
   /** Each log has yet to hear that its players stood at these places. */
   readonly #stops = new Map<number, Map<PlayerId, readonly Place[]>>();
   #stays: VirtualStays | undefined;
@@ -65,6 +68,19 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   stands(player: PlayerId, place: Place | undefined): void {
     if (place === undefined) this.#onEarth.delete(player);
     else this.#onEarth.set(player, place);
+    this.#movesOf(player).entered(this.nowMs());
+  }
+
+  /** A gateway has heard of a rule's move. */
+  moved(player: PlayerId, { place, stamp }: Move): void {
+    const nowMs = this.nowMs();
+    if (this.#movesOf(player).take(stamp, { nowMs, wallMs: nowMs })) this.#onEarth.set(player, place);
+  }
+
+  #movesOf(player: PlayerId): TakenMoves {
+    const moves = this.#moves.get(player) ?? new TakenMoves();
+    this.#moves.set(player, moves);
+    return moves;
   }
 
   leave(player: PlayerId): void {

@@ -24,7 +24,7 @@ import {
   type Topology,
   withLogFeatures,
 } from '../../services/topology/topology.ts';
-import type { Place } from '../../wire/calls/calls.ts';
+import { parseMove } from '../../wire/space/moves.ts';
 import { VISITS } from '../../wire/accounts/visit-calls.ts';
 import { worldFeatures } from '../../presets/registry.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
@@ -183,7 +183,7 @@ export class SimulatedGame implements Growth {
         if (this.#isNoting) this.#story.happens(node === 0 ? 'world' : `node ${node}`, what);
       },
       notified: (_gateway, { player, push, value }) => {
-        if (push === MOVED_PUSH) this.#space.stands(playerId(player), JSON.parse(value) as Place);
+        if (push === MOVED_PUSH) this.#space.moved(playerId(player), parseMove(value));
       },
       // Rehearsals and drawn games make calls that the author never wrote.
       printed: copy === undefined && !isDrawn ? print : undefined,
