@@ -116,7 +116,8 @@ test('a state that lacks a needed feature, or has a broken catalogue, is refused
 });
 
 test('a frame of things with ill-formed rows is refused', () => {
-  for (const json of ['{"rows":1}', '{"rows":[null]}', '{"gone":{}}', '{"gone":["1"]}']) {
+  const unnumbered = '{"rows":[{"thing":{"toString":1},"of":"","row":{}}]}';
+  for (const json of [unnumbered, '{"rows":1}', '{"rows":[null]}', '{"gone":{}}', '{"gone":["1"]}']) {
     const frame = new ByteWriter().u8(THINGS).u32(0).u8(0).u16(0).raw(Buffer.from(json)).finish();
     assert.throws(() => decodeThings(frame, 0), InvalidInputError);
   }

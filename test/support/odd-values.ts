@@ -67,7 +67,11 @@ export function spoiled(value: unknown, random: Random): unknown {
 
 /** The text that a caller sends. */
 export function jsonOf(value: unknown): string {
-  return JSON.stringify(value).replace(`"${DEEP}"`, '['.repeat(DEEP_LEVELS) + ']'.repeat(DEEP_LEVELS));
+  // An escaped quote before the mark belongs to a longer text.
+  return JSON.stringify(value).replace(
+    new RegExp(`(?<!\\\\)"${DEEP}"`),
+    '['.repeat(DEEP_LEVELS) + ']'.repeat(DEEP_LEVELS),
+  );
 }
 
 /** The same bytes cut short, made longer, or with one of them changed. */

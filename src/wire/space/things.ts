@@ -271,7 +271,8 @@ function describedIn(reader: ByteReader): Described {
 }
 
 function isRow(given: unknown): boolean {
-  return isObject(given) && typeof given['of'] === 'string' && isObject(given['row']);
+  if (!isObject(given)) return false;
+  return typeof given['thing'] === 'number' && typeof given['of'] === 'string' && isObject(given['row']);
 }
 
 function listOf<Item>(reader: ByteReader, max: number, read: () => Item): readonly Item[] {
