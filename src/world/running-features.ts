@@ -22,6 +22,7 @@ import { EVENTS, eventsFeature, type EventState } from './events.ts';
 import type { Command, Feature, NeededStates, Query, Surroundings } from './feature.ts';
 import { handedOver, isHandedOver, preparations, renewals } from './handed-over.ts';
 import { catalogueRefusal, recordCatalogue } from './ledger/catalogue-change.ts';
+import { isRevised } from './revision.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import { DisabledFeature } from './disabled-feature.ts';
 import { callName } from './named-calls.ts';
@@ -138,9 +139,6 @@ export class RunningFeatures {
     const successors = this.#successors(to, o.rules);
     const refusal = catalogueRefusal(this.all, successors, o.here);
     if (refusal !== undefined) throw new RulesRefused(refusal);
-    // The log saves these states right after the change, when it can't refuse any more.
-    for (const { feature, former, isRenewed } of successors)
-      if (former !== undefined && !isRenewed && isHandWritten(feature)) refusing(() => savedWhole(former));
     const parts = successors.map(({ feature, featureVersion, former, isRenewed }): RunningFeature => {
       const part =
         former === undefined || isRenewed
@@ -154,6 +152,10 @@ export class RunningFeatures {
       states.set(featureVersion.name, part.state);
       return part;
     });
+    // The log saves these states right after the change, when it can't refuse any more.
+    // Release 0.2.0 took a change without saving a state with an undo log, and its entries must replay.
+    for (const part of parts.filter(({ feature }) => isHandWritten(feature)))
+      if (part.feature.undoLog === undefined || isRevised(o.here)) refusing(() => savedWhole(part));
     const disabled = to.filter(({ isAsleep }) => isAsleep).map((featureVersion) => this.#putToSleep(featureVersion));
     recordCatalogue(parts);
     continueBags(this.all, parts);

@@ -4,6 +4,7 @@ import test from 'node:test';
 import { done } from '../../src/base/errors.ts';
 import { nodeId } from '../../src/base/id.ts';
 import { Random } from '../../src/base/random.ts';
+import { skipInReads, skipKey } from '../../src/base/running-rule.ts';
 import { countStep } from '../../src/base/step-budget.ts';
 import { tryLog } from '../../src/host/code/log-trial.ts';
 import { RaftNode } from '../../src/protocols/raft/node.ts';
@@ -19,6 +20,7 @@ import { type FeatureRegistry, versionOfFeature } from '../../src/world/feature-
 import { command, type Feature } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { isIdle } from '../../src/world/idle-promise.ts';
+import { UndoLog } from '../../src/world/tables/undo-log.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 interface Purse {
@@ -114,6 +116,28 @@ test("a log refuses other rules while it can't save, and the trial passes only t
     });
   for (const next of [badSave, raised]) assert.throws(() => tried(next), /purse.save failed.*a debt.*same version/);
   assert.equal(tried(sound)?.entry, 1);
+});
+
+test('a log refuses new code whose save throws at the present state', () => {
+  const { add, publish } = logOf(sound, badSave);
+  assert.deepEqual([add(-3), publish().kind, add(5)], [-3, 'rejected', 2]);
+});
+
+test('an unrevised log takes such code if it has an undo log, as 0.2.0 did', () => {
+  const undoLog = new UndoLog();
+  const rules = { ...rulesOf(sound, { ...badSave, undoLog: () => undoLog }), foundingRevision: 0 };
+  const { machine } = createVersionedMachine(rules, HERE);
+  machine.apply({ index: 1, timeMs: 1, command: serviceCommand(ADD, -3) });
+  const { reply } = machine.apply({ index: 2, timeMs: 1, command: machine.opening?.() ?? assert.fail() });
+  assert.equal(decodeReply(reply).kind, 'done');
+});
+
+test('a copy that skips a hanging save decides a publish like the others', (t) => {
+  skipInReads(new Set([skipKey('purse.save')]));
+  t.after(() => skipInReads(new Set()));
+  const { machine, publish } = logOf(sound, { ...sound });
+  assert.throws(() => machine.snapshot(), /purse.save failed/);
+  assert.equal(publish().kind, 'done');
 });
 
 test('a load that throws is named, and corrected code reads its checkpoint, also to undo a call', () => {
