@@ -8,8 +8,9 @@
 import { call, feature, push, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import {
   ABOUT_MAX,
-  sanctionKeyOf,
+  playersAfter,
   sanctionColumns,
+  sanctionKeyOf,
   SANCTIONS,
   SANCTIONS_AT_ONCE,
   sanctionsAfter,
@@ -47,6 +48,10 @@ const calls = feature('linearizable', {
     changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({
       list: changesAfter(list, after),
     })),
+    about: call({ takes: playersAfter, returns: sanctionsPage }, ({ list }, { player, after }) => {
+      const later = list.by('player', player).filter(({ change }) => change > after);
+      return { list: later.toSorted((one, other) => one.change - other.change).slice(0, SANCTIONS_AT_ONCE) };
+    }),
   })
   .at('list.forgottenAtMs', ({ list }, { about }) => void list.delete(about));
 

@@ -117,10 +117,11 @@ test('a new ban waits behind one page of tombstones at most', () => {
   assert.equal(known(), 4_001);
 });
 
-test('a new gateway reads a long list about once, however long that takes', () => {
+test('a new gateway reads a long list about once, and knows at once of a banned player who comes', () => {
   const { clock, eu, ban } = open(3_200);
   clock.advance(20_000);
   ban(1);
+  ban(2);
   clock.advance(2_000);
   let asks = 0;
   const ask = ({ body, settle }: { body: Uint8Array; settle(outcome: object): void }): void => {
@@ -131,6 +132,9 @@ test('a new gateway reads a long list about once, however long that takes', () =
   const calls = { find: () => ({ group: 1 }), ask } as unknown as GroupCalls;
   const gateway = new Sanctions({ clock, calls, logs: [1] });
   gateway.start();
+  gateway.entered(2);
+  clock.advance(400);
+  assert.deepEqual([gateway.isBanned(1), gateway.isBanned(2)], [false, true]);
   clock.advance(20_000);
   assert.ok(gateway.isBanned(1));
   assert.ok(asks < 130, `${asks} questions for 101 pages`);

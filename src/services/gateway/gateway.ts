@@ -174,6 +174,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.#players.get(player)?.close('replaced');
     this.#players.set(player, session);
     this.parts.subscriptions?.entered(player);
+    this.parts.sanctions.entered(player);
     this.#visited(player);
   }
 

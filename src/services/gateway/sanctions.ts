@@ -2,6 +2,7 @@
 //
 // Each log sends what it has learned to all gateways. A gateway also asks once a second what it has missed: the log that decides, and
 // if that doesn't answer, another log by turns. So it learns of a ban as long as it reaches anybody who knows of it.
+// A new gateway may need minutes for a long list. Meanwhile it asks about each player who comes.
 // Commands go to their logs all the same: only a log can tell a new one from one that it has done before.
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -9,17 +10,18 @@ import type { LoggedIn, OpenedSession } from '../../wire/calls/calls.ts';
 import { serviceQuery } from '../../wire/calls/command.ts';
 import { type CloseName, SIGNED_OUT } from '../../wire/clients/player.ts';
 import {
-  sanctionKeyOf,
   isTombstone,
   knownSanctions,
   MODERATION,
   type Sanction,
+  sanctionKeyOf,
   type SanctionKind,
   SANCTIONS_AT_ONCE,
+  sanctionsAbout,
   sanctionsPage,
 } from '../../wire/staff/sanction-calls.ts';
 import { schemaOf } from '../../wire/columns.ts';
-import { barredBy, hasEnded, inForce, type SanctionList } from '../../world/sanctions.ts';
+import { barredBy, EVERYBODY, hasEnded, inForce, type SanctionList } from '../../world/sanctions.ts';
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import { Timers } from '../timers.ts';
 
@@ -28,6 +30,8 @@ const ASK_EVERY_MS = 1_000;
 const MISSED_MS = 250;
 /** So old may be what a region's copy says: the log that decides doesn't answer then. */
 const BOUND = { kind: 'atMostMsOld', ms: 5_000 } as const;
+/** With each page of the list, a new gateway asks about this many players. The others follow with the next page. */
+const CHECKS_MAX = 256;
 const NONE: readonly Sanction[] = [];
 const page = schemaOf(sanctionsPage);
 
@@ -48,6 +52,8 @@ export class Sanctions {
   readonly #known = new KnownSanctions();
   /** All changes up to this one are known here. */
   #upTo = 0;
+  /** These players' sanctions may lie in unread pages. It's `undefined` once the gateway has read the whole list. */
+  #unchecked: Set<number> | undefined;
   #turn = 0;
   #isMissing = false;
   /** Told of the players who are banned or signed out since. */
@@ -67,7 +73,14 @@ export class Sanctions {
 
   start(): void {
     // Worlds whose studio has features of these names do without.
-    if (this.#o.calls.find(knownSanctions.name) !== undefined) this.#look();
+    if (this.#o.calls.find(knownSanctions.name) === undefined) return;
+    this.#unchecked = new Set([EVERYBODY]);
+    this.#look();
+  }
+
+  /** Notes a player who has logged in or resumed here. */
+  entered(player: number): void {
+    this.#unchecked?.add(player);
   }
 
   stop(): void {
@@ -137,12 +150,16 @@ export class Sanctions {
 
   /** `unanswered` is called if the log that decides has given no answer. */
   #catchUp(unanswered: () => void): void {
-    const home = this.#o.calls.find(`${MODERATION}.mine`)?.group;
+    const home = this.#home;
     if (home === undefined) return;
     this.#ask(home, () => {
       this.#ask(this.#next(home), () => {});
       unanswered();
     });
+  }
+
+  get #home(): number | undefined {
+    return this.#o.calls.find(`${MODERATION}.mine`)?.group;
   }
 
   #next(home: number): number {
@@ -168,8 +185,37 @@ export class Sanctions {
         const before = this.#upTo;
         this.#upTo = Math.max(before, list.at(-1)?.change ?? 0);
         this.#take(list);
+        if (list.length === SANCTIONS_AT_ONCE) this.#checkPlayers(log);
+        else if (log === this.#home) this.#unchecked = undefined;
         // Each look asks too. Only the first answer with a page goes on, or the questions would multiply.
         if (list.length === SANCTIONS_AT_ONCE && this.#upTo > before) this.#ask(log, unanswered);
+      },
+    });
+  }
+
+  #checkPlayers(log: number): void {
+    for (const player of this.#unchecked?.values().take(CHECKS_MAX).toArray() ?? []) {
+      this.#unchecked?.delete(player);
+      this.#askAbout(player, log, 0);
+    }
+  }
+
+  #askAbout(player: number, log: number, after: number): void {
+    const call = this.#o.calls.find(sanctionsAbout.name);
+    if (call === undefined || this.#timers.isStopped) return;
+    this.#o.calls.ask({
+      call,
+      value: sanctionsAbout.shape.value,
+      body: serviceQuery(sanctionsAbout, { player, after }),
+      log,
+      bound: BOUND,
+      settle: (outcome) => {
+        // Release 0.2.0 rejects the query. Its list has no tombstones, and is soon read.
+        if (outcome.kind === 'rejected') return;
+        if (outcome.kind !== 'done') return this.entered(player);
+        this.#take(outcome.value.list);
+        const last = outcome.value.list[SANCTIONS_AT_ONCE - 1];
+        if (last !== undefined) this.#askAbout(player, log, last.change);
       },
     });
   }

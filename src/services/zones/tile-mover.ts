@@ -29,6 +29,7 @@ import { askService } from '../calls/ask-service.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import type { TopologyEdit } from '../changes/topology-log.ts';
 import type { Task, TaskSource } from '../changes/reconciler.ts';
+import { completeSanctions } from '../groups/shard-sanctions.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
@@ -219,8 +220,11 @@ export class TileMover implements TaskSource {
     }
   }
 
-  async #seal({ plan, set }: Turn, tile: ZoneTile, to: number): Promise<Waiting> {
+  async #seal({ plan, region, owners, set }: Turn, tile: ZoneTile, to: number): Promise<Waiting> {
     if (!(await this.#commits(to))) return `tile ${tileName(tile)} stays here for now, and ${this.#startSentence(to)}`;
+    const isFirstTile = to !== region && owners.all.every(({ log }) => log !== to);
+    if (isFirstTile && !(await completeSanctions(this.#o.route, this.#setting.topology, to)))
+      return `tile ${tileName(tile)} stays here until its new zone has copied all bans`;
     const standing = (this.#o.playersIn(plan.number) ?? []).filter(({ place }) =>
       isInside(tileAt(place, tile.shift), tile),
     );

@@ -67,6 +67,7 @@ export const sanctionsPage = { list: t.list(t.object(sanctionColumns), SANCTIONS
 /** The list up to there. */
 export const sanctionsUpTo = { upTo: t.int };
 export const sanctionsAfter = { after: t.int };
+export const playersAfter = { player: t.int, ...sanctionsAfter };
 
 const changes = shape(schemaOf(sanctionsAfter), schemaOf(sanctionsPage), []);
 /** What the log of `moderation` has decided. */
@@ -80,6 +81,11 @@ export const knownSanctions = { name: `${SANCTIONS}.changes`, shape: changes } s
 export const sanctionsKnown = {
   name: `${SANCTIONS}.known`,
   shape: shape(schemaOf({}), schemaOf(sanctionsUpTo), []),
+} satisfies ServiceCall<unknown, unknown>;
+/** Returns a page of one player's sanctions. Release 0.2.0 lacks this query. */
+export const sanctionsAbout = {
+  name: `${SANCTIONS}.about`,
+  shape: shape(schemaOf(playersAfter), schemaOf(sanctionsPage), []),
 } satisfies ServiceCall<unknown, unknown>;
 /** Has it know more. */
 export const learnSanctions = {

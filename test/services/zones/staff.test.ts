@@ -2,9 +2,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
+import { SanctionsOutbox } from '../../../src/services/sanctions-outbox.ts';
 import { EDIT_ROWS, FIND_PERSONAL, type PersonalPage } from '../../../src/wire/personal.ts';
+import { SANCTIONS_AT_ONCE } from '../../../src/wire/staff/sanction-calls.ts';
 import { BossFight } from '../../support/boss-fight.ts';
-import { GATEWAY, northOfEdge, SPLIT, ZONE } from '../../support/edge-world.ts';
+import { EdgeWorld, GATEWAY, northOfEdge, SPLIT, ZONE } from '../../support/edge-world.ts';
+import type { Loose } from '../../support/linked-homes.ts';
 import { untilNight } from '../../support/nightly.ts';
 
 const [NORTH, SOUTH] = [300, -300].map((metres) => ({ ...northOfEdge(metres), up: 0 }));
@@ -27,4 +30,20 @@ test('an edit follows its row and runs once, and a search finds a player in a zo
     const { rows } = (await fight.operate(FIND_PERSONAL, { player, from: null })) as PersonalPage;
     assert.ok(Number(rows.find(({ of }) => of === 'raid.fighters')?.row['strikes']) >= strikes);
   }
+});
+
+test('a new zone gets its first tile only once it has the newest sanction', async (t) => {
+  const edge = await new EdgeWorld([]).start();
+  const { world } = edge;
+  for (let at = 0; at <= SANCTIONS_AT_ONCE; at++)
+    await edge.operate('moderation.close', { call: `shop.buy${at}`, reason: 'A check.' });
+  // The usual delivery lags behind, as it does with a long list.
+  t.mock.method(SanctionsOutbox.prototype, 'next', () => []);
+  assert.equal(await edge.change(SPLIT), 'done');
+  await edge.finished();
+  let audits: Loose[] = [];
+  void Promise.all([...world.nodes.values()].map((node) => node.audit(true))).then((all) => (audits = all));
+  await edge.until('all nodes have counted', () => audits.length > 0);
+  const copies = audits.flatMap(({ groups }) => groups).filter(({ group }) => group === ZONE);
+  assert.equal(Math.max(...copies.map(({ facts }) => facts['sanctions.row-counts'].list)), SANCTIONS_AT_ONCE + 1);
 });
