@@ -298,6 +298,7 @@ function refuseShards(seen: Seen): void {
   seen.serve('shards.settle', { player: 77, among: [5] });
   seen.serve('shards.move', { from: 1, upTo: 78, to: 5 });
   seen.query(0, 'shards.where', { player: 1 });
+  seen.query(0, 'shards.after', 1);
   seen.query(0, 'shards.audit');
   seen.query(1, 'shards.mine');
 }

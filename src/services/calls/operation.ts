@@ -6,10 +6,10 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { VOTERS_MAX } from '../../protocols/raft/messages.ts';
 import type { OperatedGroup } from '../../runtime/group.ts';
-import { serviceCommand } from '../../wire/calls/command.ts';
+import { serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { REASON_MAX, skipUndo } from '../../wire/calls/saga-calls.ts';
 import { type Infer, integer, list, object, oneOf, type Schema, text } from '../../wire/schema.ts';
-import { MOVED_AT_ONCE, movePlayers } from '../../wire/economy/shard-calls.ts';
+import { MOVED_AT_ONCE, movePlayers, playerAfter } from '../../wire/economy/shard-calls.ts';
 import { isInLog } from '../topology/beside-0.2.0.ts';
 import { homeIn, shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -97,18 +97,22 @@ function goneOf(named: readonly NodeId[], { lost = [], retired = [] }: Topology)
   return [...named.filter((node) => lost.includes(node)), ...retired];
 }
 
-/** The hub is asked, some players at a time. */
+const PLAYER_AFTER = { name: 'shards.after', shape: playerAfter };
+
+/** Asks the hub for some players at a time. It skips unused numbers, of which a restore leaves hundreds of millions. */
 function movePlayersTo({ from: first, upTo: last, shard }: MoveRequest, { groups, topology }: Operated): void {
   const [hub = 0] = shardsOf(topology);
   const to = topology.groups.find((group) => group.name === shard && group.isOpening !== true)?.number;
   if (to === undefined) return;
   const next = (from: number): void => {
-    if (from > last) return;
+    if (from === 0 || from > last) return;
     const upTo = Math.min(last, from + MOVED_AT_ONCE - 1);
     groups
       .get(hub)
       ?.propose(serviceCommand({ name: 'shards.move', shape: movePlayers }, { from, upTo, to }), ({ kind }) => {
-        if (kind === 'answered') next(upTo + 1);
+        if (kind !== 'answered' || upTo === last) return;
+        const reply = groups.get(hub)?.read(serviceQuery(PLAYER_AFTER, upTo));
+        next((reply && serviceValue(PLAYER_AFTER, reply)) ?? upTo + 1);
       });
   };
   next(first);

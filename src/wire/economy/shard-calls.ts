@@ -82,6 +82,8 @@ export const settlePlayer = shape(object({ player, among: list(log, SHARDS_MAX) 
 export const whereLives = shape(object({ player }), object({ log: count, isKnown: boolean() }), []);
 /** Players of these numbers, of whom there are some. They go on playing meanwhile. */
 export const movePlayers = shape(object({ from: player, upTo: player, to: log }), object({ players: count }), []);
+/** Returns the lowest number of a player after this one, or 0. */
+export const playerAfter = shape(player, count, []);
 export const auditPlainShards = shape(nothing, shardsAudit, []);
 export const auditShards = shape(nothing, anyAudit, []);
 export const underWay = shape(nothing, list(carriedAway, UNDER_WAY_MAX), []);

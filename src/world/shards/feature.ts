@@ -13,6 +13,7 @@ import {
   auditPlainShards,
   MOVED_AT_ONCE,
   movePlayers,
+  playerAfter,
   settlePlayer,
   type ShardsAudit,
   underWay,
@@ -102,6 +103,7 @@ export const shards: Feature<Shards> = vouched<Feature<Shards>>({
     where: query('service', whereLives, (state: Shards, { player }) =>
       done({ log: state.homeOf(player) ?? 0, isKnown: state.isKnown(player) }),
     ),
+    after: query('service', playerAfter, (state: Shards, player) => done(knownAfter(state, player))),
     audit: query('operator', auditPlainShards, (state: Shards, _none, context) => done(auditOf(state, context))),
   },
   events: [
@@ -167,6 +169,17 @@ function move(state: Shards, player: number, to: number, context: EntryContext):
   if (to !== here) state.leavesFor(player, to);
   if (home !== here) nestedContextOf(context).emitSurely(moveWanted, { player }, home);
   return true;
+}
+
+/** A wider gap between players' numbers comes from a restore. One pass over all players then finds its end. */
+const GAP_MAX = 65_536;
+
+function knownAfter(state: Shards, after: number): number {
+  for (let step = 1; step <= GAP_MAX; step++) if (state.isKnown(after + step)) return after + step;
+  let next = Infinity;
+  for (const rows of [state.ledger.allBalances(), state.tables.homes])
+    for (const { player } of rows) if (player > after) next = Math.min(next, player);
+  return next === Infinity ? 0 : next;
 }
 
 export function auditOf({ residents, tables }: Shards, context: QueryContext): ShardsAudit {

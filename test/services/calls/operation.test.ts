@@ -9,6 +9,8 @@ import { SHARDS } from '../../../src/wire/economy/journeys.ts';
 import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';
 import { decodeWith } from '../../../src/wire/schema.ts';
 import { MOVED_AT_ONCE, movePlayers } from '../../../src/wire/economy/shard-calls.ts';
+import { refusal } from '../../../src/world/replies.ts';
+import { forgeHomes } from '../../support/home-books.ts';
 import { IDLE_GROUP } from '../../support/idle-group.ts';
 
 test('players move to another shard some at a time, also if the log that is asked moves meanwhile', () => {
@@ -23,7 +25,7 @@ test('players move to another shard some at a time, also if the log that is aske
     },
     query: () => assert.fail('nobody asks'),
     inspect: () => assert.fail('nobody inspects'),
-    read: () => assert.fail('nobody reads this copy alone'),
+    read: () => refusal('unknown-call', 1),
     transfer: () => assert.fail('it goes on to lead'),
     reconfigure: () => assert.fail('its members stay'),
     takeOver: () => assert.fail('nobody is lost'),
@@ -40,4 +42,27 @@ test('players move to another shard some at a time, also if the log that is aske
   groups.set(2, groupAt('there'));
   for (const place of [0, 1]) answers[place]?.({ kind: 'answered', reply: new Uint8Array() });
   assert.deepEqual(asked, [`1 to ${MOVED_AT_ONCE} into 9, here`, `${upTo} to ${upTo} into 9, there`]);
+});
+
+test('a move skips the numbers that a restore has left unused', () => {
+  const [homes, late] = [forgeHomes(), 320_000_000];
+  const [hub, home, goal] = homes.shards;
+  homes.enter(late, home);
+  homes.enter(2 * late, hub);
+  let entries = 0;
+  const group: Pick<OperatedGroup, 'propose' | 'read'> = {
+    propose(command, answer) {
+      assert.ok(++entries <= 3, 'each range of players takes one entry');
+      answer({ kind: 'answered', reply: hub.apply(command) });
+    },
+    read: (body) => hub.machine.query(body, hub.index, hub.timeMs),
+  };
+  const shards = homes.shards.map(({ number }) => ({ number, name: `s${number}`, members: [], features: [SHARDS] }));
+  const topology = { ...seedTopology({ world: 'sharded' }), groups: shards };
+  operate(
+    { kind: 'move-players', from: 1, upTo: 3 * late, shard: `s${goal.number}` },
+    { topology, groups: new Map([[hub.number, group as OperatedGroup]]), witness: { promote: () => assert.fail() } },
+  );
+  homes.pass(1_000);
+  for (const player of [1, late, 2 * late]) assert.equal(homes.holderOf(player).number, goal.number);
 });
