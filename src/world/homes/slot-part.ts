@@ -17,6 +17,8 @@ export interface SlotGuard {
   holds(player: number): boolean;
   /** Counts the shards from 0, which is the hub. */
   readonly shard: number;
+  /** Has the time of the log's latest entry. */
+  readonly nowMs: number;
 }
 
 /** A feature with this part can run in every shard. */

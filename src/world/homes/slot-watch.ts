@@ -20,6 +20,7 @@ export class Needs {
 
 export interface WatchedShard {
   readonly shard: number;
+  readonly nowMs: number;
   /** Returns whether rules can use a player's slot here. */
   has(player: number): boolean;
   holds(player: number): boolean;
@@ -41,6 +42,10 @@ export class SlotWatch implements SlotGuard {
 
   get shard(): number {
     return this.#log.shard;
+  }
+
+  get nowMs(): number {
+    return this.#log.nowMs;
   }
 
   /** It's set while a rule runs. */

@@ -265,9 +265,11 @@ export class Ledger {
   }
 
   #nextId(): HeldItem['id'] {
-    const shard = this.guard?.shard ?? 0;
-    const id = itemId(shard === 0 ? this.#totals.get().itemsMinted + 1 : shard * ITEM_SPAN + this.slots.add('made', 1));
-    if (shard === 0) this.#totals.update({ itemsMinted: id });
+    const { guard } = this;
+    if (guard !== undefined && guard.shard > 0)
+      return itemId(guard.shard * ITEM_SPAN + this.slots.nextNumber(guard.nowMs));
+    const id = itemId(this.#totals.get().itemsMinted + 1);
+    this.#totals.update({ itemsMinted: id });
     return id;
   }
 

@@ -12,6 +12,10 @@ import type { UndoLog } from '../tables/undo-log.ts';
 
 /** Each shard numbers its items in a span of this size. The hub has the first. */
 export const ITEM_SPAN: number = 2 ** 40;
+/** A home's numbers keep up with the milliseconds since 1 January 2026. */
+const FIRST_MS = 1_767_225_600_000;
+/** They do so for 30 years. A wrong clock thus can't push them out of their span. */
+const TIMED_MAX: number = ITEM_SPAN - 2 ** 37;
 /** Begins a ledger that has this book. Any other ledger begins with its count of items, which is far lower. */
 const MARK = new ByteWriter().varint(2 ** 50).finish();
 
@@ -21,8 +25,8 @@ const copy = { id: count, kind: anyText, owner: count, lockedIn: count, packed: 
 /** A locked item can't change, so its copy stays true while its owner is elsewhere. */
 export type ItemCopy = RowOf<typeof copy>;
 
-/** `made` counts the items that a home has numbered. The others count those that came and left in slots. */
-const counts = { made: count, arrived: count, left: count };
+/** `made` counts the items that a home has numbered, up to `last`. The others count those that came and left in slots. */
+const counts = { made: count, last: count, arrived: count, left: count };
 
 export class SlotBook {
   readonly counts: SingleRow<typeof counts>;
@@ -30,7 +34,7 @@ export class SlotBook {
 
   constructor(undoLog: UndoLog) {
     this.counts = new SingleRow(
-      { name: 'slotItems', columns: counts, first: { made: 0, arrived: 0, left: 0 } },
+      { name: 'slotItems', columns: counts, first: { made: 0, last: 0, arrived: 0, left: 0 } },
       undoLog,
     );
     const plan = { name: 'copies', columns: copy, key: 'id', by: ['owner'], told: [], isFrozen: false } as const;
@@ -42,11 +46,16 @@ export class SlotBook {
     return made + arrived + left + this.copies.size > 0;
   }
 
-  /** Returns the new count. */
-  add(name: keyof typeof counts, more: number): number {
-    const sum = this.counts.get()[name] + more;
-    if (more > 0) this.counts.update({ [name]: sum });
-    return sum;
+  add(name: 'arrived' | 'left', more: number): void {
+    if (more > 0) this.counts.update({ [name]: this.counts.get()[name] + more });
+  }
+
+  /** Numbers an item within a home's span. Items from lost entries may live on elsewhere, and have lower numbers. */
+  nextNumber(nowMs: number): number {
+    const { made, last: before } = this.counts.get();
+    const last = Math.max(before + 1, Math.min(nowMs - FIRST_MS, TIMED_MAX));
+    this.counts.update({ made: made + 1, last });
+    return last;
   }
 
   save(writer: ByteWriter): void {

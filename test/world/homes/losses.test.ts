@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random } from '../../../src/base/random.ts';
+import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
 import { SEARCH_MS } from '../../../src/world/homes/letters.ts';
 import { forgeHomes, PLAYERS, stir, totalsOf } from '../../support/home-books.ts';
-import type { LinkedHomes, WatchedLog } from '../../support/linked-homes.ts';
+import type { LinkedHomes, Loose, WatchedLog } from '../../support/linked-homes.ts';
 
 const SEEDS = Number(process.env['LOSS_SEEDS'] ?? 6);
 const gift = { to: 2, gold: 3, items: [], stacks: [] };
@@ -95,6 +96,19 @@ test('a home that has lost the making of an item goes on with the next number', 
   loses(home, () => [(first = homes.play(1, 'forge.make', {}).value), visit()]);
   recover(homes);
   assert.equal(homes.play(4, 'forge.make', {}).value, first + 1);
+});
+
+test('a home repeats no number of a lost item, which may live on in another shard', () => {
+  const homes = forgeHomes();
+  const [, home] = homes.shards;
+  homes.wait(WALL_START_MS - home.timeMs);
+  const head = { session: 9_000, sessionExpiresAtMs: WALL_START_MS + 60_000, number: 1, answeredBelow: 1 };
+  const making = home.command(1, 'forge.make', home.argsOf('forge.make', {}), head);
+  const make = (): number => (home.answer('forge.make', home.apply(making)) as Loose).value;
+  let lost = 0;
+  loses(home, () => (lost = make()));
+  homes.pass(1_000);
+  assert.ok(make() > lost);
 });
 
 test('after any shard has lost entries, each player has one slot, and plays on', () => {

@@ -58,6 +58,24 @@ test("a row that leaves during its home's erasure is blanked when it comes back,
   assert.equal(home.query(1, 'diary.page').value, '');
 });
 
+test("the hub's copy of a moved player brings no erased text back", async () => {
+  const homes = written();
+  const [hub, , next] = homes.shards;
+  const before = next.machine.snapshot();
+  const hasText = () => Buffer.from(hub.machine.snapshot()).includes('my address');
+  hub.serve('shards.move', { from: 1, upTo: 1, to: next.number });
+  homes.pass(1_000);
+  assert.ok(hasText());
+  hub.serve('$homes.gather', { players: [1], forMs: 500 });
+  homes.settle();
+  assert.equal(await erase(hub), true);
+  homes.pass(1_000);
+  assert.ok(!hasText());
+  next.restore(before);
+  homes.pass(61_000);
+  assert.deepEqual([next.query(1, 'diary.page').value, homes.goodsOf(1).gold], ['', 9]);
+});
+
 test('a text that waits in a job during an erasure is blanked when the job writes it', async () => {
   const homes = written();
   homes.stopped.add(homes.shards[2]);
