@@ -111,7 +111,7 @@ export class FeatureReads {
     if (query.call === PREVIEW)
       return previewOf(query, { work, parts, scopes: this.#o.scopes().all, index: index + 1, timeMs });
     if (query.call === FIND_PERSONAL)
-      return personalReply(query, holdersIn(parts, this.#o.rules), index, zoneHooksOf(this.#o) && trafficOf(parts.all));
+      return personalReply(query, holdersIn(parts, this.#o.rules), index, trafficOf(parts.all));
     if (query.call === FIND_ROWS) return searchReply(query, parts.all, index);
     if (query.call === FIND_PLAYED) return playedReply(query, holdersIn(parts, this.#o.rules), index);
     if (query.call === HELD_GOODS && query.player === 0)

@@ -92,6 +92,7 @@ export async function makeCall(
   else if (outcome.kind !== 'done') terminal.note(`${sentenceOf(request.call, id, outcome)}\n`);
   else if (request.isPreview === true) terminal.print(previewText(request.call, outcome.value as Preview));
   else terminal.print(`${JSON.stringify(outcome.value)}\n`);
+  if (outcome.incomplete !== undefined) terminal.note(`${outcome.incomplete}\n`);
   if (outcome.kind === 'rejected' && outcome.reason === 'unknown-call' && !isJson)
     await noteMissingStock(world, request.call.split('.')[0] ?? '', terminal);
   if (outcome.kind === 'done' && outcome.staffCall !== undefined && request.why !== undefined && !isJson)

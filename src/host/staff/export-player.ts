@@ -6,6 +6,7 @@
 import { done, type Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { lookAt } from '../../services/outside/table-search.ts';
+import { openHomes } from '../../services/topology/homes.ts';
 import { STORE_NAME } from '../../services/topology/store-plan.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
@@ -78,16 +79,17 @@ export async function exportPlayer(
     }
   };
   const own = world.own === undefined ? (await readDescription(world))?.own : Object.keys(world.own.versions);
+  const lacks: Lacks[] = [];
   for (const character of characters) {
-    const hindrance = await printRows(world, { player: character, why, clock }, printer(character));
-    if (hindrance !== undefined) {
-      terminal.note(`\n${hindrance}\n`);
+    const lacking = await printRows(world, { player: character, why, clock }, printer(character));
+    if (typeof lacking === 'string') {
+      terminal.note(`\n${lacking}\n`);
       return EXIT_NOT_DONE;
     }
+    lacks.push(lacking);
   }
   const stories = await historyOf(characters, world, terminal);
   const isOldWorld = stories.some(({ beganLate }) => beganLate);
-  const lacks: Lacks[] = [];
   for (const character of characters) {
     const said = await printSaid(world, { player: character, isOldWorld }, printer(character));
     if (messages.size > 0 || mayHaveChat(world.topology, own)) lacks.push(said);
@@ -147,12 +149,12 @@ interface Asked {
   readonly clock: Clock;
 }
 
-/** Returns sentences for the operator if a log didn't give its rows. */
+/** Returns what the rows may lack, or sentences for the operator if a log didn't give its rows. */
 async function printRows(
   world: World,
   { player, why, clock }: Asked,
   print: (log: string, rows: readonly PersonalRow[]) => void,
-): Promise<string | undefined> {
+): Promise<Lacks | string> {
   const { groups, regions } = world.topology;
   const listings = new FirstListings(world.topology);
   // Release 0.2.0 doesn't say what it has taken, and exports must work during an upgrade.
@@ -179,15 +181,26 @@ async function printRows(
     return done({ rows: [], next: null, traffic: traffic ?? awaitsNothing });
   };
   const plans = [...groups, ...regions, { number: STORE, name: STORE_AS_LOG }];
-  // A region and its zones are read again while things cross between them.
-  for (const sharing of Map.groupBy(plans, (plan) => ('zoneOf' in plan && plan.zoneOf) || plan.number).values()) {
+  const [homes, expected]: [readonly number[], string[]] = [openHomes(world.topology), []];
+  const firstLogOf = (plan: (typeof plans)[number]) =>
+    homes.includes(plan.number) ? homes[0] : ('zoneOf' in plan && plan.zoneOf) || plan.number;
+  // The shards, or a region and its zones, are read again while rows move between them.
+  for (const sharing of Map.groupBy(plans, firstLogOf).values()) {
     const logs = sharing.map(({ number, name }) => ({ number, log: name, region: null }));
-    const ask = (number: number) => read(logs.find((each) => each.number === number)?.log ?? '');
-    const [late] = (await lookAt(logs, { ask, clock })).absent;
+    // The first log gathers the player's own rows, so it must list them before any leftovers of the others.
+    let last: Promise<unknown> = Promise.resolve();
+    const ask = (number: number) => {
+      const reading = last.then(() => read(logs.find((each) => each.number === number)?.log ?? ''));
+      last = reading;
+      return reading;
+    };
+    const { absent, isMoving } = await lookAt(logs, { ask, clock });
+    const [late] = absent;
     if (late !== undefined)
       return hindrance ?? `Rows are on their way to ${late.log}, so this export is not complete. ${REPEAT}`;
+    if (isMoving) expected.push(`Rows kept moving between the logs of ${logs[0]?.log}, so one may be missing.`);
   }
-  return undefined;
+  return { silent: [], missing: [], expected };
 }
 
 function hindranceAt(log: string, outcome: StaffAnswer): string {

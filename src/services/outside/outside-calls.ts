@@ -18,7 +18,7 @@ import type { KnownShards } from '../calls/shard-calls.ts';
 import type { Pace } from '../../base/pace.ts';
 import { CallPaces } from '../gateway/token-bucket.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
-import { PREVIEW, previewCall } from '../../wire/calls/preview.ts';
+import { type Preview, PREVIEW, previewCall } from '../../wire/calls/preview.ts';
 import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff/staff-calls.ts';
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
@@ -57,7 +57,7 @@ const HOLDINGS = 'holdings.of';
 export const WHEREABOUTS = 'position.of';
 /** These stand for calls in refusals. They have no row in the table of roles, so only operators may make them. */
 const WIDE_SEARCH = 'a search of a whole table, a stock table or hidden columns';
-const HIDDEN_VALUES = 'a correction that compares or previews hidden columns';
+const HIDDEN_VALUES = 'a correction that compares hidden columns';
 /** A shop repeats its order, which may then reach the world that players use. */
 const FENCED_WORLD: StaffAnswer = {
   kind: 'unavailable',
@@ -196,9 +196,13 @@ export class OutsideCalls {
         (await this.#unnoted(call.name === FIND_PERSONAL ? players : [], asked, by)) ??
         this.#read(call, prepared, asked.args)
       );
-    const tooLow = this.#o.rows?.revealsHidden(call, asked) && (await this.#barredFrom(HIDDEN_VALUES, caller, asked));
+    const tooLow =
+      this.#o.rows?.revealsHidden(call, asked.args) && (await this.#barredFrom(HIDDEN_VALUES, caller, asked));
     if (tooLow) return tooLow;
-    if (asked.isPreview === true) return (await this.#barred(caller, asked, call)) ?? this.#preview(call, log, args);
+    if (asked.isPreview === true) {
+      const isOperator = (await this.#barredFrom(HIDDEN_VALUES, caller, asked)) === undefined;
+      return (await this.#barred(caller, asked, call)) ?? this.#preview(call, prepared, { isOperator });
+    }
     const fault = faultIn(call, asked) ?? this.#faultInKey(call, asked) ?? (await this.#erased(call, players));
     if (fault !== undefined) return fault;
     const late = await this.#waiting.refusalOfCall(call.name, asked.args);
@@ -269,7 +273,7 @@ export class OutsideCalls {
     if ('kind' in prepared) return prepared;
     const { log, args } = prepared;
     if (call.mode === 'query') return this.#send(call, log, encodeQuery({ player: 0, call: call.name, args }));
-    if (asked.isPreview === true) return this.#preview(call, log, args);
+    if (asked.isPreview === true) return this.#preview(call, prepared, { isOperator: false });
     const session = this.#sessionOf(key.name, asked);
     return faultIn(call, asked) ?? followRow(log, (hop) => this.#command(call, hop, { args, session }));
   }
@@ -299,7 +303,9 @@ export class OutsideCalls {
 
   async #read(call: GroupCall, { log, args }: Prepared, given: unknown): Promise<StaffAnswer> {
     const ask = (of: number) => this.#send(call, of, encodeQuery({ player: 0, call: call.name, args }));
-    const answer = await (readOwnedRows(call, given, this.#o.homes?.() ?? [], ask) ?? ask(log));
+    const search = (of: number, body: Uint8Array) =>
+      this.#send({ ...call, name: FIND_ROWS, value: findRows.value }, of, body);
+    const answer = await (readOwnedRows(call, given, { shards: this.#o.homes?.() ?? [], ask, search }) ?? ask(log));
     return call.name === WAITING && answer.kind === 'done' ? this.#staff.withWholeArgs(answer.value) : answer;
   }
 
@@ -460,14 +466,19 @@ export class OutsideCalls {
     return done(firstWithin([...owned, ...others], PLAYERS_MAX, 'staff-players', call));
   }
 
-  #preview(call: GroupCall, log: number, args: Uint8Array): Promise<Outcome<unknown>> {
+  /** Only operators see hidden columns. */
+  async #preview(
+    call: GroupCall,
+    { log, args }: Prepared,
+    { isOperator }: { readonly isOperator: boolean },
+  ): Promise<Outcome<unknown>> {
+    const { rows } = this.#o;
     const command = encodeCommand({ ...OF_A_SERVICE, call: call.name, args });
     const query = { ...call, name: PREVIEW, mode: 'query' as const, value: previewCall.value };
-    return this.#send(
-      query,
-      log,
-      encodeQuery({ player: 0, call: PREVIEW, args: encodeWith(previewCall.args, command) }),
-    );
+    const body = encodeQuery({ player: 0, call: PREVIEW, args: encodeWith(previewCall.args, command) });
+    const outcome = await this.#send(query, log, body);
+    if (outcome.kind !== 'done' || isOperator || rows === undefined) return outcome;
+    return { ...outcome, value: rows.visibleIn(outcome.value as Preview) };
   }
 
   /** 52 bits that nobody can make equal on purpose. */

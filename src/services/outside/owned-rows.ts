@@ -1,31 +1,50 @@
 // Answers staff's `rows-of` and `row-counts` from all shards, for a feature with owned tables.
 //
 // Gateways and `simulate` ask it. Each shard answers at its own moment, and none has a slot that is between two shards.
+// Invariant: a gateway's answer is exact, or has the field `incomplete`.
 import { done, type Outcome } from '../../base/errors.ts';
+import { serviceQuery } from '../../wire/calls/command.ts';
 import { SHOWN_ROWS } from '../../wire/calls/world-description.ts';
+import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
+import { FIND_ROWS, findRows, type LogRows } from '../../wire/staff/row-search.ts';
 import { compoundKey } from '../../world/tables/compound-key.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { NamedCall } from '../../world/named-calls.ts';
+import { awaitsRows, type LogTraffic } from './table-search.ts';
 
-type Merge = (values: readonly unknown[]) => unknown;
+/** Busy shards never rest, so the answer then comes with a warning. */
+const LOOKS_MAX = 3;
+const INCOMPLETE = 'Rows kept moving between shards, so this answer may miss some, or count them twice.';
 
-/** `ask` sends the query to one shard. Returns `undefined` if the hub alone has the answer. */
+export interface ShardReads {
+  readonly shards: readonly number[];
+  /** Sends the query to one shard. */
+  ask(log: number): Promise<Outcome<unknown>>;
+  /** Sends a `$find-rows` to one shard. `simulate` has no such call. */
+  search?(log: number, body: Uint8Array): Promise<Outcome<unknown>>;
+}
+
+type Merged = Outcome<unknown> & Pick<StaffAnswer, 'incomplete'>;
+/** Each look has one value for each shard. */
+type Merge = (looks: readonly (readonly unknown[])[]) => unknown;
+
+/** Returns `undefined` if the hub alone has the answer. */
 export function readOwnedRows(
   call: Pick<NamedCall, 'name' | 'feature'>,
   args: unknown,
-  shards: readonly number[],
-  ask: (log: number) => Promise<Outcome<unknown>>,
-): Promise<Outcome<unknown>> | undefined {
-  const { name, slots, shownTables } = call.feature;
-  if (shards.length === 0 || slots === undefined || slots.owned.length === 0) return undefined;
-  if (call.name.endsWith('.row-counts')) return merged([shards], ask, summed);
+  reads: ShardReads,
+): Promise<Merged> | undefined {
+  const { name, slots, shownTables = {} } = call.feature;
+  if (reads.shards.length === 0 || slots === undefined || slots.owned.length === 0) return undefined;
+  const anyTable = `${name}.${Object.keys(shownTables)[0]}`;
+  if (call.name.endsWith('.row-counts')) return merged(reads, anyTable, (looks) => summed(looks.at(-1) ?? []));
   if (!call.name.endsWith('.rows-of')) return undefined;
   const { table, max } = Object(args) as { readonly table: string; readonly max: number | null };
   if (!slots.owned.includes(`${name}.${table}`)) return undefined;
-  const key = shownTables?.[table]?.key ?? [];
-  // The second round finds the slots that were under way during the first.
-  return merged([shards, shards], ask, (pages) => {
-    const rows = new Map((pages as readonly AnyRow[][]).flat().map((row) => [compoundKey(row, key), row]));
+  const key = shownTables[table]?.key ?? [];
+  // A later look finds the slots that were under way during an earlier one.
+  return merged(reads, anyTable, (looks) => {
+    const rows = new Map((looks as readonly AnyRow[][][]).flat(2).map((row) => [compoundKey(row, key), row]));
     return [...rows.keys()]
       .toSorted()
       .slice(0, max ?? SHOWN_ROWS)
@@ -33,19 +52,34 @@ export function readOwnedRows(
   });
 }
 
-async function merged(
-  rounds: readonly (readonly number[])[],
-  ask: (log: number) => Promise<Outcome<unknown>>,
-  merge: Merge,
-): Promise<Outcome<unknown>> {
-  const values: unknown[] = [];
-  for (const logs of rounds) {
-    for (const outcome of await Promise.all(logs.map(ask))) {
+async function merged(reads: ShardReads, table: string, merge: Merge): Promise<Merged> {
+  const looks: (readonly unknown[])[] = [];
+  let before = await trafficIn(reads, table);
+  while (looks.length < LOOKS_MAX) {
+    const values: unknown[] = [];
+    for (const outcome of await Promise.all(reads.shards.map(reads.ask))) {
       if (outcome.kind !== 'done') return outcome;
       values.push(outcome.value);
     }
+    const after = await trafficIn(reads, table);
+    // No row has moved if all that was sent by the end had arrived before the start.
+    if (after !== undefined && before?.every((each) => !awaitsRows(each, after)) === true) return done(merge([values]));
+    looks.push(values);
+    before = after;
   }
-  return done(merge(values));
+  return { ...done(merge(looks)), ...(reads.search && { incomplete: INCOMPLETE }) };
+}
+
+/** Any search reports its log's traffic. Returns `undefined` unless all shards answer. */
+async function trafficIn({ shards, search }: ShardReads, of: string): Promise<readonly LogTraffic[] | undefined> {
+  const wanted = { of, where: null, after: null, max: 1, hidden: null };
+  const body = serviceQuery({ name: FIND_ROWS, shape: findRows }, wanted);
+  const answers = shards.map(async (number) => {
+    const outcome = await search?.(number, body);
+    return outcome?.kind === 'done' ? { number, traffic: (outcome.value as LogRows).traffic } : undefined;
+  });
+  const all = await Promise.all(answers);
+  return all.every((each) => each !== undefined) ? all : undefined;
 }
 
 function summed(values: readonly unknown[]): unknown {

@@ -4,12 +4,12 @@
 // `outside-calls.ts` finds them here. Their caller names the log, a group or a region. Staff correct only rows of the studio's own features,
 // and only if these are still as they were seen.
 import type { Clock } from '../../runtime/ports.ts';
+import type { Preview } from '../../wire/calls/preview.ts';
 import { RELEASE_GOODS, releaseGoods } from '../../wire/economy/held-goods.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { areEdits, EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal, STORE_AS_LOG } from '../../wire/personal.ts';
 import { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
 import { DROP_EVENTS, dropEvents, RETRY_EVENTS, retryEvents } from '../../wire/events/skipped-events.ts';
-import type { OutsideCall } from '../../wire/staff/outside-call.ts';
 import { isOwnFeature, studioFeatures } from '../../world/stock-mark.ts';
 import type { Correctable, Correction } from '../../world/corrections.ts';
 import type { Feature } from '../../world/feature.ts';
@@ -121,16 +121,26 @@ export class RowCalls {
   }
 
   /** Returns whether a correction's answer would tell of hidden values. A wrong guess in `was` gets another answer. */
-  revealsHidden({ name, feature }: GroupCall, { args, isPreview }: Pick<OutsideCall, 'args' | 'isPreview'>): boolean {
+  revealsHidden({ name, feature }: GroupCall, args: unknown): boolean {
     if (name === EDIT_ROWS) return areEdits(args) && args.some(({ of, was }) => !isExported(this.#planOf(of), was));
     if (!name.endsWith(`.${CORRECT}`)) return false;
     const { table, was } = args as RowCorrection;
     const plan = this.#planOf(`${feature.name}.${table}`);
-    if (plan === undefined) return false;
-    // A preview shows the whole row.
-    return isPreview === true
-      ? Object.values(plan.personal ?? {}).some(hidesValues)
-      : !isSameValue(visibleRow(plan, was), was);
+    return plan !== undefined && !isSameValue(visibleRow(plan, was), was);
+  }
+
+  /** Leaves each column that has hidden values out of a preview's rows. */
+  visibleIn(preview: Preview): Preview {
+    const plans = this.#o.features().flatMap((each) => [...((each as Partial<Correctable>).plans?.values() ?? [])]);
+    const marks = new Map(plans.map(({ name, personal }) => [name, personal]));
+    const rows = preview.rows.map((fact) => {
+      const shown = Object.entries(fact.row ?? {}).filter(([column]) => {
+        const mark = marks.get(fact.of)?.[column];
+        return mark === undefined || !hidesValues(mark);
+      });
+      return { ...fact, row: fact.row && Object.fromEntries(shown) };
+    });
+    return { ...preview, rows };
   }
 
   #planOf(of: string): TablePlan | undefined {

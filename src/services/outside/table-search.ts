@@ -45,6 +45,7 @@ export interface TableSearchOptions {
 }
 
 type Answered = TableLog & LogRows;
+export type LogTraffic = Pick<Answered, 'number' | 'traffic'>;
 /** `players` has the first player of each row. */
 type Searched = FoundRows & { readonly players: readonly number[] };
 
@@ -139,7 +140,8 @@ export async function lookAt(
   return { pages, absent, isMoving: true };
 }
 
-function awaitsRows({ number, traffic }: Answered, senders: readonly Answered[]): boolean {
+/** Returns whether a log lacks rows that the senders have sent to it. */
+export function awaitsRows({ number, traffic }: LogTraffic, senders: readonly LogTraffic[]): boolean {
   return (
     traffic?.isUnpacking === true ||
     senders.some((from) => (from.traffic?.sent[number] ?? 0) > (traffic?.taken[from.number] ?? 0))

@@ -506,7 +506,7 @@ export class SimulatedGame implements Growth {
         callFromOutside(this.#judged.workload, { ...asked, shard }, settle),
       );
     const homes = openHomes(this.#judged.cluster.world.topology);
-    const outcome = await ((plan && readOwnedRows(plan, asked.args, homes, ask)) ?? ask());
+    const outcome = await ((plan && readOwnedRows(plan, asked.args, { shards: homes, ask })) ?? ask());
     const cause = this.#rules.thrownBy(asked.name, outcome);
     notify(describeOutcome(outcome, cause));
     if (cause !== undefined) throw cause;

@@ -37,7 +37,11 @@ export interface OutsideCall {
 }
 
 /** `waiting`: the call is recorded, and another person has to confirm it. */
-export type StaffAnswer = (Outcome<unknown> | { readonly kind: 'waiting' }) & { readonly staffCall?: number };
+export type StaffAnswer = (Outcome<unknown> | { readonly kind: 'waiting' }) & {
+  readonly staffCall?: number;
+  /** Says why the value may lack rows. */
+  readonly incomplete?: string;
+};
 
 /** Refused before any log was asked; all other refusals are a log's. */
 export type OutsideRefusal = keyof typeof statusOfRefusal;

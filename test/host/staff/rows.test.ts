@@ -174,7 +174,10 @@ test('searches and corrections keep to what staff may see and do', async (t) => 
     await world.valueOf('farm.write', steps(['scores', 'put', { ...row, note: 'cheats' }]));
     const refused = { reason: 'not-allowed' };
     const shown = { table: 'scores', was: row, set: { points: 2 } };
-    assert.partialDeepStrictEqual(await world.ask('farm.$correct', shown, { ...lead, isPreview: true }), refused);
+    const previewed = async (by: object) =>
+      ((await world.ask('farm.$correct', shown, { ...by, isPreview: true })) as Loose).value.rows[0].row;
+    assert.deepEqual(await previewed(lead), { season: 1, points: 2 });
+    assert.deepEqual(await previewed({}), { season: 1, points: 2, note: 'cheats' });
     for (const note of ['cheats', 'honest']) {
       const [guess, more] = [
         { was: { ...row, note }, set: { points: 2 } },

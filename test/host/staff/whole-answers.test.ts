@@ -10,9 +10,12 @@ import { done } from '../../../src/base/errors.ts';
 import { showAudit } from '../../../src/host/staff/audit.ts';
 import { exportPlayer } from '../../../src/host/staff/export-player.ts';
 import { investigate } from '../../../src/host/staff/undo/investigation.ts';
+import { readOwnedRows } from '../../../src/services/outside/owned-rows.ts';
+import { openHomes } from '../../../src/services/topology/homes.ts';
 import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { FIND_PERSONAL } from '../../../src/wire/personal.ts';
 import type { Loose } from '../../support/linked-homes.ts';
+import rowsGame, { steps } from '../../support/rows-game.ts';
 import { REGION } from '../../support/seed-world.ts';
 import { StaffedWorld } from '../../support/staffed-world.ts';
 
@@ -100,4 +103,39 @@ test('staff read what a world has about a player', async (t) => {
       rmSync(path);
     }
   });
+});
+
+test('answers from several shards are exact, or say that rows kept moving', async (t) => {
+  const world = await StaffedWorld.open(t, rowsGame, 2);
+  const { seed } = world;
+  for (const { player } of [await world.enter(), await world.enter()])
+    await world.valueOf('farm.write', steps(['crops', 'put', { player, field: 1, kind: 'rye' }]));
+  const look = async (): Promise<Loose[]> => [
+    await world.ask('farm.row-counts', null as never),
+    await world.ask('farm.rows-of', { table: 'crops' }),
+    JSON.parse((await world.run((...rest) => exportPlayer({ player: '#1', why: 'asked' }, ...rest))).out),
+  ];
+  const warns = ({ incomplete }: Loose) => String(incomplete).includes('kept moving');
+  await seed.clock.live(2_000);
+  const [counts, page, exported] = await look();
+  assert.deepEqual([counts.value.crops, page.value.length], [2, 2]);
+  assert.equal(exported.rows.filter(({ of }: Loose) => of === 'farm.crops').length, 1);
+  assert.deepEqual([counts, page, exported].map(warns), [false, false, false]);
+
+  // From now on, each look finds one more letter on its way from the hub.
+  const [node, [hub = 0, home = 0]] = [seed.node(REGION), openHomes(seed.topology)];
+  let letters = 0;
+  const busy = (isHub: boolean) => {
+    const [sent, taken] = isHub ? [{ [home]: ++letters + 1 }, {}] : [{}, { [hub]: letters }];
+    return done({ rows: [], next: null, traffic: { sent, taken, isUnpacking: false } });
+  };
+  const call: typeof node.call = async (asked) =>
+    asked.call === FIND_PERSONAL && asked.region?.startsWith('economy') === true
+      ? busy(asked.region === 'economy')
+      : (node.call?.(asked) ?? assert.fail());
+  seed.nodes.set(REGION, { ...node, call });
+  assert.ok(warns((await look())[2]));
+  const counting = { name: 'farm.row-counts', feature: rowsGame.find(({ name }) => name === 'farm') as Loose };
+  const reads = { ask: async () => done({ crops: 1 }), search: async (log: number) => busy(log === hub) };
+  assert.ok(warns(await readOwnedRows(counting, null, { ...reads, shards: [hub, home] })));
 });
