@@ -201,11 +201,13 @@ class TwinJudge {
 
   #rested(): void {
     if (this.#differingRows?.length === 0) return;
-    const now = this.#families.flatMap(({ whole, logs, isEconomy }) =>
+    // An undivided log has no whole log to compare with.
+    const divided = this.#families.filter(({ logs }) => logs.size > 1);
+    const now = divided.flatMap(({ whole, logs, isEconomy }) =>
       differingRows(
         whole.features.all,
         [...logs.values()].map(({ parts }) => parts),
-        isEconomy && logs.size > 1 ? this.#players : [],
+        isEconomy ? this.#players : [],
       ),
     );
     const before = new Set((this.#differingRows ?? now).map(({ rule, where }) => `${rule} ${where}`));
