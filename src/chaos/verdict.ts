@@ -62,7 +62,8 @@ export interface Story extends Totals {
 
 export function judge(findings: Findings): Verdict {
   const histories: Record<string, Report> = {};
-  for (const [book, { model, history }] of findings.histories) {
+  // A history gets its start only once its players are in. Without that, its last reads would look wrong.
+  for (const [book, { model, history }] of findings.areAllIn ? findings.histories : []) {
     histories[book] = reportOf(history, model);
   }
   const checks = [
@@ -75,7 +76,7 @@ export function judge(findings: Findings): Verdict {
     check('one leader in a term', onePrimaryPerEpoch(findings.leaders)),
     check('one primary in an epoch', onePrimaryPerEpoch(findings.primaries)),
     ...channelsRead(findings),
-    ...findings.markets,
+    ...(findings.areAllIn ? findings.markets : []),
     ...(findings.own === undefined ? [] : ownChecks(findings.own)),
     ...findings.changed,
   ];

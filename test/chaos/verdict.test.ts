@@ -129,6 +129,12 @@ test('what could not be looked at is unknown, and a violation outweighs it', () 
   assert.equal(judge({ ...sound, replicas, settledMs: undefined }).verdict, 'violated');
 });
 
+test("a history that lacks its start, because players weren't let in, doesn't blame the world", () => {
+  const histories = new Map([['gold', { model: 'bank', history: gold(1_000) }]] as const);
+  assert.equal(judge({ ...sound, histories, areAllIn: false, opening: [] }).verdict, 'unknown');
+  assert.equal(judge({ ...sound, histories }).verdict, 'violated');
+});
+
 test('a world that no fault hit has shown nothing, and a violation outweighs that too', () => {
   const verdict = judge({ ...sound, faults: 0 });
   assert.equal(verdict.verdict, 'unknown');
