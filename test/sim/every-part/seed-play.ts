@@ -24,6 +24,10 @@ type Operation = (typeof OPERATIONS)[number];
 const HANDS = 3;
 const RUSH_MS = 30;
 const FAULT_MS_MAX = 2_000;
+/** Half of all operations get a fault of their own within this time. */
+const AIMED_MS_MAX = 100;
+/** Other faults follow each other within this time, and each life lasts at least as long. */
+const CALM_MS_MAX = 4_000;
 const SKEW_MS_MAX = 40;
 /** A lost reservation or a silent gateway takes up to a minute. */
 const REST_MS_MAX = 100_000;
@@ -108,7 +112,7 @@ export class SeedPlay implements Known {
     const work = Promise.all([
       this.#operate(operations, operator, players),
       this.#moderate(operations, staff, players),
-      life.game.wait(3_000),
+      life.game.wait(CALM_MS_MAX),
     ]);
     await Promise.all([
       work.finally(() => (isOver = true)),
@@ -150,18 +154,23 @@ export class SeedPlay implements Known {
       await work();
       this.finished.push({ operation, fromMs, untilMs: life.nowMs });
     };
-    await Promise.all([players.rush(RUSH_MS), timed()]);
+    const isStruck = this.#random.chance(1, 2);
+    await Promise.all([players.rush(RUSH_MS), timed(), isStruck && this.#strikeWithin(AIMED_MS_MAX)]);
   }
 
   async #disturb(isOver: () => boolean): Promise<void> {
+    while (!isOver()) await this.#strikeWithin(CALM_MS_MAX, isOver);
+  }
+
+  async #strikeWithin(msMax: number, isOver = () => false): Promise<void> {
     const [{ game }, random] = [this.life, this.#random];
-    for (await game.wait(random.integer(1, FAULT_MS_MAX)); !isOver(); this.faults++) {
-      const forMs = random.integer(50, FAULT_MS_MAX);
-      const end = strike(game, random, forMs);
-      await game.wait(forMs);
-      end();
-      await game.wait(random.integer(1, 2 * FAULT_MS_MAX));
-    }
+    await game.wait(random.integer(1, msMax));
+    if (isOver()) return;
+    const forMs = random.integer(50, FAULT_MS_MAX);
+    const end = strike(game, random, forMs);
+    this.faults += 1;
+    await game.wait(forMs);
+    end();
   }
 
   /** Goes back to a moment at which players called, and perhaps an operation was under way. */
