@@ -8,7 +8,7 @@ import { OPERATIONS, SeedPlay } from './seed-play.ts';
 
 /** This seed's world has all parts, and it erases a player. */
 const FULL_SEED = 2_715;
-/** A pair meets in about a quarter of all seeds. So chance alone fails one of a thousand such runs at most. */
+/** The rarest pairs meet in about a fifth of all seeds, so chance alone hardly ever fails a run of this length. */
 const LONG_RUN = 50;
 
 const range = process.env['PART_SEEDS'] ?? String(FULL_SEED);
