@@ -1,6 +1,6 @@
 // Audit logs in real files: how a node fills its gaps from others, and what readers learn while lines are missing.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -84,6 +84,27 @@ test('a node puts a whole history together from nodes that each have a part, whi
   write.close?.();
   await fresh.copyFrom(late, early);
   assert.deepEqual([fresh.orders(), fresh.missing()], [[1, 3, 6, 9, 12, 20, 21, 22], '']);
+});
+
+test('a node starts with an unreadable line in its newest file, keeps those bytes, and fetches the lines', async (t) => {
+  const { node } = bench(t);
+  const lines = [line(1), line(3), line(5)];
+  for (const [place, missing] of [/entries 1 to 6 /, /entries 2 to 6 /, /entries 4 to 6 /].entries()) {
+    const [whole, damaged] = [node([...lines, line(7)]), node()];
+    const bytes = Buffer.concat(lines.map(encodeLine).map((each, at) => (at === place ? each.fill(255, 4) : each)));
+    writeFileSync(auditFileOf(damaged.folder, LOG, 1), bytes);
+    const reports: unknown[] = [];
+    const write = damaged.files.open(LOG, (cause) => reports.push(cause));
+    // A group offers its whole state with the mark of its checkpoint.
+    for (const each of [{ ...line(6), call: RESUMED }, line(7)]) write(each);
+    write.close?.();
+    const kept = readdirSync(damaged.folder).find((name) => name.includes('.damaged-')) ?? assert.fail();
+    assert.deepEqual(readFileSync(join(damaged.folder, kept)), bytes);
+    assert.ok(String(reports[0]).includes(kept));
+    assert.match(damaged.missing(), missing);
+    await damaged.copyFrom(whole);
+    assert.deepEqual([damaged.orders(), damaged.missing()], [[1, 3, 5, 7], '']);
+  }
 });
 
 test('a node that copies while the sender trims gets the rest, and reports no fault', async (t) => {

@@ -15,6 +15,7 @@ import {
   truncateSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { InvalidInputError } from '../../../base/errors.ts';
 import {
   type AuditLine,
   type AuditLogWriter,
@@ -31,6 +32,7 @@ import {
 } from '../../../wire/staff/audit-log.ts';
 import { ERASED } from '../../../wire/personal.ts';
 import { AuditLogAppender } from './audit-log-appender.ts';
+import { cutDamagedFile } from './damaged-audit-file.ts';
 import { publishFile } from '../files/publish.ts';
 
 const MARK_BYTES_MAX = 256;
@@ -67,7 +69,7 @@ export function auditFilesOf(folder: string, log: string): readonly Pick<FullAud
 
 /** Writes lines in the order of the log; one that is there already is left out. `failed`: some may be missing. */
 export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void): OpenAuditLog {
-  let { last, file, bytes, endsAtMs } = recoverAuditEnd(folder, group);
+  let { last, file, bytes, endsAtMs } = recoverDespiteDamage(folder, group, failed);
   let out: AuditLogAppender | undefined;
   let closed: Promise<unknown> = Promise.resolve();
   const close = (): void => {
@@ -152,6 +154,18 @@ interface End {
   readonly endsAtMs: number;
 }
 
+function recoverDespiteDamage(folder: string, group: string, failed: (cause: unknown) => void): End {
+  try {
+    return recoverAuditEnd(folder, group);
+  } catch (cause) {
+    const newest = auditFilesOf(folder, group).at(-1);
+    if (!(cause instanceof InvalidInputError) || newest === undefined) throw cause;
+    const copy = cutDamagedFile(newest.file, newest.from);
+    failed(`An audit file has an unreadable line. The node asks others for the rest. ${copy} keeps the damaged bytes.`);
+    return recoverAuditEnd(folder, group);
+  }
+}
+
 /** Returns where the audit log continues, and removes a line that a crash has cut off. */
 export function recoverAuditEnd(folder: string, group: string): End {
   const { file } = auditFilesOf(folder, group).at(-1) ?? {};
@@ -162,8 +176,8 @@ export function recoverAuditEnd(folder: string, group: string): End {
     rmSync(file);
     return recoverAuditEnd(folder, group);
   }
-  if (bytes < found.length) truncateSync(file, bytes);
   const hasGap = lineHeads(found.subarray(0, bytes)).some(({ call }) => call === RESUMED);
+  if (bytes < found.length) truncateSync(file, bytes);
   return { last, file: hasGap ? undefined : file, bytes, endsAtMs: recordsErasure(found) ? 0 : Infinity };
 }
 
