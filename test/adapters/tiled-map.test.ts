@@ -208,6 +208,16 @@ test('an imported map is watched with its tileset, and kept as it was read', asy
   assert.deepEqual([kept.file, kept.rows, kept.objects[0]?.properties], ['maps/a.tmj', ROWS, CHEST]);
 });
 
+test('kept code has a property named __proto__, as the imported map has', async (t) => {
+  const { folder, save, load } = studioOf(t);
+  const [name, value] = ['__proto__', '{"__proto__":1}'];
+  save('maps/a.tmj', saved([...WALLS, things({ id: 1, x: 0, y: 16, properties: [{ name, value }] })]));
+  const loaded = await load();
+  keepModule(join(folder, 'code'), loaded.digest, loaded);
+  const kept = loadKept(join(folder, 'code'), loaded.digest)['default'] as MapData;
+  assert.deepEqual(Object.entries(kept.objects[0]?.properties ?? {}), [[name, value]]);
+});
+
 test("a map counts toward the limit of a world's data", async (t) => {
   const { save, load } = studioOf(t);
   save('maps/a.tmj', saved(WALLS));

@@ -85,16 +85,21 @@ export class MapImport {
 function readingOf(tiled: TiledMap): Reading {
   const { rows, doubt } = usualRows(tiled);
   const map: MapData = { kind: 'map', file: tiled.file, rows, objects: objectsOn(tiled) };
-  const text = Buffer.from(`export default ${JSON.stringify(map)};\n`);
+  const text = Buffer.from(`export default ${literalOf(map)};\n`);
   return { map, doubt, text, hash: sha256(text) };
 }
 
 function pickedText(map: MapData, picked: ReadonlyMap<string, Rows>): Uint8Array {
   return Buffer.from(
-    `const map = ${JSON.stringify(map)};\nconst picked = new Map(${JSON.stringify([...picked])});\n` +
+    `const map = ${literalOf(map)};\nconst picked = new Map(${JSON.stringify([...picked])});\n` +
       `Object.defineProperty(map.rows, Symbol.for('${READ_ROWS}'), { value: (blocks) => picked.get(JSON.stringify(blocks)) });\n` +
       'export default map;\n',
   );
+}
+
+/** In a literal, only a computed `__proto__` makes a field. No text matches, because its quotes are escaped. */
+function literalOf(map: MapData): string {
+  return JSON.stringify(map).replaceAll(/(?<=[{,])"__proto__":/g, '["__proto__"]:');
 }
 
 function isSame(one: readonly unknown[], other: readonly unknown[]): boolean {
