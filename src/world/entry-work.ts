@@ -106,6 +106,8 @@ export class EntryWork {
   #nestedFault: Pick<Fault, 'at' | 'cause'> | undefined;
   /** Earlier entries are done again: what threw in them was left out then. */
   #isAgain = false;
+  /** It's true while a scope repeats a step from before the log's revision. */
+  repeatsUnrevised = false;
   /** Where the watched command has sent events whose handlers might take a held player's goods. */
   #emittedTo: number[] | undefined;
   readonly #notify: Tell = (player, push, value) => this.#say({ player, push, value });
@@ -230,6 +232,7 @@ export class EntryWork {
   #reload(scope: RollbackScope, { undoEffects }: Mark): void {
     this.#isAgain = true;
     scope.goBack(this.#o.rules, (before) => {
+      this.repeatsUnrevised = before.reduced === undefined;
       this.#attempt(scope, before);
       // Shards look at all moves of an entry, and would take these for moves of the next one.
       scope.dropReports();
@@ -237,6 +240,7 @@ export class EntryWork {
     // Tables report the rows of the last step only after its commit.
     scope.dropReports();
     this.#isAgain = false;
+    this.repeatsUnrevised = false;
     undoEffects();
   }
 

@@ -16,7 +16,7 @@ import {
   type SessionMachine,
   WIDE_LIMITS,
 } from '../protocols/sessions.ts';
-import { atOnce, type Loading, type Slices, UnsavedError } from '../base/slices.ts';
+import { atOnce, type Loading, type Slices, unlessUnsaved, UnsavedError } from '../base/slices.ts';
 import type { Applied, AppliedEntry, StateMachine } from '../protocols/state-machine.ts';
 import {
   type CommandEnvelope,
@@ -235,7 +235,7 @@ class FeatureMachine implements StateMachine {
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
     this.#revision = this.#foundingRevision;
     const lent = lendSanctions(() => this.#work.sanctions());
-    const revised = withRevision({ ...here, homeOf, ...lent }, () => this.#revision);
+    const revised = withRevision({ ...here, homeOf, ...lent }, () => (this.#work.repeatsUnrevised ? 0 : this.#revision));
     const decided = withRunningFeatures(
       withHomeHooks(withGuard(revised, this.#zones), this.#homes),
       () => this.#parts.all,
@@ -624,8 +624,8 @@ class FeatureMachine implements StateMachine {
     const isChanged = revision > this.#revision;
     if (isChanged) {
       this.#setRevision(revision);
-      // A scope repeats its steps after an exception, and must not repeat older ones at this revision.
-      for (const scope of this.#scopes.all) scope.replaced();
+      // A scope that can't save keeps its older steps. After an exception, it repeats them unrevised.
+      for (const scope of this.#scopes.all) unlessUnsaved(() => scope.replaced());
     }
     return valueReply(changeRules.value, done({ isChanged }), order);
   }

@@ -20,6 +20,7 @@ import { type FeatureRegistry, versionOfFeature } from '../../src/world/feature-
 import { command, type Feature } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { isIdle } from '../../src/world/idle-promise.ts';
+import { isRevised, REVISE } from '../../src/world/revision.ts';
 import { UndoLog } from '../../src/world/tables/undo-log.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
@@ -130,6 +131,19 @@ test('an unrevised log takes such code if it has an undo log, as 0.2.0 did', () 
   machine.apply({ index: 1, timeMs: 1, command: serviceCommand(ADD, -3) });
   const { reply } = machine.apply({ index: 2, timeMs: 1, command: machine.opening?.() ?? assert.fail() });
   assert.equal(decodeReply(reply).kind, 'done');
+});
+
+test("a log that can't save is revised, and an exception repeats each entry at its own revision", () => {
+  const doubling = command('operator', ADD.shape, (purse: Purse, more, { here }) =>
+    done((purse.coins += isRevised(here) ? 2 * more : more)),
+  );
+  const rules = { ...rulesOf({ ...badSave, commands: { add: doubling } }), foundingRevision: 0 };
+  const { machine } = createVersionedMachine(rules, HERE);
+  let index = 0;
+  const apply = (bytes: Uint8Array) => machine.apply({ index: ++index, timeMs: 1, command: bytes }).reply;
+  const add = (coins: number) => serviceValue(ADD, apply(serviceCommand(ADD, coins)));
+  assert.deepEqual([add(-3), decodeReply(apply(REVISE)).kind], [-3, 'done']);
+  assert.deepEqual([add(-99), add(-1), add(-99), add(-1)], [undefined, -5, undefined, -7]);
 });
 
 test('a copy that skips a hanging save decides a publish like the others', (t) => {
