@@ -37,7 +37,7 @@ import {
 import type { OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
 import type { SlotGoods } from '../../wire/economy/home-letters.ts';
 import type { SlotGuard } from '../homes/slot-part.ts';
-import { ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book.ts';
+import { CONSECUTIVE_MAX, ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book.ts';
 import { holderWriter, loadKind } from './saved-holders.ts';
 import { type Bag, bagNumber, FIRST_BAG, isBag, isBagNumber } from '../../wire/economy/bags.ts';
 import { isRevised } from '../revision.ts';
@@ -268,7 +268,10 @@ export class Ledger {
     const { guard } = this;
     if (guard !== undefined && guard.shard > 0)
       return itemId(guard.shard * ITEM_SPAN + this.slots.nextNumber(guard.nowMs));
-    const id = itemId(this.#totals.get().itemsMinted + 1);
+    const { itemsMinted } = this.#totals.get();
+    if (guard !== undefined && itemsMinted >= CONSECUTIVE_MAX)
+      return itemId(this.slots.nextNumber(guard.nowMs, itemsMinted));
+    const id = itemId(itemsMinted + 1);
     this.#totals.update({ itemsMinted: id });
     return id;
   }

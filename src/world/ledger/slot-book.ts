@@ -12,7 +12,9 @@ import type { UndoLog } from '../tables/undo-log.ts';
 
 /** Each shard numbers its items in a span of this size. The hub has the first. */
 export const ITEM_SPAN: number = 2 ** 40;
-/** A home's numbers keep up with the milliseconds since 1 January 2026. */
+/** The hub counts this many items from 1, so a test's first items have the same numbers with shards as without. */
+export const CONSECUTIVE_MAX = 1_000;
+/** All other numbers keep up with the milliseconds since 1 January 2026. */
 const FIRST_MS = 1_767_225_600_000;
 /** They do so for 30 years. A wrong clock thus can't push them out of their span. */
 const TIMED_MAX: number = ITEM_SPAN - 2 ** 37;
@@ -25,7 +27,7 @@ const copy = { id: count, kind: anyText, owner: count, lockedIn: count, packed: 
 /** A locked item can't change, so its copy stays true while its owner is elsewhere. */
 export type ItemCopy = RowOf<typeof copy>;
 
-/** `made` counts the items that a home has numbered, up to `last`. The others count those that came and left in slots. */
+/** `made` counts the items that `nextNumber` has numbered, up to `last`. The others count those that came and left in slots. */
 const counts = { made: count, last: count, arrived: count, left: count };
 
 export class SlotBook {
@@ -50,10 +52,10 @@ export class SlotBook {
     if (more > 0) this.counts.update({ [name]: this.counts.get()[name] + more });
   }
 
-  /** Numbers an item within a home's span. Items from lost entries may live on elsewhere, and have lower numbers. */
-  nextNumber(nowMs: number): number {
+  /** Numbers an item within a shard's span. Items from lost entries may live on elsewhere, and have lower numbers. */
+  nextNumber(nowMs: number, above: number = 0): number {
     const { made, last: before } = this.counts.get();
-    const last = Math.max(before + 1, Math.min(nowMs - FIRST_MS, TIMED_MAX));
+    const last = Math.max(before + 1, above + 1, Math.min(nowMs - FIRST_MS, TIMED_MAX));
     this.counts.update({ made: made + 1, last });
     return last;
   }

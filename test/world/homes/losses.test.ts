@@ -111,6 +111,23 @@ test('a home repeats no number of a lost item, which may live on in another shar
   assert.ok(make() > lost);
 });
 
+test('the hub repeats no number of a lost item either, once it has made its first 1,000', () => {
+  const homes = forgeHomes();
+  const [hub] = homes.shards;
+  const ledger = hub.stateOf('holdings');
+  for (let made = PLAYERS.length; made < 1_000; made++) ledger.burn(ledger.mintItem('sword', ledger.holder(3)).id);
+  assert.equal(homes.play(3, 'forge.make', {}).value, 1_001, 'an early clock repeats no number');
+  homes.wait(WALL_START_MS - hub.timeMs);
+  const head = { session: 9_000, sessionExpiresAtMs: WALL_START_MS + 60_000, number: 1, answeredBelow: 1 };
+  const making = hub.command(3, 'forge.make', hub.argsOf('forge.make', {}), head);
+  const make = (): number => (hub.answer('forge.make', hub.apply(making)) as Loose).value;
+  let lost = 0;
+  loses(hub, () => (lost = make()));
+  homes.pass(1_000);
+  assert.ok(make() > lost);
+  assert.partialDeepStrictEqual(totalsOf(homes), { itemsMinted: 1_002, itemsHeld: 8, itemsConsumed: 994 });
+});
+
 test('after any shard has lost entries, each player has one slot, and plays on', () => {
   for (let seed = 0; seed < SEEDS; seed++) {
     const [homes, random] = [forgeHomes(), new Random(seed)];
