@@ -235,7 +235,9 @@ class FeatureMachine implements StateMachine {
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
     this.#revision = this.#foundingRevision;
     const lent = lendSanctions(() => this.#work.sanctions());
-    const revised = withRevision({ ...here, homeOf, ...lent }, () => (this.#work.repeatsUnrevised ? 0 : this.#revision));
+    const revised = withRevision({ ...here, homeOf, ...lent }, () =>
+      this.#work.repeatsUnrevised ? 0 : this.#revision,
+    );
     const decided = withRunningFeatures(
       withHomeHooks(withGuard(revised, this.#zones), this.#homes),
       () => this.#parts.all,
