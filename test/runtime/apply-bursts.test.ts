@@ -4,6 +4,8 @@ import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { BURST_ENTRIES_MAX, BURST_MS, BUSY_TICKS } from '../../src/runtime/apply-bursts.ts';
 import type { GroupAnswer } from '../../src/wire/peers/peer.ts';
+import { SHOWN_PUSH } from '../../src/world/shown-rows.ts';
+import { OWNERS_PUSH } from '../../src/world/zones/owner-notices.ts';
 import { Copies, sumIn, summing } from '../support/copies.ts';
 
 const PRIMARY = nodeId(6);
@@ -78,7 +80,10 @@ test('a copy that is promoted while it replays its log repeats no push, and tell
     const machine = summing();
     const apply: typeof machine.apply = (entry) => {
       const { reply, notices } = machine.apply(entry);
-      return { reply, notices: [...notices, { player: 0, push: '$shown', value: 'shown' }] };
+      // Features report their rows through `tellRegion`, so these name a region, as a chat line does.
+      const shown = { player: 0, region: 101, push: SHOWN_PUSH, value: 'shown' };
+      const said = { player: 0, region: 101, push: 'chat', value: 'said' };
+      return { reply, notices: [...notices, said, shown, { player: 0, push: OWNERS_PUSH, value: 'owners' }] };
     };
     return { ...machine, apply };
   });
@@ -94,7 +99,8 @@ test('a copy that is promoted while it replays its log repeats no push, and tell
   copies.clock.advance(500);
   copies.propose(REPLICA, 1);
   copies.clock.advance(500);
-  assert.deepEqual(copies.reported, [1, 'shown', 'shown', 2, 'shown']);
+  const forNode = ['shown', 'owners'];
+  assert.deepEqual(copies.reported, [1, 'said', ...forNode, ...forNode, 2, 'said', ...forNode]);
 });
 
 test('a busy replica is compared at the position of its primary', () => {
