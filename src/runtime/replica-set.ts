@@ -298,6 +298,8 @@ export class ReplicaSet implements Group, RuledLog {
 
   /** Who was appointed; what a later promise or appointment has overtaken is ignored. */
   appoint(appointment: Appointment): void {
+    // A new primary first shows its applied rows. Without the burst, players would see things that have gone.
+    if (appointment.primary === this.#options.self) this.#finishBurst();
     // An epoch opens with a marker, so that no cut has the epoch without its appointment.
     const moment = this.#options.moment?.now ?? 0;
     if (moment > 0) this.#copy.openWith(encodeMarker(moment));

@@ -75,6 +75,24 @@ test('a promoted replica repeats no push of the entries that it had put off', ()
   copies.healthy();
 });
 
+test('a promoted replica first shows a state with the entries that it had put off', () => {
+  const { copies, fallBehind } = region();
+  const shownAt: number[] = [];
+  const shown = () => {
+    shownAt.push(copies.set(REPLICA).applied);
+    return [];
+  };
+  copies.kill(REPLICA);
+  copies.restart(REPLICA, { shown });
+  copies.clock.advance(1_000);
+  fallBehind();
+  const { applied } = copies.set(PRIMARY);
+  copies.kill(PRIMARY);
+  assert.equal(copies.promote(2), REPLICA);
+  copies.clock.advance(BURST_MS);
+  assert.deepEqual(shownAt, [applied]);
+});
+
 test('a copy that is promoted while it replays its log repeats no push, and tells its node of each change', () => {
   const copies = new Copies({}, () => {
     const machine = summing();

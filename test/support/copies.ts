@@ -43,7 +43,7 @@ export function summing(): StateMachine {
   };
 }
 
-type OwnOptions = Pick<ReplicaSetOptions, 'timing' | 'auditLog' | 'onProgress' | 'onInstall' | 'moment'>;
+type OwnOptions = Pick<ReplicaSetOptions, 'shown' | 'timing' | 'auditLog' | 'onProgress' | 'onInstall' | 'moment'>;
 
 interface Running {
   readonly set: ReplicaSet;
