@@ -195,7 +195,7 @@ export function hindrancesIn(statuses: ReadonlyMap<string, Pick<NodeStatus, 'tro
 function setAsideIn(statuses: ReadonlyMap<string, NodeStatus | undefined>): string {
   const nodes = [...statuses].flatMap(([node, status]) => (status?.oldestAsideMs === undefined ? [] : node));
   if (nodes.length === 0) return '';
-  return `Data that was set aside at ${nodes.join(', ')} stays until you delete it: *.aside-*, *.retired-* and lost-*.bin.\n`;
+  return `Data that was set aside at ${nodes.join(', ')} stays until you delete it: *.aside-*, *.retired-*, *.damaged-* and lost-*.bin.\n`;
 }
 
 async function statusesOf({ folder, topology }: World): Promise<ReadonlyMap<string, NodeStatus | undefined>> {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 
+import { oldestAsideMs } from '../../../src/adapters/node/files/set-aside.ts';
 import { AuditHistoryFiles, noteRestore } from '../../../src/adapters/node/audit/audit-history.ts';
 import { forgetErased, hasErasures } from '../../../src/adapters/node/audit/audit-log-erasures.ts';
 import { auditFileOf, readAuditLog, trimAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
@@ -99,6 +100,7 @@ test('a node starts with an unreadable line in its newest file, keeps those byte
     for (const each of [{ ...line(6), call: RESUMED }, line(7)]) write(each);
     write.close?.();
     const kept = readdirSync(damaged.folder).find((name) => name.includes('.damaged-')) ?? assert.fail();
+    assert.ok(oldestAsideMs(damaged.folder), 'an erasure stays unfinished while that copy exists');
     assert.deepEqual(readFileSync(join(damaged.folder, kept)), bytes);
     assert.ok(String(reports[0]).includes(kept));
     assert.match(damaged.missing(), missing);

@@ -251,7 +251,7 @@ function containers() {
     .queries({
       wood: takes({ chest: t.int }, ({ goods, chests }, { chest }) => {
         const bag = chests.get(chest)?.bag;
-        return bag ? (goods.of(bag)?.stacks['wood'] ?? 0) : reject('no-deal');
+        return bag ? (goods.of(bag)?.stacks?.['wood'] ?? 0) : reject('no-deal');
       }),
     })
     .reported(

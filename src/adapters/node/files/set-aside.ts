@@ -12,7 +12,8 @@ export function oldestAsideMs(nodeFolder: string): number | undefined {
     ...pathsIn(join(nodeFolder, '..')).filter((path) => /\.retired-\d+$/.test(path)),
   ];
   const lostWrites = copies.flatMap(pathsIn).filter((path) => /lost-[\d-]+\.bin$/.test(path));
-  const oldestMs = [...folders.flatMap(pathsIn), ...lostWrites].reduce(
+  const damaged = [nodeFolder, ...copies].flatMap(pathsIn).filter((path) => /\.damaged-\d+$/.test(path));
+  const oldestMs = [...folders.flatMap(pathsIn), ...lostWrites, ...damaged].reduce(
     (ms, path) => Math.min(ms, statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? ms),
     Infinity,
   );
