@@ -21,8 +21,8 @@ export function erasureCommands(program: Command): void {
     .addHelpText(
       'after',
       `
-It has rows of all features, what the player gave and got, and what staff did and wrote. It leaves out who reported
-the player. Read staff's notes before you send them.
+It has rows of all features, what the player gave and got, and what staff did and why. It leaves out staff's notes,
+and who reported the player. Read staff's reasons before you send them.
 
 Example:
   bluemarble export ada > ada.json
