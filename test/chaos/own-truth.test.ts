@@ -158,7 +158,7 @@ test("a state that is another one once it was saved and loaded is named, or why 
   const refuse = (): never => {
     throw new CorruptionError('no such sum');
   };
-  assert.deepEqual(loads(refuse), ["economy: the state after 1 can't be loaded: no such sum"]);
+  assert.match(loads(refuse).join(), /^economy: the state after 1 can't be loaded: purse.load failed: .*no such sum/);
   assert.deepEqual(
     loads(() => 0),
     [],

@@ -111,7 +111,7 @@ export function refuseFewerShards(topology: Topology, others: readonly SharedWor
 /** Call it before a start adds shards. If a machine may still run without them, it warns or throws `StartError`. */
 export function checkUnseenMachines({ outOfReach: [host] = [] }: KnownWorld, isStrict: boolean): readonly string[] {
   if (host === undefined) return [];
-  // A machine that is switched off looks the same, and 0.2.0 allowed that.
+  // A machine that is switched off looks the same, so only worlds that have opted in refuse.
   if (!isStrict)
     return [`Warning: ${host} can't be reached. If it still runs, stop it now, because it lacks the new shards.`];
   throw new StartError(

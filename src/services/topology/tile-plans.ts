@@ -5,7 +5,7 @@ import type { TileOwner, ZoneTile } from '../../base/zone-tiles.ts';
 export interface TakenArea {
   readonly from: number;
   readonly around: { readonly lat: number; readonly lon: number; readonly metres: number } | null;
-  /** In a world with maps, the zone takes the map with this name instead. */
+  /** In a world with maps, this names one of them, which the zone takes instead. */
   readonly map?: string | null;
 }
 

@@ -74,7 +74,7 @@ class DeposedPrimary {
     sights.watch(PLAYER, {
       offer: (frame) => {
         for (const { kind, thing } of inSight.saw(decodeThings(frame, 0)))
-          if (kind !== 'went') this.#shown.push(thing.row);
+          if (kind !== 'went') this.#shown.push(thing.row['state']);
         return true;
       },
     });
@@ -86,7 +86,7 @@ class DeposedPrimary {
   }
 }
 
-function showDoor(spaces: Spaces, row: 'shut' | 'open'): void {
-  const rows = [{ of: 'keep.doors', key: 1, place: PLACE, row }];
+function showDoor(spaces: Spaces, state: 'shut' | 'open'): void {
+  const rows = [{ of: 'keep.doors', key: 1, place: PLACE, row: { state } }];
   spaces.ofLog(REGION, [{ player: playerId(0), push: SHOWN_PUSH, value: { isAll: true, rows } }]);
 }
