@@ -58,7 +58,7 @@ export type ChangeQuestion =
 
 export type { ChangeAnswer };
 
-/** What a supervisor sends its node. The node answers with an `EditResult`. */
+/** A supervisor sends this to its node, which answers with an `EditResult`. */
 export interface ChangeMessage extends Requester, Pick<ChangeFacts, 'running' | 'renewal'> {
   readonly kind: 'wish';
   readonly wish: TopologyChange;
