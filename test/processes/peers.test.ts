@@ -147,6 +147,35 @@ test('a frame without a link is dropped, and the next one arrives', async (t) =>
   assert.deepEqual(second.frames, [new Uint8Array(2)]);
 });
 
+test('two nodes that dial each other lose no frame, whichever of them is a few turns ahead', async (t) => {
+  for (let lead = -4; lead <= 4; lead++) {
+    const ends = await Promise.all(
+      [ONE, TWO].map(async (self) => {
+        const listen = { host: HOST, port: 0 };
+        const peers = await openPeers({ self, world: 'earth', key: KEY, listen, nodes: [], dial: [], logger: quiet });
+        t.after(() => peers.close());
+        const links = new OnDemandLinks({ clock: new VirtualClock(), peers, closed: () => {} });
+        const heard: unknown[] = [];
+        links.listen({ received: (_from, [mark]) => heard.push(mark), up: () => {}, lost: () => heard.push('lost') });
+        links.keep(new Set());
+        return { self, other: self === ONE ? TWO : ONE, peers, links, heard };
+      }),
+    );
+    for (const { peers } of ends) peers.adopt(ends.map((end) => at(end.self, end.peers.port)));
+    for (const mark of [101, 102]) {
+      for (const { links, other } of lead < 0 ? ends.toReversed() : ends) {
+        links.send(other, Uint8Array.of(mark));
+        links.flush();
+        for (let turn = 0; turn < Math.abs(lead); turn++) await new Promise(setImmediate);
+      }
+      await until(
+        () => ends.every(({ heard }) => heard.includes(mark)) || ends.some(({ heard }) => heard.includes('lost')),
+      );
+    }
+    for (const { heard } of ends) assert.deepEqual(heard, [101, 102], `with a lead of ${lead}`);
+  }
+});
+
 test('two nodes that dial each other end with one link that both agree on', async (t) => {
   const [portOne, portTwo] = [await freePort(), await freePort()];
   const [first, second] = await Promise.all([

@@ -105,6 +105,11 @@ export class Handshake {
     return RELEASE_MARK.every((byte, at) => this.#otherHello?.[HELLO_BYTES - DIGEST_BYTES + at] === byte);
   }
 
+  /** The node that the other side claims to be. It's `undefined` until its hello is accepted. */
+  get claimed(): NodeId | undefined {
+    return this.#otherHello && sender(this.#otherHello);
+  }
+
   /** The dialler's first words. */
   hello(): Uint8Array {
     const { dialled } = this.#options;

@@ -38,8 +38,16 @@ export function codesOf(cause: Error): readonly string[] {
   return errors.map((error) => String((error as NodeJS.ErrnoException).code));
 }
 
-/** Runs a handshake to its end on a fresh connection; a connection that fails it is ended. */
-export function introduce(socket: Socket, handshake: Handshake, ended: (introduction: Introduction) => void): void {
+/**
+ * Runs a handshake on a fresh connection, and ends a connection that fails it. `greeted` may delay an acceptor's answer
+ * to the hello.
+ */
+export function introduce(
+  socket: Socket,
+  handshake: Handshake,
+  ended: (introduction: Introduction) => void,
+  greeted: (answer: () => void) => void = (answer) => answer(),
+): void {
   let check: ReleaseCheck | undefined;
   const end = (introduction: Introduction): void => {
     clearTimeout(deadline);
@@ -55,7 +63,10 @@ export function introduce(socket: Socket, handshake: Handshake, ended: (introduc
       end(step);
       return;
     }
-    if (step.reply !== undefined) socket.write(step.reply);
+    const { reply } = step;
+    if (step.kind === 'pending' && reply !== undefined && check === undefined)
+      return greeted(() => socket.write(reply));
+    if (reply !== undefined) socket.write(reply);
     if (step.kind === 'pending') return;
     const { hasReleaseMark } = handshake;
     if (check !== undefined || hasReleaseMark) return end({ ...step, hasReleaseMark });

@@ -38,6 +38,8 @@ export class PeerLink {
   #heardMs: number = performance.now();
   #spokenMs: number = Number.NEGATIVE_INFINITY;
   #closed = false;
+  /** These wait until the other end has spoken, or the link has closed. */
+  #awaitingWord: (() => void)[] | undefined = [];
 
   constructor(plan: LinkPlan) {
     this.node = plan.node;
@@ -64,6 +66,18 @@ export class PeerLink {
     return this.#keepalive.due(use, nowMs - this.#spokenMs);
   }
 
+  /** Calls back once the other end is known to have this link, or the link has closed. */
+  whenConfirmed(then: () => void): void {
+    if (this.#awaitingWord === undefined) then();
+    else this.#awaitingWord.push(then);
+  }
+
+  #confirm(): void {
+    const waiting = this.#awaitingWord ?? [];
+    this.#awaitingWord = undefined;
+    for (const then of waiting) then();
+  }
+
   /** Keeps a frame for the next `flush`; false when it is dropped because too much waits. */
   queue(frame: Uint8Array): boolean {
     invariant(frame.length <= FRAME_BYTES_MAX, 'a frame has at most FRAME_BYTES_MAX bytes');
@@ -87,6 +101,7 @@ export class PeerLink {
   read(chunk: Uint8Array): void {
     if (this.#closed) return;
     this.#heardMs = performance.now();
+    if (this.#awaitingWord !== undefined && chunk.length > 0) this.#confirm();
     try {
       this.#reader.push(chunk, this.#received);
     } catch (cause) {
@@ -109,5 +124,6 @@ export class PeerLink {
       this.#socket.once('close', () => clearTimeout(linger));
     }
     this.#plan.closed(this, cause);
+    this.#confirm();
   }
 }

@@ -1,7 +1,8 @@
 // Keeps the authenticated, bounded links between a world's nodes, and redials broken ones.
 //
 // It implements the `Peers` port. Two nodes have at most one link, which carries frames both ways. If both dial, the
-// link from the lower ID stays. A second link from the same dialler replaces the first, which that node must have lost.
+// node with the lower ID lets only one call become a link. Beside 0.2.0, both may, and that node's call stays.
+// A second link from the same dialler replaces the first, which that node must have lost.
 // Invariants: the listener gets nothing from a connection before its handshake succeeds. For each node, `up` and `lost`
 // alternate.
 import { createServer, type Server, type Socket } from 'node:net';
@@ -115,6 +116,8 @@ interface Peer {
   link: PeerLink | undefined;
   /** A connection that we dialled and that is not yet proved. */
   attempt: Socket | undefined;
+  /** Its own call, which this node has answered and which isn't proved yet. This node doesn't dial meanwhile. */
+  answered?: Socket | undefined;
   redial: NodeJS.Timeout | undefined;
   failures: number;
   /** A link stood, and that nobody listens there since has not been told. */
@@ -348,20 +351,42 @@ class TcpPeers implements Peers {
     socket.on('error', () => undefined);
     const from = socket.remoteAddress;
     const heard = (spoken: Socket): void => {
-      introduce(spoken, this.#handshake(undefined), (introduction) => {
+      const handshake = this.#handshake(undefined);
+      const ended = (introduction: Introduction): void => {
         this.#unproved.delete(socket);
         if (introduction.kind === 'proved') return this.#join(spoken, introduction, false, wire);
         this.#refuse(introduction.cause, from);
         const peer = introduction.node === undefined ? undefined : this.#peers.get(introduction.node);
         if (peer !== undefined && introduction.cause === 'too-old') peer.isTooOld = true;
-      });
+      };
+      introduce(spoken, handshake, ended, (answer) => this.#answer(spoken, handshake, answer));
     };
     wire.accept(socket, heard, (cause) => this.#refuse(cause, from));
   }
 
+  /**
+   * A caller sends frames as soon as it has the answer. They would be lost if this node's own call replaced that link.
+   * So this node gives its call up, or answers only after the other node has that link.
+   */
+  #answer(socket: Socket, { claimed, hasReleaseMark }: Handshake, answer: () => void): void {
+    const peer = claimed === undefined ? undefined : this.#peers.get(claimed);
+    if (peer === undefined || !hasReleaseMark || peer.id < this.#options.self) return answer();
+    // A call without a hello ends once it's open, because a broken TLS handshake looks like a wrong certificate.
+    if ((peer.attempt?.bytesWritten ?? 0) > 0) peer.attempt?.destroy();
+    peer.attempt = undefined;
+    peer.answered = socket;
+    socket.once('close', () => {
+      if (peer.answered !== socket) return;
+      peer.answered = undefined;
+      this.#dial(peer);
+    });
+    if (peer.link?.dialled === true) peer.link.whenConfirmed(answer);
+    else answer();
+  }
+
   #dial(peer: Peer): void {
     if (this.#closed || !peer.dialled || peer.link !== undefined || this.#peers.get(peer.id) !== peer) return;
-    if (peer.attempt !== undefined || this.#isBarred(peer.id)) return;
+    if (peer.attempt !== undefined || peer.answered !== undefined || this.#isBarred(peer.id)) return;
     clearTimeout(peer.redial);
     const { host, port } = peer;
     const localAddress = addressTowards(host, this.#host);
@@ -381,9 +406,10 @@ class TcpPeers implements Peers {
       isConnected = true;
       clearTimeout(connecting);
     });
-    socket.once(wire.opened, () => socket.write(handshake.hello()));
+    socket.once(wire.opened, () => (peer.attempt === socket ? socket.write(handshake.hello()) : socket.end()));
     introduce(socket, handshake, (introduction) => {
       clearTimeout(connecting);
+      if (peer.attempt !== socket) return;
       peer.attempt = undefined;
       if (introduction.kind === 'proved') {
         this.#join(socket, introduction, true, wire);
@@ -432,7 +458,7 @@ class TcpPeers implements Peers {
   }
 
   #refuse(cause: string, from: NodeId | string | undefined): void {
-    // Anyone who only looked at the port.
+    // Somebody has only looked at the port, or a node has given its call up.
     const level = cause === 'closed' ? 'debug' : 'warn';
     this.#rare.log(level, 'peer-refused', { cause, from });
   }
@@ -468,6 +494,7 @@ class TcpPeers implements Peers {
       closed: (closed, cause) => this.#part(peer, closed, cause),
     });
     peer.link = link;
+    peer.answered = undefined;
     peer.stood = true;
     peer.wasThere = true;
     peer.isTooOld = false;
