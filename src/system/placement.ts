@@ -44,7 +44,7 @@ import {
   testify,
 } from '../wire/topology/placement-groups.ts';
 import { type Caller, type Command, command, type CommandContext, type Feature, query } from '../world/feature.ts';
-import { isCopyStep, promisersOf, stepBetween } from '../world/placement/copy-steps.ts';
+import { copiesNeeded, isCopyStep, isRecount, promisersOf, stepBetween } from '../world/placement/copy-steps.ts';
 import { dismissFormerPanels, enlistWitness } from '../world/placement/panels.ts';
 import { recalled } from '../world/placement/recall.ts';
 import { placedRegion, Placement } from '../world/placement/state.ts';
@@ -166,7 +166,8 @@ export const placement: Feature<Placement> = {
         const isBlank = (copy: NodeId): boolean =>
           region.search?.promises.some((promise) => promise.node === copy && promise.isBlank) === true;
         const living = copies.filter((copy) => !state.hasFailed(copy) && !isBlank(copy)).length;
-        if (living >= majority(copies.length)) return rejected('majority-lives');
+        const needed = isRevised(context.here) ? copiesNeeded(copies, region.search) : majority(copies.length);
+        if (living >= needed) return rejected('majority-lives');
         if (isRevised(context.here)) state.noted.push(forcedPrimary(region, to, context.nowMs));
       } else {
         if (region.search !== null) return rejected('being-fenced');
@@ -301,7 +302,8 @@ function exchangeReplaced(
   if (copies.every((node, at) => node === region.copies[at])) return;
   const exchanged = { ...region, copies: [...new Set(copies)] };
   // A step under way began from other copies, so it becomes a plain election.
-  const isStep = region.search !== null && isCopyStep(region.search);
+  const staysRecount = isRevised(context.here) && isRecount(region.search);
+  const isStep = region.search !== null && isCopyStep(region.search) && !staysRecount;
   change(state, isStep ? search(exchanged, { cause: 'failed', to: null }, context.nowMs) : exchanged, context);
 }
 

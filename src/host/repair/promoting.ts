@@ -159,12 +159,12 @@ function isAnswering({ copies }: RegionView, node: string): boolean {
 
 function copiesHindrance(view: WorldView, { region, node, acceptLoss }: Promotion): Hindrance | undefined {
   const placed = regionIn(view, region);
-  const { copies, primary = node, isSought } = placed;
+  const { copies, primary = node, isSought, copiesNeeded = majority(copies.length) } = placed;
   const living = livingCopies(view, placed);
   const run = `${living.length} of ${copies.length} copies of ${region} run`;
   const silent = copies.map(({ name }) => name).filter((name) => !isAnswering(placed, name));
   const undecided = silent.filter((name) => (standingOf(view, name) ?? 'failed') !== 'failed');
-  if (living.length >= majority(copies.length)) {
+  if (living.length >= copiesNeeded) {
     if (acceptLoss) return lasting(`${run}, so you don't need to lose anything: leave --accept-loss out.`);
     if (isSought) return passing(`${region} is choosing a new primary: try again in a few seconds.`);
     return living.includes(node)
@@ -176,16 +176,16 @@ function copiesHindrance(view: WorldView, { region, node, acceptLoss }: Promotio
     return passing(
       `Nothing needs to be lost yet: ${coming} is starting. If it can't, run \`bluemarble kill ${coming}\` first.`,
     );
-  if (living.length + undecided.length >= majority(copies.length)) {
+  if (living.length + undecided.length >= copiesNeeded) {
     const heard = `Nothing needs to be lost yet: the global nodes still hear ${undecided.join(' and ')}.`;
     return { ...passing(`${heard} Try from another machine.`), isLeftToNodes: acceptLoss };
   }
   if (acceptLoss) return undefined;
   const sentence =
-    `Refused: only ${run}, and ${majority(copies.length)} are needed. Start another copy. ` +
+    `Refused: only ${run}, and ${copiesNeeded} are needed. Start another copy. ` +
     `If the others are gone for good, repeat this with --accept-loss. Then ${lossOf(placed, node)}. ${ONE_SIDED}.`;
   // A copy that answers may be filled or trusted again in a moment.
-  return { sentence, mayPass: copies.length - silent.length >= majority(copies.length) };
+  return { sentence, mayPass: copies.length - silent.length >= copiesNeeded };
 }
 
 /** Advises replacing the failed copies, because a single copy can't confirm writes. */

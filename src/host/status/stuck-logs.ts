@@ -1,4 +1,4 @@
-// Finds new logs that lost their nodes too early, and names the command that lets them go on.
+// Finds logs that lost their nodes at a bad moment, and names the command that lets them go on.
 //
 // `view.ts` shows them as troubles. Such a log waits forever if its nodes don't return.
 import { majority } from '../../base/quorum.ts';
@@ -29,21 +29,47 @@ export function emptySites(
 
 /** Finds regions that have data, but too many blank copies to elect a primary. */
 export function mostlyBlankRegions(
-  regions: readonly Pick<RegionView, 'region' | 'isSought' | 'copies'>[],
+  regions: readonly Pick<RegionView, 'region' | 'isSought' | 'copies' | 'copiesNeeded'>[],
   statuses: ReadonlyMap<string, NodeStatus>,
 ): readonly TroubleView[] {
-  return regions.flatMap(({ region, isSought, copies }) => {
-    if (!isSought) return [];
+  return regions.flatMap(({ region, isSought, copies, copiesNeeded }) => {
+    if (!isSought || copiesNeeded !== undefined) return [];
     const isBlank = (name: string): boolean =>
       statuses.get(name)?.copies.some((copy) => copy.region === region && copy.role === 'blank') === true;
-    const filled = copies.filter(({ last }) => last !== undefined);
-    const [best] = filled.toSorted((a, b) => (b.last ?? 0) - (a.last ?? 0));
+    const filled = longestFirst(copies);
+    const [best] = filled;
     if (best === undefined || filled.length >= majority(copies.length) || !copies.some(({ name }) => isBlank(name)))
       return [];
     const text =
       `only ${filled.length} of ${copies.length} copies run with data, and a blank copy can't elect a primary. ` +
-      `Bring back another copy with its data. If none is left, run \`bluemarble promote ${region} ${best.name}\`. ` +
-      'It says what you may lose, and goes on with --accept-loss';
+      promotionAdvice(region, best.name);
     return [{ node: region, about: 'blank copies', text, times: 1, lastsMs: 0 }];
   });
+}
+
+/** Finds regions whose change of copies was interrupted by an accepted loss, and that lack copies for an election. */
+export function stalledRecounts(
+  regions: readonly Pick<RegionView, 'region' | 'copies' | 'copiesNeeded'>[],
+): readonly TroubleView[] {
+  return regions.flatMap(({ region, copies, copiesNeeded = 0 }) => {
+    const filled = longestFirst(copies);
+    const [best] = filled;
+    if (best === undefined || filled.length >= copiesNeeded) return [];
+    const text =
+      `only ${filled.length} of ${copies.length} copies run with data. An accepted loss has interrupted their ` +
+      `change, so a new primary needs ${copiesNeeded}. ${promotionAdvice(region, best.name)}`;
+    return [{ node: region, about: 'missing copies', text, times: 1, lastsMs: 0 }];
+  });
+}
+
+/** Returns the copies that run with data. */
+function longestFirst(copies: RegionView['copies']): RegionView['copies'] {
+  return copies.filter(({ last }) => last !== undefined).toSorted((a, b) => (b.last ?? 0) - (a.last ?? 0));
+}
+
+function promotionAdvice(region: string, node: string): string {
+  return (
+    `Bring back another copy with its data. If none is left, run \`bluemarble promote ${region} ${node}\`. ` +
+    'It says what you may lose, and goes on with --accept-loss'
+  );
 }

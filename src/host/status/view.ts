@@ -37,7 +37,8 @@ import { slowQueries, slowRules } from './long-pauses.ts';
 import { strandedGoods } from './removed-goods.ts';
 import { sealedCopy } from './sealed-copy.ts';
 import { keptEvents } from './skipped-events.ts';
-import { emptySites, mostlyBlankRegions } from './stuck-logs.ts';
+import { emptySites, mostlyBlankRegions, stalledRecounts } from './stuck-logs.ts';
+import { copiesNeeded, isRecount } from '../../world/placement/copy-steps.ts';
 import { waitingErrands } from './waiting-errands.ts';
 import { unfinishedPlans } from './unfinished-plans.ts';
 import { zoneView } from './zone-view.ts';
@@ -107,7 +108,7 @@ export function viewOf(
       ...lonePrimaries(regions, nodes),
       ...mostlyBlankRegions(regions, now.statuses),
       ...[emptySites, sealedCopy].flatMap((find) => find(topology, nodes)),
-      ...overloadedRegions(regions),
+      ...[stalledRecounts, overloadedRegions].flatMap((find) => find(regions)),
       ...homeTroubles(homes),
       ...slowRules(now.statuses),
       ...waitingErrands([...now.statuses.values()].flatMap(({ store }) => store ?? [])),
@@ -325,12 +326,13 @@ function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): P
   const placed = newest(plan.number, statuses);
   const losses = placed === undefined ? [] : lossesOf(placed);
   // In the middle of a change, placement counts other copies than the topology has confirmed.
-  const counted = (plan.wanted === undefined ? undefined : placed?.copies) ?? plan.copies;
+  const counted = ((plan.wanted ?? plan.admitted) === undefined ? undefined : placed?.copies) ?? plan.copies;
   return {
     primary: topology.nodes.find((node) => node.id === placed?.primary)?.name,
     epoch: placed?.epoch ?? 0,
     isSought: placed?.fence !== null,
     ...(placed?.fence && isPlanned(placed.fence) ? { isHandedOver: true } : {}),
+    ...(placed && isRecount(placed.fence) ? { copiesNeeded: copiesNeeded(counted, placed.fence) } : {}),
     copies: counted.map((id) => {
       const name = nodeName(topology, id);
       const copy = statuses.get(name)?.copies.find(({ region }) => region === plan.name);

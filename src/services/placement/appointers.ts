@@ -227,13 +227,9 @@ export class Appointers {
     if (handedTo !== null) return;
     const appointer = this.#all.get(group);
     const plan = this.#o.groups && findRegion(this.#o.groups.topology(), number);
-    if (plan === undefined) return;
-    // During a change, the topology doesn't say which copies count.
-    const copies = (plan.wanted ?? plan.admitted) === undefined ? plan.copies : undefined;
-    const report = reminderOf(region, this.#appointed.region(number), this.#appointed.promised(number), copies);
+    if (plan === undefined || !holdersOf(plan).includes(this.#o.self)) return;
+    const report = reminderOf(region, this.#appointed.region(number), this.#appointed.promised(number), plan);
     if (report === undefined) return;
-    // The topology must list every copy that placement counts.
-    if (![this.#o.self, ...report.copies].every((node) => holdersOf(plan).includes(node))) return;
     appointer?.calls.serve('placement.recall', recallRegion, report, ({ kind }) => {
       if (kind !== 'done' && kind !== 'rejected') appointer.forgetStamp();
     });

@@ -9,7 +9,7 @@ import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { changeCopies, leaveRegion, type PlacedRegion } from '../../wire/topology/placement.ts';
-import { isCopyStep } from '../../world/placement/copy-steps.ts';
+import { isCopyStep, isRecount } from '../../world/placement/copy-steps.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { copiesTask } from '../changes/awaited-copies.ts';
 import type { Task, TaskSource } from '../changes/reconciler.ts';
@@ -80,7 +80,7 @@ export class CopyChanges implements TaskSource {
   }
 
   #isChanging(plan: RegionPlan, placed: PlacedRegion): boolean {
-    if (placed.fence !== null) return isCopyStep(placed.fence);
+    if (placed.fence !== null) return isCopyStep(placed.fence) && !isRecount(placed.fence);
     return placed.primary === this.#setting.node && nextCopyStep(plan, placed, () => true) !== undefined;
   }
 

@@ -241,6 +241,8 @@ export interface PlacedView {
   readonly isSought: boolean;
   /** Present while the primary hands the region over as planned, so nothing has failed. */
   readonly isHandedOver?: true;
+  /** Present while nobody knows which copies count. The election then needs this many of them. */
+  readonly copiesNeeded?: number;
   readonly copies: readonly CopyView[];
   /** The farthest entry that any copy which answers holds or was told of by another. */
   readonly heard: number;

@@ -122,7 +122,8 @@ export type Leave = Infer<typeof leave>;
 /**
  * `moved` and `forced` are an operator's; `returned` to the first copy, which is a region's home; `left` by a
  * primary that ended in order; `deserted`: witnesses heard the primary, and a majority of the copies did not.
- * `copy-added` and `copy-removed` change the copies by one node, which the fence names in `to`.
+ * `copy-added` and `copy-removed` change the copies by one node, which the fence names in `to`. Without a node,
+ * `copy-added` is a recount: see `world/placement/copy-steps.ts`.
  */
 const cause = oneOf([
   'founded',

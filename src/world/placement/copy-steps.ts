@@ -15,6 +15,18 @@ export function isCopyStep({ cause }: Pick<Search, 'cause'>): boolean {
   return cause === 'copy-added' || cause === 'copy-removed';
 }
 
+/** This election counts every node that may be a copy, because placement has lost steps of an unfinished change. */
+export const RECOUNT: Fence = { cause: 'copy-added', to: null };
+
+export function isRecount(fence: Fence | null | undefined): boolean {
+  return fence?.cause === RECOUNT.cause && fence.to === null;
+}
+
+/** Returns how many copies with data an election needs. In a recount, any two may have been a majority. */
+export function copiesNeeded(copies: readonly NodeId[], fence: Fence | null): number {
+  return Math.max(majority(copies.length), isRecount(fence) ? copies.length - 1 : 0);
+}
+
 /** Returns the step that leads from `copies` to `next`, or `undefined` unless they differ by exactly one node. */
 export function stepBetween(copies: readonly NodeId[], next: readonly NodeId[]): Fence | undefined {
   const added = next.filter((node) => !copies.includes(node));

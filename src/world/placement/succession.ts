@@ -28,7 +28,7 @@ import {
   type Search,
   type SoughtRegion,
 } from '../../wire/topology/placement.ts';
-import { copiesAgreed, isCopyStep, promisersOf } from './copy-steps.ts';
+import { copiesAgreed, copiesNeeded, isCopyStep, promisersOf } from './copy-steps.ts';
 import { hasSkippedEpochs } from './recall.ts';
 
 /** After so long a region that was meant for one copy goes to the freshest, whoever that is. */
@@ -119,9 +119,9 @@ function choose(
   const isThere = (node: NodeId): boolean => present.some((each) => each.node === node);
   const mayLead = copies.includes(primary) && !hasFailed(primary) && cause !== 'founded';
   if (mayLead && !isThere(primary)) return undefined;
-  if (cause === 'forced') return present.find(({ node }) => node === to);
   const isPrimaryUnknown = isRevised && hasSkippedEpochs({ epoch, appointments });
   if (isPrimaryUnknown && !copies.every((node) => isThere(node) || hasFailed(node))) return undefined;
+  if (cause === 'forced') return present.find(({ node }) => node === to);
   const isAllBlank = present.length === copies.length && present.every(({ isBlank }) => isBlank);
   // The primary of the newest epoch began with all that was acknowledged, and nobody has an entry of its
   // epoch that it did not have on disk before. By it alone nothing is lost; the others only fence.
@@ -136,6 +136,7 @@ function choose(
   const mayBeBlank = isNew || (!isPrimaryUnknown && present.some(isComplete));
   const sound = present.filter(({ node, isBlank }) => (mayBeBlank || !isBlank) && !hasFailed(node));
   if (sound.length < majority(copies.length)) return undefined;
+  if (isRevised && sound.length < copiesNeeded(copies, { cause, to })) return undefined;
   const isPatient = isPatientAt({ sinceMs }, nowMs);
   if (to !== null && !isThere(to) && !hasFailed(to) && isPatient) return undefined;
   // What the deserted primary alone holds is lost with it, as if it had failed; else it would stay.

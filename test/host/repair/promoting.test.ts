@@ -147,3 +147,9 @@ test('placement decides about an accepted loss if the silent copies still seem t
   assert.ok((await promote(trusted, accepted)).done);
   assert.match((await promote(trusted, accepted, 1)).text, /the global nodes still hear eu and na-east/);
 });
+
+test('a loss can be accepted beside a majority if the election needs more copies', async () => {
+  const view = worldView({ asia: 450, 'na-east': 450 }, { isSought: true, copiesNeeded: 3 });
+  assert.match((await promote(view, TO_ASIA)).text, /only 2 of 3 copies of eu run, and 3 are needed.*--accept-loss/);
+  assert.equal((await promote(view, { ...TO_ASIA, acceptLoss: true })).done, true);
+});

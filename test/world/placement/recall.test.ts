@@ -9,6 +9,7 @@ import { promised, search, succeeded } from '../../../src/world/placement/succes
 
 const start = { epoch: 2, sequence: 1 };
 const [copies, moved] = [[1, 2, 3].map(nodeId), [2, 3, 4].map(nodeId)];
+const grown = [1, 2, 3, 4].map(nodeId);
 const own: SoughtRegion = {
   number: 1,
   copies,
@@ -26,8 +27,8 @@ function electing(cause: 'moved' | 'forced'): PlacedRegion {
 }
 
 /** Returns the election that a copy with epoch 5 has asked for, after these promises. */
-function promisedBy(nodes: readonly number[], blank?: number): SoughtRegion {
-  const sought = recalled(own, reminderOf(record, undefined, 5) ?? assert.fail(), 0) ?? assert.fail();
+function promisedBy(nodes: readonly number[], blank?: number, plan = { copies }): SoughtRegion {
+  const sought = recalled(own, reminderOf(record, undefined, 5, plan) ?? assert.fail(), 0) ?? assert.fail();
   const promise = { region: 1, epoch: sought.epoch + 1, last: start, heard: start };
   return nodes.reduce(
     (region, id) => promised(region, { ...promise, node: nodeId(id), isBlank: id === blank }),
@@ -56,7 +57,7 @@ test("the recorded primary doesn't vouch for a blank copy, since a lost primary 
 });
 
 test('a push that overtakes an answer changes no copies', () => {
-  assert.deepEqual(reminderOf(record, electing('moved'), 4, moved)?.copies, copies);
+  assert.deepEqual(reminderOf(record, electing('moved'), 4, { copies: grown })?.copies, copies);
 });
 
 test('one election ends all reminders, also those of copies that restart later', () => {
@@ -67,7 +68,36 @@ test('one election ends all reminders, also those of copies that restart later',
 });
 
 test("only a proven loss replaces the record's copies and its forced primary", () => {
-  const [unsure, lost] = [4, 5].map((epoch) => reminderOf(electing('forced'), undefined, epoch, moved));
+  const [unsure, lost] = [4, 5].map((epoch) => reminderOf(electing('forced'), undefined, epoch, { copies: grown }));
   assert.deepEqual([unsure?.copies, unsure?.fence?.cause], [copies, 'forced']);
-  assert.deepEqual([lost?.copies, lost?.fence?.cause], [moved, 'failed']);
+  assert.deepEqual([lost?.copies, lost?.fence?.cause], [grown, 'failed']);
+});
+
+const changing = { copies: moved, wanted: [5, 6, 7].map(nodeId), admitted: [5, 6].map(nodeId) };
+
+test('in the middle of a change, the election asks each node that may count, and can spare only one', () => {
+  const elect = (nodes: readonly number[], failed: readonly number[], blank?: number) =>
+    succeeded(promisedBy(nodes, blank, changing), (node) => failed.includes(node), 60_000)?.copies;
+  assert.equal(elect([2, 3, 4, 5], []), undefined, 'the new copy may hold a lease');
+  assert.deepEqual(elect([2, 3, 4, 5], [6]), [2, 3, 4, 5, 6]);
+  assert.equal(elect([2, 3, 4], [5, 6]), undefined, 'the two may have been a majority');
+  assert.equal(elect([2, 3, 4, 5], [6], 5), undefined);
+});
+
+test("an operator's choice also waits for a copy that may hold a lease", () => {
+  const forced = search(promisedBy([2, 3, 4], undefined, changing), { cause: 'forced', to: nodeId(3) }, 0);
+  assert.equal(
+    succeeded(forced, (node) => node === 5, 0),
+    undefined,
+  );
+  assert.equal(succeeded(forced, (node) => node >= 5, 0)?.primary, 3);
+});
+
+test('a copy that remembers nodes which have left asks for an election among those of the topology', () => {
+  assert.deepEqual(reminderOf(record, { ...record, epoch: 5 }, 5, { copies: moved })?.copies, moved);
+});
+
+test('a restarted copy that has missed the lost steps asks for the new copies too', () => {
+  const plan = { copies, wanted: moved, admitted: [nodeId(4)] };
+  assert.deepEqual(reminderOf(electing('moved'), undefined, 4, plan)?.copies, grown);
 });
