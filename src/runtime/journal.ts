@@ -31,6 +31,8 @@ export function emptyRecovered(): Recovered {
 
 /** The write-ahead log of a node. All groups of the node share it, so one write and one sync serve them all. */
 export class Journal {
+  /** Is true if this start has cut off an unreadable last write. A crash has torn it, or the disk has damaged it. */
+  readonly wasCut: boolean;
   readonly #disk: Disk;
   readonly #segmentBytes: number;
   readonly #groups: Map<number, JournalGroup>;
@@ -70,6 +72,7 @@ export class Journal {
     this.#segmentBytes = segmentBytes;
     this.#groups = found.groups;
     this.#nextBatch = found.nextBatch;
+    this.wasCut = found.torn !== undefined;
     this.#settle(found);
     this.#segment = (found.segments.at(-1) ?? 0) + 1;
     this.#segments = [...found.segments, this.#segment];

@@ -244,7 +244,7 @@ test('a segment whose only batch is torn is made anew', () => {
   disk.holdSyncs = true;
   append(journal, 1, 1000);
   const torn = disk.loseAllButBytes(800);
-  Journal.open(torn, SMALL);
+  assert.deepEqual([journal.wasCut, Journal.open(torn, SMALL).journal.wasCut], [false, true]);
   assert.deepEqual(torn.read(FIRST), new Uint8Array(4096));
 });
 

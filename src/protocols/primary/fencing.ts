@@ -7,6 +7,7 @@
 // placement, by the first copy when all say that they have never held anything. A majority would not do:
 // one of it may have lost a disk, and the missing one may have the other copy of the log.
 import type { NodeId } from '../../base/id.ts';
+import { checkOwnEntries } from './lag.ts';
 import type { Message } from './messages.ts';
 import { becomePrimary } from './primary.ts';
 import type { CopyState } from './state.ts';
@@ -55,6 +56,10 @@ export interface Appointment {
 /** Takes the appointment unless a later one, or a promise, has overtaken it. */
 export function appoint(s: CopyState, { epoch, primary, start }: Appointment, wallMs: number): void {
   if (epoch < s.promised || (epoch === s.promised && s.primary !== undefined)) return;
+  if (primary === s.self) {
+    s.ownEpoch = epoch;
+    checkOwnEntries(s);
+  }
   if (primary === s.self && !mayLead(s, epoch, start)) {
     // Our disk is not what was chosen: nobody serves until another is appointed.
     if (epoch > s.promised) s.raisePromise(epoch, undefined);
@@ -111,6 +116,8 @@ function mayLead(s: CopyState, epoch: number, start: number): boolean {
   if (s.installing !== undefined) return false;
   // Chosen in spite of being blank: then with just the log with which this process said so.
   if (s.isBlank) return s.log.last === start && s.promisedBlank === epoch;
+  // A new entry could get the epoch and sequence of a dropped one, and no copy would see that they differ.
+  if (epoch === s.cutEpoch) return false;
   if (s.log.last < start) return false;
   return s.log.lastEpoch === epoch || s.log.last === start;
 }

@@ -46,6 +46,7 @@ export function sendStatusReports(s: CopyState, wantsReply: boolean): void {
 export function onStatusReport(s: CopyState, from: NodeId, message: Of<'status-report'>): void {
   s.statusReports.set(from, { ...message.at, heardMs: s.nowMs });
   noteDurablePosition(s, from, message.at);
+  checkOwnEntries(s);
   if (message.wantsReply) sendStatusReport(s, from, false);
 }
 
@@ -147,6 +148,19 @@ export function onRemembered(s: CopyState, { epoch, last }: Extract<Message, { k
   s.setBlank(true);
   s.abdicate();
   if (epoch > s.promised) s.raisePromise(epoch, undefined);
+}
+
+/**
+ * A primary sends only entries that its disk has. So if another copy has more of its epoch, this disk has lost them.
+ * That copy can't say so after a restart, because it doesn't know the primary yet.
+ */
+export function checkOwnEntries(s: CopyState): void {
+  // A later primary may have cut this log.
+  if (s.ownEpoch === 0 || s.promised > s.ownEpoch + 1 || (s.primary ?? s.self) !== s.self) return;
+  for (const { last } of s.statusReports.values()) {
+    if (last.epoch === s.ownEpoch && last.sequence > s.log.last)
+      onRemembered(s, { kind: 'remembered', epoch: last.epoch, last });
+  }
 }
 
 /** What the stream between a primary and its replica tells, sooner than words do. */

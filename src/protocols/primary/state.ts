@@ -34,6 +34,8 @@ export interface CopyOptions {
   readonly life: number;
   /** Where no placement appoints anybody: the first copy begins the world, and is primary of epoch 1. */
   readonly foundsItself: boolean;
+  /** The start has dropped an unreadable last write, which other copies may hold. */
+  readonly wasCut?: boolean;
   readonly heartbeatMs: number;
   readonly statusReportMs: number;
   /** From so many entries behind on, a copy is unhealthy: it serves no bounded read. */
@@ -107,6 +109,10 @@ export class CopyState {
   readonly awaitsPeersUntilMs: number;
   /** How far the log had reached before this copy's folder went back in time, and where it was found. */
   wentBack: { readonly from: number; readonly to: number } | undefined;
+  /** The last epoch for which this process was appointed, even if it has refused. It's 0 if there is none. */
+  ownEpoch = 0;
+  /** This copy may have lost entries of this epoch, so it must not write further ones. It's 0 if there is none. */
+  readonly cutEpoch: number;
 
   /** The epoch that was promised in this life while the copy was blank; 0: none. */
   promisedBlank = 0;
@@ -143,6 +149,7 @@ export class CopyState {
     this.statusReportDueMs = nowMs;
     this.heartbeatDueMs = nowMs;
     this.promised = recovered.promised;
+    this.cutEpoch = options.wasCut === true ? this.promised : 0;
     this.awaitsPeersUntilMs = recovered.isBlank ? nowMs : nowMs + AWAIT_PEERS_MS;
     this.isBlank = recovered.isBlank;
     this.checkpoint = recovered.mark;

@@ -21,8 +21,8 @@ const remembered = (epoch: number, sequence: number): Message => {
 };
 
 /** A copy that has just started, with the first two entries of epoch 1 on its disk. */
-function started(self: NodeId): RegionCopy {
-  const options = { ...COPY_DEFAULTS, foundsItself: false, self, copies: COPIES, life: 7 };
+function started(self: NodeId, wasCut = false): RegionCopy {
+  const options = { ...COPY_DEFAULTS, foundsItself: false, self, copies: COPIES, life: 7, wasCut };
   const entries = [entry(1), entry(2)];
   const copy = new RegionCopy(options, { promised: 1, isBlank: false, mark: MARK, entries }, NOW);
   copy.noteApplied(2);
@@ -91,12 +91,18 @@ test('a promise tells where the log ends only when others could say that it once
   assert.deepEqual(settled(copy).promises, []);
   copy.receive(C, remembered(1, 4), NOW);
   copy.receive(C, word(4), NOW);
-  assert.deepEqual(settled(copy).promises.map(({ promised }) => promised.isBlank), [true]);
+  assert.deepEqual(
+    settled(copy).promises.map(({ promised }) => promised.isBlank),
+    [true],
+  );
   const alone = started(B);
   alone.promise(2, 9);
   alone.tick(alone.wakeAtMs);
   alone.tick(NOW.nowMs + 300);
-  assert.deepEqual(settled(alone).promises.map(({ promised }) => promised.isBlank), [false]);
+  assert.deepEqual(
+    settled(alone).promises.map(({ promised }) => promised.isBlank),
+    [false],
+  );
 });
 
 test('each copy tells another one the farthest that it was told by it', () => {
@@ -105,6 +111,31 @@ test('each copy tells another one the farthest that it was told by it', () => {
   copy.receive(B, word(2), NOW);
   settled(copy);
   copy.peerUp(B, NOW.nowMs);
-  const reported = settled(copy).sendAfterWrite.filter(({ to }) => to === B).map(({ message }) => message);
+  const reported = settled(copy)
+    .sendAfterWrite.filter(({ to }) => to === B)
+    .map(({ message }) => message);
   assert.deepEqual(reported[0], remembered(1, 4));
+});
+
+test('a primary notices its lost last entry although all copies have restarted, and remember nothing', () => {
+  const appoint = (copy: RegionCopy): void => copy.appoint({ epoch: 1, primary: A, start: 0 }, NOW);
+  const hear = (copy: RegionCopy): void => copy.receive(B, word(3), NOW);
+  for (const wasCut of [false, true]) {
+    for (const steps of [
+      [appoint, hear],
+      [hear, appoint],
+    ]) {
+      const copy = started(A, wasCut);
+      for (const step of steps) step(copy);
+      assert.deepEqual([copy.isPrimary, copy.standing.role, copy.wentBack], [false, 'blank', { from: 3, to: 2 }]);
+    }
+  }
+});
+
+test('a primary whose last write was unreadable leads again only in a new epoch', () => {
+  const copy = started(A, true);
+  copy.appoint({ epoch: 1, primary: A, start: 0 }, NOW);
+  assert.equal(copy.isPrimary, false);
+  copy.appoint({ epoch: 2, primary: A, start: 2 }, NOW);
+  assert.equal(copy.isPrimary, true);
 });

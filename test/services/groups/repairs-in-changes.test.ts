@@ -5,9 +5,12 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { withLost } from '../../../src/host/repair/promoting.ts';
 import { groupsWithoutMajority, type Statuses, takeOversIn } from '../../../src/host/status/awaited-members.ts';
+import { viewOf } from '../../../src/host/status/view.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { Journal } from '../../../src/runtime/journal.ts';
 import { addSite } from '../../../src/services/changes/added-site.ts';
+import { withWanted } from '../../../src/services/changes/log-members.ts';
 import { replaceInTopology } from '../../../src/services/changes/replaced-nodes.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import { withShardAdded } from '../../../src/services/topology/shards.ts';
@@ -137,6 +140,53 @@ for (const restarted of [[], [8, 9, 10]])
     },
   );
 
+for (const gone of [[], [11, 12]]) {
+  const title = `a region gets a primary after \`world\` has lost half of its move, and ${gone.length} new copies`;
+  test(title, { skip: untilNight }, async () => {
+    const world = await tradingWorld(0);
+    for (const id of (await world.addNodes(4)).slice(0, 3)) world.join(id);
+    await world.clock.live(1_000);
+    await killAll(world, [1, 2]);
+    await world.until('world has a leader', () => world.leaderOf('world') !== undefined);
+    const want = (...ids: number[]): Promise<void> =>
+      world.change((now) => withWanted(now, world.planOf('eu') ?? assert.fail(), ids.map(nodeId)));
+    await want(8, 9, 10);
+    await world.until('eu has moved', () => world.planOf('eu')?.copies.join() === '8,9,10');
+    // Node 13 doesn't run, so this move stops halfway.
+    await want(11, 12, 13);
+    const copyAt = (id: number) => world.copiesOf('eu').get(nodeId(id));
+    await world.until(
+      'two copies are exchanged',
+      () =>
+        copyAt(8)
+          ?.copies.map(({ node }) => node)
+          .join() === '8,11,12',
+    );
+    await world.clock.live(500);
+    const [topology, { last }] = [world.latestTopology, copyAt(8) ?? assert.fail()];
+    await killAll(world, [3, 4, 5, 8, 9, 10, 11, 12]);
+    for (const id of [1, 2, 8, 9, 10, 11, 12]) if (!gone.includes(id)) world.join(nodeId(id), topology);
+    await acceptLoss(world, 'world');
+    if (gone.length > 0) {
+      await world.clock.live(25_000);
+      assert.equal(world.primaryOf('eu'), undefined);
+      const sample = { atMs: 0, statuses: statusesOf(world), audits: new Map() };
+      const around = { upMs: 0, nodes: [], leaderChanges: 0, linkFaults: [], crowd: undefined };
+      const { troubles } = viewOf(world.latestTopology, sample, undefined, around);
+      assert.match(
+        troubles.map(({ text }) => text).join(),
+        /only 3 of 5 copies .* needs 4.*`bluemarble promote eu eu`/,
+      );
+      world.node(nodeId(1)).operate({ kind: 'force', group: 'eu', nodes: [REGION] });
+    }
+    await world.until('a copy serves', () => world.primaryOf('eu') !== undefined, 250);
+    await world.until('eu commits', () => (copyAt(8)?.committed ?? 0) > last);
+    for (const id of [...gone, 13]) world.join(nodeId(id));
+    await world.until('the move ends', () => world.planOf('eu')?.copies.join() === '11,12,13', 250);
+    assert.deepEqual(world.failures, []);
+  });
+}
+
 test('a region gets a primary although `world` has lost its appointments, and all copies have restarted', async () => {
   const world = await tradingWorld(0);
   await world.clock.live(1_000);
@@ -205,4 +255,21 @@ test("a new site's group opens on its last founder with the loss accepted", asyn
   for (const id of [11, 12]) await replace(world, id);
   await world.arrives('site-eu', [10, 13, 14]);
   await world.until('the site has eu', () => world.planOf('eu')?.site === 'eu');
+});
+
+test('a region goes on in a new epoch after a power cut has torn all journals', { skip: untilNight }, async (t) => {
+  const world = await tradingWorld(0);
+  await world.clock.live(1_000);
+  const [ids, topology] = [[...world.nodes.keys()], world.latestTopology];
+  const { epoch, last } = world.copiesOf('eu').get(REGION) ?? assert.fail();
+  await killAll(world, ids);
+  const open = Journal.open.bind(Journal);
+  t.mock.method(Journal, 'open', (...words: Parameters<typeof open>) => {
+    const opened = open(...words);
+    Object.assign(opened.journal, { wasCut: true });
+    return opened;
+  });
+  for (const id of ids) world.join(id, topology);
+  await world.until('eu commits', () => (world.copiesOf('eu').get(REGION)?.committed ?? 0) > last);
+  assert.deepEqual([world.copiesOf('eu').get(REGION)?.epoch, world.failures], [epoch + 1, []]);
 });
