@@ -90,6 +90,8 @@ export const FIRST_LEVELS = {
   'unique-saga-keys': 3,
   /** `up --shards` adds no shards while a machine can't be reached. */
   'seen-machines': 3,
+  /** `/v1/status` shows the messages of failed rules only to supervisors. */
+  'private-messages': 3,
   /** The engine has revisions, and a world file may name its level. Supervisors ask this about machines. */
   revisions: 3,
 } as const;

@@ -48,7 +48,7 @@ import {
   studioCode,
   takePublished,
 } from '../host/code/kept-code.ts';
-import { forSupervisors, routesOf } from '../host/ask-node.ts';
+import { forSupervisors, routesOf, statusFor } from '../host/ask-node.ts';
 import type { ChangeMessage } from '../host/growth/change-desk.ts';
 import { startQueryLimit } from '../adapters/node/processes/query-limit.ts';
 import { startRuleMeter } from '../adapters/node/processes/rule-meter.ts';
@@ -290,7 +290,10 @@ function portsOf(
   const playersPort = node.players === undefined ? undefined : options.playersPort;
   const served = {
     logger,
-    routes: { ...routesOf(node), status: () => ({ ...node.status(), ...more(), playersPort }) },
+    routes: {
+      ...routesOf(node),
+      status: (isSupervisor: boolean) => ({ ...statusFor(node.status(), isSupervisor), ...more(), playersPort }),
+    },
     ...(node.players === undefined ? {} : { players: node.players }),
     ...fromOutside(node, options),
     certificate: proofs.players,
@@ -591,6 +594,7 @@ function openStorage({ folder, world, logger }: DataFolder, { kind }: NodePlan):
   const open = kind === 'global' ? openDisk : openFolder;
   const disk = open(folder, (sentence) => endBroken(logger, sentence));
   const { journal, recovered } = Journal.open(disk);
+  if (journal.wasCut) logger.log('warn', 'journal-end-dropped', { folder });
   const damaged = (cause: string): void => logger.log('error', 'checkpoint-damaged', { cause });
   return { journal, recovered, checkpoints: new Checkpoints(disk, { world, damaged }) };
 }
@@ -610,6 +614,7 @@ function openCopy({ folder, world, logger }: DataFolder, region: string): CopySt
 function openCopyFolder(folder: string, region: string, { world, logger }: Omit<DataFolder, 'folder'>): CopyStorage {
   const disk = openFolder(folder, (sentence) => endBroken(logger, sentence));
   const { journal, recovered } = Journal.open(disk, { segmentBytes: COPY_SEGMENT_BYTES });
+  if (journal.wasCut) logger.log('warn', 'journal-end-dropped', { folder });
   const damaged = (cause: string): void => logger.log('error', 'checkpoint-damaged', { region, cause });
   const options = { keep: COPY_CHECKPOINTS_KEPT, world, damaged };
   return { disk, journal, recovered, checkpoints: new Checkpoints(disk, options) };

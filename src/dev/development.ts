@@ -18,7 +18,7 @@ import { settleCode } from '../host/code/kept-code.ts';
 import { retiredNotes } from '../host/code/retired-notes.ts';
 import { type Answer, READINGS } from '../host/operator.ts';
 import { forSupervisors, routesOf } from '../host/ask-node.ts';
-import { openCopies, type OpenedPage, openPage } from '../host/page/open-page.ts';
+import { openCopies, type OpenedPage, openPage, statusAuthorization } from '../host/page/open-page.ts';
 import type { NodeFacts } from '../host/status/view.ts';
 import { hasStockFeature } from '../host/stock-in-world.ts';
 import { repeat } from '../host/waits.ts';
@@ -318,6 +318,7 @@ async function openDevPage(
       return world.topology;
     },
     clock,
+    authorization: statusAuthorization(kept),
     facts: () => world.topology.nodes.map(({ name }) => factsOf(name)),
     linkFaults: () => [],
     inHand: () => undefined,

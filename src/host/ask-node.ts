@@ -17,6 +17,7 @@ import { encodeMapViews, parseMapsQuery } from '../wire/page/map-views.ts';
 import { decodeReadings, encodeReadings, parseReadingQuery, readingQuery } from '../wire/calls/reading.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { decodeShare, encodeShare, parseShareQuery, type Share, shareQuery } from '../wire/page/share.ts';
+import type { NodeStatus } from '../wire/status/status.ts';
 import { readable } from '../world/replies.ts';
 import { repeat } from './waits.ts';
 
@@ -24,13 +25,14 @@ const ANSWER_MS_MAX = 1_000;
 /** These routes show players' places. A combined node serves them beside the copies of its logs. */
 const PLACES_PATHS: readonly string[] = ['/v1/share', '/v1/maps'];
 
-/** What a node returns as JSON to anybody; `undefined` where it is gone or late, or breaks off. */
+/** Returns a node's JSON, or `undefined` if the node is gone or late, or breaks off. */
 export function readJsonOf(
   { host, httpPort }: Pick<NodePlan, 'host' | 'httpPort'>,
   path: string,
   answerMs: number,
+  authorization?: string,
 ): Promise<unknown> {
-  return getJson(`http://${atHost(host, httpPort)}${path}`, answerMs);
+  return getJson(`http://${atHost(host, httpPort)}${path}`, answerMs, authorization);
 }
 
 /** `path` with its query; `undefined` where the node is gone, late, or knows us not. */
@@ -58,12 +60,25 @@ export function routesOf(node: WorldNode): HttpRoutes {
   return {
     health: () => true,
     ready: () => node.isReady() && !isDraining(node) && !isFenced(node.topology()),
-    status: () => node.status(),
+    status: (isSupervisor) => statusFor(node.status(), isSupervisor),
     metrics: () => node.metrics(),
     targets: () => scrapeTargets(node.topology()),
     audit: (fresh) => node.audit(fresh),
     calls: () => node.describedCalls(),
   };
+}
+
+/** Returns the status with the troubles' texts that this caller may read. */
+export function statusFor(status: NodeStatus, isSupervisor: boolean): NodeStatus {
+  const troubles = status.troubles.map(({ publicText, ...trouble }) =>
+    isSupervisor || publicText === undefined ? trouble : { ...trouble, text: publicText },
+  );
+  return { ...status, troubles };
+}
+
+/** Returns the token for the whole status. Each poll sends it, so it opens nothing else. */
+export function statusToken(key: Uint8Array, { salts }: Pick<Topology, 'salts'>): string {
+  return supervisorToken(sharedHalfOf(key), `${salts?.tokens ?? ''}\0/v1/status`);
 }
 
 /** A draining node sends new players away, so a load balancer must not send it any. */
@@ -88,7 +103,10 @@ export function forSupervisors(
   }
   // Gateways check the word for players' places, so that word must not open the copies of logs.
   return {
-    wordFor: (path) => supervisorToken(PLACES_PATHS.includes(path) ? sharedHalfOf(key) : key, topology().salts?.tokens),
+    wordFor: (path) =>
+      path === '/v1/status'
+        ? statusToken(key, topology())
+        : supervisorToken(PLACES_PATHS.includes(path) ? sharedHalfOf(key) : key, topology().salts?.tokens),
     answers,
   };
 }

@@ -28,7 +28,7 @@ import type { ProcessEvent } from './node-process.ts';
 import { answerOperator } from './operator.ts';
 import { hasStockFeature } from './stock-in-world.ts';
 import { kindOf } from './page/happenings.ts';
-import { openCopies, type OpenedPage, openPage } from './page/open-page.ts';
+import { openCopies, type OpenedPage, openPage, statusAuthorization } from './page/open-page.ts';
 import { type Findings, type Report, reportOf } from './status/report.ts';
 import { MachineKeeper } from './invites/machine-keeper.ts';
 import { withLost } from './repair/promoting.ts';
@@ -470,6 +470,7 @@ export class Run {
         return now();
       },
       clock: this.#ports.clock,
+      authorization: statusAuthorization(() => this.#world),
       facts: () => this.#facts(),
       lookElsewhere: (answerMs) => this.#apart?.machines.look(answerMs),
       troubles: () => [

@@ -25,7 +25,7 @@ import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts'
 import { LogMarkers } from './log-markers.ts';
 import { NextRound } from './next-round.ts';
 import type { Tap } from './ports.ts';
-import { wentBackText } from './troubles.ts';
+import { lostCommitsText, wentBackText } from './troubles.ts';
 import { RulesBarrier, type WaitingCall } from './rules-barrier.ts';
 
 const RETRY_AFTER_MS = 50;
@@ -255,6 +255,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
    * `CorruptionError` when a majority has another state than this copy.
    */
   settle(effects: Effects): boolean {
+    if (effects.divergedAt !== undefined && this.node.isCommitLost) throw lostCommits(this.name, this.node.commit);
     if (effects.divergedAt !== undefined) throw diverged(this.name, effects.divergedAt);
     if (effects.deposed) this.#abandonProposals();
     this.#reportRollback();
@@ -391,6 +392,11 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     for (const { answer } of this.#proposals.values()) answer({ kind: 'uncertain' });
     this.#proposals.clear();
   }
+}
+
+function lostCommits(group: string, upTo: number): CorruptionError {
+  const stops = 'This node stops, because it has applied them. Copy its folder, then run `bluemarble replace NODE`';
+  return new CorruptionError(`${lostCommitsText(group, upTo)}. ${stops}`);
 }
 
 function diverged(group: string, index: number): CorruptionError {

@@ -8,9 +8,12 @@ import type { Clock } from './ports.ts';
 /** Enough for every log and every other node of a large world; one more trouble counts the rest. */
 const TROUBLES_MAX = 256;
 const MORE = 'more troubles';
+/** Stands in for a rule's message, which may hold players' data. */
+export const HIDDEN_MESSAGE = '`bluemarble status` shows the message';
 
 interface OpenTrouble {
   text: string;
+  publicText: string;
   times: number;
   readonly sinceMs: number;
 }
@@ -25,17 +28,18 @@ export class Troubles {
   }
 
   /** `about` is its name: the same one reported again is counted, and has the newer text. */
-  report(about: string, text: string): void {
+  report(about: string, text: string, publicText: string = text): void {
     const known = this.#standing.get(about);
     if (known !== undefined) {
       known.text = text;
+      known.publicText = publicText;
       known.times += 1;
     } else if (this.#standing.size < TROUBLES_MAX || about === MORE) {
-      this.#standing.set(about, { text, times: 1, sinceMs: this.#clock.monotonicMs() });
+      this.#standing.set(about, { text, publicText, times: 1, sinceMs: this.#clock.monotonicMs() });
     } else {
       this.report(
         MORE,
-        `this node has more than ${TROUBLES_MAX} troubles, and lists only the first. The latest is: ${text}`,
+        `this node has more than ${TROUBLES_MAX} troubles, and lists only the first. The latest is: ${publicText}`,
       );
     }
   }
@@ -51,10 +55,17 @@ export class Troubles {
     for (const [about, { text }] of this.#standing) if (isOver(about, text)) this.end(about);
   }
 
-  list(): readonly TroubleStatus[] {
+  /** `hidesMessages` adds the texts for callers without a key, where they differ. */
+  list(hidesMessages: boolean = false): readonly TroubleStatus[] {
     const nowMs = this.#clock.monotonicMs();
-    return [...this.#standing].map(([about, { text, times, sinceMs }]) => {
-      return { about, text, times, lastsMs: nowMs - sinceMs };
+    return [...this.#standing].map(([about, { text, publicText, times, sinceMs }]) => {
+      return {
+        about,
+        text,
+        times,
+        lastsMs: nowMs - sinceMs,
+        ...(hidesMessages && publicText !== text && { publicText }),
+      };
     });
   }
 }
@@ -73,4 +84,13 @@ export function wentBackText(
     ? "is copying what it lacks from other nodes. Don't restore or stop another node meanwhile"
     : 'has everything again';
   return `${name}: this node ${lost}, and ${now}. Somebody restored an old snapshot, or the disk lost writes`;
+}
+
+/** Describes committed entries that this node had, and that its group has replaced with others. */
+export function lostCommitsText(group: string, upTo: number): string {
+  return (
+    `${group} has lost confirmed writes that this node had, up to entry ${upTo}. ` +
+    "Another member's disk forgot them while this node was away, or an operator accepted their loss. " +
+    'See "A group lost confirmed writes" in docs/operate/runbook.md'
+  );
 }

@@ -2,9 +2,11 @@
 //
 // The roles of nodes hand it to the state machines of their logs. Players can make a call throw as often as they
 // ask it, so each is logged once in a while; how often it threw stands in the trouble.
-// Invariant: a trouble has no player and no arguments, because `/v1/status` needs no key.
+// Invariant: a trouble has no player and no arguments, because `/v1/status` needs no key. Its public text also lacks
+// the error's message.
 import { ForeignDataError } from '../base/errors.ts';
 import { failedCall } from '../base/rule-call.ts';
+import { HIDDEN_MESSAGE } from '../runtime/troubles.ts';
 import { STORE_NAME } from './topology/store-plan.ts';
 import { type FaultReport, reportOf } from '../world/fault-report.ts';
 import { ERASURES_OF, FIND_PERSONAL } from '../wire/personal.ts';
@@ -17,7 +19,7 @@ const OF_STUDIO = 'your feature code failed in';
 export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault: Fault) => void {
   const { clock, logger } = ports;
   /** As many as there are calls in the logs of this node. */
-  const logged = new Map<string, { readonly silentUntilMs: number; readonly trouble: string }>();
+  const logged = new Map<string, { readonly silentUntilMs: number; readonly texts: readonly [string, string] }>();
   return (given) => {
     const { log, at, cause, isStock, place } = given;
     // No code has failed here: the code of a removed feature is missing.
@@ -30,12 +32,14 @@ export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault:
     const [last, nowMs] = [logged.get(about), clock.monotonicMs()];
     const isSilent = last !== undefined && nowMs < last.silentUntilMs;
     // The trouble must name a call that the node has kept.
-    if (isSilent && place?.unlogged !== undefined) return troubles.report(about, last.trouble);
+    if (isSilent && place?.unlogged !== undefined) return troubles.report(about, ...last.texts);
     const report = reportOf(fault, 'texts');
-    const trouble = isStock === true ? stockTrouble(at, report) : studioTrouble(fault, report);
-    troubles.report(about, trouble);
+    const troubleOf = (shown: FaultReport): string =>
+      isStock === true ? stockTrouble(at, shown) : studioTrouble(fault, shown);
+    const texts = [troubleOf(report), troubleOf({ ...report, error: HIDDEN_MESSAGE })] as const;
+    troubles.report(about, ...texts);
     if (isSilent) return;
-    logged.set(about, { silentUntilMs: nowMs + LOG_EVERY_MS, trouble });
+    logged.set(about, { silentUntilMs: nowMs + LOG_EVERY_MS, texts });
     if (place?.unlogged !== undefined) ports.keepFailedCall?.(place);
     const { stack, player, args, entry } = report;
     const facts = { log, at, player, args, entry, replay: entry && `bluemarble replay ${entry}`, stack };

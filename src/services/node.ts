@@ -2,6 +2,7 @@
 //
 // `cli/node` opens the ports and calls `startWorldNode`; tests hand in ports of their own. What is
 // peculiar to a kind of node is in its role; links, readiness, status and the end are here.
+import { authoredWith } from '../base/api-level.ts';
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { PlayerListener } from '../runtime/ports.ts';
@@ -383,7 +384,7 @@ function statusOf(
     outcomes: role.outcomes(),
     seesMajority: role.seesMajority(),
     placement: role.placement(),
-    troubles: [...troublesOf(setting), ...troubles.list()],
+    troubles: [...troublesOf(setting), ...troubles.list(authoredWith(featuresNow(setting), 'private-messages'))],
   };
 }
 

@@ -2,6 +2,7 @@
 //
 // `global-node.ts` and `region-copies.ts` open the state machines of their logs with it. A change that is
 // under way or refused is a trouble of the node; one that is made is a line in the node's log.
+import { HIDDEN_MESSAGE } from '../runtime/troubles.ts';
 import { CROWDED_SESSIONS, FIRST_LIMITS } from '../protocols/sessions.ts';
 import type { FeatureRegistry } from '../world/feature-versions.ts';
 import { holdersIn } from '../world/removed-stock.ts';
@@ -81,7 +82,7 @@ export function openRules(
       // Each next leader offers them again.
       if (why !== reported) ports.logger.log('error', 'rules-refused', { log: name, why });
       reported = why;
-      troubles.report(about, `${name}${REFUSED}${why}${wayBackAfter(why)}`);
+      troubles.report(about, `${name}${REFUSED}${why}${wayBackAfter(why)}`, `${name}${REFUSED}${HIDDEN_MESSAGE}`);
     },
   });
 }

@@ -10,7 +10,7 @@ import { Digests } from '../protocols/raft/digests.ts';
 import { CheckedLog, type Difference, RECENT_OUTCOMES } from '../runtime/outcomes/checked-log.ts';
 import { CHECKSUM_FORMAT } from '../runtime/outcomes/checksum.ts';
 import type { Clock, Disk, Logger, Peers } from '../runtime/ports.ts';
-import type { Troubles } from '../runtime/troubles.ts';
+import { lostCommitsText, type Troubles } from '../runtime/troubles.ts';
 import type { OutcomeRun } from '../wire/peers/outcomes.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 
@@ -58,11 +58,14 @@ export class OutcomeChecks {
   }
 
   /** The check of one log. It stays the same if the log is opened again. */
-  of({ number, name }: { readonly number: number; readonly name: string }): CheckedLog {
+  of(plan: { readonly number: number; readonly name: string; readonly members?: readonly NodeId[] }): CheckedLog {
+    const { number, name } = plan;
     const known = this.#logs.get(number);
     if (known !== undefined) return known.checked;
     this.#disk ??= this.#o.openDisk?.();
-    const checked = new CheckedLog({ name, clock: this.#o.clock, disk: this.#disk });
+    // A group applies only committed entries. A region applies others too, and reports its own losses.
+    const lost = plan.members && ((upTo: number): void => this.#reportLoss(name, upTo));
+    const checked = new CheckedLog({ name, clock: this.#o.clock, disk: this.#disk, lost });
     this.#logs.set(number, { number, checked, others: new Map(), differences: new Digests() });
     return checked;
   }
@@ -110,6 +113,12 @@ export class OutcomeChecks {
     const { waiting } = otherCopy(log, from);
     if (waiting.length < WAITING_RUNS_MAX) waiting.push(run);
     else noteLimit('compared-results', log.checked.name);
+  }
+
+  #reportLoss(group: string, upTo: number): void {
+    const what = lostCommitsText(group, upTo);
+    this.#o.logger.log('error', 'group-lost-writes', { what });
+    this.#o.troubles.report(`lost writes of ${group}`, what);
   }
 
   /** Returns the last index that was sent. */

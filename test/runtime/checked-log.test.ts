@@ -5,6 +5,8 @@ import { world } from '../../src/authoring/world.ts';
 import { Random } from '../../src/base/random.ts';
 import { CheckedLog, RECORD_AFTER_MS } from '../../src/runtime/outcomes/checked-log.ts';
 import { OutcomeFiles } from '../../src/runtime/outcomes/outcome-files.ts';
+import { Troubles } from '../../src/runtime/troubles.ts';
+import { OutcomeChecks } from '../../src/services/outcome-checks.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { playersCommand } from '../sim/steps/group.ts';
 import { COVERED, markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';
@@ -135,4 +137,26 @@ test('two copies find the first entry that they decided differently, and none if
   const run = one?.outcomesAfter(1, 100) ?? assert.fail();
   assert.equal(same?.firstDifference(run), undefined);
   assert.equal(other?.firstDifference(run)?.entry, 'entry 3 (shop.owe by player 1)');
+});
+
+test('a restarted member reports entries that it had applied, and that its group has replaced', () => {
+  const troublesAfter = (plan: { readonly members?: [] }, ...lives: (readonly number[])[]): string => {
+    const [disk, clock] = [new VirtualDisk(), new VirtualClock()];
+    const troubles = new Troubles(clock);
+    for (const indexes of lives) {
+      const checks = new OutcomeChecks({ clock, troubles, logger: { log() {} }, openDisk: () => disk } as never);
+      const machine = checks.of({ ...HERE, ...plan }).guard(start(new VirtualDisk(), 5).machine);
+      for (const index of indexes)
+        machine.apply({ index, timeMs: index, command: playersCommand(1, index, 'holdings.open', new Uint8Array(0)) });
+      checks.stop();
+    }
+    return troubles
+      .list()
+      .map(({ text }) => text)
+      .join();
+  };
+  // A new leader's empty entry has taken the place of entry 2.
+  assert.match(troublesAfter({ members: [] }, [1, 2, 3], [1, 3]), /^economy has lost confirmed writes .* entry 3\./);
+  assert.equal(troublesAfter({ members: [] }, [1, 2], [1], [1, 2, 4], [1, 2, 4]), '');
+  assert.equal(troublesAfter({}, [1, 2, 3], [1, 3]), '', 'a region also applies entries that nobody has confirmed');
 });

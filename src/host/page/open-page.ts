@@ -18,7 +18,7 @@ import type { Feature } from '../../world/feature.ts';
 import { isCodeKept, keptFeatures } from '../code/kept-code.ts';
 import { orRefuse } from '../refusals.ts';
 import { KEY_FILE, type World } from '../world-folder.ts';
-import { CopyReader } from '../ask-node.ts';
+import { CopyReader, statusToken } from '../ask-node.ts';
 import { PageBroadcaster } from './page-broadcaster.ts';
 import { factsOf } from './page-facts.ts';
 import { dataTablesOf } from './data-tables.ts';
@@ -86,6 +86,12 @@ export function openCopies(world: () => World): CopyReader {
     topology: () => world().topology,
     authorization: () => bearer(supervisorToken(key, world().topology.salts?.tokens)),
   });
+}
+
+/** Returns the `authorization` of a `Watch`. Throws `StartError` if the world's key can't be read. */
+export function statusAuthorization(world: () => World): () => string {
+  const key = keyIn(world().folder);
+  return () => bearer(statusToken(key, world().topology));
 }
 
 function keyIn(folder: string): Uint8Array {

@@ -34,6 +34,8 @@ export interface WatchOptions {
   /** The current topology. It changes when nodes are replaced in a running world. */
   readonly topology: Topology;
   readonly clock: Clock;
+  /** Returns the header for which nodes add the messages of failed rules. */
+  authorization?(): string;
   facts(): readonly NodeFacts[];
   /** Polls the other machines, which updates what `facts` returns about them. */
   lookElsewhere?(answerMs: number): Promise<void> | undefined;
@@ -190,7 +192,11 @@ export class Watch {
     const { topology, clock } = this.#options;
     const { world, nodes } = topology;
     const [statuses, audits] = await Promise.all([
-      askAll<NodeStatus>(world, nodes, { path: '/v1/status', answerMs }),
+      askAll<NodeStatus>(world, nodes, {
+        path: '/v1/status',
+        answerMs,
+        authorization: this.#options.authorization?.(),
+      }),
       askAll<NodeAudit>(world, nodes, audit),
     ]);
     return { atMs: clock.monotonicMs(), statuses, audits };
@@ -207,18 +213,19 @@ function noticed(kind: Noticed['kind'], texts: readonly string[]): readonly Noti
 interface Question {
   readonly path: string;
   readonly answerMs: number;
+  readonly authorization?: string | undefined;
 }
 
 /** Returns the answers by node name. Nodes that didn't answer in time are missing. */
 async function askAll<Answer extends NodeStatus | NodeAudit>(
   world: string,
   nodes: readonly NodePlan[],
-  { path, answerMs }: Question,
+  { path, answerMs, authorization }: Question,
 ): Promise<ReadonlyMap<string, Answer>> {
   const answers = new Map<string, Answer>();
   await Promise.all(
     nodes.map(async (plan) => {
-      const answer = await readJsonOf(plan, path, answerMs);
+      const answer = await readJsonOf(plan, path, answerMs, authorization);
       if (isAnswerOf<Answer>(answer, world, plan.name)) answers.set(plan.name, answer);
     }),
   );

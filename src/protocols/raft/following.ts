@@ -8,7 +8,7 @@ import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { HEAL_UNTIL_TOLD } from './peer-records.ts';
 import type { AppendResult, Entry, Message } from './messages.ts';
-import { requestPeerRecord } from './rollback-detection.ts';
+import { requestPeerRecord, stopsIfCommitIsLost } from './rollback-detection.ts';
 import type { RaftState } from './state.ts';
 
 export function onAppend(s: RaftState, from: NodeId, message: Extract<Message, { kind: 'append' }>): void {
@@ -23,6 +23,11 @@ export function onAppend(s: RaftState, from: NodeId, message: Extract<Message, {
   s.peerRecords.note(from, term, message.commit);
   s.decided = Math.max(s.decided, message.commit);
   if (s.installing !== undefined) return;
+  if (prevIndex <= s.commit && s.log.lastTerm < term) {
+    // If two logs share one entry, they share all before it. So the last committed one decides.
+    const last = entries[Math.min(entries.length, s.commit - prevIndex) - 1];
+    if (stopsIfCommitIsLost(s, last?.index ?? prevIndex, last?.term ?? message.prevTerm)) return;
+  }
   const prevTerm = s.log.termAt(prevIndex);
   if (prevIndex > s.commit && prevTerm !== message.prevTerm) {
     const nextIndex = prevTerm === undefined ? s.log.lastIndex + 1 : s.log.firstOfTermAt(prevIndex);

@@ -165,6 +165,11 @@ export class RaftNode {
     return this.#s.peerRecords.wentBack;
   }
 
+  /** Is true if `Effects.divergedAt` was set because the leader lacks a committed entry. */
+  get isCommitLost(): boolean {
+    return this.#s.peerRecords.isCommitLost;
+  }
+
   /** Whether this member's disk has lost entries. The member doesn't vote until it has them again. */
   get isHealing(): boolean {
     return this.#s.isHealing;

@@ -30,6 +30,8 @@ export class PeerRecords {
   readonly held: Map<NodeId, Extract<Message, { kind: 'pre-vote' | 'vote' }>> = new Map();
   /** How far the own log had reached, as far as somebody remembers, and where it was found. */
   wentBack: { readonly from: number; readonly to: number } | undefined;
+  /** A leader lacks an entry that this member knows to be committed. */
+  isCommitLost = false;
   /** At its start, the member knew that it lacks entries up to this index, such as after it had left the group. */
   knownGapEnd = 0;
   /** The most complete log that a peer has reported since this member started, and when it did. */

@@ -95,6 +95,19 @@ export function onPeerRecord(s: RaftState, from: NodeId, message: Of<'recalled'>
   endIfAnswered(s);
 }
 
+/**
+ * Compares a leader's entry with a committed one. If they differ, the group has lost entries that this member has
+ * applied. The member can't take those back, so it must stop. Returns whether it must.
+ */
+export function stopsIfCommitIsLost(s: RaftState, index: number, term: number): boolean {
+  const held = s.log.termAt(index);
+  // Terms never fall, so a compacted entry has at most the term of the log's base.
+  if (held === undefined ? term <= (s.log.termAt(s.log.baseIndex) ?? term) : term === held) return false;
+  s.peerRecords.isCommitLost = true;
+  s.outbox.divergedAt = index;
+  return true;
+}
+
 function notePeerLog(s: RaftState, { log }: Of<'recalled'>): void {
   if (log === undefined) return;
   s.decided = Math.max(s.decided, log.commit);

@@ -11,6 +11,7 @@ import type { NodeId } from '../../base/id.ts';
 import { followLeader, noteVerified, refuseOldLeader, reportMatched } from './following.ts';
 import type { Message, SnapshotMark } from './messages.ts';
 import type { Progress } from './progress.ts';
+import { stopsIfCommitIsLost } from './rollback-detection.ts';
 import type { RaftState } from './state.ts';
 
 /** A chunk without an answer is sent again after so many heartbeats and a round trip. */
@@ -56,6 +57,7 @@ export function onSnapshot(s: RaftState, from: NodeId, message: Extract<Message,
   // A large state takes minutes to install. A reply that names no snapshot makes the leader keep its log meanwhile.
   if (s.installing !== undefined) return replyOffset(s, from, round, 0);
   if (mark.index <= s.commit) {
+    if (stopsIfCommitIsLost(s, mark.index, mark.term)) return;
     // What is committed here is the leader's own log: a snapshot of it brings nothing.
     s.incoming = undefined;
     reportMatched(s, from, message, Math.min(s.commit, s.log.lastIndex));

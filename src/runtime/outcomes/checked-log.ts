@@ -32,6 +32,8 @@ export interface CheckedLogOptions {
   readonly clock: Clock;
   /** Without a disk, replays aren't checked. */
   readonly disk: Disk | undefined;
+  /** Reports that the log has replaced entries which this node had applied, up to this index. */
+  readonly lost?: ((upTo: number) => void) | undefined;
 }
 
 /** An entry that another copy decided differently. */
@@ -47,6 +49,7 @@ export class CheckedLog {
   readonly name: string;
   readonly #clock: Clock;
   readonly #files: OutcomeFiles | undefined;
+  readonly #lost: CheckedLogOptions['lost'];
   /** The record that the replay is checked against. */
   #recorded = emptyRun();
   #nextRecorded = 0;
@@ -60,7 +63,8 @@ export class CheckedLog {
   /** The checksum of what the entry under way has changed. */
   #changes = 0;
 
-  constructor({ name, clock, disk }: CheckedLogOptions) {
+  constructor({ name, clock, disk, lost }: CheckedLogOptions) {
+    this.#lost = lost;
     this.name = name;
     this.#clock = clock;
     this.#files = disk && new OutcomeFiles(disk, name);
@@ -155,6 +159,7 @@ export class CheckedLog {
     if (index > entry.index) return true;
     const isSameEntry = index === entry.index && recorded.entries[at] === identity;
     if (isSameEntry && recorded.outcomes[at] !== outcome) throw this.#replayDiffers(entry);
+    if (!isSameEntry) this.#lost?.(recorded.indexes.at(-1) ?? index);
     this.#nextRecorded += 1;
     // The record ends here, or its rest is about entries that the log has lost.
     if (!isSameEntry || this.#nextRecorded === recorded.indexes.length) this.#recorded = emptyRun();

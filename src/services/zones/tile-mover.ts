@@ -273,7 +273,8 @@ export class TileMover implements TaskSource {
   #reportKept({ number, name }: RegionPlan, why: string | undefined): void {
     const about = `rows of log ${number}`;
     if (why === undefined) return this.#setting.troubles.end(about);
-    this.#setting.troubles.report(about, `${name} keeps rows from another log aside, and tries them again: ${why}`);
+    const text = `${name} keeps rows from another log aside, and tries them again`;
+    this.#setting.troubles.report(about, `${text}: ${why}`, text);
   }
 }
 

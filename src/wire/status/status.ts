@@ -275,6 +275,8 @@ export interface TroubleStatus {
   readonly about: string;
   /** The message for the operator. */
   readonly text: string;
+  /** The same message without a rule's own words. `/v1/status` shows it as `text` to callers without a key. */
+  readonly publicText?: string;
   /** How often the problem was noticed. */
   readonly times: number;
   readonly lastsMs: number;

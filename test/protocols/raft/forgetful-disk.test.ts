@@ -97,6 +97,40 @@ test('the entry is kept if every member that still has it is down', { expectFail
   assertKept();
 });
 
+test('a holder that returns to a leader without its committed entries stops, and acknowledges nothing', () => {
+  const voters = [1, 2, 3].map(nodeId);
+  const membership = { incoming: voters, outgoing: [], learners: [], retiring: [] };
+  const mark = (index: number, term: number) => ({ index, term, timeMs: 0, membership, digest: 0 });
+  const entry = (index: number, term: number) =>
+    ({ index, term, kind: 'noop', timeMs: 0, data: new Uint8Array(0) }) as const;
+  const append = { kind: 'append', term: 3, round: 0, commit: 0, sentMs: 0, roundTripMs: 0, entries: [] } as const;
+  /** The holder has a checkpoint at 5, and has committed entry 6 but not 7. All are of term 2. */
+  const hears = (message: today.Message) => {
+    const options = { ...today.RAFT_DEFAULTS, self: nodeId(1), voters, random: new Random(1) };
+    const hardState = { term: 2, votedFor: undefined };
+    const node = new today.RaftNode(
+      options,
+      { hardState, snapshot: mark(5, 2), entries: [entry(6, 2), entry(7, 2)] },
+      0,
+    );
+    node.receive(nodeId(2), { ...append, term: 2, prevIndex: 7, prevTerm: 2, commit: 6 }, 0);
+    node.collect();
+    node.receive(nodeId(3), message, 0);
+    const { divergedAt, sendNow, sendAfterWrite } = node.collect();
+    return [node.isCommitLost, divergedAt, sendNow.length + sendAfterWrite.length];
+  };
+  const sends = (index: number, term: number): readonly today.Message[] => [
+    { ...append, prevIndex: index - 1, prevTerm: 2, entries: [entry(index, term)] },
+    { ...append, prevIndex: index, prevTerm: term },
+    { kind: 'snapshot', term: 3, round: 0, mark: mark(index, term), offset: 0, totalBytes: 1, chunk: Uint8Array.of(1) },
+  ];
+  for (const index of [3, 5, 6]) {
+    for (const message of sends(index, 3)) assert.deepEqual(hears(message), [true, index, 0]);
+    for (const message of sends(index, 2)) assert.deepEqual(hears(message), [false, undefined, 1]);
+  }
+  for (const message of sends(7, 3)) assert.equal(hears(message)[0], false);
+});
+
 test("members of 0.2.0 and of today read each other's questions and answers, and then vote", async () => {
   const released = (await import(join(sourcesOf('a7ee562'), 'src/protocols/raft/index.ts'))) as typeof today;
   const membership = { incoming: [], outgoing: [], learners: [], retiring: [] };

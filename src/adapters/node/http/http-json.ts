@@ -8,10 +8,10 @@ const UNUSED_MS_MAX = 8_000;
 const agent = new Agent({ keepAlive: true, timeout: UNUSED_MS_MAX });
 
 /** Returns `undefined` if the server is gone, late, refuses, or sends anything but JSON. */
-export function getJson(url: string, answerMs: number): Promise<unknown> {
+export function getJson(url: string, answerMs: number, authorization?: string): Promise<unknown> {
   if (!URL.canParse(url)) return Promise.resolve(undefined);
   return new Promise((resolve) => {
-    const request = get(url, { agent }, (response) => {
+    const request = get(url, { agent, ...(authorization && { headers: { authorization } }) }, (response) => {
       let text = '';
       response.setEncoding('utf8');
       response.on('data', (part: string) => (text += part));

@@ -35,8 +35,8 @@ export interface HttpRoutes {
   health(): boolean;
   /** Whether players and nodes should be sent here now. */
   ready(): boolean;
-  /** Everything an operator wants to see, as JSON values. */
-  status(): unknown;
+  /** Everything an operator wants to see, as JSON values. Only a supervisor may see players' data. */
+  status(isSupervisor: boolean): unknown;
   /** The same in Prometheus' text format. */
   metrics(): string;
   /** The world's nodes, as JSON values for Prometheus' service discovery. */
@@ -175,7 +175,9 @@ function answerer(
       const isRead = request.method === 'GET' || request.method === 'HEAD';
       const page = pages.get(path);
       const reported = supervisors?.answers.get(path);
-      if (page !== undefined) send(isRead ? page(routes, query) : READ_ONLY);
+      const isSupervisor = (): boolean =>
+        supervisors !== undefined && isSameToken(request.headers.authorization, supervisors.wordFor(path, query));
+      if (page !== undefined) send(isRead ? page(routes, query, isSupervisor) : READ_ONLY);
       else if (reported !== undefined)
         send(describe(reported, { request, query, word: supervisors?.wordFor(path, query) ?? '' }));
       else if (path !== PLAYERS_PATH) answer(request, response, noSuchPath);
@@ -193,12 +195,12 @@ interface Reply {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-type Page = (routes: HttpRoutes, query: string) => Reply | Promise<Reply>;
+type Page = (routes: HttpRoutes, query: string, isSupervisor: () => boolean) => Reply | Promise<Reply>;
 
 const PAGES: ReadonlyMap<string, Page> = new Map<string, Page>([
   ['/healthz', (routes) => check(routes.health())],
   ['/readyz', (routes) => check(routes.ready())],
-  ['/v1/status', (routes) => json(200, routes.status())],
+  ['/v1/status', (routes, _query, isSupervisor) => json(200, routes.status(isSupervisor()))],
   ['/v1/audit', async (routes, query) => json(200, await routes.audit(query === 'fresh'))],
   ['/v1/calls', (routes) => described(routes.calls?.())],
   ['/v1/targets', (routes) => json(200, routes.targets?.() ?? [])],
