@@ -199,6 +199,8 @@ export interface AccountBook {
   keep(player: number): void;
   /** Returns false under the first version, which numbers players by their place. */
   remove(player: number): boolean;
+  /** Undoes `remove` for a guest. */
+  bringBack(player: number): void;
 }
 
 export const accountBook: Capability<AccountBook, 'linearizable'> = {
@@ -218,13 +220,15 @@ function bookOf(tables: FeatureState['parts']): AccountBook {
   const removed = tables['removed'] as ContextOf<typeof book>['removed'] | undefined;
   const state = { accounts: tables['accounts'] as Rows, jumps: tables['jumps'] as Numbering['jumps'], removed };
   const { accounts } = state;
+  const insertGuest = (player: number): Account =>
+    accounts.insert({ player, name: `#${player}`, credential: new Uint8Array(0), nonce: NO_NONCE });
+  const countRemoved = (more: number): void => void removed?.put({ accounts: (removed.get(0)?.accounts ?? 0) + more });
   return {
     of: (player) => accounts.get(player),
     has: (name) => accounts.countBy('name', name) > 0,
     open() {
       const player = nextPlayer(state);
-      if (player === undefined) return undefined;
-      return accounts.insert({ player, name: `#${player}`, credential: new Uint8Array(0), nonce: NO_NONCE });
+      return player === undefined ? undefined : insertGuest(player);
     },
     sessionAt: (order) => sessionAt(state, order),
     change: (player, changes) => void accounts.update(player, { ...changes, nonce: NO_NONCE }),
@@ -233,8 +237,12 @@ function bookOf(tables: FeatureState['parts']): AccountBook {
     remove(player) {
       if (removed === undefined || accounts.get(player) === undefined) return false;
       accounts.delete(player);
-      removed.put({ accounts: (removed.get(0)?.accounts ?? 0) + 1 });
+      countRemoved(1);
       return true;
+    },
+    bringBack(player) {
+      insertGuest(player);
+      countRemoved(-1);
     },
   };
 }

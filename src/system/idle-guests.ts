@@ -3,6 +3,7 @@
 // `bluemarble remove-guests` calls it, and then `idle-holdings.ts`. Guarantee: linearizable, in the log of `accounts`.
 // 1. Each removal checks the guest again, so a guest who has just come back stays.
 // 2. No later player gets the number of a removed guest.
+// 3. A removed guest's devices stay for two days. No entry spans all logs, so the command may have to undo a removal.
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { call, feature, type StockFeature, stockFeature, t } from '../authoring/index.ts';
@@ -10,7 +11,10 @@ import { guestNumbers } from '../wire/accounts/played.ts';
 import { type InLog, otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, isKept } from './accounts.ts';
 import { erasureList, type ErasureList } from './erasures.ts';
-import type { ProofTables } from './proofs.ts';
+import { FORGOTTEN_AFTER_MS, NEVER, type ProofTables } from './proofs.ts';
+import { rejected } from '../base/errors.ts';
+import type { Command } from '../world/feature.ts';
+import { isRevised } from '../world/revision.ts';
 
 const DAY_MS = 86_400_000;
 /** A guest's first session is over by then. */
@@ -23,6 +27,7 @@ interface GuestProofs {
   /** Returns the player's devices, or `undefined` if the player also has an identity or a reset code. */
   of(player: number): readonly { readonly keyNumber: number; readonly seenAtMs: number }[] | undefined;
   forget(player: number): void;
+  keepUntil(player: number, endsAtMs: number): void;
 }
 
 /** Reads the devices of players who have no other proof in `proofs`. */
@@ -44,6 +49,9 @@ function devicesIn(tables: FeatureState['parts']): GuestProofs {
     forget(player) {
       for (const { number } of devices.by('player', player)) devices.delete(number);
     },
+    keepUntil(player, endsAtMs) {
+      for (const { number } of devices.by('player', player)) devices.update(number, { endsAtMs });
+    },
   };
 }
 
@@ -62,7 +70,19 @@ const calls = desk
     remove: call({ takes: asked, returns: guestNumbers }, (state, { guests, days }) =>
       guests.filter((guest) => {
         if (!isIdle(state, guest, days) || !state.accounts.remove(guest)) return false;
-        state.devices.forget(guest);
+        if (isRevised(state.here)) state.devices.keepUntil(guest, state.now + FORGOTTEN_AFTER_MS);
+        else state.devices.forget(guest);
+        return true;
+      }),
+    ),
+    /** Undoes the removal of the guests who still have a device. Returns all of these guests that have an account now. */
+    bringBack: call({ takes: { guests: guestNumbers }, returns: guestNumbers }, (state, { guests }) =>
+      guests.filter((guest) => {
+        const { accounts, devices, erasures } = state;
+        if (accounts.of(guest) !== undefined) return true;
+        if (erasures.has(guest) || (devices.of(guest) ?? []).length === 0) return false;
+        accounts.bringBack(guest);
+        devices.keepUntil(guest, NEVER);
         return true;
       }),
     ),
@@ -87,4 +107,18 @@ function isIdle(state: Seen, player: number, days: number): boolean {
   return known?.every(({ keyNumber, seenAtMs }) => keyNumber === 1 && seenAtMs <= now - days * DAY_MS) === true;
 }
 
-export const idleGuests: StockFeature<typeof calls> = stockFeature('idle-guests', calls);
+/** Copies of 0.2.0 lack the command, so all copies give their answer until the log is revised. */
+function onceRevised(command: Command): Command {
+  return {
+    ...command,
+    apply: (state, args, context) =>
+      isRevised(context.here) ? command.apply(state, args, context) : rejected('unknown-call'),
+  };
+}
+
+const made = stockFeature('idle-guests', calls);
+
+export const idleGuests: StockFeature<typeof calls> = {
+  ...made,
+  commands: { ...made.commands, bringBack: onceRevised(made.commands['bringBack'] as Command) },
+};

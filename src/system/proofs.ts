@@ -57,7 +57,7 @@ export const CODE_MS = 3_600_000;
 export const RESET_RESTRICTION_MS: number = DAY_MS;
 const ONLY = 1;
 /** This is the end time of a device that never expires. */
-const NEVER: number = Number.MAX_SAFE_INTEGER;
+export const NEVER: number = Number.MAX_SAFE_INTEGER;
 
 /** A digest is a SHA-256 in base64url. */
 const digest = t.text(43, 43).unexported;
@@ -226,9 +226,15 @@ const calls = desk
     ),
     /** Creates a player whose only proof is this device. A retry with the same key finds the same player. */
     enterAsGuest: call({ takes: newDevice, returns: session, refuses: enterAsGuest.refusals }, (state, device) => {
-      const [known] = state.devices.by('device', device.device);
-      if (known !== undefined)
-        return known.key === device.key && !known.isEnded ? opened(state, known.player, null) : reject('device-known');
+      const known = knownDevice(state, device.device);
+      if (known !== undefined) {
+        if (known.key !== device.key || known.isEnded) return reject('device-known');
+        const [again, seenAtMs] = [sessionOf(state, known.player), state.now];
+        // The retry may come weeks later. The guest then plays, and must not look idle.
+        const seen = { seenAtMs, endsAtMs: endOf(known, seenAtMs), sessions: openedBy(known, again) };
+        if (isRevised(state.here)) state.devices.update(known.number, seen);
+        return again;
+      }
       const player = state.accounts.open()?.player;
       return player === undefined ? reject('world-full') : opened(state, player, device);
     }),
@@ -237,7 +243,7 @@ const calls = desk
       { takes: keys, returns: optionalSession, refuses: logInByDevice.refusals },
       (state, { device, key, keyNumber, next }) => {
         const { devices, now: nowMs } = state;
-        const [known] = devices.by('device', device);
+        const known = knownDevice(state, device);
         if (known === undefined) return reject('unknown-device');
         if (known.isEnded) return reject('signed-out');
         const { number, player } = known;
@@ -334,8 +340,8 @@ const calls = desk
     ),
   })
   .queriesBy('service', {
-    knowsDevice: call({ takes: { device: digest }, returns: { isKnown: t.flag } }, ({ devices }, { device }) => ({
-      isKnown: devices.countBy('device', device) > 0,
+    knowsDevice: call({ takes: { device: digest }, returns: { isKnown: t.flag } }, (state, { device }) => ({
+      isKnown: knownDevice(state, device) !== undefined,
     })),
     account: call(
       { takes: player, returns: found, refuses: readAccount.refusals },
@@ -388,6 +394,16 @@ function removeIdentities(state: Desk, player: number, gone: readonly Identity[]
     state.identities.delete({ issuer, subject });
     barIfBanned(state, player, { issuer, subject });
   }
+}
+
+interface SeenDevices {
+  readonly devices: Pick<Desk['devices'], 'by'>;
+  readonly accounts: Pick<Desk['accounts'], 'of'>;
+}
+
+/** A removed guest's device stays for a while, and opens nothing (`idle-guests.ts`). */
+function knownDevice({ devices, accounts }: SeenDevices, device: string): ReturnType<Desk['devices']['get']> {
+  return devices.by('device', device).find(({ player }) => accounts.of(player) !== undefined);
 }
 
 function opened(state: Desk, player: number, device: NewDevice | null): Session {

@@ -52,19 +52,47 @@ test("a guest with a name, a message or a row in a studio's feature stays", asyn
   assert.equal(economy.query(idle, 'holdings.mine').kind, 'rejected');
 });
 
-test('the command names a guest who gets gold between their check and their removal, and that gold stays', async () => {
+/** Guest 1 gets gold just before the removal, and guest 2 gets a row. Guest 3 gets nothing. */
+function overtakingWorld() {
   const world = new IdleWorld();
-  const [lucky] = [world.holder(), world.holder()] as const;
+  const own = [...studioWorld({ diary })] as readonly unknown[] as readonly Feature[];
+  Object.assign(world, { economy: new AskedGroup([...world.economy.features, ...own]) });
+  for (let made = 0; made < 3; made++) world.holder();
   world.auth.timeMs += 30 * DAY_MS;
   const giver = world.holder();
-  const ask: AskWorld = (call, args, more) => {
-    if (call === 'idle-guests.remove')
-      valueIn(world.economy.ask(giver, 'trade.give', { to: lucky, gold: 5, items: [] }));
-    return world.ask(call, args, more);
+  const sweep = (lostCall = '') => {
+    const ask: AskWorld = async (call, args, more) => {
+      if (call === 'idle-guests.remove') {
+        valueIn(world.economy.ask(giver, 'trade.give', { to: 1, gold: 5, items: [] }));
+        valueIn(world.economy.ask(2, 'diary.write'));
+      }
+      return call === lostCall ? undefined : world.ask(call, args, more);
+    };
+    return sweepGuests(REMOVAL, { ask, logs: world.logs });
   };
+  return { world, sweep };
+}
+
+test('a guest who gets gold or a row during their removal keeps everything, also after a broken run', async () => {
+  for (const lostCall of ['', 'idle-holdings.close', 'idle-guests.bringBack']) {
+    const { world, sweep } = overtakingWorld();
+    assert.deepEqual(await sweep(lostCall), lostCall === '' ? { guests: 1, kept: 2 } : undefined);
+    world.auth.restart();
+    assert.deepEqual(await sweep(), { guests: 0, kept: 2 });
+    world.auth.timeMs += 30 * DAY_MS;
+    const kindsOf = (guest: number) => `${world.comeBack(guest).kind} ${world.economy.query(guest, 'holdings.mine').kind}`;
+    assert.deepEqual([1, 2, 3].map(kindsOf), ['done done', 'done done', 'rejected rejected']);
+    assert.equal(world.guest(), 5);
+  }
+});
+
+test('two days after a broken run, the devices are gone, and the command names those guests', async () => {
+  const { world, sweep } = overtakingWorld();
+  await sweep('idle-guests.bringBack');
+  world.auth.timeMs += 2 * DAY_MS;
   const named: number[] = [];
-  const count = await sweepGuests(REMOVAL, { ask, logs: world.logs, overtaken: (guests) => named.push(...guests) });
-  assert.deepEqual([count?.guests, named, world.economy.query(lucky, 'holdings.mine').kind], [2, [lucky], 'done']);
+  await sweepGuests(REMOVAL, { ask: world.ask, logs: world.logs, overtaken: (guests) => named.push(...guests) });
+  assert.deepEqual(named, [1, 2]);
 });
 
 test('the holdings of a guest stay while a letter to them waits', () => {

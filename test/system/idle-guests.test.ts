@@ -7,6 +7,10 @@ import { idleGuests } from '../../src/system/idle-guests.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { DAY_MS, digestOf, IdleWorld, valueIn } from '../support/idle-world.ts';
 import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
+import { versionOfFeature } from '../../src/world/feature-versions.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { REVISE } from '../../src/world/revision.ts';
+import { reasonOf } from '../support/asked-group.ts';
 
 const REMOVAL = { days: 30, why: 'a program made them' };
 
@@ -33,6 +37,7 @@ test('only guests who entered once, long ago, are removed', () => {
   assert.deepEqual(valueIn(auth.serve('idle-guests.remove', asked)), []);
   const refused = world.comeBack(idle);
   assert.equal(refused.kind === 'rejected' && refused.reason, 'unknown-device');
+  assert.deepEqual(valueIn(auth.serve('idle-guests.bringBack', { guests: [idle, forgotten, 99] })), [idle]);
   for (const [call, answers] of answersOf(idleGuests, 'operator')) {
     if (!OF_ALL_TABLES.some((each) => call.endsWith(each))) assert.deepEqual(auth.reasons.get(call), answers, call);
   }
@@ -97,4 +102,35 @@ test('a guest who comes back while the command runs keeps everything, and a seco
   await sweepGuests(REMOVAL, world);
   assert.deepEqual(counts(world), [1, 1]);
   assert.equal(world.economy.query(returning, 'holdings.mine').kind, 'done');
+});
+
+function enterAgain({ auth }: IdleWorld, device: number): number {
+  const proof = { device: digestOf(device), key: digestOf('key'), name: 'phone', isKept: true };
+  return (valueIn(auth.serve('proofs.enterAsGuest', proof)) as { readonly player: number }).player;
+}
+
+test('a guest who repeats their first entry weeks later stays, and a removed one becomes a new player', () => {
+  const world = new IdleWorld();
+  const guests = [world.guest(), world.guest()];
+  world.auth.timeMs += 30 * DAY_MS;
+  assert.equal(enterAgain(world, 1), 1);
+  assert.deepEqual(valueIn(world.auth.serve('idle-guests.remove', { guests, days: 30 })), [2]);
+  assert.equal(enterAgain(world, 2), 3);
+});
+
+test('an unrevised log removes a guest for good, as 0.2.0 did', () => {
+  const world = new IdleWorld();
+  const { auth } = world;
+  const founding = auth.features.map((each) => versionOfFeature(each));
+  auth.machine = createVersionedMachine(
+    { founding, wanted: founding, foundingRevision: 0, find: ({ name }) => auth.features.find((each) => each.name === name) },
+    { number: 1, name: 'auth', otherRegions: [], homeOf: () => undefined },
+  ).machine;
+  const guests = [world.guest()];
+  auth.timeMs += 30 * DAY_MS;
+  enterAgain(world, 1);
+  assert.deepEqual(valueIn(auth.serve('idle-guests.remove', { guests, days: 30 })), guests);
+  assert.equal(reasonOf(auth.serve('idle-guests.bringBack', { guests })), 'unknown-call');
+  auth.apply(REVISE);
+  assert.deepEqual(valueIn(auth.serve('idle-guests.bringBack', { guests })), []);
 });

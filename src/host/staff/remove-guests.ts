@@ -1,7 +1,8 @@
 // `bluemarble remove-guests`: frees the space used by guests who never played.
 //
 // It goes through all player numbers, a few hundred at a time. It removes the account before the holdings, so no player
-// ever enters without them. An interrupted run leaves holdings without an account, and the next run closes them.
+// ever enters without them. Then it checks again, and brings back each guest who got goods or a row meanwhile.
+// An interrupted run leaves holdings without an account, and the next run finishes those guests.
 import { STORE_AS_LOG } from '../../wire/personal.ts';
 import { FIND_PLAYED, GUESTS_AT_ONCE, type PlayedPage } from '../../wire/accounts/played.ts';
 import type { PlayerRange } from '../../system/account-numbers.ts';
@@ -9,6 +10,9 @@ import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callOrReport } from './calls.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { printResult } from '../lines.ts';
+
+const BRING_BACK = 'idle-guests.bringBack';
+const AFTER_UPGRADE = 'Some removed guests have goods or a row. Finish the upgrade, then run this command again to list them.';
 
 export interface GuestRemoval {
   /** The minimum number of days since a guest's only visit. */
@@ -34,7 +38,7 @@ export interface SweptWorld {
   readonly ask: AskWorld;
   /** Names every log in which a guest may have played. */
   readonly logs: readonly string[];
-  /** Gets the guests who received goods or a row between their check and their removal. No entry spans both logs. */
+  /** Gets the removed guests who have goods or a row, and can't be brought back. */
   readonly overtaken?: (guests: readonly number[]) => void;
 }
 
@@ -47,12 +51,15 @@ export async function removeGuests(
   if (world === undefined) return EXIT_NOT_DONE;
   const { groups, regions } = world.topology;
   const count = await sweepGuests(removal, {
-    ask: (call, args, more) => callOrReport(world, { call, args, ...more }, ports),
+    ask: (call, args, more) =>
+      callOrReport(world, { call, args, ...more }, ports, (reason) =>
+        call === BRING_BACK && reason === 'unknown-call' ? AFTER_UPGRADE : undefined,
+      ),
     logs: [...[...groups, ...regions].map(({ name }) => name), STORE_AS_LOG],
     overtaken: (guests) =>
       ports.terminal.note(
-        `These guests got goods or a row during their removal: ${guests.join(', ')}. Their accounts are gone, ` +
-          'and that data stays. `bluemarble export PLAYER` shows it.\n',
+        `These removed guests have goods or a row: ${guests.join(', ')}. The world knows no device of theirs, ` +
+          'so they stay removed. `bluemarble export PLAYER` shows their data.\n',
       ),
   });
   if (count === undefined) return EXIT_NOT_DONE;
@@ -110,15 +117,32 @@ async function sweepSome(
     unused.length === 0 ? { value: [] } : await ask('idle-guests.remove', { guests: unused, days }, { why });
   if (removal === undefined) return undefined;
   const removed = removal.value as readonly number[];
-  const ownerless = [...removed, ...gone].filter((guest) => untouched.includes(guest));
-  const closing =
-    ownerless.length === 0 ? { value: [] } : await ask('idle-holdings.close', { guests: ownerless }, { why });
-  const withoutRows = closing && (await guestsWhoNeverPlayed(removed, world));
-  if (closing === undefined || withoutRows === undefined) return undefined;
-  const stillOpen = ownerless.filter((guest) => !(closing.value as readonly number[]).includes(guest));
-  const overtaken = removed.filter((guest) => stillOpen.includes(guest) || !withoutRows.includes(guest));
-  if (overtaken.length > 0) world.overtaken?.(overtaken);
-  return { guests: removed.length, kept };
+  const holders = [...untouched, ...inUse];
+  const unfinished = [...removed, ...gone.filter((guest) => holders.includes(guest))];
+  const back = await finishRemovals(unfinished, { holders, why }, world);
+  if (back === undefined) return undefined;
+  const guests = removed.filter((guest) => !back.includes(guest)).length;
+  return { guests, kept: kept + back.length };
+}
+
+/** Closes each removed guest's holdings, or else undoes the removal. Returns the guests who are back. */
+async function finishRemovals(
+  removed: readonly number[],
+  { holders, why }: { readonly holders: readonly number[]; readonly why: string },
+  world: SweptWorld,
+): Promise<readonly number[] | undefined> {
+  const change = async (call: string, guests: readonly number[]): Promise<readonly number[] | undefined> =>
+    guests.length === 0 ? [] : ((await world.ask(call, { guests }, { why }))?.value as readonly number[] | undefined);
+  const withoutRows = await guestsWhoNeverPlayed(removed, world);
+  if (withoutRows === undefined) return undefined;
+  const closing = withoutRows.filter((guest) => holders.includes(guest));
+  const closed = await change('idle-holdings.close', closing);
+  if (closed === undefined) return undefined;
+  const overtaken = removed.filter((guest) => !(holders.includes(guest) ? closed : withoutRows).includes(guest));
+  const back = await change(BRING_BACK, overtaken);
+  if (back !== undefined && back.length < overtaken.length)
+    world.overtaken?.(overtaken.filter((guest) => !back.includes(guest)));
+  return back;
 }
 
 /** Returns the guests who have played in no log, or `undefined` if a log didn't answer. */

@@ -86,7 +86,7 @@ export const staffRights: readonly StaffRight[] = [
   {
     role: 'operator',
     does: 'remove guests who never played',
-    calls: 'idle-guests.among idle-guests.remove idle-holdings.among idle-holdings.close $played',
+    calls: 'idle-guests.among idle-guests.remove idle-guests.bringBack idle-holdings.among idle-holdings.close $played',
   },
   { role: 'operator', does: 'end all sessions', calls: 'sessions.endAll' },
   { role: 'operator', does: 'skip numbers after a restore', calls: 'accounts.jumpNumbers' },
