@@ -45,6 +45,7 @@ import { CORRECT, RESTORE } from '../wire/staff/row-search.ts';
 import { correctCommand } from './corrections/correct-row.ts';
 import { restoreFaults } from './corrections/restore-faults.ts';
 import { restoreCommand } from './corrections/restore-rows.ts';
+import { playerId } from '../base/id.ts';
 
 const NONE: readonly Fact[] = [];
 
@@ -201,9 +202,10 @@ function ofStudios(
 function showing(shown: ShownParts): Pick<Feature<FeatureState>, 'shown' | 'after'> {
   return {
     shown: ({ tables, plots }) => withGates(shown.all(tables), plots),
-    after({ undoLog, tables, plots }, { tellRegion }) {
+    after({ undoLog, tables, plots }, { tell }) {
       const rows = shown.changed(undoLog.changed(), tables);
-      if (rows.length > 0) tellRegion(SHOWN_PUSH, { isAll: false, rows: withGates(rows, plots) });
+      // Player 0 stands for the node, which works out who sees each row.
+      if (rows.length > 0) tell(playerId(0), SHOWN_PUSH, { isAll: false, rows: withGates(rows, plots) });
     },
   };
 }

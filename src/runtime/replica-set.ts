@@ -610,10 +610,7 @@ export class ReplicaSet implements Group, RuledLog {
   }
 }
 
-/**
- * Some notices reach no player, and tell the node itself of the state. Changed rows name their region, as a push to
- * everybody does. But no feature's name begins with `$`.
- */
-function isForNode({ player, region, push }: Notice): boolean {
-  return player === 0 && (region === undefined || push.startsWith('$'));
+/** A notice without a player or a region tells the node itself of the state, such as the rows to show. */
+function isForNode({ player, region }: Notice): boolean {
+  return player === 0 && region === undefined;
 }

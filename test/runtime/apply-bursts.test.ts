@@ -98,8 +98,7 @@ test('a copy that is promoted while it replays its log repeats no push, and tell
     const machine = summing();
     const apply: typeof machine.apply = (entry) => {
       const { reply, notices } = machine.apply(entry);
-      // Features report their rows through `tellRegion`, so these name a region, as a chat line does.
-      const shown = { player: 0, region: 101, push: SHOWN_PUSH, value: 'shown' };
+      const shown = { player: 0, push: SHOWN_PUSH, value: 'shown' };
       const said = { player: 0, region: 101, push: 'chat', value: 'said' };
       return { reply, notices: [...notices, said, shown, { player: 0, push: OWNERS_PUSH, value: 'owners' }] };
     };

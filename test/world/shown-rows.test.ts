@@ -18,7 +18,9 @@ const signs = feature('regional', { signs: table({ id: t.id, place: t.place.seen
   .at('signs.until', ({ signs: all, now }, { id }) => void all.update(id, { text: 'faded', until: now + 86_400_000 }));
 
 function shownBy({ notices }: AuthoredGroup): readonly ShownRow[] {
-  return notices.flatMap(({ push, value }) => (push === SHOWN_PUSH ? (value as { readonly rows: readonly ShownRow[] }).rows : []));
+  // A new primary drops the inherited notices that name a player or a region.
+  const forNode = notices.filter(({ player, region }) => player === 0 && region === undefined);
+  return forNode.flatMap(({ push, value }) => (push === SHOWN_PUSH ? (value as { readonly rows: readonly ShownRow[] }).rows : []));
 }
 
 test('a call that changes many rows shows them all, and so does due work', () => {
