@@ -24,6 +24,7 @@ import { noteLimit, textWithin } from '../base/reached-limits.ts';
 import { SERVICE_OUTSTANDING_MAX, SERVICE_SESSIONS } from '../wire/calls/command.ts';
 import { REASON_MAX, STEPS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
 import {
+  ADD_CALLER,
   AUTHOR_REMOVED,
   confirmCall,
   DECLINED,
@@ -161,6 +162,8 @@ function recording(room: Room) {
     const { args, keyNumber: _keyNumber, ...rest } = asked;
     const refused = refusalOf(state, asked);
     if (refused !== undefined) return refused;
+    // An operator could otherwise turn any signed key, such as a shop's, into their own second person.
+    if (asked.call === ADD_CALLER && asked.keyNumber !== 0 && isRevised(state.here)) return reject('not-in-key');
     if (actsOnOwn(state, asked)) return reject('own-player');
     const argsSum = checksumOf(args);
     const [known] = all.by('key', asked.key);

@@ -51,6 +51,18 @@ function open() {
   return { group, valueOf, steps };
 }
 
+test("an operator's staff key adds no caller, so it can't make its own second person", () => {
+  const { group } = open();
+  const limits = { goldADay: 0, itemsADay: 0, callsAMinute: 60, endsAtMs: START_MS + DAY_MS };
+  group.serve('staff.addCaller', { name: 'mara', role: 'operator', may: [], players: [], keyNumber: 5, ...limits });
+  const record = (call: string, keyNumber: number): string =>
+    reasonOf(group.serve('staff.record', { ...wanted, key: call, call, role: 'operator', keyNumber }));
+  assert.deepEqual(
+    [record('staff.addCaller', 5), record('staff.revokeCaller', 5), record('staff.addCaller', 0)],
+    ['not-in-key', 'done', 'done'],
+  );
+});
+
 test('a call is asked of its log until that has answered, and a repeat gets the first outcome', () => {
   const { group, valueOf, steps } = open();
   const first = valueOf(group.serve('staff.record', wanted));

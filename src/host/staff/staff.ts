@@ -68,7 +68,8 @@ export async function addPerson(
   if (!isJson) {
     terminal.note(
       `Give this key to ${name}, because it isn't shown again. It ends on ${dayOf(person.endsAtMs)}.\n` +
-        'On any computer with BLUEMARBLE_STAFF_KEY set to it, and BLUEMARBLE_STAFF_URL to a gateway, commands such as `bluemarble reports` work.\n',
+        'On any computer with BLUEMARBLE_STAFF_KEY set to it, and BLUEMARBLE_STAFF_URL to a gateway, commands such as `bluemarble reports` work.\n' +
+        `Keep no copy: the world takes anybody with this key for ${name}, also as a second person.\n`,
     );
   }
   return 0;
