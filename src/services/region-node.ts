@@ -58,6 +58,7 @@ import { withForwardedCalls } from './outside/forwarded-calls.ts';
 import { isSealed } from './topology/rewind.ts';
 import { logInSecrets } from './topology/salts.ts';
 import { IssuedKeys } from './outside/issued-keys.ts';
+import { isWorldRevised } from './releases.ts';
 
 type IsLand = ReturnType<NodeSetting['ports']['loadLand']>;
 
@@ -367,7 +368,7 @@ function openLiveQueries(
 
 function openAccounts(
   setting: NodeSetting,
-  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room'>,
+  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room' | 'isUpgraded'>,
 ): Accounts {
   const { clock } = setting.ports;
   const secrets = logInSecrets(setting.ports.secrets, () => setting.topology.salts);
@@ -377,6 +378,7 @@ function openAccounts(
     secrets,
     rewind: () => setting.topology.rewind,
     room: setting.playerRoom,
+    isUpgraded: () => isWorldRevised(setting),
     // Clients send regional calls there until their player has entered. A publish may bring maps.
     get region() {
       return mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) })?.name ?? parts.region;

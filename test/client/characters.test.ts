@@ -97,6 +97,7 @@ test('a character outlasts a failover and its session, until a ban or a sign-out
   const second = await characters.create().orThrow();
   const me = await characters.play(second).orThrow();
   await game.heal();
+  assert.equal(me.session.stored?.expiresAtMs, ann.session.stored?.expiresAtMs ?? assert.fail(), 'both end together');
   assert.equal(reasonOf(await ben.account.characters.play(second)), 'no-such-character');
   await game.pass('25 h');
   const gift = { to: ben.session.player, gold: 1, items: [] };

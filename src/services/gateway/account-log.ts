@@ -23,6 +23,8 @@ export interface AccountLogOptions extends RewindGuardOptions {
   /** The gateway's own. */
   readonly region: string;
   readonly shards?: Pick<KnownShards, 'calls'> | undefined;
+  /** Gateways of 0.2.0 can't read the token of a shortened session. */
+  isUpgraded(): boolean;
 }
 
 /** Finds out who a player is at another service, such as Google or Steam. */
@@ -76,9 +78,11 @@ export class AccountLog {
       : this.withToken(opened, device !== null);
   }
 
-  async withToken(opened: Outcome<Opened>, isRemembered = false): Promise<Outcome<LoggedIn>> {
+  /** The session ends at `latestEndMs`, if that comes before its usual end. */
+  async withToken(opened: Outcome<Opened>, isRemembered = false, latestEndMs: number = Infinity): Promise<Outcome<LoggedIn>> {
     if (opened.kind !== 'done') return opened;
-    const { player, session, expiresAtMs, isGuest = false } = opened.value;
+    const { player, session, expiresAtMs: usualEndMs, isGuest = false } = opened.value;
+    const expiresAtMs = this.#o.isUpgraded() ? Math.min(usualEndMs, latestEndMs) : usualEndMs;
     if (isBoundSession(session)) this.tellEconomy(opened);
     // The world may accept a loss while the shard is looked up.
     const secrets = signingAfter(this.#o.secrets, this.guard.rewind?.id);
@@ -88,6 +92,7 @@ export class AccountLog {
       player,
       session,
       expiresAtMs,
+      shorterByMs: usualEndMs - expiresAtMs,
       shard,
       isGuest,
       isHome: shards?.hasHomes === true,

@@ -69,7 +69,7 @@ export class Characters {
     if (opened.kind === 'rejected' && opened.reason === 'session-ended') return rejected('token-expired');
     // The account may have stopped being a guest since this character last played. `withToken` reports bound sessions.
     if (opened.kind === 'done' && !isBoundSession(opened.value.session)) log.tellEconomy(opened);
-    return log.withToken(opened);
+    return log.withToken(opened, false, session.expiresAtMs);
   }
 
   /** Refuses a later character's session. The call itself deals with a session that has ended. */

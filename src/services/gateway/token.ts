@@ -33,19 +33,23 @@ export interface TokenFacts extends OpenedSession {
   readonly isGuest?: boolean;
   /** The shard gets all the session's commands for the economy, as plain commands. */
   readonly isHome?: boolean;
+  /** The session is this much shorter than usual. A restore needs it to work out when the session opened. */
+  readonly shorterByMs?: number;
 }
 
 export function issueToken(
   secrets: Signer,
-  { shard = 0, isGuest = false, isHome = false, ...session }: TokenFacts,
+  { shard = 0, isGuest = false, isHome = false, shorterByMs = 0, ...session }: TokenFacts,
 ): string {
   const writer = new ByteWriter(FACTS_BYTES_MAX)
     .u8(isHome ? HOME_VERSION : isGuest ? GUEST_VERSION : shard === 0 ? TOKEN_VERSION : SHARD_VERSION)
     .varint(session.player)
     .varint(session.session)
     .varint(session.expiresAtMs);
-  if (isHome) return seal(secrets, writer.varint(shard).u8(Number(isGuest)).finish());
-  return seal(secrets, (shard === 0 && !isGuest ? writer : writer.varint(shard)).finish());
+  if (isHome || isGuest || shard !== 0) writer.varint(shard);
+  if (isHome) writer.u8(Number(isGuest));
+  if (shorterByMs > 0) writer.varint(shorterByMs);
+  return seal(secrets, writer.finish());
 }
 
 /** `undefined` for any text that `issueToken` did not make with this world's key. */
@@ -68,7 +72,7 @@ export function signingAfter(secrets: Signer, rewind: string | undefined): Signe
 export function readTokenSince(secrets: Signer, token: string, rewind: Rewind | undefined): TokenFacts | undefined {
   const read = ({ signedFor, fromMs, toMs }: KeptSessions): TokenFacts | undefined => {
     const facts = readToken(signingAfter(secrets, signedFor ?? undefined), token);
-    const openedMs = Math.max(0, (facts?.expiresAtMs ?? 0) - SESSION_OPEN_MS);
+    const openedMs = Math.max(0, (facts?.expiresAtMs ?? 0) + (facts?.shorterByMs ?? 0) - SESSION_OPEN_MS);
     return openedMs >= fromMs && openedMs <= toMs ? facts : undefined;
   };
   const since = read({ signedFor: rewind?.id ?? null, fromMs: firstSessionMs(rewind), toMs: Infinity });
@@ -114,6 +118,7 @@ function readFacts(bytes: Uint8Array): TokenFacts | undefined {
   const facts =
     version === TOKEN_VERSION ? session : { ...session, shard: reader.varint(), isGuest: version === GUEST_VERSION };
   const whole = version === HOME_VERSION ? { ...facts, isGuest: reader.u8() === 1, isHome: true } : facts;
+  const shortened = reader.remaining > 0 ? { ...whole, shorterByMs: reader.varint() } : whole;
   reader.end();
-  return whole;
+  return shortened;
 }
