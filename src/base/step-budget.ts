@@ -43,6 +43,8 @@ let stepsLeft = UNLIMITED;
 let runningRule = '';
 let runningLimit: number | undefined;
 let overrun: Error | undefined;
+/** The steps that a rule of `withinSteps` gets beyond `UNLIMITED`. */
+let reserve: { readonly rule: string; steps: number } | undefined;
 let freeStepsCheck: (() => void) | undefined;
 
 /** Counts one step. After the limit, each further step throws again, so a rule can't catch the error and go on. */
@@ -108,6 +110,18 @@ export function withinBudget<Result, Given = undefined>(
   }
 }
 
+/** Runs work whose budget is its own, whatever the log's limits are. An overrun reduces no later budget. */
+export function withinSteps<Result>(rule: string, steps: number, run: () => Result): Result {
+  const [outerLimits, outerReserve] = [limits, reserve];
+  limits = { of: () => Math.min(steps, UNLIMITED), exceeded() {} };
+  reserve = { rule, steps: steps - UNLIMITED };
+  try {
+    return withinBudget(rule, run);
+  } finally {
+    [limits, reserve] = [outerLimits, outerReserve];
+  }
+}
+
 /** Counts the rows that tables have read, modulo 2^32. It shows progress within one step. No decision of a log reads it. */
 export const rowsRead: { count: number } = { count: 0 };
 
@@ -141,6 +155,11 @@ function runOut(): void {
     const check = isWithinBudget() ? undefined : freeStepsCheck;
     check?.();
     stepsLeft = check === undefined ? UNLIMITED : FREE_STEPS;
+    return;
+  }
+  if (reserve?.rule === runningRule && reserve.steps > 0) {
+    stepsLeft = Math.min(reserve.steps, UNLIMITED);
+    reserve.steps -= stepsLeft;
     return;
   }
   if (overrun === undefined) {

@@ -188,8 +188,9 @@ export class RollbackScope {
       const saved = this.#saved.get(part);
       const needed = neededBy(feature, states);
       const load = (code: Feature) => code.load(readerOf(saved ?? []), needed);
+      const bytes = (saved ?? []).reduce((sum, piece) => sum + piece.length, 0);
       if (saved === undefined) part.state = feature.create(needed);
-      else part.state = atOnce(isHandWritten(feature) ? loadedByHand(feature, rules, load) : load(feature));
+      else part.state = atOnce(isHandWritten(feature) ? loadedByHand(feature, rules, bytes, load) : load(feature));
       states.set(feature.name, part.state);
     }
     this.#watch();

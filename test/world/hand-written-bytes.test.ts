@@ -5,7 +5,7 @@ import { done } from '../../src/base/errors.ts';
 import { nodeId } from '../../src/base/id.ts';
 import { Random } from '../../src/base/random.ts';
 import { skipInReads, skipKey } from '../../src/base/running-rule.ts';
-import { countStep } from '../../src/base/step-budget.ts';
+import { addSteps, countStep } from '../../src/base/step-budget.ts';
 import { tryLog } from '../../src/host/code/log-trial.ts';
 import { RaftNode } from '../../src/protocols/raft/node.ts';
 import { RAFT_DEFAULTS } from '../../src/protocols/raft/state.ts';
@@ -186,4 +186,43 @@ test('an endless due of an idle feature stops no entry', () => {
 test('a noteAll that throws stops no publish', () => {
   const { add, faults, publish } = logOf(sound, { ...sound, noteAll: (purse) => void withoutDebt(purse) });
   assert.deepEqual([add(-3), publish().kind, add(5), faults], [-3, 'done', 2, ['purse.noteAll']]);
+});
+
+/** Takes this many millions of steps while the purse has a debt, without their time. */
+function spin(purse: Purse, millions = 100_000): Purse {
+  for (let round = 0; purse.coins < 0 && round < millions; round++) {
+    addSteps(1_000_000);
+    countStep();
+  }
+  return purse;
+}
+
+test('an endless save or facts counts as an exception, and a publish repairs both', () => {
+  const { add, faults, machine, publish } = logOf(
+    { ...sound, save: (purse, writer) => sound.save(spin(purse), writer), facts: (purse) => spin(purse, 21) && [] },
+    sound,
+  );
+  assert.deepEqual([add(1), add(-4), faults], [1, -3, ['purse.facts']]);
+  assert.throws(() => machine.snapshot(), /purse.save took more than/);
+  assert.equal(publish().kind, 'done');
+  machine.restore(machine.snapshot());
+  assert.equal(add(0), -3);
+});
+
+test('an endless load is named, corrected code stands in, and a larger state gets more steps', () => {
+  const slowWith = (bytes: number): Feature<Purse> => ({
+    ...sound,
+    save: ({ coins }, writer) => void writer.text(String(coins).padEnd(bytes)),
+    *load(reader, needed) {
+      return spin(yield* sound.load(reader, needed), 2_500);
+    },
+  });
+  const coinsAfterRestart = (...codes: readonly Feature<Purse>[]) => {
+    const { add, machine } = logOf(...codes);
+    add(-3);
+    machine.restore(machine.snapshot());
+    return add(0);
+  };
+  assert.throws(() => coinsAfterRestart(slowWith(100_000)), /purse.load took more than.*same version/);
+  assert.deepEqual([coinsAfterRestart(slowWith(0), sound), coinsAfterRestart(slowWith(200_000))], [-3, -3]);
 });
