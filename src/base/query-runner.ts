@@ -9,6 +9,7 @@ export interface QueryCaller {
 }
 
 export interface QueryRunner {
+  isLimited(query: QueryCaller): boolean;
   /** It may run `read` more than once, or throw in its place. */
   run<Result>(query: QueryCaller, read: () => Result): Result;
 }
@@ -21,6 +22,11 @@ let runner: QueryRunner | undefined;
 /** With `undefined`, rules run directly again. */
 export function useQueryRunner(next: QueryRunner | undefined): void {
   runner = next;
+}
+
+/** Returns whether `runQueryRule` would give this call a time limit. */
+export function hasTimeLimit(query: QueryCaller): boolean {
+  return runner?.isLimited(query) === true;
 }
 
 export function runQueryRule<Result>(query: QueryCaller, read: () => Result): Result {

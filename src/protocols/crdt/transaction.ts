@@ -17,6 +17,18 @@ interface Change {
   readonly written: Row;
 }
 
+let isReadOnly = false;
+
+/** Runs `work` while each change of any state throws, before it has touched anything. */
+export function withoutChanges(work: () => void): void {
+  isReadOnly = true;
+  try {
+    work();
+  } finally {
+    isReadOnly = false;
+  }
+}
+
 export class Transaction<Delta extends Root> {
   /** What was changed: empty until it is committed. */
   readonly delta: Delta;
@@ -76,6 +88,7 @@ export class Transaction<Delta extends Root> {
   }
 
   #beginFor(replica: number): void {
+    if (isReadOnly) throw new InvalidInputError('a change during a trial');
     if (this.#next > 0) {
       if (replica !== this.#replica) throw new InvalidInputError('a transaction of two replicas');
       return;

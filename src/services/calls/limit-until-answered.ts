@@ -1,8 +1,8 @@
-// Keeps a query's time limit from its arrival to its answer.
+// Keeps the time limit of a query or a convergent command from its arrival to its answer.
 //
 // `group-request-server.ts` and the store call it, because a query may wait before it runs.
 import type { LimitQuery } from '../../base/query-runner.ts';
-import { decodeQuery } from '../../wire/calls/command.ts';
+import { decodeCommand, decodeQuery } from '../../wire/calls/command.ts';
 import { callerOf } from '../../wire/calls/query-caller.ts';
 import { readable } from '../../world/replies.ts';
 
@@ -11,10 +11,11 @@ export function limitUntilAnswered<Answer>(
   limitQuery: LimitQuery | undefined,
   body: Uint8Array,
   answer: (said: Answer) => void,
+  mode: 'command' | 'query' = 'query',
 ): (said: Answer) => void {
-  const query = readable(body, decodeQuery);
+  const query = readable(body, (bytes) => (mode === 'query' ? callerOf(decodeQuery(bytes)) : decodeCommand(bytes)));
   if (limitQuery === undefined || query === undefined) return answer;
-  const release = limitQuery(callerOf(query));
+  const release = limitQuery(query);
   return (said) => {
     release();
     answer(said);

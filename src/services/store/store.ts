@@ -269,11 +269,12 @@ export class Store {
       if (call.mode === 'query') this.#news.answered(from, { group: STORE, body: call.body }, said);
       send(said);
     };
-    if (call.mode === 'query' && this.#isCopySilent)
-      answer = limitUntilAnswered(this.#limitOwnQuery, call.body, answer);
+    const isPlayers = isFromPlayer(call.mode, call.body);
+    if ((call.mode === 'query' || isPlayers) && this.#isCopySilent)
+      answer = limitUntilAnswered(this.#limitOwnQuery, call.body, answer, call.mode);
     // The copy may have begun to leave while the call waited.
     const run = (): void => (this.#servingCopy ? answerHere(this.#servingCopy, call, answer) : answer(UNAVAILABLE));
-    if (!isFromPlayer(call.mode, call.body)) return run();
+    if (!isPlayers) return run();
     this.#playerCalls.offer(run, (retryAfterMs) => answer({ kind: 'unavailable', retryAfterMs }));
   }
 }

@@ -8,7 +8,7 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, ForeignDataError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
-import { runQueryRule } from '../../base/query-runner.ts';
+import { hasTimeLimit, runQueryRule } from '../../base/query-runner.ts';
 import { beginRun, duringCall, endRun, enterCall } from '../../base/running-rule.ts';
 import { atOnce, type Slices } from '../../base/slices.ts';
 import { withinBudget } from '../../base/step-budget.ts';
@@ -48,6 +48,7 @@ import { type Holding, Holdings } from './holdings.ts';
 import { featureAsked, isAboutPlayers, mergedReply } from './personal-rows.ts';
 import { decodeRecord, encodeRecord, encodeUpdate, type StoreRecord } from './records.ts';
 import { lendSanctions } from '../player-status.ts';
+import { tryCommand } from './command-trial.ts';
 
 const FORMAT = 1;
 const DELIVER = 'events.deliver';
@@ -332,17 +333,21 @@ export class ConvergentStates implements StateMachine {
     const barred = this.#barredBy(found, { ...command, nowMs: timeMs }, args);
     if (barred !== undefined) return refused(barred.reason, index, barred.detail);
     const notices: Notice[] = [];
-    const context = {
-      ...this.#contextOf({ index, timeMs }, notices, false),
-      player: playerId(command.player),
-      ...lendSanctions(this.#o.sanctions),
+    const hasTrial = hasTimeLimit(command);
+    const apply = (): ReturnType<Command['apply']> => {
+      // A trial may have left pushes, or changed the arguments.
+      notices.length = 0;
+      noteCall(command.call, command.player, args, call.args);
+      return call.apply(part.view, hasTrial ? argsOf(call.args, command.args) : args, {
+        ...this.#contextOf({ index, timeMs }, notices, false),
+        player: playerId(command.player),
+        ...lendSanctions(this.#o.sanctions),
+      });
     };
     try {
+      if (hasTrial) this.#run(command, timeMs, () => tryCommand(command, apply));
       const reply = this.#change(part, () => {
-        const decision = this.#run(command, timeMs, () => {
-          noteCall(command.call, command.player, args, call.args);
-          return call.apply(part.view, args, context);
-        });
+        const decision = this.#run(command, timeMs, apply);
         return { isDone: decision.kind === 'done', value: sendable(replyOf(found, decision, index), this.#o.here) };
       });
       return { reply, notices };

@@ -2,6 +2,7 @@
 //
 // A gateway marks such a query (`services/calls/route.ts`), or the CRDT store does. Each limited run starts a thread, so a
 // mark covers one player until the answer. Once a query has hung, it's limited for all, because a stored row may be the cause.
+// A convergent command counts as a query up to its first change (`world/convergent/command-trial.ts`).
 import { type LimitQuery, type QueryCaller, type QueryRunner, useQueryRunner } from '../../../base/query-runner.ts';
 import { undoOutput } from '../../../base/rule-output.ts';
 import type { Clock } from '../../../runtime/ports.ts';
@@ -62,9 +63,14 @@ class QueryLimit implements QueryRunner {
     };
   }
 
+  isLimited({ call, player }: QueryCaller): boolean {
+    const limited = this.#calls.get(call);
+    return limited !== undefined && (limited.hung.size > 0 || limited.marks.has(player));
+  }
+
   run<Result>({ call, player }: QueryCaller, read: () => Result): Result {
     const limited = this.#calls.get(call);
-    if (limited === undefined || (limited.hung.size === 0 && !limited.marks.has(player))) return read();
+    if (limited === undefined || !this.isLimited({ call, player })) return read();
     const { hung } = limited;
     const nowMs = this.#clock.monotonicMs();
     for (const [each, refusedUntilMs] of hung) if (nowMs >= refusedUntilMs) hung.delete(each);
