@@ -56,6 +56,7 @@ import { holdersOf, wasChanged } from './topology/growth.ts';
 import { surroundingsOf } from './topology/surroundings.ts';
 import { type RegionPlan, regionNodesOf, type Topology } from './topology/topology.ts';
 import { RouteLessons } from './events/route-lessons.ts';
+import { isWorldRevised } from './releases.ts';
 
 const appearsAt = callOf<{ readonly place: Place }, Place | null>(spawns, 'appearsAt');
 
@@ -316,7 +317,7 @@ export class RegionCopies {
     const opening = this.#openings.get(number) ?? new Opening();
     this.#openings.set(number, opening);
     const rules = openRules(setting, plan, opening);
-    const write = this.#auditLogs.get(name) ?? ports.openBooks?.(name);
+    const write = this.#auditLogs.get(name) ?? ports.openBooks?.(name, () => isWorldRevised(setting));
     this.#auditLogs.set(name, write);
     const storage = ports.openCopy(name);
     const held = write && new HeldLines(write, storage.disk);

@@ -16,6 +16,7 @@ import { openRules } from '../open-rules.ts';
 import { Opening } from '../opening.ts';
 import { surroundingsOf } from '../topology/surroundings.ts';
 import type { GroupPlan } from '../topology/topology.ts';
+import { isWorldRevised } from '../releases.ts';
 
 export interface GroupOpenerOptions {
   readonly groupLoop: GroupLoop;
@@ -81,7 +82,7 @@ export class GroupOpener {
   #hold(plan: GroupPlan): Held {
     const opening = new Opening();
     const rules = openRules(this.#setting, plan, opening);
-    const write = this.#setting.ports.openBooks?.(plan.name);
+    const write = this.#setting.ports.openBooks?.(plan.name, () => isWorldRevised(this.#setting));
     opening.atClose(() => write?.close?.());
     this.#held.set(plan.number, { rules, write, opening });
     return { rules, write, opening };

@@ -6,6 +6,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError, readable } from '../../base/errors.ts';
 import { writeJson } from '../json-bytes.ts';
 import { isListOf, isObject, isTooDeep, parsedJson } from '../json-checks.ts';
+import { checkedBodyAt, endOfLine, LENGTH_BYTES, reserveChecksum, setChecksum } from './audit-checksums.ts';
 
 /**
  * Player 0 is the mint: from it things come into the world, to it they go out. `isLocked`: it stands in an offer, a
@@ -74,7 +75,6 @@ export function markOf(call: typeof COVERED | typeof RESUMED, order: number, atM
   return { order, atMs, call, player: 0, commandId: '', moves: [] };
 }
 
-const LENGTH_BYTES = 4;
 const LOCKED = 1;
 const GOLD = 2;
 /** Only worlds with a catalogue move stacks, and no release before 0.2.0 runs those. */
@@ -82,18 +82,20 @@ const STACK = 4;
 /** No item has this number: what bears it are the facts of the line, or locked its shares, where others have their kind. */
 const NO_ITEM = 0;
 
-/** Behind its length. */
+/** Returns the line behind its length, without a checksum. */
 export function encodeLine(line: AuditLine): Uint8Array {
   const writer = new ByteWriter(128);
   writeLine(writer, line);
   return writer.finish();
 }
 
-/** Appends the bytes of `encodeLine` to the writer. */
-export function writeLine(writer: ByteWriter, line: AuditLine): void {
+/** Appends the bytes of `encodeLine` to the writer, or the same line with a checksum. */
+export function writeLine(writer: ByteWriter, line: AuditLine, hasChecksum: boolean = false): void {
   const { moves, shares, facts } = line;
   const start = writer.length;
-  writer.u32(0).varint(line.order).varint(line.atMs).text(line.call).varint(line.player).text(line.commandId);
+  writer.u32(0);
+  if (hasChecksum) reserveChecksum(writer);
+  writer.varint(line.order).varint(line.atMs).text(line.call).varint(line.player).text(line.commandId);
   // Versions that don't know shares and facts read them as items that nobody asks for.
   const hasShares = shares !== undefined && shares.length > 0;
   const hasFacts = facts !== undefined && facts.length > 0;
@@ -110,6 +112,7 @@ export function writeLine(writer: ByteWriter, line: AuditLine): void {
   if (hasShares) writeJson(writer.u8(LOCKED).varint(0).varint(0).varint(NO_ITEM), shares);
   if (hasFacts) writeJson(writer.u8(0).varint(0).varint(0).varint(NO_ITEM), facts);
   writer.patchU32(start, writer.length - start - LENGTH_BYTES);
+  if (hasChecksum) setChecksum(writer.view(), start);
 }
 
 /**
@@ -117,18 +120,13 @@ export function writeLine(writer: ByteWriter, line: AuditLine): void {
  * `InvalidInputError` for bytes that `encodeLine` did not make.
  */
 export function* decodeLines(bytes: Uint8Array, beyond: number = -1): Generator<AuditLine, void> {
-  const reader = new ByteReader(bytes);
-  while (reader.remaining >= LENGTH_BYTES) {
-    const length = reader.u32();
-    if (reader.remaining < length) return;
-    const after = reader.remaining - length;
+  for (let start = 0, end = endOfLine(bytes, 0); end !== undefined; start = end, end = endOfLine(bytes, end)) {
+    const reader = new ByteReader(bytes, checkedBodyAt(bytes, start, end), end);
     const order = reader.varint();
-    if (order <= beyond && reader.remaining >= after) {
-      reader.rawView(reader.remaining - after);
-      continue;
-    }
-    yield readLine(reader, order);
-    if (reader.remaining !== after) throw new InvalidInputError(`a line of the books is not ${length} bytes`);
+    if (order <= beyond) continue;
+    const line = readLine(reader, order);
+    if (reader.remaining > 0) throw new InvalidInputError('an audit line is shorter than its length');
+    yield line;
   }
 }
 
@@ -140,12 +138,9 @@ export interface LineHead extends Pick<AuditLine, 'order' | 'atMs' | 'call'> {
 
 /** Reads only the start of each whole line. */
 export function* lineHeads(bytes: Uint8Array): Generator<LineHead, void> {
-  for (let start = 0; bytes.length - start >= LENGTH_BYTES;) {
-    const reader = new ByteReader(bytes, start);
-    const end = start + LENGTH_BYTES + reader.u32();
-    if (end > bytes.length) return;
+  for (let start = 0, end = endOfLine(bytes, 0); end !== undefined; start = end, end = endOfLine(bytes, end)) {
+    const reader = new ByteReader(bytes, checkedBodyAt(bytes, start, end), end);
     yield { start, end, order: reader.varint(), atMs: reader.varint(), call: reader.text() };
-    start = end;
   }
 }
 
@@ -161,13 +156,11 @@ export function beforeZeros(bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** Where the last whole line ends, and its place in the log: 0 and 0 where there is none. Reads no other line. */
+/** Where the last whole line ends, and its place in the log: 0 and 0 where there is none. It only checks the others. */
 export function endOfLines(bytes: Uint8Array): { readonly bytes: number; readonly order: number } {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let [last, end] = [0, 0];
-  while (bytes.length - end >= LENGTH_BYTES) {
-    const next = end + LENGTH_BYTES + view.getUint32(end, true);
-    if (next > bytes.length) break;
+  for (let next = endOfLine(bytes, 0); next !== undefined; next = endOfLine(bytes, end)) {
+    checkedBodyAt(bytes, end, next);
     [last, end] = [end, next];
   }
   const [line] = decodeLines(bytes.subarray(last, end));

@@ -12,10 +12,12 @@ import { auditFileOf, readAuditLog, trimAuditLog } from '../../../src/adapters/n
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { missingHistory } from '../../../src/host/audit/missing-history.ts';
 import { HistoryExchange } from '../../../src/services/history/history-exchange.ts';
-import { type AuditLine, COVERED, encodeLine, markOf, RESUMED } from '../../../src/wire/staff/audit-log.ts';
+import { type AuditLine, COVERED, decodeLines, encodeLine, markOf, RESUMED, writeLine } from '../../../src/wire/staff/audit-log.ts';
 import { ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
 import { EDIT_ROWS, ERASED } from '../../../src/wire/personal.ts';
 import { LOOKS } from '../../../src/wire/staff/staff-records.ts';
+import { ByteWriter } from '../../../src/base/bytes.ts';
+import { InvalidInputError } from '../../../src/base/errors.ts';
 
 const LOG = 'economy';
 const gap = (order: number): AuditLine => markOf(RESUMED, order, order);
@@ -25,6 +27,12 @@ const line = (order: number, why = 'a secret'): AuditLine => ({
   facts: [{ of: LOOKS, key: order, row: { player: 7, why } }],
 });
 
+function withChecksum(each: AuditLine): Uint8Array {
+  const writer = new ByteWriter();
+  writeLine(writer, each, true);
+  return writer.finish();
+}
+
 function bench(t: TestContext) {
   const served = new Map<string, (body: Uint8Array, from: NodeId) => Promise<Uint8Array>>();
   const network = { repliesLeft: Infinity };
@@ -33,7 +41,7 @@ function bench(t: TestContext) {
     const [id, folder] = [nodeId(served.size + 1), mkdtempSync(join(tmpdir(), 'bm-history-'))];
     t.after(() => rmSync(folder, { recursive: true }));
     for (const list of lists)
-      writeFileSync(auditFileOf(folder, LOG, list[0]?.order ?? 99), Buffer.concat(list.map(encodeLine)));
+      writeFileSync(auditFileOf(folder, LOG, list[0]?.order ?? 99), Buffer.concat(list.map(withChecksum)));
     const files = new AuditHistoryFiles(folder);
     const exchange = new HistoryExchange({
       files,
@@ -183,4 +191,40 @@ test("a region's restore leaves no gap, and hides none at a copy that was behind
     copies.map((copy) => copy.missing() === ''),
     [false, true],
   );
+});
+
+test('readers notice each changed bit, and take no torn write for damage', () => {
+  const lines = [line(1), line(128)];
+  const bytes = Uint8Array.from(Buffer.concat(lines.map(withChecksum)));
+  for (const [at, byte] of bytes.entries()) {
+    for (let bit = 1; bit < 256; bit *= 2)
+      assert.throws(() => [...decodeLines(bytes.with(at, byte ^ bit), 100)], InvalidInputError);
+    assert.deepEqual([...decodeLines(bytes.subarray(0, at))], at < withChecksum(line(1)).length ? [] : [line(1)]);
+  }
+});
+
+test('a node replaces an older file with a changed letter by the lines of another node', async (t) => {
+  const { node } = bench(t);
+  const lists = [[line(1, 'one'), line(3, 'three'), line(5, 'five')], [line(8)]];
+  for (const word of ['one', 'three', 'five']) {
+    const [whole, damaged] = [node(...lists), node(...lists)];
+    const file = auditFileOf(damaged.folder, LOG, 1);
+    writeFileSync(file, readFileSync(file, 'latin1').replace(word, word.toUpperCase()), 'latin1');
+    await assert.rejects(damaged.files.read(LOG, { after: 0, upTo: 8 }), /books-economy.* is damaged.*restart/);
+    await damaged.copyFrom(whole);
+    assert.deepEqual([damaged.lines().filter(({ call }) => call === 'who'), damaged.missing()], [lists.flat(), '']);
+  }
+});
+
+test('a node writes the lines of 0.2.0 until the upgrade is finished, and reads both kinds in one file', async (t) => {
+  const { files, folder, orders } = bench(t).node();
+  let isFinished = false;
+  const write = files.open(LOG, assert.ifError, () => isFinished);
+  write(line(128));
+  isFinished = true;
+  write(line(129));
+  write.close?.();
+  await files.extent(LOG);
+  const expected = Buffer.concat([encodeLine(line(128)), withChecksum(line(129))]);
+  assert.deepEqual([readFileSync(auditFileOf(folder, LOG, 128)), orders()], [expected, [128, 129]]);
 });

@@ -39,18 +39,24 @@ export class AuditHistoryFiles implements AuditHistory {
   readonly #index: AuditLogIndex;
   readonly #writers = new Map<string, OpenAuditLog>();
   readonly #offsets = new Map<string, number>();
+  readonly #reporters = new Map<string, (cause: unknown) => void>();
   #turn: Promise<unknown> = Promise.resolve();
   #changed = (): void => {};
 
   constructor(folder: string) {
     this.#folder = folder;
-    this.#index = new AuditLogIndex(folder);
+    this.#index = new AuditLogIndex(folder, (log, report) => {
+      this.#offsets.clear();
+      this.#reporters.get(log)?.(report);
+      this.#changed();
+    });
   }
 
   /** Opens a log for its own node's lines. */
-  open(log: string, failed: (cause: unknown) => void): AuditLogWriter {
+  open(log: string, failed: (cause: unknown) => void, hasChecksums?: () => boolean): AuditLogWriter {
+    this.#reporters.set(log, failed);
     const opened = (): OpenAuditLog => {
-      const writer = this.#writers.get(log) ?? openAuditLog(this.#folder, log, failed);
+      const writer = this.#writers.get(log) ?? openAuditLog(this.#folder, log, failed, hasChecksums);
       this.#writers.set(log, writer);
       return writer;
     };

@@ -45,9 +45,9 @@ export class AuditLogAppender {
   }
 
   /** Returns the size of the line in bytes. */
-  append(line: AuditLine): number {
+  append(line: AuditLine, hasChecksum: boolean): number {
     const before = this.#gathered.length;
-    writeLine(this.#gathered, line);
+    writeLine(this.#gathered, line, hasChecksum);
     const after = this.#gathered.length;
     if (after >= WRITTEN_AT_ONCE) this.#write();
     else this.#timer ??= setTimeout(this.#write, WAIT_MS_MAX).unref();

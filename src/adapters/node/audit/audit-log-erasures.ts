@@ -5,15 +5,16 @@
 // Invariant: a file is replaced whole or not at all, and a second pass changes nothing.
 import { existsSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeLines, type Fact } from '../../../wire/staff/audit-log.ts';
+import { decodeLines, type Fact, lineHeads } from '../../../wire/staff/audit-log.ts';
 import { EDIT_ROWS, ERASED, type WrittenColumns } from '../../../wire/personal.ts';
 import { blankedIn, isAbout } from '../../../wire/personal-marks.ts';
 import { blankedRecord } from '../../../wire/staff/staff-records.ts';
 import { type FullAuditFile, fullAuditFilesIn, isTrimMark, recordsErasure } from './audit-log-file.ts';
 import { publishFile } from '../files/publish.ts';
+import { setChecksum } from '../../../wire/staff/audit-checksums.ts';
+import { withFileName } from './damaged-audit-file.ts';
 
 const FORGOTTEN_FILE = 'forgotten.json';
-const LENGTH_BYTES = 4;
 const SPACE = 32;
 const GUILDS = 'guilds';
 
@@ -73,7 +74,7 @@ export function* forgetErased(folder: string): Generator<string, void> {
     const fresh = files.filter((file) => file.from > from);
     const erased = erasedIn(fresh, new Set(players));
     if (erased.players.size > 0)
-      for (const { file, writtenAtMs } of files) if (rewrite(file, writtenAtMs, erased)) yield file;
+      for (const { file, writtenAtMs } of files) if (naming(file, () => rewrite(file, writtenAtMs, erased))) yield file;
     const last = files.at(-1)?.from ?? from;
     if (fresh.length > 0)
       publishFile(join(folder, FORGOTTEN_FILE), [
@@ -82,6 +83,14 @@ export function* forgetErased(folder: string): Generator<string, void> {
           [log]: { from: last, players: [...players, ...erased.players], files: files.map(stampOf) },
         }),
       ]);
+  }
+}
+
+function naming<Result>(file: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (cause) {
+    throw withFileName(cause, file);
   }
 }
 
@@ -97,8 +106,8 @@ function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>): 
   for (const { file } of files) {
     const bytes = readFileSync(file);
     if (!recordsErasure(bytes)) continue;
-    for (const { call, facts = [] } of decodeLines(bytes)) {
-      if (call !== EDIT_ROWS) continue;
+    const edits = naming(file, () => [...decodeLines(bytes).filter(({ call }) => call === EDIT_ROWS)]);
+    for (const { facts = [] } of edits) {
       for (const { of, key, row } of facts) {
         if (of === GUILDS && row?.['name'] === `#${key}`) things.add(`${of} ${key}`);
         if (of !== ERASED || known.has(Number(key))) continue;
@@ -118,12 +127,7 @@ function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>): 
 function rewrite(file: string, writtenAtMs: number, erased: Erased): boolean {
   const bytes = readFileSync(file);
   let isChanged = false;
-  for (let at = 0; at + LENGTH_BYTES <= bytes.length;) {
-    const end = at + LENGTH_BYTES + bytes.readUInt32LE(at);
-    if (end > bytes.length) break;
-    if (blankLine(bytes.subarray(at, end), erased)) isChanged = true;
-    at = end;
-  }
+  for (const { start, end } of lineHeads(bytes)) if (blankLine(bytes.subarray(start, end), erased)) isChanged = true;
   // An operator may have removed it meanwhile.
   if (!isChanged || !existsSync(file)) return false;
   publishFile(file, [bytes]);
@@ -144,6 +148,7 @@ function blankLine(bytes: Buffer, erased: Erased): boolean {
   const after = Buffer.from(JSON.stringify(facts.map((fact) => blankFact(fact, erased))));
   if (after.equals(before) || after.length > before.length || !bytes.subarray(start, end).equals(before)) return false;
   bytes.fill(SPACE, start).set(after, start);
+  setChecksum(bytes);
   return true;
 }
 

@@ -15,7 +15,8 @@ import {
   truncateSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { InvalidInputError } from '../../../base/errors.ts';
+import { ByteWriter } from '../../../base/bytes.ts';
+import { InvalidInputError, readable } from '../../../base/errors.ts';
 import {
   type AuditLine,
   type AuditLogWriter,
@@ -29,10 +30,11 @@ import {
   markOf,
   RESUMED,
   TRIMMED,
+  writeLine,
 } from '../../../wire/staff/audit-log.ts';
 import { ERASED } from '../../../wire/personal.ts';
 import { AuditLogAppender } from './audit-log-appender.ts';
-import { cutDamagedFile } from './damaged-audit-file.ts';
+import { cutDamagedFile, withFileName } from './damaged-audit-file.ts';
 import { publishFile } from '../files/publish.ts';
 
 const MARK_BYTES_MAX = 256;
@@ -68,7 +70,7 @@ export function auditFilesOf(folder: string, log: string): readonly Pick<FullAud
 }
 
 /** Writes lines in the order of the log; one that is there already is left out. `failed`: some may be missing. */
-export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void): OpenAuditLog {
+export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void, hasChecksums: () => boolean = () => true): OpenAuditLog {
   let { last, file, bytes, endsAtMs } = recoverDespiteDamage(folder, group, failed);
   let out: AuditLogAppender | undefined;
   let closed: Promise<unknown> = Promise.resolve();
@@ -86,7 +88,9 @@ export function openAuditLog(folder: string, group: string, failed: (cause: unkn
       close();
       file = undefined;
       // Without this mark, later lines would hide the gap. So a failure here ends the node.
-      return publishFile(auditFileOf(folder, group, line.order), [encodeLine(written)]);
+      const mark = new ByteWriter();
+      writeLine(mark, written, hasChecksums());
+      return publishFile(auditFileOf(folder, group, line.order), [mark.finish()]);
     }
     const isFull = bytes > FILE_BYTES_MAX || line.atMs >= endsAtMs;
     if (out === undefined || isFull) {
@@ -97,7 +101,7 @@ export function openAuditLog(folder: string, group: string, failed: (cause: unkn
       close();
       out = new AuditLogAppender(file, failed);
     }
-    bytes += out.append(written);
+    bytes += out.append(written, hasChecksums());
     // A checkpoint begins, and after it no replay brings these lines back.
     if (line.call === COVERED) out.sync();
     if (endsAtMs === Infinity && line.facts?.some(isErasure) === true) endsAtMs = line.atMs + ERASED_MS;
@@ -160,8 +164,7 @@ function recoverDespiteDamage(folder: string, group: string, failed: (cause: unk
   } catch (cause) {
     const newest = auditFilesOf(folder, group).at(-1);
     if (!(cause instanceof InvalidInputError) || newest === undefined) throw cause;
-    const copy = cutDamagedFile(newest.file, newest.from);
-    failed(`An audit file has an unreadable line. The node asks others for the rest. ${copy} keeps the damaged bytes.`);
+    failed(cutDamagedFile(newest.file, newest.from));
     return recoverAuditEnd(folder, group);
   }
 }
@@ -284,6 +287,8 @@ export function readWhole(path: string, offset: number): Uint8Array {
       const end = endOfLines(bytes.subarray(0, read)).bytes;
       if (end > 0 || offset + want >= size) return bytes.subarray(0, end);
     }
+  } catch (cause) {
+    throw withFileName(cause, path);
   } finally {
     closeSync(descriptor);
   }
@@ -403,7 +408,8 @@ function remove(folder: string, files: readonly FullAuditFile[]): void {
   const bytes = unlessRemoved(() => readFileSync(last.file));
   if (bytes === undefined) return;
   const mark = auditFileOf(folder, last.log, last.upTo);
-  const [end] = lastLineOf(bytes);
+  // Damage must not keep a file from going.
+  const [end] = readable(bytes, (all) => [...lastLineOf(all)]) ?? [];
   publishFile(mark, [encodeLine(trimMarkAt(last.upTo, end?.atMs ?? 0))]);
   for (const { file } of files.toReversed()) if (file !== mark) rmSync(file, { force: true });
 }
@@ -439,7 +445,7 @@ export function trimmedLogsIn(folder: string): readonly string[] {
 export function isTrimMark(file: string): boolean {
   if (sizeOf(file) > MARK_BYTES_MAX) return false;
   const bytes = unlessRemoved(() => readFileSync(file)) ?? new Uint8Array();
-  return [...decodeLines(bytes)].some(({ commandId }) => commandId === TRIMMED);
+  return (readable(bytes, (all) => [...decodeLines(all)]) ?? []).some(({ commandId }) => commandId === TRIMMED);
 }
 
 function lastLineOf(bytes: Uint8Array): Generator<{ readonly atMs: number }> {

@@ -5,12 +5,14 @@
 import { existsSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { type LineHead, lineHeads, RESUMED } from '../../../wire/staff/audit-log.ts';
+import { encodeLine, type LineHead, lineHeads, markOf, RESUMED } from '../../../wire/staff/audit-log.ts';
 import type { AuditExtent, AuditGap } from '../../../wire/staff/audit-spans.ts';
 import { auditFileOf, auditFilesOf, isTrimMark, type OpenAuditLog, readWhole, sizeOf } from './audit-log-file.ts';
 import { readPiece } from '../files/backup-files.ts';
 import { publishJson, readJson } from '../files/process-files.ts';
 import { publishFile } from '../files/publish.ts';
+import { InvalidInputError } from '../../../base/errors.ts';
+import { cutDamagedFile } from './damaged-audit-file.ts';
 
 const INDEX_FILE = 'books.json';
 /** A smaller file is read again each time. */
@@ -27,11 +29,14 @@ export class AuditLogIndex {
   readonly #folder: string;
   /** The size and the last position of each large file without a mark, by name. */
   readonly #known: Map<string, readonly [number, number]>;
+  readonly #wasCut: (log: string, report: string) => void;
   #isChanged = false;
 
-  constructor(folder: string) {
+  /** `wasCut` hears of each damaged file that has become a gap. */
+  constructor(folder: string, wasCut: (log: string, report: string) => void) {
     const saved = readJson(folder, INDEX_FILE);
     this.#folder = folder;
+    this.#wasCut = wasCut;
     this.#known = new Map(saved.kind === 'json' ? Object.entries(saved.value ?? {}) : []);
   }
 
@@ -41,8 +46,10 @@ export class AuditLogIndex {
     await writer?.written();
     const gaps: AuditGap[] = [];
     let end = 0;
-    for (const { file } of files) {
-      const { last, firsts } = file === open?.file ? { last: open.last, firsts: [] } : await this.#scan(file);
+    for (const { file, from } of files) {
+      const scan = file === open?.file ? { last: open.last, firsts: [] } : await this.#scanOrCut(log, file, from);
+      if (scan === undefined) return this.extent(log, writer);
+      const { last, firsts } = scan;
       const isMark = firsts[0]?.call === RESUMED;
       if (firsts.length > 1 || (isMark && file !== auditFileOf(this.#folder, log, last))) {
         this.#split(log, file, firsts);
@@ -53,6 +60,21 @@ export class AuditLogIndex {
     }
     if (this.#isChanged) this.#save();
     return { end, gaps };
+  }
+
+  /** Returns `undefined` if the file was damaged, and a gap now stands for its rest. */
+  async #scanOrCut(log: string, file: string, from: number): Promise<Scan | undefined> {
+    try {
+      return await this.#scan(file);
+    } catch (cause) {
+      const next = auditFilesOf(this.#folder, log).find((each) => each.from > from);
+      if (!(cause instanceof InvalidInputError) || next === undefined) throw cause;
+      const mark = markOf(RESUMED, next.from - 1, Math.floor(statSync(file).mtimeMs));
+      // The mark comes first, so that no crash hides the gap.
+      if (mark.order > from) publishFile(auditFileOf(this.#folder, log, mark.order), [encodeLine(mark)]);
+      this.#wasCut(log, cutDamagedFile(file, from));
+      return undefined;
+    }
   }
 
   async #scan(file: string): Promise<Scan> {

@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import { type AuditLine, decodeLines, encodeLine } from '../../../wire/staff/audit-log.ts';
 import { type AuditFile, sizeOf, trimMarkAt, wasRemoved } from './audit-log-file.ts';
+import { withFileName } from './damaged-audit-file.ts';
 
 /** A page takes a few milliseconds. */
 const PAGE_LINES = 1_000;
@@ -20,12 +21,16 @@ export function newestFiles(files: readonly AuditFile[], bytes: number): readonl
 export async function* auditPages(files: readonly AuditFile[]): AsyncGenerator<readonly AuditLine[]> {
   for (const file of files) {
     let page: AuditLine[] = [];
+    try {
     for (const line of decodeLines(await bytesOf(file), file.place)) {
       if (page.push(line) < PAGE_LINES) continue;
       yield page;
       page = [];
       await setImmediate();
     }
+    } catch (cause) {
+ throw withFileName(cause, file.file);
+}
     yield page;
   }
 }
