@@ -409,7 +409,11 @@ function foldersOf(
     openStorage: () => openStorage({ folder, world, logger }, plan),
     openCopy: (region) => openCopy({ folder, world, logger }, region),
     openBooks: (group, hasChecksums) =>
-      history.open(group, (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) }), hasChecksums),
+      history.open(
+        group,
+        (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) }),
+        hasChecksums,
+      ),
     openOutcomes: () => openFolder(join(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
     keepFailedCall: openFailedCalls(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),
     openStore: () => openCopyFolder(join(folder, STORE_NAME), STORE_NAME, { world, logger }),

@@ -106,7 +106,10 @@ export class LogScopes implements ScopeOwner {
       if (feature.facts === undefined) continue;
       // Nearly every entry passes here with tables or the ledger, which need no guard.
       const isOurs = duties.factsSteps === undefined;
-      this.facts = joined(this.facts, isOurs ? feature.facts(state) : takeFacts(duties.part, failed, duties.factsSteps));
+      this.facts = joined(
+        this.facts,
+        isOurs ? feature.facts(state) : takeFacts(duties.part, failed, duties.factsSteps),
+      );
       if (!isOurs) duties.factsSteps = STEPS_MAX;
     }
     this.#listedCount = 0;

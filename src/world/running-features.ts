@@ -287,7 +287,9 @@ export class RunningFeatures {
       const own = isHandWritten(feature) ? reader.rawView(length) : undefined;
       const state = yield* own === undefined
         ? stateIn(reader, length, { feature, states })
-        : loadedByHand(feature, rules, length, (code) => stateIn(new ByteReader(own), length, { feature: code, states }));
+        : loadedByHand(feature, rules, length, (code) =>
+            stateIn(new ByteReader(own), length, { feature: code, states }),
+          );
       states.set(featureVersion.name, state);
       const part: RunningFeature = { feature, featureVersion, since, state };
       parts.push(part);

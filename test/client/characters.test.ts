@@ -7,6 +7,7 @@ import { world } from '../../src/index.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { plainSecrets, TinyWorld } from '../support/tiny-world.ts';
+import { readToken } from '../../src/services/gateway/token.ts';
 
 const ANN = { name: 'ann', password: 'correct horse' };
 const FILE = world({}, { stock: [], characters: 3, newPlayers: { gold: 10 } });
@@ -82,6 +83,18 @@ test("a new password ends a character's stored session at once, and the account'
   await me.names.claim({ name: 'After' }).orThrow();
 });
 
+test("a character's session ends with its account's", async (t) => {
+  const tiny = new TinyWorld(plainSecrets(), FILE);
+  const account = await entranceTo(tiny).enter(ANN);
+  t.after(() => account.session.close());
+  tiny.clock.advance(2_000);
+  const { characters } = account.account;
+  const me = await characters.play(await characters.create().orThrow()).orThrow();
+  t.after(() => me.session.close());
+  const [own, first] = [me, account].map(({ session }) => readToken(tiny.secrets, session.stored?.token ?? ''));
+  assert.equal(own?.expiresAtMs, first?.expiresAtMs ?? assert.fail());
+});
+
 test('a world without the option says how to get characters', async (t) => {
   const me = await entranceTo(new TinyWorld()).enter();
   t.after(() => me.session.close());
@@ -97,7 +110,6 @@ test('a character outlasts a failover and its session, until a ban or a sign-out
   const second = await characters.create().orThrow();
   const me = await characters.play(second).orThrow();
   await game.heal();
-  assert.equal(me.session.stored?.expiresAtMs, ann.session.stored?.expiresAtMs ?? assert.fail(), 'both end together');
   assert.equal(reasonOf(await ben.account.characters.play(second)), 'no-such-character');
   await game.pass('25 h');
   const gift = { to: ben.session.player, gold: 1, items: [] };

@@ -107,7 +107,7 @@ export class CountedWorld {
   }
 
   async count(work: () => Promise<unknown>): Promise<Counts> {
-    useQueryRunner({
+    useQueryRunner({ isLimited: () => false,
       run: (_query, read) => {
         this.#io.queryRuns += 1;
         return read();

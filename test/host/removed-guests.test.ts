@@ -80,7 +80,8 @@ test('a guest who gets gold or a row during their removal keeps everything, also
     world.auth.restart();
     assert.deepEqual(await sweep(), { guests: 0, kept: 2 });
     world.auth.timeMs += 30 * DAY_MS;
-    const kindsOf = (guest: number) => `${world.comeBack(guest).kind} ${world.economy.query(guest, 'holdings.mine').kind}`;
+    const kindsOf = (guest: number) =>
+      `${world.comeBack(guest).kind} ${world.economy.query(guest, 'holdings.mine').kind}`;
     assert.deepEqual([1, 2, 3].map(kindsOf), ['done done', 'done done', 'rejected rejected']);
     assert.equal(world.guest(), 5);
   }

@@ -123,7 +123,12 @@ test('an unrevised log removes a guest for good, as 0.2.0 did', () => {
   const { auth } = world;
   const founding = auth.features.map((each) => versionOfFeature(each));
   auth.machine = createVersionedMachine(
-    { founding, wanted: founding, foundingRevision: 0, find: ({ name }) => auth.features.find((each) => each.name === name) },
+    {
+      founding,
+      wanted: founding,
+      foundingRevision: 0,
+      find: ({ name }) => auth.features.find((each) => each.name === name),
+    },
     { number: 1, name: 'auth', otherRegions: [], homeOf: () => undefined },
   ).machine;
   const guests = [world.guest()];

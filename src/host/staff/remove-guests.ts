@@ -12,7 +12,8 @@ import { wholeWorldIn } from './erasures.ts';
 import { printResult } from '../lines.ts';
 
 const BRING_BACK = 'idle-guests.bringBack';
-const AFTER_UPGRADE = 'Some removed guests have goods or a row. Finish the upgrade, then run this command again to list them.';
+const AFTER_UPGRADE =
+  'Some removed guests have goods or a row. Finish the upgrade, then run this command again to list them.';
 
 export interface GuestRemoval {
   /** The minimum number of days since a guest's only visit. */

@@ -24,7 +24,7 @@ export interface AccountLogOptions extends RewindGuardOptions {
   readonly region: string;
   readonly shards?: Pick<KnownShards, 'calls'> | undefined;
   /** Gateways of 0.2.0 can't read the token of a shortened session. */
-  isUpgraded(): boolean;
+  isUpgraded?(): boolean;
 }
 
 /** Finds out who a player is at another service, such as Google or Steam. */
@@ -79,10 +79,14 @@ export class AccountLog {
   }
 
   /** The session ends at `latestEndMs`, if that comes before its usual end. */
-  async withToken(opened: Outcome<Opened>, isRemembered = false, latestEndMs: number = Infinity): Promise<Outcome<LoggedIn>> {
+  async withToken(
+    opened: Outcome<Opened>,
+    isRemembered = false,
+    latestEndMs: number = Infinity,
+  ): Promise<Outcome<LoggedIn>> {
     if (opened.kind !== 'done') return opened;
     const { player, session, expiresAtMs: usualEndMs, isGuest = false } = opened.value;
-    const expiresAtMs = this.#o.isUpgraded() ? Math.min(usualEndMs, latestEndMs) : usualEndMs;
+    const expiresAtMs = this.#o.isUpgraded?.() === false ? usualEndMs : Math.min(usualEndMs, latestEndMs);
     if (isBoundSession(session)) this.tellEconomy(opened);
     // The world may accept a loss while the shard is looked up.
     const secrets = signingAfter(this.#o.secrets, this.guard.rewind?.id);

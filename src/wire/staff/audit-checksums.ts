@@ -30,7 +30,10 @@ export function endOfLine(bytes: Uint8Array, start: number): number | undefined 
   if (end <= bytes.length) return end;
   // A torn write leaves no sound line from here on.
   for (let at = start; at + BODY_AT < bytes.length; at++) {
-    if (signBytesAt(bytes, at) === SIGN.length && isSound(bytes, at, at === start ? bytes.length : claimedEnd(bytes, at)))
+    if (
+      signBytesAt(bytes, at) === SIGN.length &&
+      isSound(bytes, at, at === start ? bytes.length : claimedEnd(bytes, at))
+    )
       throw new InvalidInputError('an audit line has a damaged length');
   }
   return undefined;

@@ -133,7 +133,14 @@ test('searches and corrections keep to what staff may see and do', async (t) => 
     );
     assert.ok(tables.includes('mail.letters'));
     for (const table of tables) assert.partialDeepStrictEqual(await find(table, []), { code: 0, err: '' });
-    for (const table of ['accounts.accounts', 'proofs.devices', 'holdings.items', 'friends.friends', 'chat', 'chat.messages'])
+    for (const table of [
+      'accounts.accounts',
+      'proofs.devices',
+      'holdings.items',
+      'friends.friends',
+      'chat',
+      'chat.messages',
+    ])
       assert.match((await find(table, [], { hidden: true })).err, /no tables that staff can search.*bluemarble who/);
   });
 

@@ -11,7 +11,8 @@ test('a restore keeps a shortened session only if it opened before the backup', 
   const rewind = { id: 'monday', kept: { signedFor: null, fromMs: 0, toMs: 2_000 } } as Rewind;
   for (const kind of [{}, { shard: 4 }, { isGuest: true }, { isHome: true }]) {
     const facts = { player: 2, session: 9, expiresAtMs: 1_000 + SESSION_OPEN_MS, ...kind };
-    const read = (shorterByMs: number) => readTokenSince(secrets, issueToken(secrets, { ...facts, shorterByMs }), rewind);
+    const read = (shorterByMs: number) =>
+      readTokenSince(secrets, issueToken(secrets, { ...facts, shorterByMs }), rewind);
     assert.partialDeepStrictEqual(read(1_000), facts);
     assert.equal(read(1_001), undefined);
   }

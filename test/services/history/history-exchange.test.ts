@@ -12,7 +12,15 @@ import { auditFileOf, readAuditLog, trimAuditLog } from '../../../src/adapters/n
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { missingHistory } from '../../../src/host/audit/missing-history.ts';
 import { HistoryExchange } from '../../../src/services/history/history-exchange.ts';
-import { type AuditLine, COVERED, decodeLines, encodeLine, markOf, RESUMED, writeLine } from '../../../src/wire/staff/audit-log.ts';
+import {
+  type AuditLine,
+  COVERED,
+  decodeLines,
+  encodeLine,
+  markOf,
+  RESUMED,
+  writeLine,
+} from '../../../src/wire/staff/audit-log.ts';
 import { ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
 import { EDIT_ROWS, ERASED } from '../../../src/wire/personal.ts';
 import { LOOKS } from '../../../src/wire/staff/staff-records.ts';

@@ -70,7 +70,12 @@ export function auditFilesOf(folder: string, log: string): readonly Pick<FullAud
 }
 
 /** Writes lines in the order of the log; one that is there already is left out. `failed`: some may be missing. */
-export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void, hasChecksums: () => boolean = () => true): OpenAuditLog {
+export function openAuditLog(
+  folder: string,
+  group: string,
+  failed: (cause: unknown) => void,
+  hasChecksums: () => boolean = () => true,
+): OpenAuditLog {
   let { last, file, bytes, endsAtMs } = recoverDespiteDamage(folder, group, failed);
   let out: AuditLogAppender | undefined;
   let closed: Promise<unknown> = Promise.resolve();

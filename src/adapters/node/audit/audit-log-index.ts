@@ -33,7 +33,7 @@ export class AuditLogIndex {
   #isChanged = false;
 
   /** `wasCut` hears of each damaged file that has become a gap. */
-  constructor(folder: string, wasCut: (log: string, report: string) => void) {
+  constructor(folder: string, wasCut: (log: string, report: string) => void = () => {}) {
     const saved = readJson(folder, INDEX_FILE);
     this.#folder = folder;
     this.#wasCut = wasCut;

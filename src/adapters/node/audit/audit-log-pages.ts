@@ -22,15 +22,15 @@ export async function* auditPages(files: readonly AuditFile[]): AsyncGenerator<r
   for (const file of files) {
     let page: AuditLine[] = [];
     try {
-    for (const line of decodeLines(await bytesOf(file), file.place)) {
-      if (page.push(line) < PAGE_LINES) continue;
-      yield page;
-      page = [];
-      await setImmediate();
-    }
+      for (const line of decodeLines(await bytesOf(file), file.place)) {
+        if (page.push(line) < PAGE_LINES) continue;
+        yield page;
+        page = [];
+        await setImmediate();
+      }
     } catch (cause) {
- throw withFileName(cause, file.file);
-}
+      throw withFileName(cause, file.file);
+    }
     yield page;
   }
 }
