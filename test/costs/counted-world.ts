@@ -107,7 +107,8 @@ export class CountedWorld {
   }
 
   async count(work: () => Promise<unknown>): Promise<Counts> {
-    useQueryRunner({ isLimited: () => false,
+    useQueryRunner({
+      isLimited: () => false,
       run: (_query, read) => {
         this.#io.queryRuns += 1;
         return read();
