@@ -29,6 +29,7 @@ import { HeldGroups } from './groups/held-groups.ts';
 import { readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { Witnesses } from './placement/witnesses.ts';
 import { handOverGroups } from './groups/hand-over-groups.ts';
+import { DoubtHolds } from './groups/doubt-holds.ts';
 
 const SEED_BYTES = 16;
 /** What a node says of players and regions that has neither. */
@@ -134,6 +135,7 @@ function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): 
   const witness = new Witnesses(setting, { groups, sender, route });
   setting.reconciler?.add(new GroupChanges(setting, groupLoop, route));
   setting.reconciler?.add(new HomeChanges(setting, held, route));
+  setting.reconciler?.add(new DoubtHolds(setting, held, route));
   setting.reconciler?.add(costRefunds(held, route));
   return { groupLoop, logged, auditor, held, route, forwarding, outboxes, requestServer, clusterJoin, witness };
 }

@@ -12,7 +12,7 @@ import { Opening } from './opening.ts';
 import { isWorldRevised } from './releases.ts';
 import { logRules } from './topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology/topology.ts';
-import { nearbyShards, shardsOf, siteOfShard, wantsHomes } from './topology/homes.ts';
+import { nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from './topology/homes.ts';
 
 /** What the troubles are about, before the log's name. */
 const RULES_OF = 'rules of ';
@@ -96,7 +96,10 @@ function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, 
 }
 
 /** A leader asks before each call, so `nearbyHomes` remembers its answer for each topology. */
-function engineGoals(setting: NodeSetting, log: number): Pick<FeatureRegistry, 'mayRevise' | 'nearbyHomes'> {
+function engineGoals(
+  setting: NodeSetting,
+  log: number,
+): Pick<FeatureRegistry, 'mayRevise' | 'nearbyHomes' | 'acceptedLoss'> {
   let known: Topology | undefined;
   let nearby: readonly number[] | undefined;
   const nearbyHomes = (): typeof nearby => {
@@ -106,8 +109,12 @@ function engineGoals(setting: NodeSetting, log: number): Pick<FeatureRegistry, '
     nearby = shard && nearbyShards(known, siteOfShard(known, shard));
     return nearby;
   };
+  const acceptedLoss = () => {
+    const { topology } = setting;
+    return topology.rewind?.cause === 'loss' ? { atMs: topology.rewind.atMs, shards: openHomes(topology) } : undefined;
+  };
   // No older node can read a topology with homes.
-  return { nearbyHomes, mayRevise: () => isWorldRevised(setting) || nearbyHomes() !== undefined };
+  return { nearbyHomes, acceptedLoss, mayRevise: () => isWorldRevised(setting) || nearbyHomes() !== undefined };
 }
 
 /** A gateway that starts now lacks the removed feature's calls, so players may be unable to take their goods out. */

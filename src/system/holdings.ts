@@ -46,6 +46,7 @@ import {
 import { type Holder, Ledger, type RoomRefusal, wireKind } from '../world/ledger/ledger.ts';
 import { collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
 import { ledgerRowsOf } from '../world/ledger/personal-rows.ts';
+import { isRevised } from '../world/revision.ts';
 
 /** In a world whose file has no options, every player starts with this gold and these items. */
 export const FIRST_GOLD = 1_000;
@@ -97,7 +98,8 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
       if (ledger.others?.fetch({ player, items: [item] }, consumeItem, request, context.origin) === true) return;
       bookedAs(context, 'crafting.start', request);
       const reason = consumptionRefusal(ledger, { player, item, kind });
-      if (reason === '') ledger.consume(item);
+      const claim = isRevised(context.here) ? nameOfJob(request, context) : undefined;
+      if (reason === '') ledger.consume(item, claim);
       answer(context, itemConsumed, { player, job, reason });
     }),
     taker(makeItem, (ledger: Ledger, request, context) => {
@@ -128,7 +130,10 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
     taker(lastWord, (ledger: Ledger, job, context) => {
       // Take the same route as earlier requests, so that this event can't overtake them.
       if (ledger.others?.fetch({ player: job.player }, lastWord, job, context.origin) === true) return;
-      answer(context, lastWordSaid, job);
+      // The region has lost this answer, and the player would lose their item with it.
+      if (job.state === 'claiming' && ledger.hasClaim(nameOfJob(job, context)))
+        answer(context, itemConsumed, { player: job.player, job: job.job, reason: '' });
+      else answer(context, lastWordSaid, job);
     }),
   ],
   create: () => new Ledger(),
@@ -144,6 +149,13 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
   facts: (ledger) => ledger.facts.take(),
   noteAll: (ledger) => ledger.noteAll(),
 });
+
+function nameOfJob(
+  { player, job }: { readonly player: number; readonly job: number },
+  { origin }: EventContext,
+): string {
+  return `${origin} ${player} ${job}`;
+}
 
 /** Answers an event of another log. */
 function answer<Args>({ emit, origin }: EventContext, event: EventShape<Args>, args: Args): void {

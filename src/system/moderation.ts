@@ -63,7 +63,7 @@ export const GUILD_KEPT_MS: number = 14 * DAY_MS;
 export const DELETED_GUILD_KEPT_MS: number = 7 * DAY_MS;
 /** The guilds' log normally has a tombstone by this time. */
 const SPREAD_MS = 60_000;
-const NOTE_MAX = 400;
+export const NOTE_MAX = 400;
 export const THE_PLAYER = 'the player';
 const LISTED_MAX = 100;
 /** Ended sessions aren't listed, because they're too common. */

@@ -68,6 +68,11 @@ export function isWrittenAlike(one: Schema<unknown>, other: Schema<unknown>): bo
   return !layout.includes(ANY) && layout === layoutOf(formOf(other));
 }
 
+/** Returns whether a schema's form says how its values are written. */
+export function isDescribed(schema: Pick<Schema<unknown>, 'form'>): boolean {
+  return isTextOfJson(schema) || !layoutOf(formOf(schema)).includes(ANY);
+}
+
 /** Whether its values travel as the text of their JSON, which every description reads. */
 export function isTextOfJson(schema: Pick<Schema<unknown>, 'form'>): boolean {
   const form = formOf(schema);

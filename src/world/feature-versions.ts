@@ -15,6 +15,7 @@ import type { LostValues } from './tables/renaming.ts';
 import type { Skip } from '../wire/status/hangs.ts';
 import { ISSUED_KEYS } from '../wire/staff/issued-keys.ts';
 import { HOMES, ROUTES } from '../wire/economy/homes.ts';
+import type { AcceptedLoss } from '../wire/economy/homes.ts';
 
 /** More than any log holds. */
 const FEATURES_MAX = 256;
@@ -104,6 +105,8 @@ export interface FeatureRegistry {
   atHome?(): Pick<FeatureRegistry, 'wanted' | 'coming'>;
   /** Returns the shards of the log's site, if the log is a shard whose leader must turn homes on. */
   nearbyHomes?(): readonly number[] | undefined;
+  /** Returns the world's last accepted loss, unless a restore has followed it. */
+  acceptedLoss?(): AcceptedLoss | undefined;
   /** `changed` is to be called when the world wants others while the log runs. */
   watch?(changed: () => void): void;
   /** Whether every node knows the wanted rules by now, so that a leader may change them; always when not said. */

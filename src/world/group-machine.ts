@@ -81,7 +81,7 @@ import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
 import { SkippedRules } from './skipped-rules.ts';
 import { HomeHolder } from './homes/home-holder.ts';
 import { withHomeHooks } from './homes/home-hooks.ts';
-import { checkHomesChange, homesOpening } from './homes/home-rules.ts';
+import { checkHomesChange, homesOpening, lossOpening } from './homes/home-rules.ts';
 import { bookedMs } from './homes/books.ts';
 import { HOLDINGS } from './homes/home-features.ts';
 import { needsSwitch, waitsForSwitch } from './homes/switching.ts';
@@ -326,6 +326,12 @@ class FeatureMachine implements StateMachine {
     return this.#wanted !== undefined && !this.#isRefused && this.#homes.isEmptyHome;
   }
 
+  /** A shard takes no other command before this one, because it may have lost entries. */
+  get #lossOpening(): Uint8Array | undefined {
+    const { hooks } = this.#homes;
+    return hooks && lossOpening(hooks.shard.state, this.#rules.acceptedLoss?.());
+  }
+
   #waitsForSwitch(request: Uint8Array): boolean {
     const { paused } = this.#homes;
     if (paused === undefined) return false;
@@ -335,6 +341,8 @@ class FeatureMachine implements StateMachine {
 
   opening(): Uint8Array | undefined {
     if (this.#isRevisionDue) return REVISE;
+    const ofLoss = this.#lossOpening;
+    if (ofLoss !== undefined) return ofLoss;
     const nearby = this.#nearbyHomes;
     const ofHomes = nearby && homesOpening(this.#here, this.#homes.part, nearby);
     const ofRules = this.changeTo(this.#wanted);
@@ -355,7 +363,7 @@ class FeatureMachine implements StateMachine {
    * as long as machines are upgraded, or rows did not fit, what both rules understand is decided by those in force.
    */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
-    if (kind === 'command' && this.#isRevisionDue) return true;
+    if (kind === 'command' && (this.#isRevisionDue || this.#lossOpening !== undefined)) return true;
     if (this.#awaitsHomes) return true;
     if (kind === 'command' && this.#waitsForSwitch(request)) return true;
     const wanted = this.#wanted;

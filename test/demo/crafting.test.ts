@@ -246,8 +246,41 @@ function goBack(log: AskedGroup, snapshot: Uint8Array): unknown {
   return valueOf(log.serve('crafting.wentBack', null));
 }
 
-test('a claim that was answered before its region was put back ends, and takes nothing more', () => {
+test('a job whose region loses the answer to its claim goes on, and makes its product', () => {
   const logs = opened();
+  provide(logs.eu, ADA, ['plank', 'plank', 'cord']);
+  const { job } = valueOf<Job>(start(logs.eu, ADA, 'rope-ladder', ROPE));
+  const before = logs.eu.machine.snapshot();
+  logs.settle();
+  logs.economy.restart();
+  goBack(logs.eu, before);
+  logs.settle();
+  assert.equal(jobsOf(logs.eu, ADA)[0]?.state, 'working');
+  logs.eu.timeMs = jobsOf(logs.eu, ADA)[0]?.finishesAtMs ?? assert.fail();
+  collect(logs.eu, ADA, job);
+  logs.settle();
+  assert.deepEqual(
+    holdingsOf(logs, ADA).items.map(({ kind }) => kind),
+    ['lantern', 'compass', 'rope-ladder'],
+  );
+});
+
+test("a lost refusal gives nobody the item that another player's job has consumed", () => {
+  const logs = opened();
+  for (const player of [ADA, 2]) provide(logs.eu, player, ['plank', 'plank', 'cord']);
+  for (const player of [ADA, 2]) start(logs.eu, player, 'rope-ladder', ROPE);
+  const before = logs.eu.machine.snapshot();
+  logs.settle();
+  goBack(logs.eu, before);
+  logs.settle();
+  assert.deepEqual(
+    [ADA, 2].map((player) => jobsOf(logs.eu, player)[0]?.state),
+    ['working', 'refused'],
+  );
+});
+
+test('in a log of 0.2.0, a claim whose answer is lost ends, and takes nothing more', () => {
+  const logs = opened(0);
   provide(logs.eu, ADA, ['plank', 'plank', 'cord']);
   const { job } = valueOf<Job>(start(logs.eu, ADA, 'rope-ladder', ROPE));
   // The claim has left and is forgotten here, as it would be when its answer is still on its way.

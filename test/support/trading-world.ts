@@ -90,14 +90,14 @@ export class TradingWorld extends ChangingWorld {
     this.join(id, topology);
   }
 
-  async decided(link: TestLink, frame: Json): Promise<Json> {
+  async decided(link: TestLink, frame: Json, retryMs: number = 50): Promise<Json> {
     for (let attempt = 0; ; attempt++) {
       assert.ok(attempt < ATTEMPTS_MAX, `${String(frame['call'])} is never decided`);
       const id = link.send(frame);
       await this.until(`${String(frame['call'])} is answered`, () => link.outcome(id) !== undefined, 5);
       const outcome = link.outcome(id) ?? {};
       if (outcome['kind'] === 'done' || outcome['kind'] === 'rejected') return outcome;
-      await this.clock.live(50);
+      await this.clock.live(retryMs);
     }
   }
 

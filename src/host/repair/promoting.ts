@@ -26,7 +26,7 @@ import { failedCopies } from '../status/lone-primaries.ts';
 import type { NodeView, RegionView, WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
-import { shardsOf } from '../../services/topology/homes.ts';
+import { shardsOf, wantsHomes } from '../../services/topology/homes.ts';
 
 const PROMOTE_MS_MAX = 6_000;
 /** A busy primary may have entries that it hasn't sent when it's fenced. Placement then appoints it again. */
@@ -46,7 +46,11 @@ function lossWarning(topology: Topology, concerned: readonly StrandedGroup[]): s
   const shards = shardsOf(topology).map(({ name }) => name);
   const isShard = shards.length > 1 && concerned.some(({ group }) => shards.includes(group));
   const warning = `${SAGA_KEYS_REPEAT} ${ONE_SIDED}`;
-  return isShard ? `${warning}. Trades between shards may stay half done: see docs/operate/runbook.md` : warning;
+  if (!isShard) return warning;
+  const sequel = wantsHomes(topology)
+    ? "The world then holds their players' goods for your staff"
+    : "These shards haven't switched, so they can't name the players, and items may vanish";
+  return `${warning}. Trades between shards may stay half done. ${sequel}: see docs/operate/runbook.md`;
 }
 
 export interface Promotion {

@@ -19,8 +19,9 @@ export function homesIn(audits: readonly GroupAudit[], { groups }: Pick<Topology
     const audit = readFact(HOMES_AUDIT.shape.value, facts[HOMES_AUDIT.name]);
     if (audit === undefined) return [];
     const { waiting, late, loans, unfit, silent } = audit.standing;
+    const { repaired, unnamed } = audit;
     const inHub = audit.standing.inHub.toSorted((a, b) => b.count - a.count);
-    return [{ shard, waiting, late, loans, unfit, silent: silent.map(nameOf), repaired: audit.repaired, inHub }];
+    return [{ shard, waiting, late, loans, unfit, silent: silent.map(nameOf), repaired, unnamed, inHub }];
   });
 }
 
@@ -30,12 +31,14 @@ export function homeTroubles(homes: readonly HomeView[]): readonly TroubleView[]
   );
 }
 
-function* problemsOf({ silent, late, unfit, repaired }: HomeView): Iterable<string> {
+function* problemsOf({ silent, late, unfit, repaired, unnamed }: HomeView): Iterable<string> {
   for (const shard of silent)
     yield `${shard} doesn't answer, so calls that need it fail. Check its links, or start its nodes with \`bluemarble restart\``;
   if (late > 0) yield `${count(late, 'rule')} will run late, once \`bluemarble status\` shows a leader for every shard`;
   if (unfit > 0)
     yield `the rows of ${count(unfit, 'player')} don't fit the tables, so their calls fail. Bring the former tables back with \`bluemarble publish\``;
+  if (unnamed > 0)
+    yield `a shard has also lost ${count(unnamed, 'older trade')} whose players nobody remembers, so goods may be doubled. Only \`bluemarble up --backup\` takes all shards back together`;
   if (repaired.length === 0) return;
-  yield `a shard has lost entries, so these players may have lost or gained goods: ${listed(repaired, NAMED_MAX)}. Check each with \`bluemarble audit player ${repaired[0]}\``;
+  yield `a shard has lost entries, so these players may have lost or gained goods: ${listed(repaired, NAMED_MAX)}. Their goods are held until you release them. Check each with \`bluemarble audit player ${repaired[0]}\``;
 }

@@ -107,6 +107,7 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 export type RulesListener = Pick<
   FeatureRegistry,
   | 'nearbyHomes'
+  | 'acceptedLoss'
   | 'mayChange'
   | 'mayRevise'
   | 'revised'

@@ -26,7 +26,7 @@ export const ALREADY_MADE = 'already-made';
 /** `crafting` handles this answer to `makeItem`. `item` is 0 if none was made. */
 export const itemMade = { name: 'crafting.made', args: schemaOf({ ...asker, item: t.int, reason }) };
 
-/** `holdings` echoes this event. No answer to an earlier request arrives after the echo. */
+/** `holdings` repeats its answer to a granted claim, and otherwise echoes this event. No earlier answer arrives later. */
 export const lastWord = { name: 'holdings.lastWord', args: awaitingJob };
 /** `crafting` handles this answer to `lastWord`. */
 export const lastWordSaid = { name: 'crafting.lastWordSaid', args: awaitingJob };

@@ -48,6 +48,10 @@ export const slotSchema = object({
 /** A slot is all the state that belongs to one player. */
 export type Slot = Infer<typeof slotSchema>;
 
+export const dealSchema = object({ number: count, player: count, partners: list(count, MANY), what: name });
+/** Says what has happened to a player's slot in another shard. `what` is for staff. */
+export type Deal = Infer<typeof dealSchema>;
+
 /** The totals say how much the sender had sent this way before. So a lost or doubled coin shows with the next slot. */
 const counted = object({
   slot: slotSchema,
@@ -56,6 +60,7 @@ const counted = object({
   stacksBefore: list(count, MANY),
   /** The slot left at this time of the sender's audit log. */
   bookedMs: count,
+  deal: nullable(dealSchema),
 });
 export type CountedSlot = Infer<typeof counted>;
 
@@ -106,13 +111,19 @@ const BODIES = {
   want: count,
   slot: counted,
   /** The hub tells a home that its player lives elsewhere now. */
-  moved: object({ player: count, log: count }),
+  moved: object({ player: count, log: count, deal: nullable(dealSchema) }),
   /** The hub gathers the slots for this work. Any other log tries it once. */
   job: object({ job: count, work: workSchema, guest: nullable(counted) }),
   answer,
   /** The sender asks about the slots and jobs that it sent before `beforeMs`. The reply lists those that aren't there. */
   overdue: search,
   missing: search,
+  /** The sender has made this many deals for the receiver. */
+  count: object({ made: count, lettersLeft: count }),
+  /** The sender has lost these of the receiver's deals. */
+  gap: object({ after: count, upTo: count }),
+  /** The receiver has lost these deals. */
+  lost: list(dealSchema, MANY),
 };
 export type LetterKind = keyof typeof BODIES;
 export type LetterBody<Kind extends LetterKind> = Infer<(typeof BODIES)[Kind]>;

@@ -29,6 +29,15 @@ export const gatherSlots = shape(
   [],
 );
 
+const loss = object({ atMs: count, shards: list(count, SHARDS_MAX) });
+/** An operator has last accepted a loss at this time, and the world has these shards. */
+export type AcceptedLoss = Infer<typeof loss>;
+/** Has a shard compare its deals with those of all others. */
+export const COMPARE_DEALS = { name: `${HOMES}.compare`, shape: shape(loss, nothing, []) };
+export const DOUBTS_AT_ONCE = 64;
+/** Ends these doubts, because their players' goods are held. */
+export const CLOSE_DOUBTS = { name: `${HOMES}.close`, shape: shape(list(count, DOUBTS_AT_ONCE), nothing, []) };
+
 const standing = object({
   isOn: boolean(),
   nearby: list(count, SHARDS_MAX),
@@ -58,6 +67,8 @@ const audit = object({
   itemsArrived: count,
   /** A log has lost entries within the last week, so these players may have lost or gained goods. */
   repaired: list(count, MANY),
+  /** Counts the lost deals whose players no shard remembers. It's 0 again a week later. */
+  unnamed: count,
 });
 export type HomesAudit = Infer<typeof audit>;
 export const HOMES_AUDIT = { name: `${HOMES}.audit`, shape: shape(nothing, audit, ['unknown-call']) };

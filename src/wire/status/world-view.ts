@@ -207,6 +207,7 @@ export interface HomeView extends Pick<HomesStanding, 'waiting' | 'late' | 'loan
   readonly shard: string;
   readonly silent: readonly string[];
   readonly repaired: readonly number[];
+  readonly unnamed: number;
 }
 
 export interface GoodsInTransit {

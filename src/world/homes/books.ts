@@ -6,6 +6,7 @@ import type { Letter } from '../../wire/economy/home-letters.ts';
 import { HOMES_FACT, type HomesAudit } from '../../wire/economy/homes.ts';
 import type { HomeTraffic } from './home-hooks.ts';
 import type { Shard } from './shard.ts';
+import { playersOf, REPAIRS_MAX } from './doubts.ts';
 
 const REPORTED_MS: number = 7 * 86_400_000;
 
@@ -48,12 +49,16 @@ export function trafficOf({ state, shards }: Shard, nowMs: number): HomeTraffic 
 
 export function countsOf(shard: Shard, nowMs: number): Omit<HomesAudit, 'standing'> {
   const { made, arrived } = shard.ledger.slots.counts.get();
+  const { repaired, doubts, loss } = shard.state;
+  const { unnamed, unnamedMs } = loss.get();
+  const held = [...repaired].filter(({ atMs }) => nowMs - atMs < REPORTED_MS).map(({ player }) => player);
   return {
     log: shard.number,
     players: shard.isHub ? playersInAll(shard) : 0,
     itemsMade: made,
     itemsArrived: arrived,
-    repaired: [...shard.state.repaired].filter(({ atMs }) => nowMs - atMs < REPORTED_MS).map(({ player }) => player),
+    repaired: [...new Set([...held, ...playersOf([...doubts])])].slice(-REPAIRS_MAX),
+    unnamed: nowMs - unnamedMs < REPORTED_MS ? unnamed : 0,
   };
 }
 

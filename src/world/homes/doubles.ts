@@ -1,21 +1,11 @@
 // Leaves one copy of a slot or an item that exists twice, because a shard has lost entries.
 //
 // `loans.ts` asks before it takes a slot. `status` names each player whose slot was repaired.
-import { noteLimit } from '../../base/reached-limits.ts';
 import type { Slot } from '../../wire/economy/home-letters.ts';
 import { post } from './letters.ts';
 import type { Shard } from './shard.ts';
 import { takeSlot } from './slots.ts';
-
-/** The table forgets the oldest repairs beyond this. */
-const REPAIRS_MAX = 10_000;
-
-export function noteRepair({ state: { repaired }, nowMs }: Shard, player: number): void {
-  repaired.put({ player, atMs: nowMs });
-  if (repaired.size <= REPAIRS_MAX) return;
-  noteLimit('slot-repairs');
-  repaired.delete(repaired.oldest?.player ?? player);
-}
+import { noteRepair } from './doubts.ts';
 
 /** Returns whether an arriving slot counts. If so, the log has no other copy of it any more. */
 export function admits(shard: Shard, origin: number, slot: Slot): boolean {
@@ -34,7 +24,8 @@ function admitsHome(shard: Shard, { player, ticket }: Slot): boolean {
 }
 
 /** The hub's directory and the hub's copy win, because the shared rows agree with them. */
-function admitsToHub(shard: Shard, origin: number, { player, ticket }: Slot): boolean {
+function admitsToHub(shard: Shard, origin: number, slot: Slot): boolean {
+  const { player, ticket } = slot;
   const { shards, state } = shard;
   const home = shard.homeOf(player);
   const loan = state.loans.get(player);
@@ -46,7 +37,9 @@ function admitsToHub(shard: Shard, origin: number, { player, ticket }: Slot): bo
     if (player > state.sweep.get().highest) state.sweep.update({ highest: player });
     return true;
   }
-  if (home !== origin) post(shard, origin, { kind: 'moved', body: { player, log: home } });
+  // If the hub has lost a move, this is the only copy. The hub keeps it until it has asked the home that it knows.
+  if (!shard.has(player) && slot.goods.isOpen) state.moved.put({ player, copy: slot, dueMs: shard.nowMs });
+  if (home !== origin) post(shard, origin, { kind: 'moved', body: { player, log: home, deal: null } });
   else state.loans.update(player, { ticket });
   return false;
 }
@@ -56,7 +49,12 @@ export function withoutDoubles(shard: Shard, slot: Slot): Slot {
   const { goods, player } = slot;
   const isSingle = (id: number): boolean => !shard.ledger.isHere(id);
   if (goods.items.every(({ id }) => isSingle(id))) return slot;
-  noteRepair(shard, player);
+  for (const { id, kind } of goods.items.filter((item) => !isSingle(item.id)))
+    noteRepair(
+      shard,
+      player,
+      `item ${id} (${kind}) removed, because ${shard.ledger.copyOf(id)?.owner} has that number`,
+    );
   const [items, worn] = [goods.items.filter(({ id }) => isSingle(id)), goods.worn.filter(({ item }) => isSingle(item))];
   return { ...slot, goods: { ...goods, items, worn } };
 }

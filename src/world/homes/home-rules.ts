@@ -3,7 +3,7 @@
 // `group-machine.ts` calls it. The leader appends each step as an entry, so replays and late members need no topology.
 // A home gets the studio's features only after the guard is on. Otherwise their timers would run in every shard.
 import { serviceCommand } from '../../wire/calls/command.ts';
-import { BEGIN_HOMES, HOMES, learnShards } from '../../wire/economy/homes.ts';
+import { type AcceptedLoss, BEGIN_HOMES, COMPARE_DEALS, HOMES, learnShards } from '../../wire/economy/homes.ts';
 import { HUB_MARK } from '../../wire/economy/journeys.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { JOIN } from '../joined-features.ts';
@@ -24,6 +24,11 @@ export function homesOpening(
   const head = (part.state as HomeState).head.get();
   if (!head.isOn) return serviceCommand(BEGIN_HOMES, null);
   return head.nearby.join() === nearby.join() ? undefined : serviceCommand(LEARN, nearby);
+}
+
+/** Returns the command that tells a log with homes of an accepted loss, unless the log knows of it. */
+export function lossOpening({ loss: known }: HomeState, loss: AcceptedLoss | undefined): Uint8Array | undefined {
+  return loss === undefined || loss.atMs === known.get().atMs ? undefined : serviceCommand(COMPARE_DEALS, loss);
 }
 
 /** Throws `RulesRefused` if a log with `$homes` can't take the next features. */

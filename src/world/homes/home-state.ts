@@ -1,7 +1,7 @@
 // The tables of `$homes`: where slots are, which work waits, and which letters are unread.
 //
 // The hub's directory of homes is the table `homes` of `shards`, because older worlds have it there.
-import { type Slot, slotSchema, workSchema } from '../../wire/economy/home-letters.ts';
+import { type Deal, dealSchema, type Slot, slotSchema, workSchema } from '../../wire/economy/home-letters.ts';
 import { boolean, integer, list, nullable, octets, text } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
@@ -63,6 +63,21 @@ const sweepColumns = {
   dueMs,
 };
 
+const lossColumns = {
+  /** The log knows of the loss that an operator accepted at this time. It's 0 before the first one. */
+  atMs: count,
+  /** The log has yet to compare its deals with these shards. Its players wait for that, until `pauseEndMs` at most. */
+  awaited: list(count, MANY),
+  pauseEndMs: count,
+  /** Counts the lost deals that have raised no doubt, and has the time of the last one. */
+  unnamed: count,
+  unnamedMs: count,
+};
+
+const doubtColumns = { id: count, atMs: count, player: count, partners: list(count, MANY), what: name };
+/** A doubt says why a player and their partners may have lost or gained goods. */
+export type Doubt = RowOf<typeof doubtColumns>;
+
 const jobColumns = {
   id: count,
   work: workSchema,
@@ -93,6 +108,8 @@ const jobColumns = {
   row: nullable(name),
   /** Names the rule and player of a call or request that has drawn. No outage ends such a job (`draws.ts`). */
   draw: nullable(name),
+  /** Names the arguments and the answer of a call that has drawn. It's 0 if they have no description. */
+  form: count,
 };
 /** A job is work that couldn't be decided at once. */
 export type Job = RowOf<typeof jobColumns>;
@@ -100,6 +117,10 @@ export type Job = RowOf<typeof jobColumns>;
 /** `pingedMs` is the time of the unanswered ping, and `dueMs` that at which the log reads the peer's letters. */
 const peerColumns = { log: count, rules: count, heardMs: count, pingedMs: nullable(count), dueMs };
 export type Peer = RowOf<typeof peerColumns>;
+
+/** The log has just made or read these values, so they need no check. */
+const ownSlot = { ...slotSchema, parse: (slot: unknown) => slot as Slot };
+const ownDeal = { ...dealSchema, parse: (deal: unknown) => deal as Deal };
 
 /** The hub has the slot if `isHere`, and has asked for it otherwise. It keeps the slot at least until `dueMs`. */
 const loanColumns = {
@@ -109,11 +130,12 @@ const loanColumns = {
   askedMs: count,
   keepMs: count,
   ticket: count,
+  /** Holds the slot as it came, unless it will leave for a new home. */
+  arrived: nullable(ownSlot),
+  partners: list(count, MANY),
   dueMs,
 };
 
-/** The log has just made the slot itself, so it needs no check. */
-const ownSlot = { ...slotSchema, parse: (slot: unknown) => slot as Slot };
 const awayColumns = { player: count, log: count, sinceMs: count, copy: ownSlot };
 const movedColumns = { player: count, copy: ownSlot, dueMs };
 
@@ -126,7 +148,7 @@ function slotTables(undoLog: UndoLog) {
     ),
     /** A home lists the slots that it has sent to the hub, or on a visit. Only `losses.ts` brings a copy back. */
     away: createTable({ ...OF_PLAYERS, name: 'away', columns: awayColumns }, undoLog),
-    /** The hub keeps copies of the slots that it has lately sent to new homes (`moved-slots.ts`). */
+    /** A log keeps copies of the slots that have lately left it for new homes (`moved-slots.ts`). */
     moved: createTable({ ...OF_PLAYERS, ...TIMED, name: 'moved', columns: movedColumns }, undoLog),
     /** A home owes the hub these slots. */
     wanted: createTable({ ...OF_PLAYERS, ...TIMED, name: 'wanted', columns: { player: count, dueMs } }, undoLog),
@@ -177,6 +199,25 @@ function workTables(undoLog: UndoLog) {
   };
 }
 
+function dealTables(undoLog: UndoLog) {
+  const counts = { log: count, made: count, taken: count };
+  return {
+    deals: createTable({ ...OWN, name: 'deals', columns: { place: count, deal: ownDeal }, key: 'place' }, undoLog),
+    dealCounts: createTable({ ...OWN, name: 'dealCounts', columns: counts, key: 'log' }, undoLog),
+    doubts: createTable(
+      {
+        ...OWN,
+        name: 'doubts',
+        columns: doubtColumns,
+        key: 'id',
+        many: { naming: ({ player, partners }) => [player, ...partners] },
+        manyOf: ['player', 'partners'],
+      },
+      undoLog,
+    ),
+  };
+}
+
 function create() {
   const undoLog = new UndoLog();
   const first = { isOn: false, serial: 0, rules: 0, layout: 0, layouts: 0, nearby: [], bookedMs: 0, searchMs: null };
@@ -185,7 +226,9 @@ function create() {
   const switching = new SingleRow({ name: 'switching', columns: switchColumns, first: unpaused }, undoLog);
   const unswept = { layout: 0, isOfAll: false, drains: [], passed: 0, highest: 0, batch: [], dueMs: null };
   const sweep = new SingleRow({ name: 'sweep', columns: sweepColumns, first: unswept }, undoLog);
-  const named = { ...slotTables(undoLog), ...workTables(undoLog) };
+  const lossless = { atMs: 0, awaited: [], pauseEndMs: 0, unnamed: 0, unnamedMs: 0 };
+  const loss = new SingleRow({ name: 'loss', columns: lossColumns, first: lossless }, undoLog);
+  const named = { ...slotTables(undoLog), ...workTables(undoLog), ...dealTables(undoLog) };
   const tables = Object.values(named) as readonly unknown[] as readonly Table[];
   // `rulesInForce` follows from the log's features, so it's saved nowhere.
   return {
@@ -193,8 +236,9 @@ function create() {
     head,
     switching,
     sweep,
+    loss,
     ...named,
-    singles: [head, switching, sweep],
+    singles: [head, switching, sweep, loss],
     tables,
     facts: new RowChanges(undoLog),
     rulesInForce: -1,

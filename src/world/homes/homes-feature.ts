@@ -19,6 +19,8 @@ import { countsOf } from './books.ts';
 import { setDrains } from './sweeps.ts';
 import { beginAttempt, leadSwitch, needsSwitch, takeReport, takeStep } from './switching.ts';
 import { DRAIN_SHARDS, SWITCH_SHARDS, switchReport, switchStep } from '../../wire/economy/home-changes.ts';
+import { beginComparing } from './deals.ts';
+import { closeDoubts } from './doubts.ts';
 
 const { create, save, slices, load, undoLog } = ofTables<HomeState>(createHomeState);
 
@@ -49,6 +51,16 @@ export const homesFeature: Feature<HomeState> = {
     gather: command('service', calls.gatherSlots, (_state, { players, forMs }, context) => {
       const shard = logOf(context)?.shard;
       if (shard?.isHub === true) for (const player of players) borrow(shard, player, forMs);
+      return done(null);
+    }),
+    compare: command('service', calls.COMPARE_DEALS.shape, (_state, loss, context) => {
+      const shard = logOf(context)?.shard;
+      if (shard !== undefined) beginComparing(shard, loss);
+      return done(null);
+    }),
+    close: command('service', calls.CLOSE_DOUBTS.shape, (_state, ids, context) => {
+      const shard = logOf(context)?.shard;
+      if (shard !== undefined) closeDoubts(shard, ids);
       return done(null);
     }),
     // It stands in for the commands that a home passes on (`home-holder.ts`), and never runs for those.

@@ -15,7 +15,9 @@ import { countTaken, putSlot, takeSlot } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
 import { bookArrival } from './books.ts';
 import { answerSearch, takeMissing } from './losses.ts';
-import { withDraw } from './draws.ts';
+import { underNewRules, withDraw } from './draws.ts';
+import { compare, reportLost, takeDeal, termsOf, withPartners } from './deals.ts';
+import { doubt } from './doubts.ts';
 
 /** A letter waits for its sender's time, so that a player's time never goes back. It doesn't wait for a wrong clock. */
 const SKEW_MS_MAX = 500;
@@ -51,8 +53,10 @@ function read(shard: Shard, origin: number, { kind, body }: Letter): void {
     case 'want':
       return noteWanted(shard, body);
     case 'slot':
-      return receive(shard, origin, countTaken(shard, origin, body));
+      takeDeal(shard, origin, body.deal);
+      return receive(shard, origin, countTaken(shard, origin, body), body.deal);
     case 'moved':
+      takeDeal(shard, origin, body.deal);
       return shard.isHub
         ? followMove(shard, origin, body.player, body.log)
         : forgetResident(shard, body.player, body.log);
@@ -62,6 +66,12 @@ function read(shard: Shard, origin: number, { kind, body }: Letter): void {
       return answerSearch(shard, origin, body);
     case 'missing':
       return takeMissing(shard, origin, body);
+    case 'count':
+      return compare(shard, origin, body);
+    case 'gap':
+      return reportLost(shard, origin, 'made', body);
+    case 'lost':
+      return body.forEach((deal) => doubt(shard, deal));
     case 'answer':
       return takeAnswer(shard, origin, body);
   }
@@ -86,7 +96,8 @@ function host(shard: Shard, job: Job, guest: LetterBody<'job'>['guest']): Outcom
     slot &&= takeSlot(shard, slot.player, slot.ticket);
     shard.guest = 0;
   }
-  if (slot !== null) postSlot(shard, job.sender, slot);
+  if (guest !== null && slot !== null)
+    postSlot(shard, job.sender, slot, termsOf(guest.slot, slot, withPartners([], slot.player, outcome.players)));
   return outcome;
 }
 
@@ -128,7 +139,8 @@ function takeAnswer(shard: Shard, origin: number, answer: JobAnswer): void {
   for (const { player, log } of shard.isHub ? [] : answer.homes)
     if (log !== shard.number && shard.homeOf(player) !== log) shard.shards.wasMetIn(player, log);
   if (answer.neededCaller && !needCaller.has(job.work.rule)) needCaller.insert({ rule: job.work.rule });
-  if (answer.result === 'lacking') park(shard, job, { sentTo: 0, triesLeft: 0, dueMs: 0 });
+  const outlivesPublish = answer.result === 'undone' && underNewRules(shard, job) !== job;
+  if (answer.result === 'lacking' || outlivesPublish) park(shard, job, { sentTo: 0, triesLeft: 0, dueMs: 0 });
   else if (answer.result === 'crossed') visitAgain(shard, job, origin);
   else finish(shard, job, answer);
 }

@@ -13,12 +13,13 @@ import { refused } from '../shards/state.ts';
 import type { Job } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
 import { isBehind, NEW_JOB, park, timerBefore, waitingTimers } from './lines.ts';
-import { borrow, lend, OVERDUE_MS, sendAway } from './loans.ts';
+import { borrow, lend, notePartners, OVERDUE_MS, sendAway } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { countSent } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
 import { isOwnFeature } from '../stock-mark.ts';
-import { followsLateDraw, withDraw } from './draws.ts';
+import { followsLateDraw, underNewRules, withDraw } from './draws.ts';
+import { awaitsHold } from './doubts.ts';
 
 /** With this many jobs, a log refuses calls that would have to wait. With half as many, it stops taking events. */
 export const JOBS_MAX = 65_536;
@@ -51,7 +52,7 @@ export function isOutdated(shard: Shard, work: Work): boolean {
 export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | undefined {
   const { work } = job;
   if (job.sentTo !== 0) return awaitAnswer(shard, job);
-  if (isOutdated(shard, work) || followsLateDraw(shard, job)) return UNDONE;
+  if (mustAskAgain(shard, job)) return UNDONE;
   const isRefused = job.id === NEW_JOB && isCall(work) && shard.state.jobs.size >= JOBS_MAX;
   if (isBehind(shard, job)) return isRefused ? UNDONE : waitInLine(shard, job, run);
   if (!shard.canDecide) return void park(shard, job, { dueMs: 0 });
@@ -59,6 +60,12 @@ export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | unde
   const tried = tryJob(shard, job, { run });
   if (tried.isKept) return decided(shard, tried);
   return isRefused ? UNDONE : seekMissing(shard, withDraw(shard, job, tried.hasDrawn), tried);
+}
+
+function mustAskAgain(shard: Shard, job: Job): boolean {
+  const { work, sender } = job;
+  if (isOutdated(shard, work) || followsLateDraw(shard, job)) return true;
+  return sender === 0 && work.player > 0 && isRefusable(job) && awaitsHold(shard, work.player);
 }
 
 /** Lets a job wait for what its try has lacked, or sends it there. */
@@ -78,7 +85,7 @@ export function resume(shard: Shard, job: Job): Outcome | undefined {
   if (job.dueMs && shard.nowMs - job.dueMs >= AWAY_MS / 2) restartWaits(shard, job);
   const takeBack = shard.means.mark();
   try {
-    return pursue(shard, job);
+    return pursue(shard, job.sentTo === 0 ? underNewRules(shard, job) : job);
   } catch (cause) {
     takeBack();
     shard.means.failed(job.work.rule, cause);
@@ -115,6 +122,7 @@ function decided(shard: Shard, { job: { work }, reply, players, cause, usesShare
     inHub.put({ rule: work.rule, cause, count: (inHub.get(work.rule)?.count ?? 0) + 1 });
     if (usesSharedTable && work.kind !== 'timer') for (const player of players) borrow(shard, player, KEEP_MS);
   }
+  notePartners(shard, players);
   return { result: 'decided', reply, players };
 }
 

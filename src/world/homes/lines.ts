@@ -37,6 +37,7 @@ export function newJob({ step }: Shard, work: Work, row: string | null = null): 
     timerOf: work.kind !== 'timer' ? null : work.player === 0 ? work.feature : OWNED_TIMERS,
     row,
     draw: null,
+    form: 0,
   };
 }
 

@@ -3,16 +3,18 @@
 // 1. Only the hub borrows, so nothing can deadlock, and no slot is ever recalled.
 // 2. The hub keeps a slot while a job needs it.
 // 3. A player gets another home only while the hub has their slot. So the hub's directory is always right.
-import type { Slot } from '../../wire/economy/home-letters.ts';
+import type { Deal, Slot } from '../../wire/economy/home-letters.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
 import { firstDue, firstIn, nextSerial } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
 import { park, waitingTimers, wakeAll } from './lines.ts';
 import type { Shard } from './shard.ts';
 import { countSent, putSlot, takeSlot } from './slots.ts';
-import { admits, noteRepair, withoutDoubles } from './doubles.ts';
+import { admits, withoutDoubles } from './doubles.ts';
 import { firstHomeOf } from '../../wire/economy/journeys.ts';
-import { noteDeparture, orCopyIfLost } from './moved-slots.ts';
+import { keepIfInHub, noteDeparture, orCopyIfLost, reviewCopy } from './moved-slots.ts';
+import { makeDeal, type Terms, termsOf, withPartners } from './deals.ts';
+import { doubt, noteRepair } from './doubts.ts';
 
 /** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
 export const OVERDUE_MS: number = 2 * AWAY_MS;
@@ -32,6 +34,8 @@ export function borrow(shard: Shard, player: number, keepMs: number = 0): boolea
     askedMs: 0,
     keepMs,
     ticket: 0,
+    arrived: null,
+    partners: [],
     dueMs: null,
   };
   if (loan.isHere) {
@@ -45,6 +49,17 @@ export function borrow(shard: Shard, player: number, keepMs: number = 0): boolea
   return reached !== 'away' && nowMs - loan.sinceMs < OVERDUE_MS;
 }
 
+/** Notes the players of a rule in the loans among them. */
+export function notePartners({ state: { loans } }: Shard, players: ReadonlySet<number>): void {
+  if (players.size < 2 || loans.size === 0) return;
+  for (const player of players) {
+    const known = loans.get(player)?.partners;
+    if (known === undefined) continue;
+    const partners = withPartners(known, player, players);
+    if (partners.length > known.length) loans.update(player, { partners });
+  }
+}
+
 /** Notes that the hub wants a slot. One that is lent already is on its way there. */
 export function noteWanted(shard: Shard, player: number): void {
   const { away, wanted } = shard.state;
@@ -53,7 +68,7 @@ export function noteWanted(shard: Shard, player: number): void {
   if (log !== undefined && log !== shard.hub) {
     // Two wrong hints must not send the hub back and forth.
     shard.shards.tables.hints.delete(player);
-    return post(shard, shard.hub, { kind: 'moved', body: { player, log } });
+    return post(shard, shard.hub, { kind: 'moved', body: { player, log, deal: null } });
   }
   if (away.get(player)?.log !== shard.hub) wanted.put({ player, dueMs: away.has(player) ? null : shard.nowMs });
 }
@@ -88,16 +103,16 @@ export function lend(shard: Shard, player: number): void {
   postSlot(shard, hub, sendAway(shard, player, hub));
 }
 
-export function postSlot(shard: Shard, to: number, slot: Slot): void {
-  post(shard, to, { kind: 'slot', body: countSent(shard, to, slot) });
+export function postSlot(shard: Shard, to: number, slot: Slot, terms: Terms | null = null): void {
+  post(shard, to, { kind: 'slot', body: countSent(shard, to, slot, terms && makeDeal(shard, to, terms)) });
 }
 
 /** Takes a slot that is lent to this hub, or that comes home. */
-export function receive(shard: Shard, origin: number, arrived: Slot): void {
+export function receive(shard: Shard, origin: number, arrived: Slot, deal: Deal | null = null): void {
   const { nowMs, state } = shard;
   const { player } = arrived;
   state.unfit.delete(player);
-  if (!admits(shard, origin, arrived)) return;
+  if (!admits(shard, origin, arrived)) return deal === null ? undefined : doubt(shard, deal);
   const slot = shard.isHub ? orCopyIfLost(shard, arrived) : arrived;
   // The first try may have failed for an item that exists twice.
   const failure = putSlot(shard, slot) && putSlot(shard, withoutDoubles(shard, slot));
@@ -107,15 +122,16 @@ export function receive(shard: Shard, origin: number, arrived: Slot): void {
       state.away.put({ player, log: origin, sinceMs: state.away.get(player)?.sinceMs ?? nowMs, copy: slot });
     return shard.means.failed(HOMES, failure.cause);
   }
-  if (shard.isHub) keepInHub(shard, player, slot.ticket);
+  if (shard.isHub) keepInHub(shard, player, slot);
   else keepAtHome(shard, origin, slot);
   wakeAll(shard, 'needing', player);
 }
 
-function keepInHub(shard: Shard, player: number, ticket: number): void {
+function keepInHub(shard: Shard, player: number, arrived: Slot | null): void {
   const { nowMs, state, shards } = shard;
   const dueMs = nowMs + (state.loans.get(player)?.keepMs ?? 0);
-  state.loans.put({ player, isHere: true, sinceMs: nowMs, askedMs: 0, keepMs: 0, ticket, dueMs });
+  const stay = { ticket: arrived?.ticket ?? 0, arrived, partners: [] };
+  state.loans.put({ player, isHere: true, sinceMs: nowMs, askedMs: 0, keepMs: 0, ...stay, dueMs });
   state.unopened.delete(player);
   const to = shards.tables.leaving.get(player)?.log;
   if (to !== undefined) move(shard, player, to);
@@ -146,9 +162,11 @@ export function move(shard: Shard, player: number, wanted: number): void {
     shards.leavesFor(player, to);
     return void borrow(shard, player);
   }
-  if (from === hub) keepInHub(shard, player, 0);
-  else post(shard, from, { kind: 'moved', body: { player, log: to } });
-  state.loans.update(player, { ticket: 0 });
+  const { arrived = null, partners = [] } = state.loans.get(player) ?? {};
+  const terms = (arrived && termsOf(null, arrived, partners)) ?? { player, partners, what: 'moved' };
+  if (from === hub) keepInHub(shard, player, null);
+  else post(shard, from, { kind: 'moved', body: { player, log: to, deal: makeDeal(shard, from, terms) } });
+  state.loans.update(player, { ticket: 0, arrived: null });
   if (to !== hub) return shards.livesIn(player, to);
   shards.tables.homes.delete(player);
   state.loans.delete(player);
@@ -159,6 +177,7 @@ export function forgetResident(shard: Shard, player: number, home: number): void
   const { state, shards } = shard;
   // The slot is here only if a log has lost entries.
   if (shard.holds(player)) noteRepair(shard, takeSlot(shard, player, 0).player);
+  keepIfInHub(shard, player, home);
   state.wanted.delete(player);
   state.residents.delete(player);
   state.away.delete(player);
@@ -179,7 +198,8 @@ export function settleLoans(shard: Shard): void {
   const { wanted, loans, unfit, moved } = state;
   for (let row; (row = firstDue(moved, nowMs)) && shard.takesStep();) {
     moved.update(row.player, { dueMs: null });
-    borrow(shard, row.player);
+    if (shard.isHub) borrow(shard, row.player);
+    else reviewCopy(shard, row.copy);
   }
   for (let row; (row = firstDue(unfit, nowMs)) && shard.takesStep();) receive(shard, row.origin, row.slot);
   for (let row; (row = firstDue(wanted, nowMs)) && shard.takesStep();) lend(shard, row.player);
@@ -189,8 +209,9 @@ export function settleLoans(shard: Shard): void {
 function giveBack(shard: Shard, player: number): void {
   const { loans, jobs } = shard.state;
   if (jobs.count('needing', player) > 0) return void loans.update(player, { dueMs: null });
-  const slot = takeSlot(shard, player, loans.get(player)?.ticket ?? 0);
+  const { ticket = 0, arrived = null, partners = [] } = loans.get(player) ?? {};
+  const slot = takeSlot(shard, player, ticket);
   loans.delete(player);
   noteDeparture(shard, slot);
-  postSlot(shard, shard.homeOf(player), slot);
+  postSlot(shard, shard.homeOf(player), slot, termsOf(arrived, slot, partners));
 }

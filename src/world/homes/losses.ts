@@ -3,7 +3,7 @@
 // A log asks about everything that is overdue. Letters keep their order, so the reply comes after any slot or answer
 // that was on its way. Thus a shard that has lost nothing never causes a repair, however slow it is.
 import type { LetterBody } from '../../wire/economy/home-letters.ts';
-import { noteRepair } from './doubles.ts';
+import { noteRepair } from './doubts.ts';
 import { isSilent, post, SEARCH_MS } from './letters.ts';
 import { park } from './lines.ts';
 import { OVERDUE_MS } from './loans.ts';

@@ -2,9 +2,12 @@
 //
 // The former home forgets the player at once. So the player would lose all their goods, and not just their last calls.
 // `loans.ts` borrows the slot once more after a while. A home that has lost the player then lends an empty one.
+// If the new home is the hub itself, the former home keeps the copy.
 import type { Slot } from '../../wire/economy/home-letters.ts';
-import { noteRepair } from './doubles.ts';
+import { noteRepair } from './doubts.ts';
 import type { Shard } from './shard.ts';
+import { serialMs } from '../serials.ts';
+import { reach } from './letters.ts';
 
 /** A member that takes over rarely lags this far. A drain moves at most 77,000 slots in this time. */
 const COPY_MS = 60_000;
@@ -17,6 +20,31 @@ export function noteDeparture({ state: { moved, unopened }, nowMs }: Shard, copy
   if (goods.isOpen && dueMs !== null) moved.put({ player, copy, dueMs });
   else moved.delete(player);
   if (!goods.isOpen) unopened.put({ player });
+}
+
+/** Call it before a home forgets a player who has moved. */
+export function keepIfInHub({ state: { away, moved }, hub, nowMs }: Shard, player: number, home: number): void {
+  const copy = home === hub ? away.get(player)?.copy : undefined;
+  if (copy === undefined) moved.delete(player);
+  else moved.put({ player, copy, dueMs: nowMs + COPY_MS });
+}
+
+/** A home drops its copy only once the hub has outlived the move, however long an outage takes. */
+export function reviewCopy(shard: Shard, { player, ticket }: Slot): void {
+  const { state, hub, nowMs } = shard;
+  if ((state.peers.get(hub)?.heardMs ?? 0) >= serialMs(ticket) + COPY_MS) return void state.moved.delete(player);
+  reach(shard, hub);
+  state.moved.update(player, { dueMs: nowMs + COPY_MS });
+}
+
+/** The hub has lost a player's move to itself. So the slot is lent again, and `losses.ts` asks about it at once. */
+export function undoMoveToHub(shard: Shard, player: number): void {
+  const { state, hub, nowMs } = shard;
+  const copy = state.moved.get(player)?.copy;
+  if (copy === undefined || shard.isResident(player)) return;
+  state.moved.delete(player);
+  state.away.insert({ player, log: hub, sinceMs: 0, copy });
+  state.head.update({ searchMs: nowMs });
 }
 
 /** Returns the slot that counts in the hub. Only the hub closes holdings, so a slot without them shows a loss. */

@@ -115,6 +115,10 @@ export class Shard {
     return this.step.timeMs;
   }
 
+  get knowsOfLoss(): boolean {
+    return this.state.loss.get().atMs > 0;
+  }
+
   /** It's false once the entry can't number another command, or has changed many rows. */
   get canDecide(): boolean {
     return this.means.decided() < COMMANDS_PER_ENTRY_MAX && this.means.changed() < CHANGES_BEFORE_A_STEP_MAX;

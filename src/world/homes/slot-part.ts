@@ -19,6 +19,8 @@ export interface SlotGuard {
   readonly shard: number;
   /** Has the time of the log's latest entry. */
   readonly nowMs: number;
+  /** It's true if the log has lost entries, or may have without knowing it yet. */
+  readonly mayHaveLost: boolean;
 }
 
 /** A feature with this part can run in every shard. */

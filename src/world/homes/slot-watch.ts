@@ -14,6 +14,8 @@ export class Needs {
   cause: string | undefined;
   usesSharedTable = false;
   missesItem = false;
+  /** The rule runs because time has passed, and no command has brought it. */
+  isTimed = false;
   /** The rule comes after the timers in these lines, and of these rows. They are noted only while jobs wait. */
   timers: { readonly lines: Set<string>; readonly rows: Set<string> } | undefined;
 }
@@ -21,6 +23,7 @@ export class Needs {
 export interface WatchedShard {
   readonly shard: number;
   readonly nowMs: number;
+  readonly knowsOfLoss: boolean;
   /** Returns whether rules can use a player's slot here. */
   has(player: number): boolean;
   holds(player: number): boolean;
@@ -46,6 +49,11 @@ export class SlotWatch implements SlotGuard {
 
   get nowMs(): number {
     return this.#log.nowMs;
+  }
+
+  /** A log hears of a loss before any command, but overdue timers run even earlier. */
+  get mayHaveLost(): boolean {
+    return this.#log.knowsOfLoss || this.#needs?.isTimed === true;
   }
 
   /** It's set while a rule runs. */

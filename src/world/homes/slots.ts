@@ -4,7 +4,7 @@
 // 2. Rows keep their order, and the audit log books no move of goods.
 // 3. Rows that a log still has of an arriving player join the slot. So older locks and newly owned rows find their home.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { CountedSlot, Slot } from '../../wire/economy/home-letters.ts';
+import type { CountedSlot, Deal, Slot } from '../../wire/economy/home-letters.ts';
 import type { Purse } from '../ledger/stake.ts';
 import type { Transfer } from '../shards/events.ts';
 import type { Shard } from './shard.ts';
@@ -56,7 +56,7 @@ function putRows({ ledger, owning }: Shard, { player, goods, parts }: Slot): voi
 }
 
 /** Counts a slot's goods as under way to a log. Call it right before the letter is posted. */
-export function countSent(shard: Shard, to: number, slot: Slot): CountedSlot {
+export function countSent(shard: Shard, to: number, slot: Slot, deal: Deal | null = null): CountedSlot {
   const { shards } = shard;
   const purse = purseOf(slot);
   const { goldBefore, itemsBefore, stacks = [] }: Transfer = shards.loaded(to, purse);
@@ -67,6 +67,7 @@ export function countSent(shard: Shard, to: number, slot: Slot): CountedSlot {
     itemsBefore,
     stacksBefore: stacks.map(({ before = 0 }) => before),
     bookedMs: bookDeparture(shard),
+    deal,
   };
 }
 

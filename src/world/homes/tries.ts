@@ -30,6 +30,7 @@ export class Try extends Needs {
     super();
     this.job = job;
     this.isEarly = isEarly;
+    this.isTimed = job.work.kind === 'timer' || job.work.kind === 'hook';
   }
 }
 

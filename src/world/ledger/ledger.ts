@@ -41,6 +41,7 @@ import { CONSECUTIVE_MAX, ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book
 import { holderWriter, loadKind } from './saved-holders.ts';
 import { type Bag, bagNumber, FIRST_BAG, isBag, isBagNumber } from '../../wire/economy/bags.ts';
 import { isRevised } from '../revision.ts';
+import { ClaimBook } from './claim-book.ts';
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
 export type { Needed, OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
@@ -87,6 +88,7 @@ export class Ledger {
   );
   /** Holds the IDs of items "in work": consumed, but not yet made into another item. */
   readonly #inWork = createTable({ ...OWN, name: 'inWork', columns: { id: number }, key: 'id' }, this.undoLog);
+  readonly #claims = new ClaimBook(this.undoLog);
   readonly #balances: Table<BalanceRow, number> = createTable(
     { ...OWN, name: 'balances', columns: { player: number, gold: number, goldLocked: number }, key: 'player' },
     this.undoLog,
@@ -269,8 +271,8 @@ export class Ledger {
     if (guard !== undefined && guard.shard > 0)
       return itemId(guard.shard * ITEM_SPAN + this.slots.nextNumber(guard.nowMs));
     const { itemsMinted } = this.#totals.get();
-    if (guard !== undefined && itemsMinted >= CONSECUTIVE_MAX)
-      return itemId(this.slots.nextNumber(guard.nowMs, itemsMinted));
+    if (guard !== undefined && (itemsMinted >= CONSECUTIVE_MAX || guard.mayHaveLost))
+      return itemId(this.slots.nextNumber(guard.nowMs, Math.max(itemsMinted, CONSECUTIVE_MAX)));
     const id = itemId(itemsMinted + 1);
     this.#totals.update({ itemsMinted: id });
     return id;
@@ -280,6 +282,7 @@ export class Ledger {
   makeOf(consumed: number, kind: string, owner: Holder): HeldItem {
     this.guard?.needsHub(IN_WORK);
     invariant(this.#inWork.delete(consumed), 'an item that was consumed becomes another once');
+    this.#claims.rows.delete(consumed);
     return this.mintItem(kind, owner);
   }
 
@@ -293,11 +296,18 @@ export class Ledger {
     return this.#inWork.has(id);
   }
 
+  /** Returns whether this job has consumed an item that is still in work. */
+  hasClaim(job: string): boolean {
+    this.guard?.needsHub(IN_WORK);
+    return this.#claims.rows.count('job', job) > 0;
+  }
+
   /** Takes an item that is not locked out of the world, to make another of it. */
-  consume(id: number): void {
+  consume(id: number, job?: string): void {
     this.guard?.needsHub(IN_WORK);
     this.burn(id);
     this.#inWork.insert({ id });
+    if (job !== undefined) this.#claims.rows.put({ item: id, job });
   }
 
   /** Takes an item that is not locked out of the world for good. */
@@ -464,13 +474,14 @@ export class Ledger {
 
   save(writer: ByteWriter): void {
     this.slots.save(writer);
+    this.#claims.save(writer);
     this.#saveHead(writer);
     const save = holderWriter((player) => this.#items.by('owner', player));
     for (const owners of [this.#balances, this.#bags]) for (const balance of owners) save(writer, balance);
   }
 
   *slices(): Slices {
-    return yield* savedTogether([...this.slots.slices(), this.#goodsSlices()]);
+    return yield* savedTogether([...this.slots.slices(), ...this.#claims.slices(), this.#goodsSlices()]);
   }
 
   *#goodsSlices(): Slices {
@@ -495,6 +506,7 @@ export class Ledger {
   protected static *loadInto<Loaded extends Ledger>(ledger: Loaded, reader: ByteReader): Loading<Loaded> {
     const kinds: string[] = [];
     yield* ledger.slots.load(reader);
+    yield* ledger.#claims.load(reader);
     ledger.#totals.load(reader);
     yield* ledger.#inWork.load(reader);
     let minted = 0;

@@ -12,7 +12,7 @@ import type { UndoLog } from '../tables/undo-log.ts';
 
 /** Each shard numbers its items in a span of this size. The hub has the first. */
 export const ITEM_SPAN: number = 2 ** 40;
-/** The hub counts this many items from 1, so a test's first items have the same numbers with shards as without. */
+/** Until a loss, the hub counts this many items from 1. So a test's first items keep their numbers with shards. */
 export const CONSECUTIVE_MAX = 1_000;
 /** All other numbers keep up with the milliseconds since 1 January 2026. */
 const FIRST_MS = 1_767_225_600_000;

@@ -49,17 +49,21 @@ async function begin() {
       send('town.buy', null);
       await world.clock.live(500);
     },
-    async check(): Promise<void> {
+    async check(state: Job['state']): Promise<void> {
       await world.until('the request is named', () => named().length > 0, 1_000);
       assert.deepEqual(named(), [{ region: 'eu', player, call: 'shop.buy', commandId: `${session}.${number}` }]);
       const now = await workshop((await world.logIn('ann')).link);
-      assert.deepEqual([now.jobs.map(({ reason }) => reason), now.materials], [['went-back'], materials]);
+      assert.deepEqual(
+        now.jobs.map((job) => job.state),
+        [state],
+      );
+      if (state === 'refused') assert.deepEqual([now.jobs[0]?.reason, now.materials], ['went-back', materials]);
       assert.deepEqual(world.failures, []);
     },
   };
 }
 
-test("a forced promotion that loses the economy's answers returns a job's materials, and names the request", async () => {
+test("a forced promotion that loses the economy's answers lets a job go on, and names the request", async () => {
   const { world, economy, ask, check } = await begin();
   const [behind, other] = (world.planOf('eu')?.copies ?? []).filter((id) => id !== REGION) as [NodeId, NodeId];
   await ask();
@@ -75,7 +79,7 @@ test("a forced promotion that loses the economy's answers returns a job's materi
   world.node(economy[0] ?? assert.fail()).operate({ kind: 'force', group: 'eu', nodes: [behind] });
   await world.until('the copy is primary', () => world.primaryOf('eu') === behind);
   for (const id of [REGION, other]) world.join(id);
-  await check();
+  await check('working');
 });
 
 test("a group that loses a region's questions leaves no job waiting either", async () => {
@@ -101,5 +105,5 @@ test("a group that loses a region's questions leaves no job waiting either", asy
         .operate({ kind: 'take-over', group, nodes });
     return world.leaderOf('economy') !== undefined;
   });
-  await check();
+  await check('refused');
 });

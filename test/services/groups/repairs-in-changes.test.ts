@@ -17,7 +17,7 @@ import { withShardAdded } from '../../../src/services/topology/shards.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { REGION } from '../../support/seed-world.ts';
-import { type TradingWorld, tradingWorld } from '../../support/trading-world.ts';
+import { type Trader, type TradingWorld, tradingWorld } from '../../support/trading-world.ts';
 
 function statusesOf(world: TradingWorld, away: readonly number[] = []): Statuses {
   const statuses = [...world.nodes].filter(([id]) => !away.includes(id)).map(([, node]) => node.status());
@@ -74,6 +74,50 @@ test('a group that loses its new members halfway goes on with the loss accepted'
   await world.logIn('trader0');
   assert.deepEqual(world.failures, []);
 });
+
+for (const group of ['economy-2', 'economy']) {
+  const skip = group === 'economy' && untilNight;
+  test(`if ${group} loses half of a gift, both players' goods are held, and others trade on`, { skip }, async () => {
+    const world = await tradingWorld(0, withAllFeatures(seedTopology({ world: 'seed' }), []));
+    for (const id of await world.addNodes(2, 'global')) world.join(id);
+    if (group === 'economy') {
+      await world.wantMembers(group, [1, 10, 11]);
+      await world.arrives(group, [1, 10, 11]);
+    }
+    const members = (group === 'economy' ? [2, 3, 4] : [1, 10, 11]).map(nodeId);
+    await world.change((now) => withShardAdded(now, { count: 2, members, code: { features: stockFeatures } }));
+    await world.until('the shard is open', () => world.groupPlan('economy-2').isOpening === undefined);
+    for (let count = 0; count < 4; count++) await world.addTrader();
+    const [ann, bob, cat, dan] = world.traders as [Trader, Trader, Trader, Trader];
+    await world.trade();
+    await world.clock.live(1_000);
+    const survivor = nodeId(1);
+    await killAll(world, [survivor]);
+    assert.equal((await world.decided(ann.link, world.gift(ann, bob, 77)))['kind'], 'done');
+    await world.clock.live(1_000);
+    await killAll(world, [10, 11]);
+    world.join(survivor);
+    await acceptLoss(world, group);
+
+    const give = async (from: Trader, to: Trader) => {
+      const link = world.link();
+      const args = { name: `trader${world.traders.indexOf(from)}`, password: 'long enough' };
+      const { value } = await world.decided(link, { call: 'account.logIn', args });
+      const frame = world.gift({ ...from, ...(value as Pick<Trader, 'session'>), commands: 0 }, to, 1);
+      const { reason = 'done' } = await world.decided(link, frame, 400);
+      return reason;
+    };
+    const outcomes = [await give(ann, cat), await give(bob, dan), await give(cat, dan)];
+    assert.deepEqual(outcomes, ['goods-held', 'goods-held', 'done']);
+    await world.operate(REGION, { call: 'moderation.release', args: { player: ann.player } });
+    await world.clock.live(3_000);
+    assert.equal(await give(ann, cat), 'done');
+    const named = world.lines.filter(({ event }) => event === 'goods-in-doubt');
+    assert.equal(named.length, 2);
+    for (const { facts } of named) assert.match(JSON.stringify(facts), /77 gold/);
+    assert.deepEqual(world.failures, []);
+  });
+}
 
 test("a newcomer that hasn't opened the group doesn't hold up an accepted loss", { skip: untilNight }, async () => {
   const world = await tradingWorld(1);

@@ -13,13 +13,14 @@ const to = { to: t.player };
 const draws = new Set();
 const fieldParts = feature('regional', { won: event(to) });
 const earn = ({ holdings: goods }: Loose, args: { to: number }) => void goods.earn(args.to, 1);
+const wager = ({ holdings: goods, random }: Loose, args: { to: number }) => {
+  draws.add(random.int(0, 2 ** 32));
+  goods.has(args.to);
+};
 const bank = feature('linearizable', { holdings, due: table({ to: t.player.key, at: t.time }) })
   .commands({
     earn: takes(to, earn),
-    bet: takes(to, ({ holdings: goods, random }, args) => {
-      draws.add(random.int(0, 2 ** 32));
-      goods.has(args.to);
-    }),
+    bet: takes(to, wager),
     later: takes(to, ({ due, now }, args) => void due.put({ ...args, at: now + 1_000 })),
   })
   .commandsBy('service', { deliver: takes(to, earn) })
@@ -65,7 +66,8 @@ test('a refused call tells nothing about the draws of another call with its numb
   const homes = without(2);
   const bet = (on: number) => homes.hub.apply(homes.hub.command(3, 'bank.bet', { to: on }, { number: 9 }));
   bet(2);
-  homes.publish(game, 'b');
+  const narrowed = bank.commands({ bet: takes({ to: t.int(1, 2 ** 40) }, wager) });
+  assert.equal(homes.publish(world({ bank: narrowed, field }, { stock: [] }), 'b'), undefined);
   homes.pass(2_000);
   assert.deepEqual([homes.hub.answer('bank.bet', bet(3)).kind, draws.size], ['done', 2]);
 });

@@ -62,6 +62,32 @@ for (const [name, call, args] of [
   });
 }
 
+const changed = world(
+  { casino: casino.commands({ toss: takes({ witness: t.player, against: t.player }, toss) }), field },
+  { apiLevel: 3, stock: [], newPlayers: { gold: 1 } },
+);
+
+for (const [against, witness] of [
+  [3, 1],
+  [2, 3],
+] as const) {
+  for (const [next, result, gold] of [
+    [game, 'outlives a publish', 2],
+    [changed, 'ends with a publish of other arguments', 1],
+  ] as const) {
+    test(`a lost bet that waits for the shard of player ${against} ${result}`, () => {
+      const homes = without(against);
+      const ask = () => homes.ask(1, 'casino.toss', { against, witness });
+      let answer = ask();
+      for (homes.pass(1_000); answer()?.kind === 'done'; homes.pass(1_000)) answer = ask();
+      assert.equal(homes.publish(next, 'next'), undefined);
+      homes.stopped.clear();
+      homes.pass(3_000);
+      assert.deepEqual([answer()?.kind, homes.goodsOf(against).gold], [gold === 2 ? 'done' : 'rejected', gold]);
+    });
+  }
+}
+
 test('a call that needs the absent hub before it draws is refused', () => {
   const homes = without(3);
   const answer = homes.ask(1, 'casino.dip');

@@ -6,6 +6,9 @@ import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
 import { SEARCH_MS } from '../../../src/world/homes/letters.ts';
 import { forgeHomes, PLAYERS, stir, totalsOf } from '../../support/home-books.ts';
 import type { LinkedHomes, Loose, WatchedLog } from '../../support/linked-homes.ts';
+import { DEALS_MAX } from '../../../src/world/homes/deals.ts';
+import { reasonOf } from '../../support/asked-group.ts';
+import { untilNight } from '../../support/nightly.ts';
 
 const SEEDS = Number(process.env['LOSS_SEEDS'] ?? 6);
 const gift = { to: 2, gold: 3, items: [], stacks: [] };
@@ -21,7 +24,31 @@ function recover(homes: LinkedHomes) {
     homes.pass(1_000);
     homes.wait(SEARCH_MS);
   }
-  return homes.shards.flatMap((log) => log.query(0, '$homes.audit').value.repaired);
+  return namedIn(homes);
+}
+
+function namedIn({ shards }: LinkedHomes): number[] {
+  return [...new Set<number>(shards.flatMap((log) => log.query(0, '$homes.audit').value.repaired))].sort();
+}
+
+/** Tells each shard of the loss, as its leader does. */
+function accept(homes: LinkedHomes) {
+  homes.wait(1_000);
+  const loss = { atMs: homes.hub.timeMs, shards: homes.shards.map(({ number }) => number) };
+  for (const log of homes.shards) log.serve('$homes.compare', loss);
+}
+
+const doubtsOf = (log: WatchedLog): Loose[] => [...log.stateOf('$homes').doubts];
+
+function closeDoubts(homes: LinkedHomes) {
+  for (homes.settle(); homes.shards.some((log) => doubtsOf(log).length > 0); homes.settle())
+    for (const log of homes.shards)
+      log.serve(
+        '$homes.close',
+        doubtsOf(log)
+          .slice(0, 64)
+          .map(({ id }) => id),
+      );
 }
 
 function beforeVisit() {
@@ -128,6 +155,118 @@ test('the hub repeats no number of a lost item either, once it has made its firs
   assert.partialDeepStrictEqual(totalsOf(homes), { itemsMinted: 1_002, itemsHeld: 8, itemsConsumed: 994 });
 });
 
+for (const [to, loser] of [
+  [2, 1],
+  [2, 2],
+  [3, 1],
+  [3, 3],
+] as const) {
+  test(`both shards name a gift to player ${to} that the shard of player ${loser} has lost`, () => {
+    const { homes } = beforeVisit();
+    homes.play(4, 'trade.give', { ...gift, to: to + 3 });
+    loses(homes.routes.get(loser), () => homes.play(1, 'trade.give', { ...gift, to, items: [1] }));
+    for (const log of homes.shards) log.restart();
+    accept(homes);
+    const spend = (player: number) => reasonOf(homes.play(player, 'trade.give', { ...gift, to: 6 }));
+    assert.equal(spend(loser), 'too-many-outstanding', 'nobody spends before the shards have compared');
+    for (const player of [1, to]) {
+      const doubts = doubtsOf(homes.routes.get(player)).map((each) => [each.player, each.partners, each.what]);
+      assert.deepEqual(doubts, [[1, [to], '-3 gold, -1 item 1']]);
+    }
+    homes.pass(11_000);
+    assert.deepEqual([1, 4].map(spend), ['too-many-outstanding', 'done']);
+    assert.deepEqual([namedIn(homes), homes.faults], [[1, to], []]);
+  });
+}
+
+test('a loss without trades names nobody, and play goes on at once', () => {
+  const { homes, home } = beforeVisit();
+  loses(home, () => [homes.play(1, 'forge.make', {}), homes.play(1, 'forge.look', { at: 2 })]);
+  accept(homes);
+  homes.settle();
+  assert.deepEqual([reasonOf(homes.play(1, 'trade.give', gift)), namedIn(homes)], ['done', []]);
+});
+
+for (const [loser, to] of [
+  [0, 2],
+  [1, 2],
+  [2, 2],
+  [0, 0],
+  [1, 0],
+] as const) {
+  test(`if shard ${loser} loses a move to shard ${to}, the player is named, and keeps one slot with their goods`, () => {
+    const homes = forgeHomes();
+    const next = homes.shards[to];
+    loses(homes.shards[loser], () => {
+      homes.hub.serve('shards.move', { from: 1, upTo: 1, to: next.number });
+      homes.pass(1_000);
+      homes.play(1, 'trade.give', { ...gift, to: 4 }, next);
+    });
+    homes.stopped.add(homes.shards[loser]);
+    recover(homes);
+    homes.stopped.clear();
+    accept(homes);
+    closeDoubts(homes);
+    const named = loser === 0 && to === 2 ? [1] : [1, 4];
+    assert.deepEqual([recover(homes), homes.goodsOf(1).items.length], [named, 1]);
+    assert.deepEqual(
+      homes.shards.map((log) => log.stateOf('$homes').moved.size),
+      [0, 0, 0],
+    );
+  });
+}
+
+test('a shard counts the lost deals that it no longer remembers', () => {
+  const { homes, home, host } = beforeVisit();
+  loses(home, () => homes.play(1, 'trade.give', gift));
+  host.stateOf('$homes').dealCounts.update(home.number, { made: DEALS_MAX + 1 });
+  accept(homes);
+  homes.settle();
+  assert.equal(host.query(0, '$homes.audit').value.unnamed, DEALS_MAX + 1);
+});
+
+test('the hub repeats none of its first item numbers after a loss', () => {
+  const homes = forgeHomes();
+  loses(homes.hub, () => assert.equal(homes.play(3, 'forge.make', {}).value, 7));
+  accept(homes);
+  homes.settle();
+  assert.ok(homes.play(3, 'forge.make', {}).value > 1_000);
+});
+
+test('a doubled item that a shard removes is named', () => {
+  const { homes, home } = beforeVisit();
+  loses(home, () => homes.play(1, 'trade.give', { ...gift, to: 3, items: [1] }));
+  homes.wait(1_000);
+  homes.play(6, 'forge.rob', { from: [1] });
+  assert.equal(doubtsOf(homes.hub)[0].what, 'item 1 (sword) removed, because 3 has that number');
+});
+
+test('after any loss, gifts have changed the sum of gold only if a player is named', { skip: untilNight }, () => {
+  let wrongSums = 0;
+  for (let seed = 0; seed < SEEDS; seed++) {
+    const [homes, random] = [forgeHomes(), new Random(seed)];
+    const play = () => {
+      for (let steps = random.integer(5, 60); steps > 0; steps--) {
+        const [from, to] = [random.pick(homes.shards), random.pick(homes.shards)] as [WatchedLog, WatchedLog];
+        homes.wait(1);
+        if (steps % 8 === 0) homes.ask(random.integer(1, 6), 'trade.give', { ...gift, to: random.integer(1, 6) });
+        from.tick();
+        homes.send(from.number, to.number);
+      }
+    };
+    play();
+    loses(homes.shards[seed % 3] as WatchedLog, play);
+    accept(homes);
+    closeDoubts(homes);
+    const named = recover(homes);
+    const isWrong = PLAYERS.reduce((sum, player) => sum + homes.goodsOf(player).gold, 0) !== 60;
+    wrongSums += Number(isWrong);
+    assert.ok(!isWrong || named.length > 0, `seed ${seed}`);
+    assert.deepEqual(homes.faults, []);
+  }
+  assert.ok(wrongSums > 0);
+});
+
 test('after any shard has lost entries, each player has one slot, and plays on', () => {
   for (let seed = 0; seed < SEEDS; seed++) {
     const [homes, random] = [forgeHomes(), new Random(seed)];
@@ -135,11 +274,14 @@ test('after any shard has lost entries, each player has one slot, and plays on',
     play();
     loses(homes.shards[seed % 3] as WatchedLog, play);
     play();
+    accept(homes);
     recover(homes);
+    closeDoubts(homes);
     for (const player of PLAYERS) {
       assert.equal(homes.holderOf(player).number, homes.routes.get(player).number, `seed ${seed}`);
       const answer = homes.ask(player, 'forge.rob', { from: [1 + (player % 6)] });
       homes.pass(1_000);
+      closeDoubts(homes);
       assert.equal(answer()?.kind, 'done', `seed ${seed}`);
     }
     for (const log of homes.shards) assert.equal(log.query(0, '$homes.standing').value.waiting, 0, `seed ${seed}`);
