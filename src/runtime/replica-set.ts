@@ -298,7 +298,7 @@ export class ReplicaSet implements Group, RuledLog {
 
   /** Who was appointed; what a later promise or appointment has overtaken is ignored. */
   appoint(appointment: Appointment): void {
-    // A new primary first shows its applied rows. Without the burst, players would see things that have gone.
+    // A new primary shows no rows until it has applied all entries, so the burst must not wait.
     if (appointment.primary === this.#options.self) this.#finishBurst();
     // An epoch opens with a marker, so that no cut has the epoch without its appointment.
     const moment = this.#options.moment?.now ?? 0;

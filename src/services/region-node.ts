@@ -255,6 +255,7 @@ function openSpaces(
     hasSight: () => featuresNow(setting).some(({ sight }) => sight !== undefined),
     sightIn: (log) => copies.sightIn(log),
     hasTakenOver: (log) => copies.sets.get(log)?.hasTakenOver === true,
+    isServing: (log) => copies.sets.get(log)?.standing.isServing === true,
     progressOf: (log) => copies.sets.get(log),
     timeIn: (log) => copies.sets.get(log)?.timeMs(),
     failed: failedFeatures(setting),

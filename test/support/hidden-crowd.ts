@@ -45,8 +45,8 @@ export function motionWith(hidden: number): Sent {
 /** In each round, every trap changes, one of them goes, and a herb grows. */
 export function thingsWith(hidden: number): Sent {
   const [red, blue] = [
-    { groups: ['red'], isConfirmed: true },
-    { groups: ['blue'], isConfirmed: true },
+    { log: EAST.number, groups: ['red'], isConfirmed: true },
+    { log: EAST.number, groups: ['blue'], isConfirmed: true },
   ];
   const scenes = new Scenes([EAST], undefined, (player) => (player === MEMBER ? red : blue));
   const sent: Sent = { [OUTSIDER]: [], [MEMBER]: [] };
@@ -68,6 +68,7 @@ export function thingsWith(hidden: number): Sent {
     if (version === 4) for (const player of [OUTSIDER, MEMBER]) scenes.missed(player);
     for (const { frames, players } of scenes.take(version * 100))
       for (const player of players) sent[player]?.push(...frames);
+    for (const [log, { round }] of scenes.takeChecks() ?? []) scenes.cellsChecked(log, { round, cells });
   }
   return sent;
 }

@@ -4,7 +4,7 @@
 // Invariant: a report confirms groups only for the stay that it names, and only for a short time.
 import { type PlayerId, playerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { isSameAudience, NO_GROUPS, type ViewerNews } from '../../wire/space/audiences.ts';
+import { isSameAudience, type ViewerNews } from '../../wire/space/audiences.ts';
 import { type Membership, NO_MEMBERSHIP } from '../../world/space/hidden-things.ts';
 
 /** A primary repeats its report each second. */
@@ -36,19 +36,23 @@ export class Memberships {
     this.#epochOf = epochOf;
   }
 
-  received({ serial, viewers }: ViewerNews): void {
+  /** Takes a log's report. Returns the players whose groups it has confirmed. */
+  received(log: number, { serial, viewers }: Omit<ViewerNews, 'round'>): readonly PlayerId[] {
+    const players: PlayerId[] = [];
     for (const { player: number, epoch, groups, isPublic } of viewers) {
       const player = playerId(number);
       const last = this.#reports.get(player);
       if (epoch !== this.#epochOf(player) || (last?.epoch === epoch && last.serial > serial)) continue;
-      const isOther = groups !== null && !isSameAudience(last?.confirmed.groups ?? NO_GROUPS, groups);
+      const isOther = groups !== null && !isSame((last ?? NEVER).confirmed, log, groups);
+      if (groups !== null) players.push(player);
       this.#reports.set(player, {
         ...(last ?? NEVER),
         ...{ epoch, serial, isKnown: groups !== null },
         ...(groups !== null && { atMs: this.#clock.monotonicMs(), isPublic }),
-        ...(isOther && { confirmed: { groups, isConfirmed: true }, kept: { groups, isConfirmed: false } }),
+        ...(isOther && { confirmed: { log, groups, isConfirmed: true }, kept: { log, groups, isConfirmed: false } }),
       });
     }
+    return players;
   }
 
   forget(player: PlayerId): void {
@@ -75,4 +79,8 @@ export class Memberships {
   #ageMs({ atMs }: Report): number {
     return this.#clock.monotonicMs() - atMs;
   }
+}
+
+function isSame(known: Membership, log: number, groups: readonly string[]): boolean {
+  return isSameAudience(known.groups, groups) && (known.log === log || groups.length === 0);
 }

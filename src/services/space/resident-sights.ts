@@ -6,7 +6,7 @@
 // 2. A gateway hears of a lost group at once, and again ahead of each message of things, since messages may be lost.
 // 3. It hears of a new group only behind the rows of that entry, which may have hidden some from the group.
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
-import { isSameAudience, type ViewerNews, VIEWERS_NAMED_MAX } from '../../wire/space/audiences.ts';
+import { isSameAudience, type SightCheck, type ViewerNews, VIEWERS_NAMED_MAX } from '../../wire/space/audiences.ts';
 import type { SpaceMessage } from '../../wire/space/space.ts';
 import type { LogSight, PlayerSight } from '../../world/player-sight.ts';
 import type { Region } from '../../world/space/region.ts';
@@ -93,6 +93,12 @@ export class ResidentSights {
     this.#tellGateways(this.#expelled.keys().filter((player) => this.#o.residents.stayOf(player)?.gateway === gateway));
   }
 
+  /** Answers a gateway's check. Call it after `review`. */
+  confirm(gateway: NodeId, { players, round }: SightCheck): void {
+    const own = players.map((each) => playerId(each)).filter((player) => this.#o.residents.stayOf(player)?.gateway === gateway);
+    this.#tellGateways(own, round);
+  }
+
   #repeat(log: LogSight, share: number): void {
     const passed = share - this.#share;
     this.#share = share;
@@ -142,7 +148,7 @@ export class ResidentSights {
     this.#unsent.clear();
   }
 
-  #tellGateways(players: Iterable<PlayerId>): void {
+  #tellGateways(players: Iterable<PlayerId>, round: number = 0): void {
     const news = new Map<NodeId, ViewerNews['viewers'][number][]>();
     for (const player of players) {
       const [stay, sight] = [this.#o.residents.stayOf(player), this.#known.get(player)];
@@ -154,7 +160,7 @@ export class ResidentSights {
     const serial = this.#serial;
     for (const [gateway, viewers] of news) {
       for (let at = 0; at < viewers.length; at += VIEWERS_NAMED_MAX)
-        this.#o.toGateway(gateway, { kind: 'viewers', serial, viewers: viewers.slice(at, at + VIEWERS_NAMED_MAX) });
+        this.#o.toGateway(gateway, { kind: 'viewers', serial, round, viewers: viewers.slice(at, at + VIEWERS_NAMED_MAX) });
     }
   }
 }

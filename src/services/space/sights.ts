@@ -13,7 +13,7 @@ import type { SharedFrame, SpaceMessage } from '../../wire/space/space.ts';
 import { encodeThings, type Thing, thingId } from '../../wire/space/things.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { nearestFirst, type SceneFrames } from '../../world/space/nearest-frames.ts';
-import type { PlayerAudience } from '../../wire/space/audiences.ts';
+import type { PlayerAudience, SightCheck } from '../../wire/space/audiences.ts';
 import { Scenes } from '../../world/space/scenes.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import type { Territory } from '../../world/space/territory.ts';
@@ -89,8 +89,6 @@ interface OwnRegion {
   /** Rows that are to be shown, the next one first. */
   rows: ShownRow[];
   expiredAtMs: number;
-  /** It's `true` once a table with `.shownTo` has reported a row. */
-  hasAudiences: boolean;
   /** Rows that are wherever their players are. */
   readonly avatars: Map<PlayerId, Omit<Thing, 'place'>[]>;
   /** Players whose rows are shown: most of those who have some were here long ago. */
@@ -226,8 +224,22 @@ export class Sights {
     return encodeThings({ isAll: true, put, gone: [] }, nowMs).slice(0, 1);
   }
 
+  /** Tells a gateway the versions of these cells, behind all their changes. Without an answer, it asks again. */
+  confirmCells(gateway: NodeId, region: number, { round, cells: keys }: SightCheck): void {
+    const own = this.#own.get(region);
+    if (own === undefined || keys.length === 0 || this.#isOutdated(region) || !this.flush(region, gateway)) return;
+    const cells = keys.map((cell) => ({ cell, version: own.things.versionOf(cell) }));
+    this.#o.toGateway(gateway, region, { kind: 'cells-checked', round, cells });
+  }
+
+  /** A log has confirmed these players' groups after the check of this round. */
+  playersChecked(players: readonly PlayerId[], round: number): void {
+    for (const player of players) this.#scenes.playerChecked(player, round);
+  }
+
   received(from: NodeId, region: number, message: SpaceMessage): void {
     if (message.kind === 'things') return this.#scenes.received(region, message.cells, this.#nowMs);
+    if (message.kind === 'cells-checked') return this.#scenes.cellsChecked(region, message);
     const own = this.#own.get(region);
     // Until all rows are there a gateway gets no answer, and asks again.
     if (message.kind !== 'watch-things' || own === undefined || own.rows.length > 0) return;
@@ -244,9 +256,9 @@ export class Sights {
     for (const cancel of this.#gathering.values()) cancel();
   }
 
-  /** The last entries of a former primary may have hidden some of the rows that are shown here. */
+  /** The last entries of a former primary may have changed, deleted or hidden the rows that are here. */
   #isOutdated(region: number): boolean {
-    return this.#own.get(region)?.hasAudiences === true && this.#o.isBehind?.(region) === true;
+    return this.#o.isBehind?.(region) === true;
   }
 
   #begun(number: number): OwnRegion {
@@ -259,7 +271,6 @@ export class Sights {
       things: new Things(sightMetres, clock.wallMs() * 1_000),
       outbox: new ThingsOutbox(clock, (gateway, message) => this.#o.toGateway(gateway, number, message)),
       rows: [],
-      hasAudiences: false,
       expiredAtMs: this.#nowMs,
       avatars: new Map(),
       here: new Set(),
@@ -278,7 +289,6 @@ export class Sights {
         this.#forget(own, thing, key);
         own.things.remove(thingId(thing), movedTo !== undefined);
       }
-      own.hasAudiences ||= shownTo !== undefined;
     }
     if (own.rows.length > 0) return this.#o.clock.defer(() => this.#takeRows(region));
     this.#gather(own);
@@ -362,6 +372,7 @@ export class Sights {
     this.#ask();
     this.#offerUnsent();
     this.#sendAll(this.#scenes.take(this.#nowMs));
+    this.#scenes.takeChecks()?.forEach(([log, check]) => this.#o.toRegion(log, { kind: 'check-sight', ...check }));
   }
 
   #sendAll(scenes: Iterable<SceneFrames>): void {

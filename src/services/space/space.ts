@@ -19,7 +19,7 @@ import { FRAMES_MAX, type SharedFrame, type SpaceMessage } from '../../wire/spac
 import type { SpaceStatus } from '../../wire/status/status.ts';
 import type { ZoneMessageOf } from '../../wire/zones/zone-space.ts';
 import { type Found, PHASES, Region, type SeenPerson, type TickFrame } from '../../world/space/region.ts';
-import type { PlayerAudience } from '../../wire/space/audiences.ts';
+import type { PlayerAudience, SightCheck } from '../../wire/space/audiences.ts';
 import { type LogSight, OPEN_SIGHT } from '../../world/player-sight.ts';
 import { Residents, UNNAMED_MS_MAX } from '../../world/space/residents.ts';
 import type { Territory } from '../../world/space/territory.ts';
@@ -189,6 +189,12 @@ export class Space {
     });
     this.#sights.review(log ?? OPEN_SIGHT, this.#nowMs);
     if (log === undefined) this.#sights = undefined;
+  }
+
+  /** Tells a gateway the groups that these players have now. */
+  confirmSights(gateway: NodeId, check: SightCheck): void {
+    this.reviewSights();
+    this.#sights?.confirm(gateway, check);
   }
 
   /** See `ResidentSights.repeatExpulsions`. */

@@ -14,6 +14,7 @@ import { joinedMapViews } from '../../wire/page/joined-map-views.ts';
 import type { MapsQuestion, MapViews } from '../../wire/page/map-views.ts';
 import { NO_REGION } from '../../wire/peers/connections.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
+import type { SightCheck } from '../../wire/space/audiences.ts';
 import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage } from '../../wire/space/space.ts';
 import type { SpaceStatus } from '../../wire/status/status.ts';
 import { MAPS_ORIGIN, type OpenMap, type Terrain } from '../../world/maps/terrain.ts';
@@ -85,6 +86,8 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   sightIn?(log: number): LogSight | undefined;
   /** See `ReplicaSet.hasTakenOver`. */
   hasTakenOver?(log: number): boolean;
+  /** Returns whether this node is sure that the log has no later primary. */
+  isServing?(log: number): boolean;
   /** See `ReplicaSet.applied` and `ReplicaSet.reported`. */
   progressOf?(log: number): { readonly applied: number; readonly reported: number } | undefined;
   /** See `ReplicaSet.timeMs`. */
@@ -447,12 +450,19 @@ export class Spaces {
       return wantsAnswer ? this.#spaces.get(region)?.received(from, message) : undefined;
     }
     if (message.kind === 'watch-things') return this.sights.received(from, region, message);
+    if (message.kind === 'check-sight') return this.#answerCheck(from, region, message);
     if (this.#primaries.get(region) !== from) return;
-    if (message.kind === 'viewers') return this.#memberships.received(message);
+    if (message.kind === 'viewers') return this.sights.playersChecked(this.#memberships.received(region, message), message.round);
     if (message.kind === 'hand-over' && message.owner !== null) this.#learn([message.owner]);
-    if (message.kind === 'things') this.sights.received(from, region, message);
+    if (message.kind === 'things' || message.kind === 'cells-checked') this.sights.received(from, region, message);
     else this.presences.received(region, message);
     if (message.kind === 'frames') this.sights.showWith(message.frames);
+  }
+
+  #answerCheck(gateway: NodeId, log: number, check: SightCheck): void {
+    if (this.#options.isServing?.(log) === false) return;
+    this.#spaces.get(log)?.confirmSights(gateway, check);
+    this.sights.confirmCells(gateway, log, check);
   }
 
   #toPrimary(region: number, message: SpaceMessage, primary = this.#primaries.get(region)): void {

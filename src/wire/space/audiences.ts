@@ -10,7 +10,7 @@ export const GROUPS_MAX = 32;
 export const SHOWN_TO_MAX = 8;
 /** A group's name takes at most this many bytes in UTF-8. */
 export const GROUP_BYTES_MAX = 64;
-/** One `viewers` message names at most this many players. */
+/** One message about sight groups names at most this many players, and as many cells. */
 export const VIEWERS_NAMED_MAX = 128;
 /** No message between primaries shows more players. */
 const HIDDEN_MAX = 2_000;
@@ -32,12 +32,27 @@ export type HiddenPlayers = Infer<typeof hiddenPlayers>;
 /** Tells a gateway its players' groups, which are `null` while they are unknown. `serial` rises with each message. */
 export const viewerNews = object({
   serial: count,
+  /** It's 0 unless the message answers a check. */
+  round: count,
   viewers: list(
     object({ player: count, epoch: count, groups: nullable(list(group, GROUPS_MAX)), isPublic: boolean() }),
     VIEWERS_NAMED_MAX,
   ),
 });
 export type ViewerNews = Infer<typeof viewerNews>;
+
+const checked = list(count, VIEWERS_NAMED_MAX);
+
+/** Asks a primary for the groups of these players, and for the versions of these cells. Its answers name `round`. */
+export const sightCheck = object({ round: count, players: checked, cells: checked });
+export type SightCheck = Infer<typeof sightCheck>;
+
+/** Answers a check with the versions that its cells have now. */
+export const checkedCells = object({
+  round: count,
+  cells: list(object({ cell: count, version: count }), VIEWERS_NAMED_MAX),
+});
+export type CheckedCells = Infer<typeof checkedCells>;
 
 /** Returns whether a player with these groups is in the audience. */
 export function isAmong(audience: Audience | PlayerAudience, player: number, groups: readonly string[]): boolean {

@@ -7,7 +7,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../calls/calls.ts';
-import { type HiddenPlayers, hiddenPlayers, type ViewerNews, viewerNews } from './audiences.ts';
+import { type CheckedCells, checkedCells, type HiddenPlayers, hiddenPlayers, type SightCheck, sightCheck, type ViewerNews, viewerNews } from './audiences.ts';
 import { chunkLayoutOf, type ChunkMessage } from './chunk-messages.ts';
 import { type CellNews, readCells, readNews, type WatchedCell, writeCells, writeNews } from './things.ts';
 import { isZoneMessage, layoutOfKind, ZONE_KINDS, type ZoneMessage } from '../zones/zone-space.ts';
@@ -71,7 +71,14 @@ type MapMessage =
       readonly packed: Uint8Array;
     };
 
+/** Only worlds with sight groups send these. A gateway checks, and a region sends the other two. */
+type SightMessage =
+  | (SightCheck & { readonly kind: 'check-sight' })
+  | (CheckedCells & { readonly kind: 'cells-checked' })
+  | (ViewerNews & { readonly kind: 'viewers' });
+
 export type SpaceMessage =
+  | SightMessage
   | MapMessage
   | ZoneMessage
   // From a gateway.
@@ -112,7 +119,6 @@ export type SpaceMessage =
   | (StayMark & { readonly kind: 'answer'; readonly bytes: Uint8Array })
   | { readonly kind: 'frames'; readonly frames: readonly SharedFrame[] }
   | { readonly kind: 'things'; readonly cells: readonly CellNews[] }
-  | (ViewerNews & { readonly kind: 'viewers' })
   // Between regions.
   /** Avatars near the edge of region `from`, in the bytes of a tick frame. */
   | { readonly kind: 'ghosts'; readonly from: number; readonly bytes: Uint8Array; readonly hidden?: HiddenPlayers };
@@ -149,11 +155,15 @@ const FIRST_ZONE_TAG = 64;
 /** A list of hidden players follows this tag, and then the message that shows them. */
 const HIDDEN_TAG = 96;
 const VIEWERS_TAG = 97;
+const CHECK_TAG = 98;
+const CHECKED_TAG = 99;
 
 export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
   const writer = new ByteWriter(64);
   if ('hidden' in message) hiddenPlayers.encode(writer.u8(HIDDEN_TAG), message.hidden);
   if (message.kind === 'viewers') viewerNews.encode(writer.u8(VIEWERS_TAG), message);
+  else if (message.kind === 'check-sight') sightCheck.encode(writer.u8(CHECK_TAG), message);
+  else if (message.kind === 'cells-checked') checkedCells.encode(writer.u8(CHECKED_TAG), message);
   else if (isZoneMessage(message))
     layoutOfKind(message.kind).encode(writer.u8(FIRST_ZONE_TAG + ZONE_KINDS.indexOf(message.kind)), message);
   else writeBody(writer, message);
@@ -213,7 +223,7 @@ function writeBody(writer: ByteWriter, message: Parameters<typeof taggedKindOf>[
 }
 
 /** A message with optional fields has one tag for each of its layouts. */
-function taggedKindOf(message: Exclude<SpaceMessage, ViewerNews | ZoneMessage>): (typeof KINDS)[number] {
+function taggedKindOf(message: Exclude<SpaceMessage, SightMessage | ZoneMessage>): (typeof KINDS)[number] {
   if (message.kind === 'entered' && message.unseenMs !== undefined) return 'zone-entered';
   if (message.kind !== 'enter') return message.kind;
   if (message.moves !== undefined) return message.from === undefined ? 'come-back' : 'map-in';
@@ -272,6 +282,8 @@ export function decodeSpaceMessage(bytes: Uint8Array): SpaceMessage {
 
 function readByLayout(reader: ByteReader, tag: number): SpaceMessage {
   if (tag === VIEWERS_TAG) return { kind: 'viewers', ...viewerNews.decode(reader) };
+  if (tag === CHECK_TAG) return { kind: 'check-sight', ...sightCheck.decode(reader) };
+  if (tag === CHECKED_TAG) return { kind: 'cells-checked', ...checkedCells.decode(reader) };
   const kind = ZONE_KINDS[tag - FIRST_ZONE_TAG];
   if (kind === undefined) throw new InvalidInputError(`space message ${tag}`);
   return { kind, ...layoutOfKind(kind).decode(reader) } as ZoneMessage;

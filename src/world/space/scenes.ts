@@ -12,6 +12,7 @@
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
+import type { CheckedCells } from '../../wire/space/audiences.ts';
 import { CellParts } from '../../wire/space/cell-parts.ts';
 import { isSameSpot, placeAt, spotFrom, WAY_METRES_MAX } from '../../wire/spot.ts';
 import {
@@ -29,6 +30,7 @@ import { type HiddenScene, HiddenThings, type Membership, NO_MEMBERSHIP, PUBLIC_
 import { nearestFrames, type SceneFrames } from './nearest-frames.ts';
 import { lookersInto, DEFAULT_SIGHT_METRES } from './region.ts';
 import { type Meridians, regionAt } from './region-map.ts';
+import { SightChecks } from './sight-checks.ts';
 import type { Territory } from './territory.ts';
 import { WaitingChanges } from './waiting-changes.ts';
 
@@ -57,6 +59,8 @@ interface SeenCell {
   readonly views: Set<View>;
   /** Its version has to be asked for before the next second. */
   isAsked: boolean;
+  /** See `HiddenThing.cell`. */
+  checkedIn: number;
 }
 
 /** A thing under its number here. */
@@ -121,6 +125,7 @@ export class Scenes {
   #hiddenNumber = 0;
   readonly #hiddenOf = new Map<PlayerId, HiddenThings>();
   readonly #membershipOf: (player: PlayerId) => Membership;
+  readonly #checks = new SightChecks();
   /** Each `take` ends a round. */
   #round = 1;
 
@@ -253,6 +258,27 @@ export class Scenes {
     return asked;
   }
 
+  /** Returns the checks for which hidden things wait, if there are any. Call it after `take`. */
+  takeChecks(): ReturnType<SightChecks['take']> | undefined {
+    return this.#checks.isEmpty ? undefined : this.#checks.take(this.#round);
+  }
+
+  /** The player's log has answered a check with their groups. */
+  playerChecked(player: PlayerId, round: number): void {
+    this.#hiddenOf.get(player)?.checked(round);
+  }
+
+  /** The log has answered a check. If a cell has another version there, a message was lost. */
+  cellsChecked(log: number, { round, cells }: CheckedCells): void {
+    // An earlier process of this node has asked.
+    if (round > this.#round) return;
+    for (const { cell: key, version } of cells) {
+      const cell = this.#cells.get(cellKey(log, key));
+      if (cell?.version === version) cell.checkedIn = Math.max(cell.checkedIn, round);
+      else if (cell !== undefined) cell.isAsked = false;
+    }
+  }
+
   /** What players have to be sent since the last call. Changes wait one round for motion, if that comes steadily. */
   *take(nowMs: number): Iterable<SceneFrames> {
     this.#expire(nowMs);
@@ -260,11 +286,12 @@ export class Scenes {
       const view = this.#viewOf.get(player);
       if (view !== undefined && hidden.isBehind(this.#membershipOf(player))) this.#dirty.add(view);
     }
-    const round = this.#round++;
+    const round = this.#round;
     for (const view of [...this.#dirty]) {
       const waits = view.motionIn === round && view.hasSteadyMotion && view.fresh.size + view.arriving.size === 0;
       if (!waits && this.#dirty.delete(view)) yield* this.#takeFrom(view, nowMs);
     }
+    this.#round += 1;
   }
 
   /** The player gets motion now. Returns what everybody in their cell has to be sent, once in each round. */
@@ -314,6 +341,12 @@ export class Scenes {
       changed: view.hidden,
       all: () => (numbers ??= thingsIn(view.cells, true).map(({ number }) => number)),
       get: (number) => this.#shownIn(view, number),
+      isLingering: (number) => {
+        const shown = this.#numbered.get(number);
+        return shown !== undefined && this.#lingering.has(shown);
+      },
+      round: this.#round,
+      checks: this.#checks,
     };
     const last = new Map<PlayerId, ThingsShown>();
     for (const player of [...view.settled, ...view.arriving.keys(), ...view.fresh]) {
@@ -563,6 +596,7 @@ export class Scenes {
       things: new Set(),
       views: new Set(),
       isAsked: false,
+      checkedIn: this.#round,
     };
     this.#cells.set(cellKey(log, key), cell);
     return cell;

@@ -85,6 +85,10 @@ export class Things {
     return this.#cellOf.get(id)?.key === this.#grid.at(place);
   }
 
+  versionOf(cell: number): number {
+    return this.#cells.get(cell)?.version ?? 0;
+  }
+
   get(id: string): Thing | undefined {
     return this.#cellOf.get(id)?.things.get(id);
   }

@@ -2,17 +2,18 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId, playerId } from '../../../src/base/id.ts';
-import { Sights } from '../../../src/services/space/sights.ts';
+import { Sights, type SightsOptions } from '../../../src/services/space/sights.ts';
 import { ThingsInSight } from '../../../src/client/things.ts';
 import { decodeThings } from '../../../src/wire/space/things.ts';
 import { type ShownRow, shownNotice } from '../../../src/world/shown-rows.ts';
+import { Cells } from '../../../src/world/space/cells.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const EU = 101;
 const HERE = { lat: 488_566_000, lon: 23_522_000 };
 const ANN = playerId(7);
 
-function shown(clock: VirtualClock, isHere = () => true, aheadMs = 0): Sights {
+function shown(clock: VirtualClock, isHere = () => true, aheadMs = 0, more: Partial<SightsOptions> = {}): Sights {
   return new Sights({
     clock,
     timeIn: () => clock.wallMs() + aheadMs,
@@ -22,6 +23,7 @@ function shown(clock: VirtualClock, isHere = () => true, aheadMs = 0): Sights {
     standsIn: (_region, player) => (player === ANN && isHere() ? HERE : undefined),
     playersIn: () => (isHere() ? [ANN] : []),
     placeOf: () => undefined,
+    ...more,
   });
 }
 
@@ -120,5 +122,25 @@ test("a thing walks by its log's time, also while that is ahead of the wall cloc
   clock.advance(2_000);
   const { things } = decodeThings(sights.lookAt(EU, ANN)[0] ?? assert.fail(), 0);
   assert.equal(things[0]?.place.lat, HERE.lat + 200);
+  sights.stop();
+});
+
+test("a new primary shows no rows until it has replayed its predecessor's entries", () => {
+  let isBehind = true;
+  const sent: string[] = [];
+  const sights = shown(new VirtualClock(), () => true, 0, {
+    isBehind: () => isBehind,
+    toGateway(_gateway, _region, message) {
+      if (message.kind === 'things') sent.push(...message.cells.flatMap(({ put }) => put.map(({ key }) => key)));
+    },
+  });
+  const herb = (key: number): ShownRow => ({ of: 'woods.herbs', key, place: HERE, row: {} });
+  const ask = () => sights.received(nodeId(2), EU, { kind: 'watch-things', cells: [{ cell: new Cells(200).at(HERE), version: 0 }] });
+  sights.ofLog(EU, [shownNotice([herb(1), herb(2)], true)]);
+  ask();
+  sights.ofLog(EU, [shownNotice([{ ...herb(1), place: null }], false)]);
+  isBehind = false;
+  ask();
+  assert.deepEqual(sent, ['2']);
   sights.stop();
 });

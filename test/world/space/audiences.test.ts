@@ -34,12 +34,14 @@ test('a gateway without a current report shows nothing new, and soon takes back 
   let [nowMs, epoch] = [0, 1];
   const memberships = new Memberships({ monotonicMs: () => nowMs }, () => epoch);
   const report = (serial: number, groups: string[], of = epoch) =>
-    memberships.received({ serial, viewers: [{ player: MEMBER, epoch: of, groups, isPublic: true }] });
+    memberships.received(1, { serial, viewers: [{ player: MEMBER, epoch: of, groups, isPublic: true }] });
   const [hidden, numbers] = [new HiddenThings(MEMBER), new Array<number>()];
   const thing = { of: 'a.traps', key: '1', place: { lat: 0, lon: 0 }, row: '{}', shownTo: ['red'] };
   const addTrap = () => {
     numbers.push(-1 - numbers.length);
-    const scene = { changed: numbers, all: () => numbers, get: (number: number) => ({ number, thing }) };
+    const get = (number: number) => ({ number, thing, cell: { log: 1, key: 1, checkedIn: 2 } });
+    const checks = { want: () => assert.fail("the cell is checked, and lies in the player's log") };
+    const scene = { changed: numbers, all: () => numbers, get, isLingering: () => false, round: 1, checks };
     const { put, gone } = hidden.take(scene, memberships.of(MEMBER), nowMs);
     return [put.length, gone.length];
   };
