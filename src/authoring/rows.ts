@@ -63,6 +63,7 @@ export class ReadRows {
 
   get count(): number {
     this.watch?.scans('by count');
+    this.watch?.counts();
     return this.table.size;
   }
 
@@ -86,6 +87,7 @@ export class ReadRows {
   countBy(column: string, value: Value | Row): number {
     addSteps(STEPS_OF.read);
     this.watch?.searches(column, value);
+    this.watch?.counts(column, value);
     if (this.table.plan.compound?.has(column) === true) return new Ranking(this.table, column).count(value as Row);
     return this.table.count(column, value as Value);
   }
@@ -103,6 +105,7 @@ export class ReadRows {
   rank(index: string, row: Row, options: RankOptions = {}): number {
     addSteps(STEPS_OF.read);
     this.watch?.searches(index, options.where ?? row);
+    this.watch?.counts(index, options.where ?? row);
     return new Ranking(this.table, index).rank(row, options);
   }
 

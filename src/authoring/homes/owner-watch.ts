@@ -58,6 +58,8 @@ export class OwnerWatch {
 
   lists(): void {}
 
+  counts(): void {}
+
   startsAt(): void {}
 
   #needs(player: unknown): void {

@@ -18,7 +18,7 @@ import type { ReachedTable, TableReach } from './table-reach.ts';
 export interface Guarded {
   guard: Pick<ZoneGuard, 'touches' | 'missed' | 'found' | 'looked'> | undefined;
   /** Unlike `guard`, it hears the same from every kind of rule. */
-  waits?: Pick<ZoneGuard, 'reaches' | 'hasHolds' | 'isGathering'> | undefined;
+  waits?: Pick<ZoneGuard, 'reaches' | 'counts' | 'hasHolds' | 'isGathering'> | undefined;
   /** Only a studio's test sets it. */
   readonly onScan: ((table: string, how: string) => void) | undefined;
 }
@@ -71,11 +71,22 @@ export class RowWatch {
 
   /** The rule asks for the rows with this value in an index. For a compound index, it has the first columns' values. */
   searches(index: string, value: unknown): void {
+    const partition = this.#partitionIn(index, value);
+    if (partition === undefined) this.scans(`by "${index}"`);
+    else this.#needsPartition(partition);
+  }
+
+  /** The rule counts the rows that it has scanned or searched. No list reports them. */
+  counts(index: string = '', value?: unknown): void {
+    const { waits } = this.#rule;
+    if (waits?.hasHolds() === true && this.#partitionIn(index, value) === undefined) waits.counts(this.#table.name);
+  }
+
+  /** Returns `undefined` unless a search stays within one partition. */
+  #partitionIn(index: string, value: unknown): unknown {
     const { column } = this.#table.home;
-    const wanted = typeof value === 'object' && value !== null ? (value as AnyRow)[column] : undefined;
-    if (index === column && typeof value !== 'object' && value !== undefined) this.#needsPartition(value);
-    else if (wanted !== undefined && this.#table.plan.compound?.has(index) === true) this.#needsPartition(wanted);
-    else this.scans(`by "${index}"`);
+    if (typeof value !== 'object') return index === column ? value : undefined;
+    return value !== null && this.#table.plan.compound?.has(index) === true ? (value as AnyRow)[column] : undefined;
   }
 
   /** The rule reads rows of any partition. `how` ends a sentence for the author. */

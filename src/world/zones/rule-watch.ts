@@ -6,7 +6,7 @@ import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { birthLog } from './birth-logs.ts';
 import { isPaused } from './letters.ts';
 import { rowId } from './pointers.ts';
-import { hasWaitingTimers, holderOf, playerSubject } from './waiting-rules.ts';
+import { hasWaitingTimers, holderIn, holderOf, playerSubject } from './waiting-rules.ts';
 import type { Pointer, WaitingRule } from './zone-state.ts';
 import type { Zone } from './zone.ts';
 import type { ZoneGuard } from './zoning.ts';
@@ -39,7 +39,7 @@ export interface Needs {
 export interface MovableCall {
   readonly mode: 'command' | 'query';
   readonly caller?: number;
-  /** A player's query waits for timers, as commands do. A node can't wait for its own queries. */
+  /** A query waits for timers, as commands do. A node can't wait for its own queries. */
   readonly heedsTimers?: boolean;
 }
 
@@ -123,6 +123,11 @@ export class RuleWatch implements ZoneGuard {
 
   reaches(table: string, key: unknown, how: 'key' | 'list'): void {
     if (this.#timer !== undefined || this.hasHolds()) this.#reach(rowId(table, JSON.stringify(key)), how);
+  }
+
+  counts(table: string): void {
+    if (this.#zone !== undefined && this.hasHolds())
+      this.#awaits ??= holderIn(this.#zone, table, this.#timer ?? Infinity);
   }
 
   /** A timer doesn't hold the rows of a list, because it may have looked at a whole crowd. */

@@ -48,9 +48,19 @@ export function hasWaitingTimers({ state: { rules } }: Zone): boolean {
 
 /** Returns the ID of the newest timer before `serial` that holds this row or player. */
 export function holderOf({ state }: Zone, subject: string, serial: number): string | undefined {
+  return newestBefore(state.rules.by('hold', subject), serial);
+}
+
+/** Returns the ID of the newest timer before `serial` that holds any row of this table. */
+export function holderIn({ state }: Zone, table: string, serial: number): string | undefined {
+  const prefix = rowId(table, '');
+  const holders = state.rules.by('hold', ANY_HOLD).filter(({ holds }) => holds.some((each) => each.startsWith(prefix)));
+  return newestBefore(holders, serial);
+}
+
+function newestBefore(notes: readonly WaitingRule[], serial: number): string | undefined {
   let newest: WaitingRule | undefined;
-  for (const each of state.rules.by('hold', subject))
-    if (each.serial < serial && each.serial > (newest?.serial ?? 0)) newest = each;
+  for (const each of notes) if (each.serial < serial && each.serial > (newest?.serial ?? 0)) newest = each;
   return newest?.id;
 }
 

@@ -13,6 +13,7 @@ import type { Command, Feature, Surroundings } from '../feature.ts';
 import type { RunningFeatures } from '../running-features.ts';
 import type { LocatedCall, RollbackScope, Step } from '../rollback-scope.ts';
 import { type ShownRow, SHOWN_PUSH } from '../shown-rows.ts';
+import { isOwnFeature } from '../stock-mark.ts';
 import { answerLate } from './answers.ts';
 import { linkOf } from './copied-news.ts';
 import { endEntry } from './entry-end.ts';
@@ -157,9 +158,10 @@ export class ZoneLog implements ZoneHooks {
     const { call, args } = query;
     const absent = call === FIND_PERSONAL ? absentPlayer(this.zone, args) : undefined;
     if (absent !== undefined) return replyFor(undefined, index, String(absent));
-    const part = this.zone.parts.query(call)?.part;
-    if (call !== PREVIEW && (part === undefined || !this.zone.zoned.includes(part))) return read();
-    return runQuery(this.zone, this.#watch, { query, read }, index);
+    const found = this.zone.parts.query(call);
+    if (call !== PREVIEW && (found === undefined || !this.zone.zoned.includes(found.part))) return read();
+    const isInternal = found?.call.by === 'service' && (call.includes('$') || !isOwnFeature(found.part.feature));
+    return runQuery(this.zone, this.#watch, { query, read, isInternal }, index);
   }
 
   /** Returns the reply to edits of a row that has left, which says where to send them. */

@@ -37,6 +37,8 @@ export interface ZonedCommand {
 interface ZonedQuery {
   readonly query: QueryEnvelope;
   readonly read: () => Uint8Array;
+  /** A node may ask this query for itself, and can't wait then. */
+  readonly isInternal: boolean;
 }
 
 /** `undefined` stands for `UNDER_WAY`, and a number for `ELSEWHERE`. */
@@ -140,8 +142,16 @@ function confirmedLog(zone: Zone, { pointer, placeAt }: Needs): Way {
  * the players instead, and the gateway gathers them here. A query that has found a thing here sees the rows that left
  * as gone.
  */
-export function runQuery(zone: Zone, watch: RuleWatch, { query, read }: ZonedQuery, order: number): Uint8Array {
-  watch.begin(zone, { mode: 'query', heedsTimers: hasWaitingTimers(zone) && callerOf(query).player > 0 });
+export function runQuery(
+  zone: Zone,
+  watch: RuleWatch,
+  { query, read, isInternal }: ZonedQuery,
+  order: number,
+): Uint8Array {
+  watch.begin(zone, {
+    mode: 'query',
+    heedsTimers: hasWaitingTimers(zone) && (!isInternal || callerOf(query).player > 0),
+  });
   const reply = read();
   const needs = watch.end();
   const { players, hasFound } = needs;

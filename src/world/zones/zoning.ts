@@ -89,6 +89,8 @@ export interface ZoneGuard {
   found(): void;
   /** The rule asks for this row by its key, or has it in a list. It must wait if a timer holds the row. */
   reaches(table: string, key: unknown, how: 'key' | 'list'): void;
+  /** The rule counts or ranks the rows of this table. It must wait if a timer holds one of them. */
+  counts(table: string): void;
   /** Returns whether a timer waits in this log. Otherwise nobody needs to report the rows of lists. */
   hasHolds(): boolean;
   /** Returns whether the rule will be undone for an absent player, and should run on to name its other players. */

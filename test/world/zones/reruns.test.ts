@@ -36,11 +36,14 @@ const field = feature('regional', {
     }),
     bid: takes({ id: t.int }, ({ lots }, { id }) => (lots.get(id) ? 'accepted' : reject('ended'))),
     browse: takes({}, ({ lots }) => lots.near(placeIn(0), 10).length),
+    tally: takes({}, ({ lots }) => lots.count),
     curse: takes({}, ({ curses, player }) => void curses.put({ player, endsAt: START_MS })),
     howl: takes({}, ({ wolves, now }) => wolves.insert({ place: placeIn(0), bitesAt: now }).id),
     borrow: takes({}, ({ ask }) => ask(bank, 'lend', {})),
   })
   .queries({ isOpen: takes({ id: t.int }, ({ lots }, { id }) => lots.get(id) !== undefined) })
+  .queries({ offers: takes({}, ({ lots }) => lots.count), pack: takes({}, ({ wolves }) => wolves.count) })
+  .queriesBy('operator', { inspect: takes({ id: t.int }, ({ lots }, { id }) => lots.get(id) !== undefined) })
   .on(bank, 'taxed', ({ lots, purses, random }, { id }) => {
     draw(random);
     if (lots.get(id)) purses.add(6 as never, { gold: 1 });
@@ -201,6 +204,20 @@ test("a player's query doesn't show a row as it was before its waiting timer", (
   assert.deepEqual(answers(), [UNDER_WAY, true]);
   assert.equal(paid(), 1);
   assert.deepEqual(answers(), [false, true]);
+});
+
+test("staff's queries and counts wait for a timer that holds one of their rows", () => {
+  const { all, east, call, open, paid } = divided();
+  const lot = open(1_000);
+  const answers = () =>
+    [east.query('field.inspect', lot), east.query('field.offers', {}, 1), east.query('field.pack', {}, 1)].map((said) =>
+      said.kind === 'done' ? said.value : said.reason,
+    );
+  all.nowMs += 1_050;
+  east.tick();
+  assert.deepEqual([...answers(), call('tally')], [UNDER_WAY, UNDER_WAY, 0, UNDER_WAY]);
+  assert.equal(paid(), 1);
+  assert.deepEqual([...answers(), call('tally')], [false, 0, 0, 0]);
 });
 
 test('a call finds the gold that a waiting timer pays', () => {
