@@ -73,6 +73,8 @@ export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand' | 'thin
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[];
   /** The region's log has applied entries. */
   applied?(region: number): void;
+  /** An applied entry has moved a player on the Earth. */
+  appliedMove?(region: number, player: PlayerId, place: Place): void;
   /** Returns the players in a region, or `undefined` where another node has it. */
   standing(region: number): Standing | undefined;
 }
@@ -160,6 +162,11 @@ export class RegionCopies {
   /** Returns `undefined` unless the log's rules have `.sight`. */
   sightIn(log: number): LogSight | undefined {
     return this.#machines.get(log)?.space.sight;
+  }
+
+  /** See `RecentMoves.returned`. */
+  returned(log: number, player: PlayerId): void {
+    this.#moves.get(log)?.returned(player);
   }
 
   lacksRowsOf(log: number, player: PlayerId): boolean {
@@ -300,14 +307,22 @@ export class RegionCopies {
   }
 
   /** Returns the command as the log gets it. A newcomer asks again until the feature has had `joined`. */
-  #look(set: ReplicaSet, space: SpaceRules, command: Uint8Array): ReturnType<NonNullable<ReplicaSetOptions['look']>> {
+  #look(
+    set: ReplicaSet,
+    { space, revision }: VersionedMachine,
+    command: Uint8Array,
+  ): ReturnType<NonNullable<ReplicaSetOptions['look']>> {
     const region = set.number;
     const retryAfterMs = this.#arrivals.get(region)?.delayMs(command);
     if (retryAfterMs !== undefined) return { kind: 'unavailable', retryAfterMs };
     const asked = space.seeing(command);
     if (asked === undefined) return command;
     const placed = withPlaces(this.#space, region, asked, space.wantedBy(asked, set.timeMs()));
-    return 'inMs' in placed ? { kind: 'unavailable', retryAfterMs: placed.inMs } : encodeCommand(placed);
+    if ('inMs' in placed) return { kind: 'unavailable', retryAfterMs: placed.inMs };
+    // An entry ahead of this one may move the caller. Nodes of 0.2.0 can't read the stamp.
+    const mayBeMoved = space.hasMaps && set.hasUnapplied && revision() > 0;
+    const moves = mayBeMoved ? space.stayOf(asked.player)?.moves : undefined;
+    return encodeCommand(moves === undefined ? placed : { ...placed, moves });
   }
 
   #openFolder(setting: NodeSetting, plan: RegionPlan): ReplicaSet {
@@ -348,7 +363,7 @@ export class RegionCopies {
       timing: topology.lagEntriesMax === undefined ? {} : { lagEntriesMax: topology.lagEntriesMax },
       lease: 'granted',
       ...this.#noticeHooks(number, () => set, versionedMachine, held),
-      look: (command) => this.#look(set, versionedMachine.space, command),
+      look: (command) => this.#look(set, versionedMachine, command),
       holdQuery: (request) => this.#arrivals.get(number)?.holdQuery(request),
       onProgress: () => {
         held?.release(() => set.standing);
@@ -376,7 +391,13 @@ export class RegionCopies {
     held: HeldLines | undefined,
   ): Pick<ReplicaSetOptions, 'onEntry' | 'onNotices' | 'shown' | 'onInstall'> {
     const { clock } = this.#setting.ports;
-    const moves = new RecentMoves({ log, clock, copy, notify: (notices) => this.#asked.notify(notices) });
+    const moves = new RecentMoves({
+      log,
+      clock,
+      copy,
+      notify: (notices) => this.#asked.notify(notices),
+      moved: (player, place) => this.#space?.appliedMove?.(log, playerId(player), place),
+    });
     this.#moves.set(log, moves);
     return {
       // Gateways of 0.2.0 can't read a stamped move.

@@ -191,6 +191,7 @@ function groundOf({ regions }: Topology, onEarth: IsLand): IsLand {
 function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpace {
   return {
     applied: (region) => spaces().applied(region),
+    appliedMove: (region, player, place) => spaces().moved(region, player, place),
     ofLog: (region, notices) => spaces().ofLog(region, notices),
     seenAt: (region, player) => spaces().seenAt(region, player),
     near: (region, place, metres, max) => spaces().near(region, place, metres, max),
@@ -247,6 +248,7 @@ function openSpaces(
     isLand,
     spawnFor: (region, place) => copies.spawnFor(region, place),
     keptAt: (region, player, place) => copies.keptAt(region, player, place),
+    returned: (log, player) => copies.returned(log, player),
     lacksRowsOf: (log, player) => copies.lacksRowsOf(log, player),
     claim(log, players, done) {
       const set = copies.sets.get(log);

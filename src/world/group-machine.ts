@@ -427,7 +427,8 @@ class FeatureMachine implements StateMachine {
     this.#timeMs = timeMs;
     this.#work.effects.begin();
     this.#faults.expire(timeMs);
-    const command = this.#commandIn(bytes);
+    const given = this.#commandIn(bytes);
+    const command = given?.moves === undefined ? given : this.space.afterMoves(given);
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
     const recovery = this.#revision < REVISION && isEqual(bytes, REVISE) ? strandedGoodsIn(this.#parts.all) : undefined;
     // The recovery needs the corrections in this very entry.

@@ -11,7 +11,6 @@ import { type LookedRow, NEAR_MAX, TURNS_MAX } from '../../wire/space/turns.ts';
 import { placeAt } from '../../wire/spot.ts';
 import { isClose } from '../../world/looking.ts';
 import { plotAt } from '../../world/maps/plot-grid.ts';
-import type { Stay } from '../../world/maps/terrain.ts';
 import type { Looking } from '../../world/space-rules.ts';
 import { type PassedRow, PassedRows, type Sweep } from '../../world/space/passed-rows.ts';
 import { legAt, type WalkedWay } from '../../world/space/trail.ts';
@@ -128,7 +127,7 @@ export class CloseMeetings {
     if (found === undefined) return undefined;
     const near = withComer({ player, ...passedAt }, found.near, wants.max);
     const looked = { at, key, near, ...(wanted && { located: found.located }) };
-    return { passer, looked, moves: this.#stayOf(player)?.moves };
+    return { passer, looked, moves: machine.space.stayOf(player)?.moves };
   }
 
   #propose(command: Uint8Array, sent: readonly Sent[]): void {
@@ -150,7 +149,7 @@ export class CloseMeetings {
 
   #finish({ passer, moves }: Sent): void {
     const met = passer.waiting.shift();
-    const stay = this.#stayOf(passer.player);
+    const stay = this.#log.machine.space.stayOf(passer.player);
     // The stay may have come from another zone in the meantime. Then only another map shows a move.
     const hasLeft = stay !== undefined && met !== undefined && plotAt(stay.place) !== plotAt(met.place);
     if (stay !== undefined && (hasLeft || stay.moves !== (moves ?? stay.moves))) {
@@ -158,11 +157,6 @@ export class CloseMeetings {
       passer.waiting = passer.waiting.filter(({ rule, key }) => rule.of === met?.rule.of && key === met.key);
     }
     if (passer.waiting.length === 0) this.#busy.delete(passer);
-  }
-
-  #stayOf(player: number): Stay | undefined {
-    const { zone, terrain } = this.#log.machine.space;
-    return zone?.has(player) === false ? undefined : terrain?.stayOf(player);
   }
 }
 

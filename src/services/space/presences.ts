@@ -11,7 +11,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { Entered } from '../../wire/space/position-calls.ts';
 import { decodeServerMotion, decodeUpdate, encodeCorrection, encodeUpdate } from '../../wire/space/motion.ts';
-import type { MoveStamp } from '../../wire/space/moves.ts';
+import type { Move, MoveStamp } from '../../wire/space/moves.ts';
 import { type InRegion, PRESENT_MAX, type SpaceMessage, type StayMark } from '../../wire/space/space.ts';
 import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
 import { type EnterRefusal, Presence, type PresenceEffect, type Unavailable } from '../../world/space/presence.ts';
@@ -26,6 +26,8 @@ import { TilePages } from './tile-pages.ts';
 /** How often each region is told whom this gateway has there; `UNNAMED_MS_MAX` is three of them. */
 const NAME_EVERY_MS = 1_000;
 const SWEEP_MS = 50;
+/** A client repeats an entry that no region has answered well within this time. */
+const REENTERS_MS = 10_000;
 /** A line moves once a second. */
 const IN_LINE = { kind: 'unavailable', retryAfterMs: 1_000 } as const;
 
@@ -63,6 +65,8 @@ interface Player {
   /** In a world with maps, it follows the player's steps, and `presence` only counts epochs. */
   readonly onMap: MapLink | undefined;
   readonly moves: TakenMoves;
+  /** The last entry got no answer at this time. Released clients repeat commands meanwhile, so a move waits here. */
+  unanswered?: { readonly atMs: number; move?: Move } | undefined;
   settle: ((outcome: EnterOutcome) => void) | undefined;
   /** A region has let the player in, and none has refused them since. Their client enters again after a failover. */
   isAdmitted: boolean;
@@ -206,7 +210,11 @@ export class Presences {
   /** The world's rules have the player stand there from now on. On a map, the primary says so itself. */
   put(player: PlayerId, place: Place, stamp?: MoveStamp): void {
     const known = this.#players.get(player);
-    if (known === undefined || known.onMap !== undefined || !this.holds(player)) return;
+    if (known === undefined || known.onMap !== undefined) return;
+    if (!this.holds(player)) {
+      if (known.unanswered !== undefined && stamp?.ageMs === null) known.unanswered.move = { place, stamp };
+      return;
+    }
     if (!known.moves.take(stamp, { nowMs: this.#nowMs, wallMs: this.#options.clock.wallMs() })) return;
     known.viewer.offer(encodeCorrection({ sequence: known.sequence, reason: 'too-fast', ...place }));
     this.#do(player, known.presence.put(place, this.#nowMs));
@@ -417,7 +425,8 @@ export class Presences {
         if (kind === 'done' || kind === 'rejected')
           known.isAdmitted = kind === 'done' || known.presence.region !== undefined;
         settle?.(effect.decision);
-        return this.#options.settled?.(player);
+        this.#options.settled?.(player);
+        return this.#followEntry(player, known, effect.decision);
       }
       case 'crossed':
         return known?.viewer.crossed(effect.entered);
@@ -435,6 +444,15 @@ export class Presences {
         known?.viewer.offer(encodeCorrection({ sequence, reason: 'outside-region', ...place }));
       }
     }
+  }
+
+  /** Carries out a move that came between two tries to enter. A player in a line was never in the region. */
+  #followEntry(player: PlayerId, known: Player, outcome: EnterOutcome): void {
+    const { unanswered } = known;
+    const move = unanswered !== undefined && this.#nowMs - unanswered.atMs < REENTERS_MS ? unanswered.move : undefined;
+    const isUnanswered = outcome.kind === 'unavailable' && outcome.place === undefined;
+    known.unanswered = isUnanswered ? { atMs: this.#nowMs, ...(move && { move }) } : undefined;
+    if (outcome.kind === 'done' && move !== undefined) this.put(player, move.place, move.stamp);
   }
 
   #show(log: number, frames: Extract<SpaceMessage, { kind: 'frames' }>['frames']): void {

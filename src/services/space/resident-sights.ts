@@ -95,7 +95,9 @@ export class ResidentSights {
 
   /** Answers a gateway's check. Call it after `review`. */
   confirm(gateway: NodeId, { players, round }: SightCheck): void {
-    const own = players.map((each) => playerId(each)).filter((player) => this.#o.residents.stayOf(player)?.gateway === gateway);
+    const own = players
+      .map((each) => playerId(each))
+      .filter((player) => this.#o.residents.stayOf(player)?.gateway === gateway);
     this.#tellGateways(own, round);
   }
 
@@ -160,7 +162,12 @@ export class ResidentSights {
     const serial = this.#serial;
     for (const [gateway, viewers] of news) {
       for (let at = 0; at < viewers.length; at += VIEWERS_NAMED_MAX)
-        this.#o.toGateway(gateway, { kind: 'viewers', serial, round, viewers: viewers.slice(at, at + VIEWERS_NAMED_MAX) });
+        this.#o.toGateway(gateway, {
+          kind: 'viewers',
+          serial,
+          round,
+          viewers: viewers.slice(at, at + VIEWERS_NAMED_MAX),
+        });
     }
   }
 }

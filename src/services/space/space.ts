@@ -18,6 +18,7 @@ import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
 import { FRAMES_MAX, type SharedFrame, type SpaceMessage } from '../../wire/space/space.ts';
 import type { SpaceStatus } from '../../wire/status/status.ts';
 import type { ZoneMessageOf } from '../../wire/zones/zone-space.ts';
+import { MOVED_ALLOWED_MM } from '../../world/space/footing.ts';
 import { type Found, PHASES, Region, type SeenPerson, type TickFrame } from '../../world/space/region.ts';
 import type { PlayerAudience, SightCheck } from '../../wire/space/audiences.ts';
 import { type LogSight, OPEN_SIGHT } from '../../world/player-sight.ts';
@@ -59,6 +60,8 @@ export interface SpaceOptions {
   readonly claim?: Claim;
   /** Whether another log has this player's rows. */
   lacksRowsOf?(player: PlayerId): boolean;
+  /** A gateway has brought a player in on the Earth, as it does after an outage. */
+  returned?(player: PlayerId): void;
   /** Returns `undefined` in a world without `.sight`. */
   sight?(): LogSight | undefined;
   readonly rows?: SentRows;
@@ -403,6 +406,7 @@ export class Space {
     this.#options.toGateway(gateway, reply.kind === 'entered' ? this.#withUnseen(reply) : reply);
     // Whoever is not let in by it may be here by another one.
     if (isRepeated || reply.kind !== 'entered' || this.#maps !== undefined) return;
+    if (isBroughtBack(message)) this.#options.returned?.(playerId(player));
     const at = entersAt ?? this.#region.placeOf(playerId(player));
     if (at === undefined || (at.lat === place.lat && at.lon === normalLon(place.lon))) return;
     this.#options.toGateway(gateway, {
@@ -553,4 +557,9 @@ export class Space {
   get #nowMs(): number {
     return this.#options.clock.monotonicMs();
   }
+}
+
+/** Neither the player, a rule nor a zone has asked for this entry. A walk over a region's edge looks the same. */
+function isBroughtBack({ allowedMm, inRegion }: Extract<SpaceMessage, { kind: 'enter' }>): boolean {
+  return allowedMm !== undefined && allowedMm < MOVED_ALLOWED_MM && inRegion?.isHandedOver !== true;
 }

@@ -67,6 +67,8 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   /** See `SpaceOptions.lookMetres`. Call `codeChanged` when the answer may differ. */
   lookMetres?(): number;
   lacksRowsOf?(log: number, player: PlayerId): boolean;
+  /** See `SpaceOptions.returned`. */
+  returned?(log: number, player: PlayerId): void;
   /** See `SpaceOptions.claim`. */
   claim?(log: number, ...words: Parameters<Claim>): void;
   isLand(place: Place): boolean;
@@ -194,6 +196,12 @@ export class Spaces {
   /** The log has applied entries, which may not be committed yet. */
   applied(log: number): void {
     this.#spaces.get(log)?.applied();
+  }
+
+  /** See `Region.moved`. */
+  moved(log: number, player: PlayerId, place: Place): void {
+    const region = this.#spaces.get(log)?.region;
+    if (region instanceof Region) region.moved(player, place, this.#options.clock.monotonicMs());
   }
 
   /** Returns `undefined` unless this node is the log's primary. `ghosts` counts the players that other logs show it. */
@@ -407,6 +415,7 @@ export class Spaces {
       territory: this.#territory,
       lookMetres: () => options.lookMetres?.() ?? 0,
       lacksRowsOf: (player) => options.lacksRowsOf?.(number, player) === true,
+      returned: (player) => options.returned?.(number, player),
       claim: (players, done) => (options.claim === undefined ? done(true) : options.claim(number, players, done)),
       sight: () => {
         const sight = options.sightIn?.(number) ?? (this.#hasSight ? OPEN_SIGHT : undefined);
@@ -452,7 +461,8 @@ export class Spaces {
     if (message.kind === 'watch-things') return this.sights.received(from, region, message);
     if (message.kind === 'check-sight') return this.#answerCheck(from, region, message);
     if (this.#primaries.get(region) !== from) return;
-    if (message.kind === 'viewers') return this.sights.playersChecked(this.#memberships.received(region, message), message.round);
+    if (message.kind === 'viewers')
+      return this.sights.playersChecked(this.#memberships.received(region, message), message.round);
     if (message.kind === 'hand-over' && message.owner !== null) this.#learn([message.owner]);
     if (message.kind === 'things' || message.kind === 'cells-checked') this.sights.received(from, region, message);
     else this.presences.received(region, message);

@@ -7,7 +7,16 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../calls/calls.ts';
-import { type CheckedCells, checkedCells, type HiddenPlayers, hiddenPlayers, type SightCheck, sightCheck, type ViewerNews, viewerNews } from './audiences.ts';
+import {
+  type CheckedCells,
+  checkedCells,
+  type HiddenPlayers,
+  hiddenPlayers,
+  type SightCheck,
+  sightCheck,
+  type ViewerNews,
+  viewerNews,
+} from './audiences.ts';
 import { chunkLayoutOf, type ChunkMessage } from './chunk-messages.ts';
 import { type CellNews, readCells, readNews, type WatchedCell, writeCells, writeNews } from './things.ts';
 import { isZoneMessage, layoutOfKind, ZONE_KINDS, type ZoneMessage } from '../zones/zone-space.ts';

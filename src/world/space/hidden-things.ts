@@ -83,7 +83,8 @@ export class HiddenThings {
   }
 
   take(scene: HiddenScene, membership: Membership, nowMs: number): Pick<ThingsShown, 'put' | 'gone'> {
-    const numbers = membership === this.#membership ? this.#withUnchecked(scene.changed) : this.#adopt(membership, scene);
+    const numbers =
+      membership === this.#membership ? this.#withUnchecked(scene.changed) : this.#adopt(membership, scene);
     this.#unchecked = [];
     const put: NumberedThing[] = [];
     const gone: number[] = [];

@@ -28,7 +28,7 @@ import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
 import type { Sighting } from '../../wire/zones/zone-space.ts';
 import { widened } from './cells.ts';
 import { BURST_METRES, Footing, MOVED_ALLOWED_MM, SPEED_METRES_PER_SECOND } from './footing.ts';
-import { Follower } from './follower.ts';
+import { Follower, SPARE_MM } from './follower.ts';
 import { type Audiences, Interest, PHASES, type TickFrame } from './interest.ts';
 import { lookersInto, type Meridians, type Neighbour, within } from './region-map.ts';
 import type { Territory } from './territory.ts';
@@ -49,6 +49,10 @@ export const UNSEEN_MS = 10_000;
 export const REMEMBERED_MS = 60_000;
 /** A gateway may act on a step over the border until it hears of later ones, which takes less than this. */
 const CROSSING_MS = 1_000;
+/** A gateway brings a moved player within this time, even if it needs the move's first repeat. */
+const MOVING_MS = 3_000;
+/** A command waits this long for a caller who is being moved to another region. */
+const LEAVING_MS = 50;
 /** Somebody beyond an edge who is suddenly so far from where rules saw them has leapt. */
 const LEAP_MM: number = 2 * BURST_METRES * 1_000;
 
@@ -120,6 +124,8 @@ interface Mover {
   sequence: number | undefined;
   /** If the stay ends before this time, another region probably has the player. Gateways don't say why a stay ends. */
   crossesUntilMs: number;
+  /** A rule has moved the player, and their gateway has yet to bring them there. */
+  target: { readonly place: Place; readonly untilMs: number } | undefined;
 }
 
 /** A player whom rules see. */
@@ -192,11 +198,20 @@ export class Region {
    * neither here nor in sight beyond an edge.
    */
   seenAt(player: PlayerId, nowMs: number): Place | { readonly inMs: number } | undefined {
-    const here = this.#movers.get(player) ?? this.#ghosts.get(player);
+    const mover = this.#movers.get(player);
+    if (mover?.target !== undefined && nowMs < mover.target.untilMs && nowMs >= mover.follower.seenFromMs)
+      return within(this.#options, mover.target.place.lon) ? mover.target.place : { inMs: LEAVING_MS };
+    const here = mover ?? this.#ghosts.get(player);
     if (here !== undefined) return here.follower.seenAt(nowMs);
     // A newcomer's client tries another gateway while it waits. Its command may then come before it enters again.
     const inMs = (this.#left.get(player)?.follower.seenFromMs ?? nowMs) - nowMs;
     return inMs > 0 ? { inMs } : undefined;
+  }
+
+  /** A rule has moved the player. Later rules see them there, although only their gateway can bring them. */
+  moved(player: PlayerId, place: Place, nowMs: number): void {
+    const mover = this.#movers.get(player);
+    if (mover !== undefined) mover.target = { place: normalPlace(place), untilMs: nowMs + MOVING_MS };
   }
 
   /** Where rules see everybody who is here, or in sight beyond an edge. */
@@ -281,13 +296,23 @@ export class Region {
     // A stay that missed steps, or its own end, is still here when the player walks in. Rules follow from there.
     const isBehind = !isLeap && !isMoved && kept === undefined && isClose(here?.follower, place, nowMs);
     const known = spareMm >= 0 || isBehind ? last : isFromBeyond ? this.#ghosts.get(player) : undefined;
-    const follower = known?.follower ?? new Follower(stands, nowMs, nowMs + unseenMs);
+    // Rules don't follow on foot after a move, however short it is.
+    const isPut = isMoved && here?.target !== undefined;
+    const follower = (isPut ? undefined : known?.follower) ?? new Follower(stands, nowMs, nowMs + unseenMs);
     if (isMoved && !isHandedOver) follower.trail = undefined;
     follower.turns(stands, spareMm >= 0 ? (last?.atMs ?? nowMs) : nowMs);
     const footing = new Footing(place, nowMs, allowedMm ?? (spareMm >= 0 ? spareMm : undefined));
     // A player who walks in may have turned back already.
     const crossesUntilMs = isFromBeyond && !isMoved && this.#ghosts.has(player) ? nowMs + CROSSING_MS : -Infinity;
-    this.#movers.set(player, { footing, clock: new RemoteClock(), follower, sequence: undefined, crossesUntilMs });
+    const target = isMoved ? laterTarget(here, at) : undefined;
+    this.#movers.set(player, {
+      footing,
+      clock: new RemoteClock(),
+      follower,
+      sequence: undefined,
+      crossesUntilMs,
+      target,
+    });
     this.#ghosts.delete(player);
     this.#interest.place(player, stands, nowMs);
     return done(this.#entered);
@@ -503,6 +528,11 @@ export function enteredOf(options: Pick<RegionOptions, 'name' | 'tickMs' | 'sigh
 function walkedMm({ footing, atMs }: { readonly footing: Footing; readonly atMs: number }, nowMs: number): number {
   // Metres per second are millimetres per millisecond.
   return footing.allowedMm(atMs) + (nowMs - atMs) * SPEED_METRES_PER_SECOND;
+}
+
+/** A move has brought the player to `at`. Returns the target of a second move, if one is under way. */
+function laterTarget(mover: Mover | undefined, at: Place): Mover['target'] {
+  return mover?.target !== undefined && distanceMm(mover.target.place, at) > SPARE_MM ? mover.target : undefined;
 }
 
 /** Returns whether rules follow the player to that place on foot. Anything farther is a leap. */

@@ -1,15 +1,18 @@
 // A rule's move on the Earth reaches its player once, whatever happens to links and primaries.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { NodeId } from '../../../src/base/id.ts';
+import { type NodeId, playerId } from '../../../src/base/id.ts';
 import { feature, t, table, takes, world } from '../../../src/index.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { RecentMoves } from '../../../src/services/space/recent-moves.ts';
+import { encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
+import type { Move } from '../../../src/wire/space/moves.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { decodeServerMotion } from '../../../src/wire/space/motion.ts';
 import { THINGS } from '../../../src/wire/space/things.ts';
 import { TakenMoves } from '../../../src/world/space/taken-moves.ts';
-import { NA_EAST, NA_WEST } from '../../support/planet.ts';
+import { EU, NA_EAST, NA_WEST, Planet, Traveller } from '../../support/planet.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 import type { TestLink } from '../../support/tiny-world.ts';
 import { METRE, PARIS } from '../../support/world-walker.ts';
@@ -22,6 +25,7 @@ const ferry = feature('regional', { piers: table({ id: t.id, place: t.place }) }
       move(player, PARIS);
       move(player, north(metres));
     }),
+    where: takes({}, ({ standsAt }) => standsAt?.lat ?? 0),
     book: takes({ metres: t.int }, ({ ask }, trip) => ask(fares, 'pay', trip)),
   })
   .replied(fares, 'pay', ({ player, move }, _, { metres }) => move(player, north(metres)));
@@ -60,11 +64,13 @@ test('a move on the Earth arrives once', async (scope) => {
       await next.call('position.enter', PARIS);
       return next;
     };
-    return { link, ride, reconnect };
+    const where = async () => (await link.call('ferry.where', {}, `${session}.2`, 1))['value'];
+    return { link, ride, reconnect, where };
   }
 
   await scope.test('after a lost message, and not again on the next connection', async () => {
     const ann = await strand('ann', 'ferry.ride');
+    assert.equal(await ann.where(), north(500).lat, 'rules see the move before it arrives');
     await seed.clock.live(2_100);
     await ann.ride(ann.link);
     const next = await ann.reconnect();
@@ -125,4 +131,107 @@ test('until all nodes are upgraded, a move travels once, as the bare place that 
   await seed.clock.live(2_100);
   assert.deepEqual(sent, [PARIS, north(500)]);
   assert.deepEqual(teleportsOf(link), [0, 500]);
+});
+
+const ANN = playerId(1);
+const RIDE = encodeCommand({
+  ...OF_A_SERVICE,
+  session: 7,
+  number: 1,
+  player: ANN,
+  call: 'ferry.ride',
+  args: new Uint8Array(),
+});
+
+/** Ann's gateway is in America, and her region's primary applies what the test says. */
+function overseas() {
+  const planet = new Planet(1, undefined, (options) => ({
+    ...options,
+    returned: (_, player) => moves.returned(player),
+  }));
+  const { clock, nodes } = planet;
+  const log = planet.region('eu').number;
+  const standing = { role: 'primary', promised: 1, isServing: true, committed: 0 } as const;
+  const deliver = (notices: readonly { readonly value: unknown }[]): void => {
+    for (const { place, stamp } of notices.map(({ value }) => value as Move))
+      if (planet.lost === 0) nodes.get(NA_WEST)?.presences.put(ANN, place, stamp);
+  };
+  const moves: RecentMoves = new RecentMoves({
+    log,
+    clock,
+    copy: () => ({ timeMs: () => clock.wallMs(), reported: Infinity, hasTakenOver: true, standing }),
+    notify: deliver,
+    moved: (_, place) => nodes.get(EU)?.moved(log, ANN, place),
+  });
+  let index = 0;
+  /** Without `metres`, the entry only repeats the command. */
+  const apply = (metres?: number, term = 1) => {
+    const entry = { kind: 'command', term, index: ++index, timeMs: clock.wallMs(), data: RIDE } as const;
+    return moves.applied(
+      entry,
+      metres === undefined ? [] : [{ player: ANN, push: '$moved', value: north(metres) }],
+      true,
+    );
+  };
+  const ann = new Traveller(planet, ANN, NA_WEST);
+  ann.enter(PARIS);
+  clock.advance(3_000);
+  return { planet, clock, ann, moves, apply, deliver, seen: () => nodes.get(EU)?.seenAt(log, ANN) };
+}
+
+test('a move outlasts a long cut, and counts once after a second cut', () => {
+  const { planet, clock, ann, apply } = overseas();
+  apply(500);
+  for (const cutMs of [35_000, 5_000]) {
+    planet.lost = 1_000;
+    clock.advance(cutMs);
+    planet.lost = 0;
+    clock.advance(4_000);
+    assert.deepEqual(
+      ann.corrections.map(({ lat }) => lat),
+      [north(500).lat],
+    );
+  }
+});
+
+test('a late repeat of a command brings its move only after a failover', () => {
+  const { clock, apply } = overseas();
+  apply(500);
+  clock.advance(32_000);
+  assert.deepEqual([apply().length, apply(undefined, 2).length], [0, 1]);
+});
+
+test('a move that comes between two tries to enter follows the second', () => {
+  const { planet, clock, ann, apply, deliver, seen } = overseas();
+  apply(20);
+  ann.leave();
+  clock.advance(100);
+  planet.lost = 1_000;
+  ann.enter(PARIS);
+  clock.advance(3_200);
+  assert.equal(ann.outcome?.kind, 'unavailable');
+  planet.lost = 0;
+  deliver(apply());
+  ann.enter(PARIS);
+  clock.advance(3_000);
+  assert.deepEqual(seen(), north(20));
+});
+
+test('rules see the last of two short moves at once, and then follow the player again', () => {
+  const { clock, ann, apply, deliver, seen } = overseas();
+  for (const notices of [[], apply(10), apply(20)]) {
+    deliver(notices);
+    clock.advance(50);
+    assert.deepEqual(seen(), north(20));
+  }
+  clock.advance(200);
+  ann.walkTo(north(21));
+  clock.advance(200);
+  assert.deepEqual(seen(), north(21));
+});
+
+test('a log without moves has no entry read, no notice copied and no timer set', () => {
+  const untouched = new Proxy({}, { get: (_, name) => assert.fail(`it reads ${String(name)}`) }) as never;
+  const notices = [{ player: ANN, push: 'chat', value: 'hello' }];
+  assert.equal(new RecentMoves(untouched).applied(untouched, notices, true), notices);
 });

@@ -135,7 +135,8 @@ test("a new primary shows no rows until it has replayed its predecessor's entrie
     },
   });
   const herb = (key: number): ShownRow => ({ of: 'woods.herbs', key, place: HERE, row: {} });
-  const ask = () => sights.received(nodeId(2), EU, { kind: 'watch-things', cells: [{ cell: new Cells(200).at(HERE), version: 0 }] });
+  const ask = () =>
+    sights.received(nodeId(2), EU, { kind: 'watch-things', cells: [{ cell: new Cells(200).at(HERE), version: 0 }] });
   sights.ofLog(EU, [shownNotice([herb(1), herb(2)], true)]);
   ask();
   sights.ofLog(EU, [shownNotice([{ ...herb(1), place: null }], false)]);
