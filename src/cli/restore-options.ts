@@ -22,14 +22,14 @@ export interface BackupOptions extends Pick<UpOptions, 'folder' | 'only' | 'topo
 
 /** Fills the world's folder. Returns how long the start may take, if that differs from the default. */
 export async function beginFrom(options: BackupOptions, ports: RunPorts): Promise<number | undefined> {
-  const { address, at, folder, only, topologyFile } = options;
+  const { address, at, again, folder, only, topologyFile } = options;
   if (isContinuous(address, folder)) {
     await beginFromBucket({ ...options, hasLayout: (only ?? topologyFile) !== undefined }, ports);
     return RESTORED_START_MS;
   }
   if (at !== undefined || options.isSealed)
     throw new StartError(`${address} has no continuous backup, which --at and --trial need. Check the address.`);
-  ports.terminal.note(`${await beginFromBackup({ backup: address, folder, only })}\n`);
+  ports.terminal.note(`${await beginFromBackup({ backup: address, folder, only, again })}\n`);
   return undefined;
 }
 

@@ -215,7 +215,7 @@ function withBackupOptions(up: Command): Command {
       bucketAddress,
     )
     .option('--at <time>', 'with --backup: go back to this time in UTC, such as 14:05 or "10m ago"', pastTime)
-    .option('--again <timeline>', 'with --at: repeat an earlier restore, and give up the play since')
+    .option('--again <name>', 'with --backup: repeat an earlier restore, and give up the play since')
     .option('--trial', 'with --backup: make only a copy, which calls nothing outside and has no backup', false);
 }
 

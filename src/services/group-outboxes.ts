@@ -113,8 +113,7 @@ export class GroupOutboxes {
     const isHere = ({ name }: Feature): boolean => homeIn(setting.topology, name) === log.number;
     // Two worlds must not both act for one game, so the steps of a fenced one wait.
     const features = () => (isFenced(setting.topology) ? [] : askingAmong(featuresNow(setting)).filter(isHere));
-    const restoredMs = setting.topology.rewind?.restoredMs;
-    return new SagaOutbox(log, { route: this.#o.route, outside: this.#outside, features, former, restoredMs });
+    return new SagaOutbox(log, { route: this.#o.route, outside: this.#outside, features, former });
   }
 
   #erasuresOf(log: LedLog): ErasureOutbox {

@@ -19,11 +19,13 @@ import {
   readJson,
   removeFolder,
 } from '../../adapters/node/files/process-files.ts';
+import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { DATE_MS_MAX } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
 import { shellWord } from '../../base/shell-word.ts';
+import { randomName } from '../../services/backup/timeline.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/peers/incarnation.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
@@ -133,6 +135,11 @@ const INCARNATIONS_FILE = 'incarnations.json';
 /** In the world's folder: half written, and whole. Hidden files do not keep a world from beginning there. */
 export const DRAFT = '.from-backup.partial';
 export const WHOLE = '.from-backup';
+const SUFFIX_DIGITS = 8;
+export const NUMBERS_REPEAT = "New rows, such as guilds and gifts, may get lost ones' numbers. Don't act on older notes.";
+const UNNAMED =
+  "If you have restored this backup before, this world can't tell those folders from its own. " +
+  'Delete them, or start over with the same new `--again NAME` on every machine.';
 const SESSIONS_GO_ON =
   'This copy lacks later bans, sign-outs and changed passwords. To end all its sessions, run `bluemarble end-sessions`.';
 const NO_BACKUP =
@@ -147,6 +154,8 @@ export interface BeginOptions {
   readonly folder: string;
   /** The nodes of this machine; `undefined`: all. */
   readonly only: readonly string[] | undefined;
+  /** Names this restore, so that it refuses the folders of earlier ones. All machines must get the same name. */
+  readonly again?: string | undefined;
 }
 
 /**
@@ -161,8 +170,11 @@ export interface BeginOptions {
  * Returns the warnings for the operator.
  * Throws `StartError` for a folder that has a world, and a backup that is not whole.
  */
-export async function beginFromBackup({ backup, folder, only }: BeginOptions): Promise<string> {
+export async function beginFromBackup({ backup, folder, only, again }: BeginOptions): Promise<string> {
   const contents = readContents(backup);
+  const isAlone = only === undefined && new Set(findWorld(backup)?.topology.nodes.map(({ host }) => host)).size === 1;
+  const restore = isAlone ? randomName(systemEntropy) : again;
+  const suffix = restore === undefined ? '' : `-${digestOf(restore).slice(0, SUFFIX_DIGITS)}`;
   const there = namesIn(folder);
   if (!there.includes(WHOLE)) {
     if (findWorld(folder) !== undefined) throw hasWorldAlready(folder);
@@ -176,17 +188,18 @@ export async function beginFromBackup({ backup, folder, only }: BeginOptions): P
     for (const file of wanted) await copyWithChecksum(backup, `${folder}/${DRAFT}`, file);
     const former = contents.nodes.flatMap((name) => knownIn(`${backup}/${name}`)).map(({ incarnation }) => incarnation);
     for (const name of contents.nodes.filter((each) => !others.includes(each)))
-      renew(`${folder}/${DRAFT}/${name}`, contents, former);
-    noteRewind(`${folder}/${DRAFT}`, contents.takenAtMs);
+      renew(`${folder}/${DRAFT}/${name}`, `${contents.takenAtMs}${suffix}`, former);
+    noteRewind(`${folder}/${DRAFT}`, contents.takenAtMs, suffix);
     finishFolder(`${folder}/${DRAFT}`, `${folder}/${WHOLE}`);
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
   const hadBackup = findWorld(backup)?.topology.backup !== undefined;
-  const { keepsKeys, restoredMs } = findWorld(folder)?.topology.rewind ?? {};
+  const { keepsKeys } = findWorld(folder)?.topology.rewind ?? {};
   return [
     SESSIONS_GO_ON,
     ...(keepsKeys ? [KEYS_GO_ON] : []),
-    ...(restoredMs === undefined ? [SAGA_KEYS_REPEAT] : []),
+    `${NUMBERS_REPEAT} ${SAGA_KEYS_REPEAT}`,
+    ...(restore === undefined ? [UNNAMED] : []),
     ...(hadBackup ? [NO_BACKUP] : []),
   ].join('\n');
 }
@@ -198,9 +211,9 @@ export function hasWorldAlready(folder: string): StartError {
 }
 
 /** The same on every machine. `former`: the folders of the old world. */
-function renew(node: string, { takenAtMs }: BackupContents, former: readonly string[]): void {
+function renew(node: string, restore: string, former: readonly string[]): void {
   const known = knownIn(node).map((each) => {
-    return { ...each, incarnation: digestOf(`${each.incarnation} ${takenAtMs}`).slice(0, 2 * INCARNATION_BYTES) };
+    return { ...each, incarnation: digestOf(`${each.incarnation} ${restore}`).slice(0, 2 * INCARNATION_BYTES) };
   });
   if (known.length > 0) publishJson(node, INCARNATIONS_FILE, known);
   keepFormerIncarnations(node, [...new Set([...former, ...formerIncarnationsIn(node)])].slice(0, FORMER_MAX));

@@ -25,7 +25,7 @@ import { timeText } from '../past-time.ts';
 import { waitFor } from '../waits.ts';
 import { findWorld, WORLD_FILE } from '../world-folder.ts';
 import { OWNER } from './bucket-files.ts';
-import { CONTENTS_FILE, DRAFT, hasWorldAlready, WHOLE } from './contents.ts';
+import { CONTENTS_FILE, DRAFT, hasWorldAlready, NUMBERS_REPEAT, WHOLE } from './contents.ts';
 import { withBackupAt } from './past-world.ts';
 import { type RestorePorts, type WantedMoment, writeMoment, writtenTime } from './write-moment.ts';
 
@@ -35,6 +35,8 @@ const RESTORED_FILE = '.from-backup.json';
 const RECENT_MS = 300_000;
 /** A running world adds a moment within this many looks. */
 const LOOKS = 4;
+const REPLACES =
+  'This world takes the bucket from the old one. If you only meant to rehearse, stop it now, and check `bluemarble status` of your real world.';
 /** Nodes replay all entries since a base state, and repeat erasures. */
 export const RESTORED_START_MS = 1_800_000;
 
@@ -109,6 +111,7 @@ async function fetchWorld(bucket: Bucket, start: BucketStart, ports: RestorePort
   finishFolder(draft, `${folder}/${WHOLE}`);
   const next = isSealed ? 'This copy calls nothing outside, and has no backup' : `Its backup continues in ${address}`;
   terminal.note(`Restored the world of ${to} in ${formatDuration(clock.monotonicMs() - beganMs)}. ${next}.\n`);
+  if (!isSealed) terminal.note(`${REPLACES}\n${NUMBERS_REPEAT}\n`);
 }
 
 async function refuseRunning(bucket: Bucket, { clock, terminal }: RestorePorts): Promise<void> {

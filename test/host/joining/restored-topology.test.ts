@@ -1,7 +1,8 @@
 // A world from a backup meets a topology from before the restore. That topology has a higher revision, and describes
 // other logs.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -14,7 +15,7 @@ import { KnownTopology } from '../../../src/services/topology/lineage.ts';
 import { rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { smallTopology } from '../../support/small-topology.ts';
-import { noteRewind } from '../../../src/host/backup/backup-rewind.ts';
+import { beginFromBackup } from '../../../src/host/backup/contents.ts';
 import { findWorld, publishWorld } from '../../../src/host/world-folder.ts';
 
 const FOUNDED = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
@@ -83,15 +84,35 @@ test('an accepted loss on either side does not hide a restore', async () => {
   assert.equal(started(late, released)?.rewind?.id, 'loss-200', 'also if 0.2.0 has accepted the loss');
 });
 
-test('a restore on several machines writes only fields that a machine with 0.2.0 can read', (t) => {
-  const fieldsOn = (machines: number): readonly string[] => {
-    const folder = mkdtempSync(join(tmpdir(), 'bm-rewind-'));
-    t.after(() => rmSync(folder, { recursive: true }));
-    const nodes = FOUNDED.nodes.map((node, at) => ({ ...node, host: `127.0.0.${1 + (at % machines)}` }));
-    publishWorld({ folder, basePort: 7_400, topology: { ...FOUNDED, nodes } });
-    noteRewind(folder, 5);
-    return Object.keys(findWorld(folder)?.topology.rewind ?? {});
+test('two restores of one backup refuse each other, unless several machines restore without a name', async (t) => {
+  const root = mkdtempSync(join(tmpdir(), 'bm-rewind-'));
+  t.after(() => rmSync(root, { recursive: true }));
+  const [backup, node] = [join(root, 'backup'), FOUNDED.nodes[0]?.name ?? ''];
+  mkdirSync(join(backup, node), { recursive: true });
+  publishWorld({ folder: backup, basePort: 7_400, topology: FOUNDED });
+  const known = `${node}/incarnations.json`;
+  writeFileSync(join(backup, known), JSON.stringify([{ node: 1, incarnation: 'a'.repeat(32), isSettled: true }]));
+  const files = ['world.json', known].map((path) => {
+    const bytes = readFileSync(join(backup, path));
+    return { path, bytes: bytes.length, sha256: hash('sha256', bytes) };
+  });
+  const contents = { format: 1, world: FOUNDED.world, takenAtMs: 5, heldMs: 0, nodes: [node], away: [], files };
+  writeFileSync(join(backup, 'backup.json'), JSON.stringify(contents));
+  const restore = async (only?: readonly string[], again?: string) => {
+    const folder = mkdtempSync(join(root, 'world-'));
+    const warnings = await beginFromBackup({ backup, folder, only, again });
+    const { topology } = findWorld(folder) ?? assert.fail();
+    return { warnings, topology, identity: readFileSync(join(folder, known), 'utf8') };
   };
-  assert.deepEqual(fieldsOn(3), ['cause', 'id', 'atMs', 'kept', 'keepsKeys']);
-  assert.ok(fieldsOn(1).includes('restoredMs'));
+  const [unnamed, named, itsPeer] = [await restore([node]), await restore([node], 'b'), await restore([node], 'b')];
+  for (const [old, now] of [[unnamed, named] as const, [await restore(), await restore()] as const]) {
+    assert.throws(() => started(old.topology, now.topology), /m2 runs this world from a backup/);
+    assert.notEqual(old.identity, now.identity);
+    assert.doesNotMatch(now.warnings, /--again/);
+  }
+  assert.ok(started(itsPeer.topology, named.topology) && itsPeer.identity === named.identity);
+  assert.match(unnamed.warnings, /--again NAME/);
+  // A machine with 0.2.0 makes the same ID, and reads no other field.
+  assert.equal(unnamed.topology.rewind?.id, 'backup-5');
+  assert.deepEqual(Object.keys(unnamed.topology.rewind ?? {}), ['cause', 'id', 'atMs', 'kept', 'keepsKeys']);
 });
