@@ -160,6 +160,7 @@ async function printRows(
   // Release 0.2.0 doesn't say what it has taken, and exports must work during an upgrade.
   const taken = Object.fromEntries(regions.map(({ number }) => [number, Infinity]));
   const awaitsNothing = { sent: {}, taken, isUnpacking: false };
+  const withoutTraffic = new Set<string>();
   let hindrance: string | undefined;
   const read = async (region: string): Promise<Outcome<LogRows>> => {
     const log = region === STORE_AS_LOG ? STORE_NAME : region;
@@ -178,6 +179,7 @@ async function printRows(
       // A row may be missing if it has come after the first page, or left before the last one.
       traffic = page.traffic && { ...(traffic ?? page.traffic), sent: page.traffic.sent };
     } while (from !== null);
+    if (traffic === undefined) withoutTraffic.add(region);
     return done({ rows: [], next: null, traffic: traffic ?? awaitsNothing });
   };
   const plans = [...groups, ...regions, { number: STORE, name: STORE_AS_LOG }];
@@ -199,6 +201,9 @@ async function printRows(
     if (late !== undefined)
       return hindrance ?? `Rows are on their way to ${late.log}, so this export is not complete. ${REPEAT}`;
     if (isMoving) expected.push(`Rows kept moving between the logs of ${logs[0]?.log}, so one may be missing.`);
+    const older = logs.length > 1 && logs.find(({ log }) => withoutTraffic.has(log));
+    if (older)
+      expected.push(`${older.log} doesn't report moving rows yet, so one may be missing. Repeat this after the upgrade.`);
   }
   return { silent: [], missing: [], expected };
 }

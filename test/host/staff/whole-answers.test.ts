@@ -58,7 +58,8 @@ test('staff read what a world has about a player', async (t) => {
       return looksLeft-- > 0 ? page([], {}) : page([2], { taken: { [region.number]: 5 } });
     };
     seed.nodes.set(REGION, { ...node, call });
-    const { rows } = JSON.parse((await exported()).out);
+    const { rows, incomplete } = JSON.parse((await exported()).out);
+    assert.doesNotMatch(String(incomplete), /moving rows/);
     assert.deepEqual(
       rows.flatMap(({ of, key }: Loose) => (of === 'camp.tents' ? key : [])),
       [1, 2],
@@ -66,7 +67,9 @@ test('staff read what a world has about a player', async (t) => {
     looksLeft = Infinity;
     assert.match((await exported()).err, /on their way to zone, so this export is not complete/);
     isOldRelease = true;
-    assert.equal((await exported()).code, 0);
+    const { code, out } = await exported();
+    assert.equal(code, 0);
+    assert.match(String(JSON.parse(out).incomplete), /zone doesn't report moving rows/);
   });
 
   await t.test('`audit` and `undo` take nothing from an archive with entries that a restore has lost', async () => {
