@@ -26,6 +26,8 @@ import { takeReachedLimits } from '../base/reached-limits.ts';
 import { openFailedCalls } from '../adapters/node/files/failed-calls.ts';
 import { type ArchivingTask, startArchiving } from '../host/archive/archiving.ts';
 import { awaitOwedErasures } from '../host/backup/owed-erasures.ts';
+import { pauseUntil } from '../host/waits.ts';
+import { CHECK_MS_MAX } from '../services/backup/rival-watch.ts';
 import { withBackupOrders } from '../host/backup/backup-orders.ts';
 import { backupPorts } from '../host/backup/node-uploads.ts';
 import type { NodeFactsOptions } from '../host/backup/node-facts.ts';
@@ -215,6 +217,8 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     folder.release();
   });
   await awaitOwedErasures(worldFolder, { node, clock: systemClock, logger, report: (why) => reportWait(why, parent) });
+  // A world that a restore has replaced must let nobody in.
+  if (node.topology().backup) await pauseUntil(systemClock, CHECK_MS_MAX, () => !node.status().backup?.isChecking);
   await ports.open();
   startForgetting(options, node, nodePorts, history);
   await reportReady(node, logger, parent);

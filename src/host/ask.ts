@@ -7,6 +7,7 @@ import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { type SagaAction, SAGAS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
 import { type LockedName, NAMES_SHOWN_MAX } from '../stock/locks.ts';
+import { replacedWorld } from './backup/replaced-folder.ts';
 import { askRemoteSupervisor } from './machines/far-world.ts';
 import { paintLine, printResult } from './lines.ts';
 import type { Answer, Question } from './operator.ts';
@@ -97,7 +98,7 @@ export async function ask({ folder }: AskOptions, question: Question, terminal: 
   if (far?.kind === 'answered') return far.answer as Answer;
   if (far === undefined)
     terminal.note(`The world in ${folder} doesn't answer, because its supervisor hangs or is paused.\n`);
-  else if (far.kind === 'no-part') terminal.note(`${noWorld(folder)}\n`);
+  else if (far.kind === 'no-part') terminal.note(`${(await replacedWorld(folder)) ?? noWorld(folder)}\n`);
   else if (far.kind === 'nobody') terminal.note(`No machine of the world answers. Tried: ${far.tried.join(', ')}.\n`);
   else
     terminal.note(

@@ -112,7 +112,8 @@ export class GroupOutboxes {
     };
     const isHere = ({ name }: Feature): boolean => homeIn(setting.topology, name) === log.number;
     // Two worlds must not both act for one game, so the steps of a fenced one wait.
-    const features = () => (isFenced(setting.topology) ? [] : askingAmong(featuresNow(setting)).filter(isHere));
+    const isPaused = (): boolean => isFenced(setting.topology) || setting.backup?.isChecking === true;
+    const features = () => (isPaused() ? [] : askingAmong(featuresNow(setting)).filter(isHere));
     return new SagaOutbox(log, { route: this.#o.route, outside: this.#outside, features, former });
   }
 

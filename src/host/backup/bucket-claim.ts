@@ -3,10 +3,10 @@
 // `node-uploads.ts` asks it before each call. `services/backup/backup-id.ts` has the rule.
 import type { Bucket, Clock } from '../../runtime/ports.ts';
 import { unusable } from '../../services/backup/backup-error.ts';
-import { FENCED, mayWrite, originOf, restoredId } from '../../services/backup/backup-id.ts';
+import { FENCED, isSuperseded, mayWrite, restoredId } from '../../services/backup/backup-id.ts';
 import { type BucketOwner, bucketOwner, getJson, OWNER, putJson } from './bucket-files.ts';
 
-/** An old world that runs during a restore stops within this time. */
+/** An old world that runs during a restore stops shipping within this time. */
 const OWNER_CHECK_MS = 20_000;
 const NOT_CLAIMED =
   "the bucket is empty, or isn't mounted here. If it was emptied, run `bluemarble backup --stop` and then `backup --to`";
@@ -37,8 +37,7 @@ export function ownerCheck(
     const owner = await getJson(bucket, OWNER, bucketOwner);
     if (owner === undefined) throw unusable(NOT_CLAIMED);
     if (!mayWrite(id, owner.id)) {
-      // A stranger's bucket is only a wrong address, and must not stop the game.
-      if (originOf(id) === originOf(owner.id)) superseded();
+      if (isSuperseded(id, owner.id)) superseded();
       throw unusable(FENCED);
     }
     if (isPut && owner.id !== id) await putJson(bucket, OWNER, { ...owner, id });

@@ -7,7 +7,7 @@ import { timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import type { StoredState } from '../../runtime/stored-log.ts';
 import { ignoreDamage } from '../../services/backup/backup-error.ts';
-import { findCut, listBackup, readNewest, type Timeline } from '../../services/backup/reader.ts';
+import { findCut, listBackup, lostPlay, readNewest, type Timeline } from '../../services/backup/reader.ts';
 import { erasuresIn, type KnownErasures } from '../../services/restore/later-erasures.ts';
 import { LaterSignOuts } from '../../services/restore/later-sign-outs.ts';
 import { openPastLog } from '../../services/restore/past-log.ts';
@@ -34,7 +34,7 @@ export interface LatestFacts {
   readonly signOuts: LaterSignOuts;
   readonly topology: Topology;
   readonly keepMs: number;
-  /** Each says which erasures may be missing. */
+  /** Each says which play or erasures may be missing. */
   readonly warnings: readonly string[];
 }
 
@@ -50,6 +50,8 @@ export async function latestFacts(
   let { topology } = world;
   const played: PlayedTimeline[] = [];
   const warnings = timelines.filter(({ faults }) => faults.length > 0).map((each) => warningFor(endOf(each)));
+  const gap = lostPlay(timelines);
+  if (gap !== undefined) warnings.push(gap);
   for (const timeline of timelines.filter(({ spans }) => spans.length > 0)) {
     const isOwn = timeline.id === cut.timeline;
     // Another timeline's skips must not reach the restored world.

@@ -68,11 +68,12 @@ async function bytesOfFiles(bucket: Bucket): Promise<number> {
 
 async function listed(
   bucket: Bucket,
-  { id, world, keepMs, bytes, faults, spans: moments }: Timeline,
+  { id, world, keepMs, bytes, faults, gapUntil, spans: moments }: Timeline,
 ): Promise<ListedTimeline> {
   const spans = moments.map(({ from, to }) => ({ fromMs: timeOfMoment(from), toMs: timeOfMoment(to) }));
   const gaps = spans.slice(1).map(({ fromMs }, at) => ({ fromMs: spans[at]?.toMs ?? 0, toMs: fromMs }));
-  const [first] = spans;
+  const [first, last] = [spans[0], spans.at(-1)];
+  if (last && gapUntil) gaps.push({ fromMs: last.toMs, toMs: timeOfMoment(gapUntil) });
   const publishedAtMs = first ? (await publishTimes(bucket, id)).filter((atMs) => atMs > first.fromMs) : [];
   return { id, world, keepMs, bytes, spans, gaps, publishedAtMs, faults };
 }

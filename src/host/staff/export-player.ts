@@ -203,7 +203,9 @@ async function printRows(
     if (isMoving) expected.push(`Rows kept moving between the logs of ${logs[0]?.log}, so one may be missing.`);
     const older = logs.length > 1 && logs.find(({ log }) => withoutTraffic.has(log));
     if (older)
-      expected.push(`${older.log} doesn't report moving rows yet, so one may be missing. Repeat this after the upgrade.`);
+      expected.push(
+        `${older.log} doesn't report moving rows yet, so one may be missing. Repeat this after the upgrade.`,
+      );
   }
   return { silent: [], missing: [], expected };
 }

@@ -53,7 +53,7 @@ export class BackupWatch {
       ...(newestAtMs !== undefined && { newestAtMs, ageMs: Math.max(0, Math.round(nowMs - newestAtMs)) }),
       isBehind: nowMs - (newestAtMs ?? this.#sinceMs) > BEHIND_MS,
       awaited: logs.filter(({ moment }) => nowMs - timeOfMoment(moment) > BEHIND_MS).map(({ name }) => name),
-      hasGap: reports.some((report) => (report.backup?.gaps ?? 0) > 0),
+      hasGap: reports.some((report) => report.backup?.hasGap === true || (report.backup?.gaps ?? 0) > 0),
     };
   }
 

@@ -22,6 +22,11 @@ export function mayWrite(id: string | undefined, owner: string): boolean {
   return id === owner || (originOf(id) === originOf(owner) && rankOf(id) > rankOf(owner));
 }
 
+/** A stranger's bucket is only a wrong address, and must not stop the game. */
+export function isSuperseded(id: string | undefined, owner: string): boolean {
+  return !mayWrite(id, owner) && originOf(id) === originOf(owner);
+}
+
 /** A world, its restores and its copies all have the same origin. */
 export function originOf(id: string | undefined): string | undefined {
   return id?.split('.')[0];

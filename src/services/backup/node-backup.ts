@@ -16,17 +16,16 @@ import type { BackupStatus, ShippedLog } from '../../wire/status/backup-status.t
 import type { TopologyLog } from '../changes/topology-log.ts';
 import type { BackupPlan } from '../topology/backup-plan.ts';
 import { worldGroupOf } from '../topology/sites.ts';
-import type { Topology } from '../topology/topology.ts';
-import { copiedId, FENCED } from './backup-id.ts';
+import { FENCED } from './backup-id.ts';
 import { BucketJob } from './bucket-job.ts';
-import type { Shelf } from './format.ts';
 import { Layouts, type LayoutSource } from './layouts.ts';
 import { LogTail } from './log-tail.ts';
 import { sweep } from './retention.ts';
+import { RivalWatch, type WatchedShelf } from './rival-watch.ts';
 import { type ReceiptFile, ShelfGuard } from './shelf-guard.ts';
-import { serveShelfState, type ShelfRequests, type ShelfState, stateOfMost } from './shelf-vote.ts';
+import type { ShelfRequests } from './shelf-vote.ts';
 import { Shipment, SHIPPING_LIMITS, type ShippingLimits } from './shipment.ts';
-import { isFenced, randomName, timelineOf, withTimeline } from './timeline.ts';
+import { isFenced, lossOfBucket, randomName, timelineOf, withTimeline } from './timeline.ts';
 
 const MINUTE_MS = 60_000;
 const SWEEP_EVERY_MS = 600_000;
@@ -52,15 +51,11 @@ export interface NodeBackupOptions extends LayoutSource {
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
 }
 
-interface Target {
+interface Target extends WatchedShelf {
   readonly address: string;
-  readonly backupId: string | undefined;
-  readonly shelf: Shelf;
-  readonly guard: ShelfGuard;
-  readonly shipment: Shipment;
   readonly sweeping: BucketJob;
-  /** The bucket names a related world as its owner. */
-  isSuperseded: boolean;
+  /** The last sweep has found times that can't be restored. */
+  hasGap: boolean;
   sweptMs: number | undefined;
   readonly openedMs: number;
 }
@@ -70,7 +65,7 @@ export class NodeBackup implements LogBackup {
   readonly #logs = new Map<number, BackedLog>();
   readonly #tails = new Map<number, LogTail>();
   readonly #opening = new BucketJob();
-  readonly #fencing = new BucketJob();
+  readonly #rivals: RivalWatch;
   #target: Target | undefined;
   #cancelTick: (() => void) | undefined;
   #shippedBytes = 0;
@@ -79,7 +74,11 @@ export class NodeBackup implements LogBackup {
 
   constructor(options: NodeBackupOptions) {
     this.#o = options;
-    serveShelfState(options.requests, (timeline) => this.#shelfState(timeline));
+    this.#rivals = new RivalWatch({ ...options, watched: () => this.#target, vouched: () => this.#restartStore() });
+  }
+
+  get isChecking(): boolean {
+    return this.#rivals.isChecking;
   }
 
   add(log: BackedLog, journaled?: readonly Entry[]): void {
@@ -103,6 +102,7 @@ export class NodeBackup implements LogBackup {
     if (topology.backup === undefined) {
       for (const tail of this.#tails.values()) this.#unfollow(tail);
       this.#cancelTick?.();
+      this.#rivals.tick();
       return this.#report();
     }
     for (const log of this.#logs.values()) if (!this.#tails.has(log.number)) this.#follow(log);
@@ -123,6 +123,8 @@ export class NodeBackup implements LogBackup {
       backlogBytes: shipment?.backlogBytes ?? 0,
       shippedBytes: this.#shippedBytes,
       gaps: this.#gaps,
+      hasGap: this.#target?.hasGap === true,
+      isChecking: this.isChecking,
     };
   }
 
@@ -182,7 +184,7 @@ export class NodeBackup implements LogBackup {
     this.#tickAt(nextTickMs(this.#o.clock.monotonicMs(), MOMENT_EVERY_MS));
     if (this.#target === undefined && this.#logs.size > 0) this.#opening.run(() => this.#open(backup));
     this.#target?.shipment.tick(this.#tails.values());
-    if (this.#target !== undefined) this.#checkRivals(this.#target);
+    this.#rivals.tick();
     if (this.#target?.guard.isTrusted === true) this.#sweepIfDue(this.#target, backup);
     this.#report();
   }
@@ -219,6 +221,7 @@ export class NodeBackup implements LogBackup {
       shipment,
       sweeping: new BucketJob(),
       isSuperseded: false,
+      hasGap: false,
       sweptMs: undefined,
       openedMs: clock.monotonicMs(),
     };
@@ -233,28 +236,10 @@ export class NodeBackup implements LogBackup {
     if (result.kind === 'refused') throw new Error(result.sentence);
   }
 
-  /** A node that can't reach the bucket wouldn't notice a rival, so it vouches for nothing. */
-  #shelfState(timeline: string): ShelfState {
-    if (this.#target?.shelf.timeline !== timeline) return 'unknown';
-    const { guard, shipment } = this.#target;
-    if (guard.isOvertaken) return 'overtaken';
-    return guard.isTrusted && shipment.trouble === undefined ? 'own' : 'unknown';
-  }
-
-  #checkRivals(target: Target): void {
-    const { shelf, guard, isSuperseded } = target;
-    const topology = this.#o.topology();
-    if (!(isSuperseded || guard.isOvertaken) || isFenced(topology)) return;
-    const members = worldGroupOf(topology)?.members.filter((node) => topology.lost?.includes(node) !== true) ?? [];
-    this.#fencing.run(async () => {
-      const most = isSuperseded ? 'overtaken' : await stateOfMost(this.#o.requests, members, shelf.timeline);
-      if (most === 'overtaken') await this.#o.topologyLog.change((now) => withFence(now, target));
-      if (most !== 'own') return;
-      // This copy of the store numbers some entries a second time. They must not seem to continue the shipped ones.
-      const store = this.#tails.get(STORE);
-      store?.replaced(store.log.state.mark);
-      guard.takeShelf();
-    });
+  /** A rolled-back copy of the store numbers some entries again. They must not seem to continue the shipped ones. */
+  #restartStore(): void {
+    const store = this.#tails.get(STORE);
+    store?.replaced(store.log.state.mark);
   }
 
   #closeTarget(): void {
@@ -266,13 +251,20 @@ export class NodeBackup implements LogBackup {
   #sweepIfDue(target: Target, { keepMs }: BackupPlan): void {
     const { clock, topology } = this.#o;
     const { shelf, sweeping, sweptMs, openedMs } = target;
-    if (this.#worldLog?.leads() !== true) return void (sweeping.trouble = undefined);
+    if (this.#worldLog?.leads() !== true) {
+      // The next leader sweeps at once, and takes over both reports.
+      [sweeping.trouble, target.hasGap, target.sweptMs] = [undefined, false, undefined];
+      return;
+    }
     const isUrgent = sweptMs === undefined || sweeping.trouble !== undefined;
     const pauseMs = isUrgent ? FIRST_SWEEP_MS : Math.min(SWEEP_EVERY_MS, keepMs / 4);
     if (clock.monotonicMs() < (sweptMs ?? openedMs) + pauseMs) return;
     target.sweptMs = clock.monotonicMs();
     const { retired = [] } = topology();
-    sweeping.run(() => sweep(shelf.bucket, { timeline: shelf.timeline, keepMs, nowMs: clock.wallMs(), retired }));
+    const found = ({ length }: readonly unknown[]): void => void (target.hasGap = length > 1);
+    sweeping.run(() =>
+      sweep(shelf.bucket, { timeline: shelf.timeline, keepMs, nowMs: clock.wallMs(), retired, found }),
+    );
   }
 
   #report(): void {
@@ -284,6 +276,7 @@ export class NodeBackup implements LogBackup {
   #trouble(): string | undefined {
     const { topology, moment, clock } = this.#o;
     if (isFenced(topology())) return `this world lets nobody play, because ${FENCED}`;
+    if (lossOfBucket(topology()) !== undefined) return `this world plays on without a backup, because ${FENCED}`;
     const [unshipped, unswept] = [this.status()?.trouble, this.#target?.sweeping.trouble];
     if (unshipped !== undefined) return `the backup is behind. ${unshipped} Play goes on without it`;
     if (unswept !== undefined) return `old backups can't be removed. ${unswept} The bucket grows`;
@@ -291,12 +284,4 @@ export class NodeBackup implements LogBackup {
     if (this.#target === undefined || minutes < 1) return undefined;
     return `the backup's times are ${minutes} min ahead, because the clocks were wrong. Take --at from \`bluemarble backup --list\``;
   }
-}
-
-/** Not every node of a copy can notice that it is one. Another ID keeps them all out, also from later timelines. */
-function withFence(now: Topology, { shelf, backupId, guard }: Target): Topology {
-  const { timeline } = now;
-  // A node that was down may only have missed a new timeline.
-  if (!backupId || !timeline || now.backupId !== backupId || timelineOf(now) !== shelf.timeline) return now;
-  return { ...now, backupId: copiedId(backupId, guard.name), timeline: { ...timeline, isFenced: true } };
 }

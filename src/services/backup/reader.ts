@@ -15,7 +15,10 @@ import { type Catalog, type LinkedStretch, logKey, type MomentSpan, readCatalogs
 import { decoded } from './format.ts';
 import { LogReader, type ReadLog } from './log-reader.ts';
 import { keptOf } from './node-index.ts';
+import { firstMomentOf } from './timeline.ts';
 
+/** The logs of a healthy backup end within this time of each other. */
+const LAG_MS_MAX = 10_000;
 const LIST_HELP = '`bluemarble backup --list` shows the times that can be restored.';
 
 /** A timeline is one history of a world. */
@@ -27,6 +30,8 @@ export interface Timeline {
   readonly bytes: number;
   /** These moments can be restored. Gaps lie between the spans. */
   readonly spans: readonly MomentSpan[];
+  /** The world played on until this moment, but some log ends with the last span. It's absent without such a gap. */
+  readonly gapUntil?: number;
   /** Each sentence names a damaged object that may hide further moments. */
   readonly faults: readonly string[];
 }
@@ -68,13 +73,23 @@ export interface FoundEntry {
 
 /** Returns the timelines, the oldest first. It fetches only indexes, and the last minute's bundles. */
 export async function listBackup(bucket: Bucket): Promise<readonly Timeline[]> {
-  return (await readCatalogs(bucket)).map(({ id, world, keepMs, spans, faults, shelves, horizon }) => {
+  return (await readCatalogs(bucket)).map(({ id, world, keepMs, spans, faults, shelves, horizon, logs }) => {
     const bytes = shelves.reduce(
       (sum, { shelf, index }) => sum + Math.max(0, index.bytes - keptOf(horizon, shelf).bytes),
       0,
     );
-    return { id, world, keepMs, bytes, spans, faults };
+    const end = [...logs.values()].flat().reduce((most, { last }) => Math.max(most, last.moment), 0);
+    const hasGap = timeOfMoment(end - (spans.at(-1)?.to ?? firstMomentOf(id))) > LAG_MS_MAX;
+    return { id, world, keepMs, bytes, spans, faults, ...(hasGap && { gapUntil: end }) };
   });
+}
+
+/** Returns a warning if the world has played on after the newest moment that can be restored. */
+export function lostPlay(timelines: readonly Timeline[]): string | undefined {
+  const newest = Math.max(0, ...timelines.map(({ spans }) => spans.at(-1)?.to ?? 0));
+  const played = Math.max(0, ...timelines.map(({ gapUntil = 0 }) => gapUntil));
+  if (played <= newest) return undefined;
+  return `The backup ends with a gap. The world ran at least until ${shown(played)}, but no play after ${shown(newest)} can be restored.`;
 }
 
 /** Finds the world at a time. Damage in a log shows only when that log is read. */

@@ -34,14 +34,17 @@ export interface Sweep {
   readonly nowMs: number;
   /** These nodes never write again, so their indexes may go too. */
   readonly retired: readonly number[];
+  /** Gets the timeline's restorable moments. No single node knows them, and the sweep reads them anyway. */
+  readonly found?: (spans: Catalog['spans']) => void;
 }
 
 /** Throws `BackupError`. */
-export async function sweep(bucket: Bucket, { timeline, keepMs, nowMs, retired }: Sweep): Promise<void> {
+export async function sweep(bucket: Bucket, { timeline, keepMs, nowMs, retired, found }: Sweep): Promise<void> {
   const catalogs = await readCatalogs(bucket);
   const own = catalogs.find(({ id }) => id === timeline);
   const newest = own?.spans.at(-1)?.to;
   if (own === undefined || newest === undefined) return;
+  found?.(own.spans);
   const related = catalogs.filter(({ world }) => world === own.world);
   const starts = new Map<Catalog, number>();
   for (const catalog of related) {

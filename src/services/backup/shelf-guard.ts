@@ -54,6 +54,10 @@ export class ShelfGuard {
     this.name = options.name;
   }
 
+  get hasPassed(): boolean {
+    return this.#receipt !== undefined;
+  }
+
   /** After a restart, two checks must pass. A copy that is only a second old fails just the later one. */
   get isTrusted(): boolean {
     return this.#isTrusted && !this.isOvertaken;

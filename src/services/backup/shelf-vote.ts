@@ -2,14 +2,15 @@
 //
 // `node-backup.ts` asks when its shelf is ahead of its disk. A world runs only with most of these members, and each of
 // them stores a bundle at every tick. So if half still have their own shelves, no other world has gone on.
+// The members also say whether their world is in play, because no rival may close such a world.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import { decodeWith, encodeWith, type Infer, oneOf, text } from '../../wire/schema.ts';
+import { boolean, decodeWith, encodeWith, type Infer, object, oneOf, text } from '../../wire/schema.ts';
 
 const TOPIC = 'backup-shelf';
 const ANSWER_MS_MAX = 1_000;
 const timelineName = text(1, 64);
-const shelfState = oneOf(['own', 'overtaken', 'unknown'] as const);
+const shelfState = object({ shelf: oneOf(['own', 'overtaken', 'unknown'] as const), isInPlay: boolean() });
 export type ShelfState = Infer<typeof shelfState>;
 
 /** The node's links carry these requests. */
@@ -22,17 +23,20 @@ export function serveShelfState(requests: ShelfRequests, stateIn: (timeline: str
   requests.serve(TOPIC, async (body) => encodeWith(shelfState, stateIn(decodeWith(timelineName, body))));
 }
 
-/** Returns `overtaken` if most members say so, and `own` if too few are left who could. */
+/**
+ * The result is `overtaken` if most members say so, and `own` if too few are left who could. If the bucket has another
+ * owner, each member that answers has lost its shelf. One member in play counts for all.
+ */
 export async function stateOfMost(
   requests: ShelfRequests,
   members: readonly NodeId[],
-  timeline: string,
+  { timeline, isSuperseded }: { readonly timeline: string; readonly isSuperseded: boolean },
 ): Promise<ShelfState> {
   const body = encodeWith(timelineName, timeline);
   const replies = await Promise.all(members.map((node) => requests.ask(node, TOPIC, body, ANSWER_MS_MAX)));
-  const { own = [], overtaken = [] } = Object.groupBy(replies, (reply) =>
-    reply === undefined ? 'unknown' : decodeWith(shelfState, reply),
-  );
-  if (overtaken.length >= majority(members.length)) return 'overtaken';
-  return members.length - own.length < majority(members.length) ? 'own' : 'unknown';
+  const states = replies.flatMap((reply) => (reply === undefined ? [] : decodeWith(shelfState, reply)));
+  const { own = [], overtaken = [] } = Object.groupBy(states, ({ shelf }) => (isSuperseded ? 'overtaken' : shelf));
+  const isInPlay = states.some((state) => state.isInPlay);
+  if (overtaken.length >= majority(members.length)) return { shelf: 'overtaken', isInPlay };
+  return { shelf: members.length - own.length < majority(members.length) ? 'own' : 'unknown', isInPlay };
 }

@@ -216,7 +216,11 @@ export interface Topology {
   /** The bucket and the retention of the continuous backup. It's absent while the backup is off. */
   readonly backup?: BackupPlan;
   /** The timeline that the backup writes, for as long as the world has the rewind with this ID. Only nodes write it. */
-  readonly timeline?: { readonly id: string; readonly rewind: string | null; readonly isFenced?: boolean | null };
+  readonly timeline?: {
+    readonly id: string;
+    readonly rewind: string | null;
+    readonly lost?: 'at-start' | 'in-play' | null;
+  };
   /** Tells this world's buckets from those of other worlds, which may have its name. It outlasts `backup`. */
   readonly backupId?: string;
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */

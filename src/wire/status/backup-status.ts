@@ -14,6 +14,10 @@ export interface BackupStatus {
   readonly shippedBytes: number;
   /** Counts how often the node has dropped entries since its start. The backup then has a gap. */
   readonly gaps: number;
+  /** Says whether the bucket has a gap within the retention. Only the leader of `world` looks, every 10 minutes. */
+  readonly hasGap?: boolean;
+  /** Says whether the node has just started, and still checks that no other world has its bucket. */
+  readonly isChecking?: boolean;
 }
 
 /** The progress of one log's backup. */

@@ -303,6 +303,6 @@ export interface BackupView {
   readonly isBehind: boolean;
   /** The bucket has nothing recent of these logs. */
   readonly awaited: readonly string[];
-  /** A node that still runs has dropped entries that it couldn't upload. */
+  /** The bucket has a gap, or a node that still runs has dropped entries. */
   readonly hasGap: boolean;
 }

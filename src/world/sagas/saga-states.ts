@@ -153,7 +153,11 @@ export class SagaStates {
     return this.#sagas.newest(1)[0]?.saga ?? 0;
   }
 
-  start(saga: RunningSaga, { order, withinMs }: Readonly<Record<'order' | 'withinMs', number>>, context: SagaContext): void {
+  start(
+    saga: RunningSaga,
+    { order, withinMs }: Readonly<Record<'order' | 'withinMs', number>>,
+    context: SagaContext,
+  ): void {
     // No other feature of any log has had its first saga at this place.
     const session = SERVICE_SESSIONS + context.log * LOG_PLACES + order;
     if (this.#heads.get().session === 0) this.#heads.update({ session });

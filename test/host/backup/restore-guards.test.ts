@@ -4,6 +4,11 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
+import { openBucket } from '../../../src/adapters/buckets/open.ts';
+import { OWNER, putJson } from '../../../src/host/backup/bucket-files.ts';
+import { replacedWorld } from '../../../src/host/backup/replaced-folder.ts';
+import { publishWorld } from '../../../src/host/world-folder.ts';
+import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { awaitOwedErasures, noteOwedErasures } from '../../../src/host/backup/owed-erasures.ts';
 import { refuseRepeated, refuseYesterday } from '../../../src/host/backup/mistaken-times.ts';
 import type { Clock } from '../../../src/runtime/ports.ts';
@@ -60,4 +65,17 @@ test('a node waits until the erasures are done, or until the operator follows it
   assert.deepEqual([nowMs, readdirSync(folder)], [2_000, []]);
   await wait(60_000, (sentence) => rmSync(/done in eu\..* delete (.+json)/.exec(sentence)?.[1] ?? ''));
   assert.ok(nowMs < 60_000);
+});
+
+test('a stopped folder counts as replaced only once a restore owns its bucket', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'bm-replaced-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const backup = { to: mkdtempSync(join(folder, 'bucket-')), keepMs: 60_000 };
+  publishWorld({ folder, basePort: 7_400, topology: { ...seedTopology({ world: 'test' }), backup, backupId: 'a' } });
+  const bucket = openBucket(backup.to);
+  await putJson(bucket, OWNER, { id: 'a', world: 'test', probe: 'p' });
+  assert.equal(await replacedWorld(folder), undefined);
+  await putJson(bucket, OWNER, { id: 'a.1.b', world: 'test', probe: 'p' });
+  assert.match((await replacedWorld(folder)) ?? '', /has taken over its backup/);
+  await bucket.close();
 });

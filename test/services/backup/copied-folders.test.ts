@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { mayWrite } from '../../../src/services/backup/backup-id.ts';
+import { isFenced } from '../../../src/services/backup/timeline.ts';
 import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { rewindByLoss } from '../../../src/services/topology/rewind.ts';
 import { ShippingNodes } from './shipping-nodes.ts';
@@ -14,7 +15,7 @@ async function running(): Promise<ShippingNodes> {
 }
 
 function assertFenced(nodes: ShippingNodes): void {
-  assert.match(nodes.troubles.list()[0]?.text ?? '', /belongs to another world.*backup --to/);
+  assert.match(nodes.troubles.list()[0]?.text ?? '', /lets nobody play.*belongs to another world.*backup --to/);
   assert.ok(!mayWrite(nodes.topology.backupId, 'first'));
 }
 
@@ -63,7 +64,7 @@ test('only one of two equal folders continues the backup', async () => {
   assert.ok(!nodes.has('only in the second'));
 });
 
-test("a node that couldn't write notices that a copy has taken its place", async () => {
+test("a node that couldn't write leaves the bucket to a copy, but plays on, also after a restart", async () => {
   const nodes = await running();
   const { put } = nodes;
   nodes.put = async () => ({ kind: 'unavailable', why: 'the bucket is away' });
@@ -73,7 +74,10 @@ test("a node that couldn't write notices that a copy has taken its place", async
   const before = new Map(nodes.bucket.objects);
   nodes.put = put;
   await nodes.pass(5);
-  assertFenced(nodes);
+  for (const node of [1, 2, 3]) nodes.start(node);
+  await nodes.pass(5);
+  assert.match(nodes.troubles.list()[0]?.text ?? '', /plays on without a backup.*backup --to/);
+  assert.ok(!isFenced(nodes.topology));
   assert.deepEqual(nodes.bucket.objects, before);
 });
 
@@ -139,3 +143,22 @@ test('one rolled-back disk fences no world that has two members left', async () 
   await nodes.pass(8);
   assert.deepEqual([nodes.topology.backupId, nodes.troubles.list()], ['first', []]);
 });
+
+for (const [when, restarted, moments, lost] of [
+  ['that runs', [], 1, 'in-play'],
+  ['whose machines restart in turn', [1, 2], 1, 'in-play'],
+  ['that has never reached its bucket since its start', [1, 2, 3], 35, 'in-play'],
+  ['that has just started', [1, 2, 3], 1, 'at-start'],
+] as const) {
+  test(`a restore ${lost === 'in-play' ? "doesn't close" : 'closes'} a world ${when}`, async () => {
+    const nodes = await running();
+    nodes.bucket.trouble = 'the bucket is away';
+    for (const node of restarted) nodes.start(node);
+    assert.equal(nodes.nodes.get(1)?.isChecking, restarted.length > 0);
+    await nodes.pass(moments);
+    assert.equal(nodes.nodes.get(1)?.isChecking, false, 'a bucket that is away keeps nobody out');
+    nodes.supersede.get(1)?.();
+    await nodes.pass(1);
+    assert.equal(nodes.topology.timeline?.lost, lost);
+  });
+}

@@ -84,6 +84,8 @@ export class ShippingNodes {
   readonly nodes = new Map<number, NodeBackup>();
   /** Nodes store through this, so a test can make it hang or fail. */
   put: Bucket['put'] = (key, bytes) => this.bucket.put(key, bytes);
+  /** Each tells one node that a restored world owns the bucket. */
+  readonly supersede = new Map<number, () => void>();
   topology: Topology;
   readonly #limits: Partial<ShippingLimits>;
   /** Copies share it, so no two processes draw the same name. */
@@ -167,13 +169,16 @@ export class ShippingNodes {
           return { kind: 'done', topology: this.topology, isChanged: true };
         },
       },
-      openBucket: () => ({
-        put: (key, bytes) => this.put(key, bytes),
-        get: (key) => bucket.get(key),
-        list: (prefix, range) => bucket.list(prefix, range),
-        remove: (keys) => bucket.remove(keys),
-        close: () => bucket.close(),
-      }),
+      openBucket: (_address, superseded) => {
+        this.supersede.set(node, superseded);
+        return {
+          put: (key, bytes) => this.put(key, bytes),
+          get: (key) => bucket.get(key),
+          list: (prefix, range) => bucket.list(prefix, range),
+          remove: (keys) => bucket.remove(keys),
+          close: () => bucket.close(),
+        };
+      },
     });
     this.nodes.set(node, backup);
     const store = this.stores.get(node) ?? assert.fail();

@@ -5,7 +5,8 @@ import { timeOfMoment } from '../../../src/base/moment.ts';
 import { Random } from '../../../src/base/random.ts';
 import { MARK_NONE } from '../../../src/runtime/journal-group.ts';
 import { endOfState } from '../../../src/runtime/stored-log.ts';
-import { findCut, findEntry, listBackup, readNewest } from '../../../src/services/backup/reader.ts';
+import { findCut, findEntry, listBackup, readNewest, lostPlay } from '../../../src/services/backup/reader.ts';
+import { BackupWatch } from '../../../src/host/status/backup-watch.ts';
 import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { rewindByLoss } from '../../../src/services/topology/rewind.ts';
 import { assertExcusedGap } from '../../sim/backup/excused-gap.ts';
@@ -318,4 +319,22 @@ test('a time between two markers gives the earlier one, so no later play stays',
   const cut = await findCut(nodes.bucket, { atMs: timeOfMoment(moment + 1) });
   assert.equal(cut.moment, moment);
   nodes.economy.check(await cut.read(ECONOMY), moment);
+});
+
+test('a restore and the status report a gap, although no node has dropped an entry', async () => {
+  const nodes = await running();
+  const { economy, world } = nodes;
+  const reports = () => [...nodes.nodes].map(([node, each]) => ({ node: nodeId(node), backup: each.status() }));
+  const hasGap = () => new BackupWatch().see(nodes.topology, reports(), nodes.clock.wallMs())?.hasGap;
+  economy.leader = 0;
+  await nodes.pass(10);
+  assert.match(lostPlay(await listBackup(nodes.bucket)) ?? '', /ends with a gap/);
+  assert.equal(hasGap(), false);
+  economy.replace(economy.mark);
+  economy.elect(2);
+  await nodes.pass(4);
+  world.elect(3);
+  await nodes.pass(2);
+  assert.deepEqual([hasGap(), lostPlay(await listBackup(nodes.bucket))], [true, undefined]);
+  assert.ok(reports().every(({ backup }) => backup?.gaps === 0));
 });

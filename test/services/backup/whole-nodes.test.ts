@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { effect, feature, world as gameOf } from 'bluemarble';
+import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
+import type { Topology } from '../../../src/services/topology/topology.ts';
 import { timeOfMoment } from '../../../src/base/moment.ts';
 import { routesOf } from '../../../src/host/ask-node.ts';
 import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
@@ -47,26 +50,41 @@ test('a running world starts its backup without an election, and an orderly stop
   assert.deepEqual(world.failures, []);
 });
 
-test('a world that a restore has superseded serves nobody, until its operator stops its backup', async () => {
-  const [bucket, supersede] = [new MemoryBucket(), new Array<() => void>()];
-  const world = new SeedWorld({}, [], undefined, () => ({
+test('a replaced world that starts again serves nobody and runs no effect, until its backup stops', async () => {
+  const [bucket, keys] = [new MemoryBucket(), new Array<string>()];
+  const post = effect({ takes: {} }, (_, { key }) => (keys.push(key), new Promise<void>(() => {})));
+  const till = feature('linearizable', { post }).commands({ pay: (it) => void it.post.start({}) });
+  const own = gameOf({ till }, { apiLevel: 3 });
+  let isReplaced = false;
+  const topology = withAllFeatures(firstTopology({ world: 'seed' }, own, 'standard'), own);
+  const world = new SeedWorld(topology, own, undefined, () => ({
+    effects: { logsMessages: false, secret: () => undefined, contain: (work) => work() },
     openBucket(_address, superseded) {
-      supersede.push(superseded);
+      if (isReplaced) queueMicrotask(superseded);
       return bucket;
     },
   }));
   await world.ready();
+  const change = (edit: (now: Topology) => Topology, ms: number) =>
+    Promise.all([world.node(REGION).changeTopology(edit), world.clock.live(ms)]);
+  await change((now) => ({ ...now, backup: { to: '/b', keepMs: 60_000 }, backupId: 'a' }), 2_500);
+  const { link, session } = await world.player('ann');
+  assert.equal((await link.call('till.pay', null, `${session}.1`))['kind'], 'done');
+  await world.clock.live(600);
+  assert.equal(keys.length, 1);
+
+  const stored = world.node(REGION).topology();
+  await Promise.all([...[...world.nodes.values()].map((node) => node.stop()), world.clock.live(2_500)]);
+  [isReplaced, keys.length] = [true, 1];
+  for (const { id } of stored.nodes) world.start(id, stored);
+  await world.clock.live(6_000);
   const node = world.node(REGION);
-  const backup = { to: '/b', keepMs: 60_000 };
-  await Promise.all([node.changeTopology((now) => ({ ...now, backup, backupId: 'a' })), world.clock.live(2_500)]);
-  await world.player('ann');
-  supersede[0]?.();
-  await world.clock.live(4_100);
-  assert.equal(node.status().gateway?.connections, 0);
+  await world.link().call('account.register', { name: 'cyd', password: 'a long password' });
+  assert.deepEqual([node.status().gateway?.connections, routesOf(node).ready(), keys.length], [0, false, 1]);
   assert.match(JSON.stringify(node.status().troubles), /lets nobody play/);
-  assert.equal(routesOf(node).ready(), false);
   assert.equal((await node.call?.({ call: 'holdings.open', args: {}, key: '', id: '1' }))?.kind, 'unavailable');
-  await Promise.all([node.changeTopology((now) => withBackup(now, undefined)), world.clock.live(100)]);
+
+  await change((now) => withBackup(now, undefined), 600);
   await world.player('bob');
-  assert.deepEqual([node.status().gateway?.connections, world.failures], [1, []]);
+  assert.deepEqual([node.status().gateway?.connections, keys, world.failures], [1, [keys[0], keys[0]], []]);
 });

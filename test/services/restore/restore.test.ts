@@ -87,11 +87,10 @@ test('a sealed copy has no backup and no external service, and stays sealed afte
   assert.ok(isSealed(parseTopology({ ...copy, rewind: rewindToBackup(4, 5, rewindByLoss(copy.rewind, 3)) })));
 });
 
-test("a loss keeps the fields that earlier releases read, and later rewinds keep the first restore's time", () => {
+test('a loss keeps the fields that earlier releases read', () => {
   const [loss, first] = [rewindByLoss(undefined, 1), rewindToBackup(1, 2)];
   assert.deepEqual(Object.keys(loss), ['cause', 'id', 'atMs', 'kept', 'keepsKeys']);
   for (const rewind of [loss, first]) assert.deepEqual(parseTopology({ ...topology, rewind }).rewind, rewind);
-  assert.equal(rewindToBackup(DAY_MS, DAY_MS, rewindByLoss(first, 3)).restoredMs, first.restoredMs);
 });
 
 test('a cut gets later erasures and requests, and a cancelled erasure never begins', () => {

@@ -1,0 +1,107 @@
+// Decides what a node does when a related world has taken its bucket.
+//
+// `node-backup.ts` ticks it. A world that finds a rival while it starts is fenced. A world in play only loses its
+// backup, because the rival may be a careless rehearsal. The topology keeps either verdict, so no restart changes it.
+import type { Clock } from '../../runtime/ports.ts';
+import type { TopologyLog } from '../changes/topology-log.ts';
+import { worldGroupOf } from '../topology/sites.ts';
+import type { Topology } from '../topology/topology.ts';
+import { copiedId } from './backup-id.ts';
+import { BucketJob } from './bucket-job.ts';
+import type { Shelf } from './format.ts';
+import type { ShelfGuard } from './shelf-guard.ts';
+import { serveShelfState, type ShelfRequests, type ShelfState, stateOfMost } from './shelf-vote.ts';
+import type { Shipment } from './shipment.ts';
+import { isFenced, lossOfBucket, timelineOf } from './timeline.ts';
+
+/** A bucket that hangs keeps a starting node closed for this long. */
+export const CHECK_MS_MAX = 10_000;
+/** A node that can't read its bucket counts as in play after this time. A booting machine may mount it late. */
+const START_MS_MAX = 60_000;
+
+export interface WatchedShelf {
+  readonly backupId: string | undefined;
+  readonly shelf: Shelf;
+  readonly guard: ShelfGuard;
+  readonly shipment: Shipment;
+  /** The bucket names a related world as its owner. */
+  isSuperseded: boolean;
+}
+
+export interface RivalWatchOptions {
+  readonly clock: Clock;
+  readonly requests: ShelfRequests;
+  readonly topologyLog: Pick<TopologyLog, 'change'>;
+  topology(): Topology;
+  /** Returns `undefined` while the node has no shelf open. */
+  watched(): WatchedShelf | undefined;
+  /** Only this node's disk went back, so it may continue its shelf. */
+  vouched(): void;
+}
+
+export class RivalWatch {
+  readonly #o: RivalWatchOptions;
+  readonly #voting = new BucketJob();
+  #isInPlay = false;
+  /** A long replay may precede the first tick, so the start counts from there. */
+  #firstTickMs: number | undefined;
+  /** The node last knew of a rival at this time. */
+  #rivalMs: number | undefined;
+
+  constructor(options: RivalWatchOptions) {
+    this.#o = options;
+    serveShelfState(options.requests, (name) => ({ shelf: this.#shelfIn(name), isInPlay: this.#isInPlay }));
+  }
+
+  /** Says whether the node has just started, and will soon know if its world was replaced. */
+  get isChecking(): boolean {
+    const [topology, watched] = [this.#o.topology(), this.#o.watched()];
+    if (this.#isInPlay || timelineOf(topology) === undefined || lossOfBucket(topology) !== undefined) return false;
+    if (this.#firstTickMs === undefined) return true;
+    if (watched === undefined || this.#o.clock.monotonicMs() >= this.#firstTickMs + CHECK_MS_MAX) return false;
+    return hasRival(watched) || (!watched.guard.hasPassed && watched.shipment.trouble === undefined);
+  }
+
+  /** Call it at each moment, and also when the backup is off. */
+  tick(): void {
+    const [topology, watched, nowMs] = [this.#o.topology(), this.#o.watched(), this.#o.clock.monotonicMs()];
+    const loss = lossOfBucket(topology);
+    const isUndecided = loss === undefined && watched !== undefined && hasRival(watched);
+    this.#firstTickMs ??= nowMs;
+    if (isUndecided || isFenced(topology)) this.#rivalMs = nowMs;
+    else if (topology.backup === undefined || loss === 'in-play' || watched?.guard.isTrusted) this.#isInPlay = true;
+    else this.#isInPlay ||= nowMs >= (this.#rivalMs ?? this.#firstTickMs) + START_MS_MAX;
+    if (isUndecided) this.#voting.run(() => this.#vote(watched, topology));
+  }
+
+  async #vote(watched: WatchedShelf, topology: Topology): Promise<void> {
+    const { shelf, guard, isSuperseded } = watched;
+    const members = worldGroupOf(topology)?.members.filter((node) => topology.lost?.includes(node) !== true) ?? [];
+    const most = await stateOfMost(this.#o.requests, members, { timeline: shelf.timeline, isSuperseded });
+    if (most.shelf === 'overtaken') await this.#o.topologyLog.change((now) => withLoss(now, watched, most.isInPlay));
+    if (most.shelf !== 'own') return;
+    this.#o.vouched();
+    guard.takeShelf();
+  }
+
+  /** A node that can't reach the bucket wouldn't notice a rival, so it vouches for nothing. */
+  #shelfIn(timeline: string): ShelfState['shelf'] {
+    const watched = this.#o.watched();
+    if (watched?.shelf.timeline !== timeline) return 'unknown';
+    if (watched.guard.isOvertaken) return 'overtaken';
+    return watched.guard.isTrusted && watched.shipment.trouble === undefined ? 'own' : 'unknown';
+  }
+}
+
+function hasRival({ isSuperseded, guard }: WatchedShelf): boolean {
+  return isSuperseded || guard.isOvertaken;
+}
+
+/** Not every node of a copy can notice that it is one. Another ID keeps them all out, also from later timelines. */
+function withLoss(now: Topology, { shelf, backupId, guard }: WatchedShelf, isInPlay: boolean): Topology {
+  const { timeline } = now;
+  // A node that was down may only have missed a new timeline.
+  if (!backupId || !timeline || now.backupId !== backupId || timelineOf(now) !== shelf.timeline) return now;
+  const lost = isInPlay ? 'in-play' : 'at-start';
+  return { ...now, backupId: copiedId(backupId, guard.name), timeline: { ...timeline, lost } };
+}
