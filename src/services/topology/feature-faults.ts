@@ -60,11 +60,10 @@ export function featureFaults(
 }
 
 /** Sorts each feature after those that it needs, and otherwise keeps the order. `circular` ones need each other. */
-export function inOrderOfNeeds(features: readonly Feature[]): {
-  readonly ordered: readonly Feature[];
-  readonly circular: readonly Feature[];
-} {
-  const ordered: Feature[] = [];
+export function inOrderOfNeeds<Each extends Pick<Feature, 'name' | 'needs'>>(
+  features: readonly Each[],
+): { readonly ordered: readonly Each[]; readonly circular: readonly Each[] } {
+  const ordered: Each[] = [];
   let waiting = features;
   for (;;) {
     const next = waiting.find(({ needs }) => !waiting.some(({ name }) => needs.includes(name)));

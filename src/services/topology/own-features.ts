@@ -32,18 +32,27 @@ export function withOwnFeatures(topology: Topology, features: readonly Feature[]
       withFeatures(withoutOthers(group, features), everywhere),
     ),
   );
-  return {
-    ...topology,
-    groups: grouped.reduce<readonly GroupPlan[]>((all, feature) => withFeature(all, feature, features), groups),
-    regions: topology.regions.map((region) =>
-      region.zoneOf === undefined
-        ? [...everywhere, ...generated].reduceRight(
-            (plan, name) => withFirst(plan, name, features),
-            withFeatures(region, [...everywhere, ...regional]),
-          )
-        : region,
-    ),
-  };
+  const filled = grouped.reduce<readonly GroupPlan[]>((all, feature) => withFeature(all, feature, features), groups);
+  const regions = topology.regions.map((region) => {
+    if (region.zoneOf !== undefined) return region;
+    const whole = [...everywhere, ...generated].reduceRight(
+      (plan, name) => withFirst(plan, name, features),
+      withFeatures(region, [...everywhere, ...regional]),
+    );
+    return withNeedsFirst(whole, features);
+  });
+  return { ...topology, groups: filled.map((group) => withNeedsFirst(group, features)), regions };
+}
+
+/** A publish can make a generated feature need a later one, as `$replies` needs each new regional feature. */
+function withNeedsFirst<Plan extends GroupPlan | RegionPlan>(plan: Plan, all: readonly Feature[]): Plan {
+  const held = plan.features.map((name) => ({ name, needs: all.find((each) => each.name === name)?.needs ?? [] }));
+  const isEarly = held.some(
+    ({ name, needs }, at) => name.startsWith('$') && needs.some((need) => plan.features.includes(need, at + 1)),
+  );
+  if (!isEarly) return plan;
+  const { ordered, circular } = inOrderOfNeeds(held);
+  return { ...plan, features: [...ordered, ...circular].map(({ name }) => name) };
 }
 
 function withFeatures<Plan extends GroupPlan | RegionPlan>(plan: Plan, names: readonly string[]): Plan {

@@ -65,8 +65,16 @@ test('a replaced world that starts again serves nobody and runs no effect, until
     },
   }));
   await world.ready();
-  const change = (edit: (now: Topology) => Topology, ms: number) =>
-    Promise.all([world.node(REGION).changeTopology(edit), world.clock.live(ms)]);
+  const finish = async <Value>(work: Promise<Value> | undefined): Promise<Value | undefined> => {
+    let isOver = false;
+    void Promise.allSettled([work]).then(() => (isOver = true));
+    for (let left = 200; left > 0 && !isOver; left--) await world.clock.live(50);
+    return isOver ? work : assert.fail('it never ends');
+  };
+  const change = async (edit: (now: Topology) => Topology, ms: number): Promise<void> => {
+    await finish(world.node(REGION).changeTopology(edit));
+    await world.clock.live(ms);
+  };
   await change((now) => ({ ...now, backup: { to: '/b', keepMs: 60_000 }, backupId: 'a' }), 2_500);
   const { link, session } = await world.player('ann');
   assert.equal((await link.call('till.pay', null, `${session}.1`))['kind'], 'done');
@@ -74,7 +82,8 @@ test('a replaced world that starts again serves nobody and runs no effect, until
   assert.equal(keys.length, 1);
 
   const stored = world.node(REGION).topology();
-  await Promise.all([...[...world.nodes.values()].map((node) => node.stop()), world.clock.live(2_500)]);
+  for (const node of world.nodes.values()) node.worldEnds();
+  await finish(Promise.all([...world.nodes.values()].map((node) => node.stop())));
   [isReplaced, keys.length] = [true, 1];
   for (const { id } of stored.nodes) world.start(id, stored);
   await world.clock.live(6_000);
@@ -82,7 +91,7 @@ test('a replaced world that starts again serves nobody and runs no effect, until
   await world.link().call('account.register', { name: 'cyd', password: 'a long password' });
   assert.deepEqual([node.status().gateway?.connections, routesOf(node).ready(), keys.length], [0, false, 1]);
   assert.match(JSON.stringify(node.status().troubles), /lets nobody play/);
-  assert.equal((await node.call?.({ call: 'holdings.open', args: {}, key: '', id: '1' }))?.kind, 'unavailable');
+  assert.equal((await finish(node.call?.({ call: 'holdings.open', args: {}, key: '', id: '1' })))?.kind, 'unavailable');
 
   await change((now) => withBackup(now, undefined), 600);
   await world.player('bob');
