@@ -5,6 +5,8 @@ export interface Action {
   readonly call: string;
   /** Only worlds with this part have the call. */
   readonly part?: Part;
+  /** The world has the call only while it has the fair. */
+  readonly isOfFair?: true;
   /** The player draws these arguments. */
   readonly takes: readonly ('note' | 'to' | 'area' | 'text' | 'chest' | 'wood' | 'name' | 'player' | 'from')[];
   /** A successful call leaves these steps, in alphabetical order. */
@@ -14,11 +16,17 @@ export interface Action {
 /** A call that the economy refuses leaves these steps. */
 export const REFUSED_STEPS = 'asked refused';
 
+/** These calls concern no other log, so a region's restore may take them back. */
+export const LOCAL_CALLS = ['field.sign', 'booths.sign', 'roads.travel', 'arena.strike', 'mine.dig', 'keep.descend'];
+
+/** Each part's first call is seldom refused, except for that of parties. */
 export const ACTIONS: readonly Action[] = [
   { call: 'heroes.sign', takes: ['note', 'text'], steps: /^signed$/ },
   { call: 'heroes.tip', takes: ['note', 'to'], steps: /^earned paid$/ },
   { call: 'heroes.loot', takes: ['note'], steps: /^looted$/ },
   { call: 'field.sign', takes: ['note', 'text'], steps: /^signed$/ },
+  { call: 'booths.sign', isOfFair: true, takes: ['note', 'text'], steps: /^signed$/ },
+  { call: 'raffle.sign', isOfFair: true, takes: ['note', 'text'], steps: /^signed$/ },
   { call: 'field.slay', takes: ['note'], steps: /^earned lit slain$/ },
   { call: 'roads.travel', takes: ['note', 'area'], steps: /^moved$/ },
   { call: 'roads.travel', part: 'maps', takes: ['note', 'area'], steps: /^moved$/ },

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import type { LossRow } from '../../../src/system/undo.ts';
 import { FIRST_BAG, isBagNumber } from '../../../src/wire/economy/bags.ts';
-import { REFUSED_STEPS } from './actions.ts';
+import { LOCAL_CALLS, REFUSED_STEPS } from './actions.ts';
 import { addGoods, type Census, rowsOf } from './census.ts';
-import { FIRST_GOLD, LOOT_GOLD, MAPS, type Mark } from './drawn-world.ts';
+import { FAIR, FIRST_GOLD, LOOT_GOLD, MAPS, type Mark } from './drawn-world.ts';
 import { mottoOf, type NotedCall } from './players.ts';
 
 /** A call this close to a restore's moment may lie on either side of it. */
@@ -20,12 +20,14 @@ export interface Known {
   readonly posts: ReadonlyMap<number, ReadonlySet<string>>;
   /** A restore has dropped the play between these times. */
   readonly dropped: { readonly fromMs: number; readonly untilMs: number } | undefined;
+  /** A region's restore has gone back over this time. */
+  readonly undone: Known['dropped'];
 }
 
 export const CHECKS = { calls, goods, rows, erasures, effects, views };
 
 /** Each call has had all its effects once, or none, as its answer says. */
-function calls(census: Census, { calls, dropped, erased }: Known): void {
+function calls(census: Census, { calls, dropped, undone, erased }: Known): void {
   const byNote = Map.groupBy(marksOf(census), ({ note }) => note);
   for (const call of calls) {
     const { note, action, outcome, player } = call;
@@ -34,7 +36,7 @@ function calls(census: Census, { calls, dropped, erased }: Known): void {
       .toSorted()
       .join(' ');
     const story = `call ${note}, ${action.call} of player ${player}, was ${JSON.stringify(outcome)} and left "${steps}"`;
-    if (outcome.kind === 'rejected')
+    if (outcome.kind === 'rejected' && !(action.isOfFair && outcome.reason === 'unknown-call'))
       assert.ok(REFUSALS.test(outcome.reason) || PARTY_REFUSALS.test(outcome.reason), story);
     if (action.steps === undefined) continue;
     const fate = fateOf(call, dropped);
@@ -43,7 +45,7 @@ function calls(census: Census, { calls, dropped, erased }: Known): void {
       continue;
     const [isDone, isRefused] = [action.steps.test(steps), steps === '' || steps === REFUSED_STEPS];
     const fits = {
-      done: isDone,
+      done: isDone || (steps === '' && mayBeUndone(call, undone)),
       rejected: isRefused,
       uncertain: isDone || isRefused,
       unavailable: steps === '',
@@ -51,6 +53,11 @@ function calls(census: Census, { calls, dropped, erased }: Known): void {
     };
     assert.ok(fits[fate], `${story}, but counts as ${fate}`);
   }
+}
+
+export function mayBeUndone({ action, beganMs, endedMs }: NotedCall, undone: Known['undone']): boolean {
+  const isWithin = undone !== undefined && endedMs >= undone.fromMs - MARGIN_MS && beganMs <= undone.untilMs;
+  return isWithin && LOCAL_CALLS.includes(action.call);
 }
 
 export function fateOf({ beganMs, endedMs, outcome }: NotedCall, dropped: Known['dropped']) {
@@ -127,7 +134,7 @@ function erasures(census: Census, { erased }: Known): void {
   for (const [log, state] of Object.entries(census.states))
     for (const player of erased)
       assert.ok(!state.includes(mottoOf(player)), `${log} has a text of erased player ${player}`);
-  for (const feature of ['heroes', 'field']) {
+  for (const feature of ['heroes', 'field', ...FAIR]) {
     const signers = rowsOf<Mark>(census, `${feature}.marks`).flatMap(({ player, step }) =>
       step === 'signed' ? player : [],
     );

@@ -1,7 +1,6 @@
 // A studio's game with a feature for each part. Each rule leaves a mark with its call's number, so a test can count.
 import { effect, event, feature, holdings, layer, mirror, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { parties } from 'bluemarble/stock';
-import type { Random } from '../../../src/base/random.ts';
 import { bagNumber, FIRST_BAG } from '../../../src/wire/economy/bags.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { PLACES } from '../backup/noted-players.ts';
@@ -20,7 +19,7 @@ export const PARTS = [
 ] as const;
 export type Part = (typeof PARTS)[number];
 
-const NEEDS: Partial<Record<Part, Part>> = { containers: 'catalogue', layers: 'maps', instances: 'maps' };
+export const NEEDS: Partial<Record<Part, Part>> = { containers: 'catalogue', layers: 'maps', instances: 'maps' };
 export const MAPS = ['town', 'woods', 'shore'] as const;
 export const FIRST_GOLD = 500;
 export const LOOT_GOLD = 100;
@@ -59,13 +58,16 @@ const catalogue = holdings.with({
 const room = { rows: ['######', '#....#', '#....#', '######'], objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] };
 const maps = tilemaps({ town: room, woods: room, shore: room, vault: room }, { start: 'town', instanced: ['vault'] });
 
-export function drawParts(random: Random): readonly Part[] {
-  const drawn = PARTS.filter(() => random.chance(4, 5));
-  return drawn.filter((part) => drawn.includes(NEEDS[part] ?? part));
+export interface Edition {
+  /** The later edition pays another bounty, and has another column in an owned and a zoned table. */
+  readonly isLater: boolean;
+  readonly hasFair: boolean;
 }
 
-/** The later version pays another bounty, and has another column in an owned and a zoned table. */
-export function worldOf(parts: readonly Part[], isLater: boolean): readonly Feature[] {
+/** Publishes add and remove these features. */
+export const FAIR = ['booths', 'raffle'];
+
+export function worldOf(parts: readonly Part[], { isLater, hasFair }: Edition): readonly Feature[] {
   const has = (part: Part) => parts.includes(part);
   // Without a catalogue, rules use only the methods for gold.
   const goods = has('catalogue') ? catalogue : (holdings as never);
@@ -83,6 +85,7 @@ export function worldOf(parts: readonly Part[], isLater: boolean): readonly Feat
     ...(has('instances') && instances()),
     ...(has('parties') && matches(party, has('instances'))),
     ...(has('effects') && effects()),
+    ...(hasFair && fair()),
   };
   return world(features as typeof core, {
     apiLevel: 3,
@@ -365,4 +368,22 @@ function effects() {
     })
     .finished('post', (it, { kind }, input) => mark(it, input, kind));
   return { herald, till };
+}
+
+function fair() {
+  const motto = { text: t.text(40).personal };
+  const mottos = () => table({ player: t.player.key, ...motto });
+  const booths = feature('regional', { marks: zonedMarks(), mottos: mottos() }).commands({
+    sign: takes({ ...note, ...motto }, (it, { note, text }) => {
+      it.mottos.put({ player: it.player, text });
+      markOwn(it, note, 'signed');
+    }),
+  });
+  const raffle = feature('linearizable', { marks: ownedMarks(), mottos: mottos().ownedBy('player') }).commands({
+    sign: takes({ ...note, ...motto }, (it, { note, text }) => {
+      it.mottos.put({ player: it.player, text });
+      markOwn(it, note, 'signed');
+    }),
+  });
+  return { booths, raffle };
 }

@@ -12,7 +12,7 @@ import { openPastLog, type PastRules } from '../../../src/services/restore/past-
 import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
 import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { homeIn } from '../../../src/services/topology/surroundings.ts';
-import type { Topology } from '../../../src/services/topology/topology.ts';
+import { type Topology, withLogFeatures } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import type { Plan } from '../../../src/sim/plan/plan.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
@@ -20,18 +20,21 @@ import { planPublish } from '../../../src/sim/simulate/published-code.ts';
 import { type Moment, PlayRecord, type RecordedEntry } from '../../../src/sim/twin/play-record.ts';
 import type { Fault } from '../../../src/world/entry-work.ts';
 import { type Code, writeCut } from '../backup/troubled-world.ts';
-import type { Part } from './drawn-world.ts';
+import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
+import { withZoneFeatures } from '../../../src/services/topology/zone-features.ts';
+import { type Edition, FAIR, type Part } from './drawn-world.ts';
+import { restoreRegion } from './region-restore.ts';
 
 /** A restored world starts this much later. */
 const DOWN_MS = 600_000;
 const PATIENCE_MS = 90_000;
 
-/** Both lives of a seed share this. */
+/** All lives of a seed share this. */
 export interface Setting {
   readonly seed: number;
   readonly random: Random;
   readonly parts: readonly Part[];
-  readonly codes: { readonly first: Code; readonly later: Code };
+  readonly codes: readonly Code[];
   readonly plan: Partial<Plan>;
   /** The outside service has seen these idempotency keys, by the number of their call. */
   readonly posts: Map<number, Set<string>>;
@@ -39,7 +42,7 @@ export interface Setting {
 
 interface Beginning {
   readonly topology: Topology;
-  readonly code: Code;
+  readonly edition: Edition;
   readonly wallMs: number;
 }
 
@@ -50,14 +53,15 @@ export class Life {
   readonly bucket = new MemoryBucket();
   readonly #beganMs: number;
   readonly #saved = new SavedCode();
-  readonly #published: { readonly atMs: number; readonly code: Code }[];
+  readonly #published: { readonly atMs: number; readonly edition: Edition }[];
   #inherited: readonly Moment[] = [];
   /** A restore has cut each log after this entry. */
   readonly #cutAt = new Map<number, number>();
 
-  constructor(setting: Setting, { topology, code, wallMs }: Beginning) {
+  constructor(setting: Setting, { topology, edition, wallMs }: Beginning) {
+    const code = codeOf(setting, edition);
     const { seed, parts, codes, plan, posts } = setting;
-    const earlier = new Map(Object.values(codes).map(({ digest, features }) => [digest, worldFeatures(features)]));
+    const earlier = new Map(codes.map(({ digest, features }) => [digest, worldFeatures(features)]));
     const post = (input: unknown, { key }: { readonly key: string }): void => {
       const { note } = input as { readonly note: number };
       posts.set(note, (posts.get(note) ?? new Set<string>()).add(key));
@@ -75,7 +79,7 @@ export class Life {
       effects,
     });
     this.#beganMs = wallMs;
-    this.#published = [{ atMs: 0, code }];
+    this.#published = [{ atMs: 0, edition }];
     for (const [digest, features] of earlier) this.#saved.keep(digest, features);
     const { cluster, verdicts } = this.game.judged;
     const failed = ({ at, cause }: Fault) => verdicts.broken('DIE', `${at} threw ${inspect(cause)}`);
@@ -85,6 +89,10 @@ export class Life {
   /** The true time, from which the nodes' clocks differ. */
   get nowMs(): number {
     return this.#beganMs + Math.floor(this.game.judged.queue.nowMs);
+  }
+
+  get edition(): Edition {
+    return this.#editionAt(Infinity);
   }
 
   get rules(): PastRules {
@@ -124,23 +132,27 @@ export class Life {
   }
 
   /** Unlike `game.publish`, it gives a file its former digest again, as a real rollback does. */
-  async publish(code: Code): Promise<void> {
-    const [former, next] = [
-      { ...this.#codeAt(Infinity), file: 'former' },
-      { ...code, file: 'next' },
-    ];
+  async publish(change: Partial<Edition>): Promise<void> {
+    const edition = { ...this.edition, ...change };
+    const former = { ...codeOf(this.setting, this.edition), file: 'former' };
+    const next = { ...codeOf(this.setting, edition), file: 'next', retired: edition.hasFair ? [] : FAIR };
     const logs = planPublish(this.game.judged.cluster, { former, next, saved: this.#saved });
     if (logs instanceof Error) throw logs;
-    this.#published.push({ atMs: this.nowMs, code });
-    await this.game.become(code.features, code.digest, logs);
+    this.#published.push({ atMs: this.nowMs, edition });
+    await this.game.become(next.features, next.digest, logs);
   }
 
   /** Starts a world from this one's bucket, with the steps of `up --backup`. */
   async restored(moment: number): Promise<Life> {
     const times = { toMs: timeOfMoment(moment), nowMs: this.nowMs + DOWN_MS };
     const [cut, newest] = [await findCut(this.bucket, { atMs: times.toMs }), await findCut(this.bucket, {})];
-    const topology = restoredTopology(cut.topology, { id: 'abc', isSealed: false, ...times });
-    const next = new Life(this.setting, { topology, code: this.#codeAt(times.toMs), wallMs: times.nowMs });
+    const edition = this.#editionAt(times.toMs);
+    const topology = restoredTopology(fitted(cut.topology, codeOf(this.setting, edition)), {
+      id: 'abc',
+      isSealed: false,
+      ...times,
+    });
+    const next = new Life(this.setting, { topology, edition, wallMs: times.nowMs });
     for (const { number } of logsOf(topology)) next.#cutAt.set(number, endOfState(await cut.read(number)).index);
     next.#inherited = this.moments().filter((each) => next.#isBeforeCut(each));
     const auth = homeIn(topology, 'erasures') ?? assert.fail('no log has erasures');
@@ -156,14 +168,31 @@ export class Life {
     return next;
   }
 
+  /** Starts this stopped world again, with its region as it was at `ms`. No replay leads to the next life's state. */
+  async withRegionAt(ms: number): Promise<{ readonly next: Life; readonly reachedMs: number }> {
+    const cut = await findCut(this.bucket, {});
+    const { topology } = cut;
+    const plan = topology.regions[0] ?? assert.fail();
+    const next = new Life(this.setting, { topology, edition: this.edition, wallMs: this.nowMs + DOWN_MS });
+    const played = {
+      plan,
+      commands: entriesOf(this.moments(), plan.number),
+      end: endOfState(await cut.read(plan.number)),
+    };
+    const { stored, reachedMs } = restoreRegion(this.rules, played, ms);
+    await writeCut(next.game, { ...cut, read: async (log) => (log === plan.number ? stored : cut.read(log)) });
+    await next.game.start();
+    return { next, reachedMs };
+  }
+
   /** Returns whether all logs have applied the world's first erasures. */
   async hasErased(count: number): Promise<boolean> {
     const [node = 0, running] = this.setting.random.pick([...this.game.judged.cluster.running()]) ?? [];
     return count === 0 || (await this.atNode(node, () => running?.unerasedLogs(count)))?.length === 0;
   }
 
-  #codeAt(ms: number): Code {
-    return this.#published.findLast(({ atMs }) => atMs <= ms)?.code ?? assert.fail();
+  #editionAt(ms: number): Edition {
+    return this.#published.findLast(({ atMs }) => atMs <= ms)?.edition ?? assert.fail();
   }
 
   #isBeforeCut(moment: Moment): boolean {
@@ -173,4 +202,21 @@ export class Life {
 
 export function entriesOf(moments: readonly Moment[], log: number): readonly RecordedEntry[] {
   return moments.flatMap((moment) => (moment.kind === 'entry' && moment.entry.log === log ? moment.entry : []));
+}
+
+export function digestOf({ isLater, hasFair }: Edition): string {
+  return `${isLater ? 'later' : 'first'}${hasFair ? '-fair' : ''}`;
+}
+
+export function codeOf({ codes }: Pick<Setting, 'codes'>, edition: Edition): Code {
+  return codes.find(({ digest }) => digest === digestOf(edition)) ?? assert.fail();
+}
+
+/** A cut during a publish may list the other edition's features. A real restore takes them from `world.json`. */
+function fitted(topology: Topology, { features }: Code): Topology {
+  const gone = FAIR.filter((name) => features.every((feature) => feature.name !== name));
+  const logs = logsOf(topology).map(
+    (log) => [log.number, log.features.filter((name) => !gone.includes(name))] as const,
+  );
+  return withZoneFeatures(withOwnFeatures(withLogFeatures(topology, new Map(logs)), features), worldFeatures(features));
 }

@@ -23,6 +23,7 @@ const MISTAKES: readonly Mistake[] = [
     'gold goes to the wrong player',
     ({ goods }) => [addGoods(goods, 1, 'gold', -1), addGoods(goods, 2, 'gold', 1)],
   ],
+  ['calls', 'a region goes back unasked', (_, known) => Object.assign(known, { undone: undefined })],
   ['goods', 'a cost stays reserved', ({ goods }) => addGoods(goods, 1, 'locked gold', 2)],
   ['rows', 'a row outlasts its instance', ({ tables }) => tables['keep.wardens']?.push({})],
   ['rows', 'a party lacks a member', ({ tables }) => tables['parties.members']?.unshift({ player: 1, party: [1, 99] })],
@@ -41,9 +42,17 @@ const MISTAKES: readonly Mistake[] = [
   ['views', 'a client misses an edit', ({ views }) => views.forEach((view) => (view['drawnPit'] = {}))],
 ];
 
-export function assertMistakesNoticed({ census, calls, erased, posts, dropped, life }: SeedPlay): void {
+export function assertMistakesNoticed({
+  census,
+  calls,
+  erased,
+  posts,
+  dropped,
+  undone,
+  replayable: life,
+}: SeedPlay): void {
   for (const [check, what, plant] of MISTAKES) {
-    const copies = structuredClone([census ?? assert.fail(), { calls, erased, posts, dropped }] as const);
+    const copies = structuredClone([census ?? assert.fail(), { calls, erased, posts, dropped, undone }] as const);
     plant(...copies);
     assert.throws(() => CHECKS[check](...copies), assert.AssertionError, `${check} misses that ${what}`);
   }

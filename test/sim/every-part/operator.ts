@@ -10,6 +10,8 @@ import type { Life } from './life.ts';
 export const CHANGES = [
   'publish',
   'go back',
+  'add a feature',
+  'remove a feature',
   'add a node',
   'add a shard',
   'split',
@@ -31,8 +33,10 @@ export class Operator {
 
   /** Returns a change that must come first. */
   neededBy(change: Change): Change | undefined {
-    const { game, rules, setting } = this.#life;
-    const isLater = rules.code.studio?.digest === setting.codes.later.digest;
+    const { game, edition } = this.#life;
+    const { isLater, hasFair } = edition;
+    if (change === 'add a feature' && hasFair) return 'remove a feature';
+    if (change === 'remove a feature' && !hasFair) return 'add a feature';
     if (change === 'publish' && isLater) return 'go back';
     if (change === 'go back' && !isLater) return 'publish';
     if (change === 'merge' && game.topology.zones.length === 0) return 'split';
@@ -57,13 +61,15 @@ export class Operator {
   #commandOf(change: Change): () => Promise<unknown> {
     const life = this.#life;
     const { game, rules, setting } = life;
-    const { random, codes, parts } = setting;
+    const { random, parts } = setting;
     const pick = <Item>(items: readonly Item[]): Item => random.pick(items) ?? assert.fail(`nothing to ${change}`);
     switch (change) {
       case 'publish':
-        return () => life.publish(codes.later);
       case 'go back':
-        return () => life.publish(codes.first);
+        return () => life.publish({ isLater: change === 'publish' });
+      case 'add a feature':
+      case 'remove a feature':
+        return () => life.publish({ hasFair: change === 'add a feature' });
       case 'add a node': {
         const join = (['economy', 'eu'] as const).filter(() => random.chance(1, 2));
         return () => game.addNode(`added-${rules.topology.revision ?? 0}`, { kind: 'combined', join });

@@ -39,13 +39,16 @@ export class Players {
   all: readonly Hero[] = [];
   readonly #life: Life;
   readonly #calls: NotedCall[];
-  readonly #actions: readonly Action[];
   readonly #invitedBy = new Map<number, number>();
 
   constructor(life: Life, calls: NotedCall[]) {
     this.#life = life;
     this.#calls = calls;
-    this.#actions = ACTIONS.filter(({ part }) => part === undefined || life.setting.parts.includes(part));
+  }
+
+  get #actions(): readonly Action[] {
+    const { setting, edition } = this.#life;
+    return ACTIONS.filter(({ part, isOfFair }) => (isOfFair ? edition.hasFair : !part || setting.parts.includes(part)));
   }
 
   /** Logs an account in. In a world with characters, it plays two at once. */
@@ -82,14 +85,22 @@ export class Players {
     }
   }
 
-  /** Uses each part once within this time, so that even a short operation meets calls that are under way. */
+  /** Makes a few calls within this time, so that an operation begins while calls are under way. */
   async rush(withinMs: number): Promise<void> {
     const { game, setting } = this.#life;
-    const calls = [...Map.groupBy(this.#actions, ({ part }) => part).values()].map(async (actions) => {
+    const calls = this.#actions.map(async (action) => {
+      if (!action.isOfFair && setting.random.chance(4, 5)) return;
       await game.wait(setting.random.integer(0, withinMs));
-      await this.act(setting.random.pick(actions));
+      await this.act(action);
     });
     await Promise.all(calls);
+  }
+
+  /** Uses each part right now, so that even the shortest operation meets them all. */
+  async useParts(): Promise<void> {
+    const byPart = Map.groupBy(this.#actions, ({ part }) => part);
+    const actions = [...byPart].flatMap(([part, own]) => (part === 'parties' ? own : own.slice(0, 1)));
+    await Promise.all(actions.map((action) => this.act(action)));
   }
 
   /** Makes each call once, at the same time. */

@@ -9,12 +9,12 @@ import { describeDifference } from '../../../src/sim/twin/twin-report.ts';
 import { EconomyReplay } from '../../../src/world/checks/economy-replay.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { RESHAPED } from './drawn-world.ts';
-import { entriesOf, type Life } from './life.ts';
+import { digestOf, entriesOf, type Life } from './life.ts';
 
 /** The whole world has the first tables throughout, and runs each rule in the version that the divided world ran. */
-export function checkTwin({ rules: { topology, code }, setting }: Life, moments: readonly Moment[]): void {
+export function checkTwin({ rules: { topology, code }, edition }: Life, moments: readonly Moment[]): void {
   const { live: _, ...studio } = code.studio ?? assert.fail();
-  const { digest } = setting.codes.first;
+  const digest = digestOf({ ...edition, isLater: false });
   const first = studio.featuresOf?.(digest)?.map(takingLaterRows) ?? [];
   const features = code.features.map((feature) => first.find(({ name }) => name === feature.name) ?? feature);
   const { difference, isComplete, rules } = judgeTwin(

@@ -1,6 +1,7 @@
 // Plays one seed. Players call, servers fail, and the operator and the staff work side by side, in a drawn order.
 //
 // The restore divides the operations between two lives of the world. Each life ends at rest, where all checks run.
+// A region's restore comes last, because the twin and the audit can't replay across it. It begins a third life.
 import assert from 'node:assert/strict';
 import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../../src/base/moment.ts';
 import { Random } from '../../../src/base/random.ts';
@@ -10,15 +11,13 @@ import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
 import { drawPlan, drawTopology, SHORT_LOGS, strike, untilShipped } from '../backup/troubled-world.ts';
 import { type Census, takeCensus } from './census.ts';
 import { CHECKS, fateOf, type Known } from './checks.ts';
-import { drawParts, worldOf } from './drawn-world.ts';
-import { Life } from './life.ts';
+import { worldOf } from './drawn-world.ts';
+import { codeOf, digestOf, Life } from './life.ts';
 import { type Change, CHANGES, Operator } from './operator.ts';
 import { type NotedCall, Players } from './players.ts';
 import { checkAudit, checkTwin } from './replays.ts';
+import { type Operation, planOf } from './seed-plan.ts';
 import { Staff } from './staff.ts';
-
-export const OPERATIONS = [...CHANGES, 'ban', 'erase', 'undo', 'restore'] as const;
-type Operation = (typeof OPERATIONS)[number];
 
 /** This many calls are under way beside those that meet the start of an operation. */
 const HANDS = 3;
@@ -34,10 +33,13 @@ const REST_MS_MAX = 100_000;
 
 export class SeedPlay implements Known {
   life: Life;
+  /** This is the last life whose entries can be replayed. */
+  replayable: Life;
   readonly calls: NotedCall[] = [];
   readonly erased = new Set<number>();
   readonly posts = new Map<number, Set<string>>();
   dropped: Known['dropped'];
+  undone: Known['undone'];
   /** These operations have succeeded. */
   readonly finished: { readonly operation: Operation; readonly fromMs: number; readonly untilMs: number }[] = [];
   faults = 0;
@@ -50,17 +52,19 @@ export class SeedPlay implements Known {
 
   constructor(seed: number) {
     const random = new Random(`every part ${seed}`);
-    const parts = drawParts(random);
-    this.#order = shuffled(OPERATIONS, random).filter((each) => each === 'restore' || random.chance(1, 2));
-    const first = { digest: 'first', features: worldOf(parts, false) };
-    const codes = { first, later: { digest: 'later', features: worldOf(parts, true) } };
+    const { parts, operations } = planOf(seed);
+    this.#order = operations;
+    const editions = [false, true].flatMap((isLater) => [false, true].map((hasFair) => ({ isLater, hasFair })));
+    const codes = editions.map((each) => ({ digest: digestOf(each), features: worldOf(parts, each) }));
+    const edition = { isLater: false, hasFair: random.chance(1, 2) };
     const plan = { ...drawPlan(random), ...(random.chance(1, 2) && SHORT_LOGS) };
     const beginning = {
-      topology: drawTopology(random, first, random.integer(1, 2)),
-      code: first,
+      topology: drawTopology(random, codeOf({ codes }, edition), random.integer(1, 2)),
+      edition,
       wallMs: WALL_START_MS,
     };
     this.life = new Life({ seed, random, parts, codes, plan, posts: this.posts }, beginning);
+    this.replayable = this.life;
     this.#random = random;
     this.#areas = [...shuffled([0, 1, 2], random)];
   }
@@ -76,6 +80,7 @@ export class SeedPlay implements Known {
       await this.#live(order.slice(0, order.indexOf('restore')));
       await this.#restore();
       await this.#live(order.slice(order.indexOf('restore') + 1));
+      if (order.includes('restore a region')) await this.#restoreRegion();
     } catch (cause) {
       throw this.life.game.explain(cause);
     } finally {
@@ -90,10 +95,9 @@ export class SeedPlay implements Known {
       new Set(done.filter(counts).flatMap(({ parts }) => parts));
     return this.finished.flatMap(({ operation, fromMs, untilMs }) => {
       const kept = partsOf((call) => call.beganMs < fromMs && fateOf(call, this.dropped) === 'done');
-      const parts =
-        operation === 'restore'
-          ? kept.intersection(partsOf(({ beganMs }) => beganMs > untilMs))
-          : partsOf(({ beganMs, endedMs }) => beganMs <= untilMs && endedMs >= fromMs);
+      const parts = operation.startsWith('restore')
+        ? kept.intersection(partsOf(({ beganMs }) => beganMs > untilMs))
+        : partsOf(({ beganMs, endedMs }) => beganMs <= untilMs && endedMs >= fromMs);
       return [...parts].map((part) => `${part}: ${operation}`);
     });
   }
@@ -120,6 +124,11 @@ export class SeedPlay implements Known {
       ...Array.from({ length: HANDS }, () => players.play(() => isOver)),
     ]);
     await life.game.heal();
+    // A region can't go back past a move between its zones, so most of them merge before the last calls.
+    const isRegionNext = this.dropped && !this.undone && this.#order.includes('restore a region');
+    if (isRegionNext && this.#random.chance(3, 4)) while (life.game.topology.zones[0]) await operator.make('merge');
+    // The census reads only running features. Their rows must have outlasted all that happened while they were away.
+    if (!life.edition.hasFair && this.calls.some(({ action }) => action.isOfFair)) await operator.make('add a feature');
     if (this.dropped !== undefined) await players.tryAll();
     life.record.mark('stopped');
     await this.#checkAtRest(players);
@@ -151,8 +160,8 @@ export class SeedPlay implements Known {
     const timed = async () => {
       await life.game.wait(RUSH_MS / 3);
       const fromMs = life.nowMs;
-      await work();
-      this.finished.push({ operation, fromMs, untilMs: life.nowMs });
+      const finish = () => this.finished.push({ operation, fromMs, untilMs: life.nowMs });
+      await Promise.all([players.useParts(), work().then(finish)]);
     };
     const isStruck = this.#random.chance(1, 2);
     await Promise.all([players.rush(RUSH_MS), timed(), isStruck && this.#strikeWithin(AIMED_MS_MAX)]);
@@ -175,17 +184,36 @@ export class SeedPlay implements Known {
 
   /** Goes back to a moment at which players called, and perhaps an operation was under way. */
   async #restore(): Promise<void> {
-    const { game, bucket } = this.life;
-    await untilShipped(game, bucket, momentAt(this.life.nowMs));
-    game.finish();
-    game.end();
+    const { bucket } = this.life;
+    await this.#stop();
     const spans = (await listBackup(bucket)).flatMap((timeline) => timeline.spans);
     const busy = this.calls.slice(this.calls.length / 3).map(({ beganMs }) => momentAt(beganMs + MOMENT_EVERY_MS / 2));
     const listed = busy.filter((each) => spans.some(({ from, to }) => from <= each && each <= to));
     const moment = this.#random.pick(listed) ?? spans.at(-1)?.from ?? 0;
     this.dropped = { fromMs: timeOfMoment(moment), untilMs: this.life.nowMs };
     this.life = await this.life.restored(moment);
+    this.replayable = this.life;
     this.finished.push({ operation: 'restore', ...this.dropped });
+  }
+
+  /** Goes back to some call since the world's restore, and plays on. */
+  async #restoreRegion(): Promise<void> {
+    // The last moment must lie after the last call.
+    await this.life.game.wait(MOMENT_EVERY_MS);
+    await this.#stop();
+    const call = this.#random.pick(this.calls.filter(({ beganMs }) => beganMs > (this.dropped?.untilMs ?? 0)));
+    const { next, reachedMs } = await this.life.withRegionAt(call?.beganMs ?? assert.fail());
+    this.undone = { fromMs: reachedMs, untilMs: this.life.nowMs };
+    this.life = next;
+    this.finished.push({ operation: 'restore a region', ...this.undone });
+    await this.#live([]);
+  }
+
+  async #stop(): Promise<void> {
+    const { game, bucket } = this.life;
+    await untilShipped(game, bucket, momentAt(this.life.nowMs));
+    game.finish();
+    game.end();
   }
 
   /** Events, goods and timers that are under way must end first. */
@@ -203,6 +231,6 @@ export class SeedPlay implements Known {
     }
     for (const ms of [130, 270]) await life.game.wait(ms).then(() => life.record.mark('rested'));
     life.game.check();
-    for (const check of [checkTwin, checkAudit]) check(life, life.moments());
+    if (life === this.replayable) for (const check of [checkTwin, checkAudit]) check(life, life.moments());
   }
 }

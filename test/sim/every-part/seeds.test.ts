@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ACTIONS } from './actions.ts';
-import { PARTS } from './drawn-world.ts';
 import { assertMistakesNoticed } from './mistakes.ts';
-import { OPERATIONS, SeedPlay } from './seed-play.ts';
+import { ALL_PAIRS, pairsOf, planOf } from './seed-plan.ts';
+import { SeedPlay } from './seed-play.ts';
 
-/** This seed's world has all parts, and it erases a player. */
-const FULL_SEED = 2_715;
-/** The rarest pairs meet in about a fifth of all seeds, so chance alone hardly ever fails a run of this length. */
-const LONG_RUN = 50;
+/** This seed's world has all parts, and it erases a player, removes a feature and restores its region. */
+const FULL_SEED = 10;
+/** Such a run plans each pair five times or more. A fault may keep a part's calls from succeeding in some of them. */
+const LONG_RUN = 24;
 
 const range = process.env['PART_SEEDS'] ?? String(FULL_SEED);
 const [first = 1, last = first] = range.split('-').map(Number);
@@ -26,7 +26,8 @@ for (let seed = first; seed <= last; seed++) {
     for (const each of [...play.meetings(), ...done.map(({ action }) => action.call)]) seen.add(each);
     const operations = finished.map(({ operation }) => operation).join(', ');
     const story = `seed ${seed}: ${done.length} of ${calls.length} calls done, ${faults} faults, ${operations}`;
-    t.diagnostic(story);
+    const missed = new Set(pairsOf(planOf(seed))).difference(new Set(play.meetings()));
+    t.diagnostic(`${story}; missed pairs: ${[...missed].join(', ') || 'none'}`);
     assert.ok(3 * done.length > calls.length && faults > 0, story);
     if (seed === FULL_SEED) await t.test('each check notices a planted mistake', () => assertMistakesNoticed(play));
   });
@@ -36,9 +37,8 @@ test(
   'in a long run, every call succeeds and every part meets every operation',
   { skip: last - first + 1 < LONG_RUN },
   () => {
-    const pairs = PARTS.flatMap((part) => OPERATIONS.map((operation) => `${part}: ${operation}`));
     assert.deepEqual(
-      [...pairs, ...ACTIONS.map(({ call }) => call)].filter((each) => !seen.has(each)),
+      [...ALL_PAIRS, ...ACTIONS.map(({ call }) => call)].filter((each) => !seen.has(each)),
       [],
     );
   },
