@@ -28,6 +28,8 @@ import { restoreRegion } from './region-restore.ts';
 /** A restored world starts this much later. */
 const DOWN_MS = 600_000;
 const PATIENCE_MS = 90_000;
+/** A row may reach a zone before its publish does. The checks at rest demand that it has arrived. */
+const EARLY_ROW = /comes from code that this log doesn't have yet\. The log keeps the row/;
 
 /** All lives of a seed share this. */
 export interface Setting {
@@ -82,7 +84,9 @@ export class Life {
     this.#published = [{ atMs: 0, edition }];
     for (const [digest, features] of earlier) this.#saved.keep(digest, features);
     const { cluster, verdicts } = this.game.judged;
-    const failed = ({ at, cause }: Fault) => verdicts.broken('DIE', `${at} threw ${inspect(cause)}`);
+    const failed = ({ at, cause }: Fault): void => {
+      if (!EARLY_ROW.test(String(cause))) verdicts.broken('DIE', `${at} threw ${inspect(cause)}`);
+    };
     Object.assign(cluster.world, { record: this.record, backup: { bucket: this.bucket }, failed });
   }
 

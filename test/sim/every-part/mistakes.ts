@@ -24,6 +24,7 @@ const MISTAKES: readonly Mistake[] = [
     ({ goods }) => [addGoods(goods, 1, 'gold', -1), addGoods(goods, 2, 'gold', 1)],
   ],
   ['calls', 'a region goes back unasked', (_, known) => Object.assign(known, { undone: undefined })],
+  ['calls', 'waiting rows never arrive', ({ tables }) => delete tables['field.marks']],
   ['goods', 'a cost stays reserved', ({ goods }) => addGoods(goods, 1, 'locked gold', 2)],
   ['rows', 'a row outlasts its instance', ({ tables }) => tables['keep.wardens']?.push({})],
   ['rows', 'a party lacks a member', ({ tables }) => tables['parties.members']?.unshift({ player: 1, party: [1, 99] })],

@@ -45,6 +45,10 @@ export class Operator {
     return change === 'drain a node' && !hasSpare ? 'add a node' : undefined;
   }
 
+  async mergeAll(): Promise<void> {
+    while (this.#life.game.topology.zones.length > 0) await this.make('merge');
+  }
+
   /** Repeats a refused change, because it may need a node that is down. */
   async make(change: Change): Promise<void> {
     const command = this.#commandOf(change);

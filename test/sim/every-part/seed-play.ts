@@ -126,7 +126,7 @@ export class SeedPlay implements Known {
     await life.game.heal();
     // A region can't go back past a move between its zones, so most of them merge before the last calls.
     const isRegionNext = this.dropped && !this.undone && this.#order.includes('restore a region');
-    if (isRegionNext && this.#random.chance(3, 4)) while (life.game.topology.zones[0]) await operator.make('merge');
+    if (isRegionNext && this.#random.chance(3, 4)) await operator.mergeAll();
     // The census reads only running features. Their rows must have outlasted all that happened while they were away.
     if (!life.edition.hasFair && this.calls.some(({ action }) => action.isOfFair)) await operator.make('add a feature');
     if (this.dropped !== undefined) await players.tryAll();
@@ -136,8 +136,11 @@ export class SeedPlay implements Known {
 
   async #operate(operations: readonly Operation[], operator: Operator, players: Players): Promise<void> {
     for (const change of operations.filter((each): each is Change => CHANGES.includes(each as Change)))
-      for (const each of [operator.neededBy(change) ?? [], change].flat())
+      for (const each of [operator.neededBy(change) ?? [], change].flat()) {
+        // A region with zones refuses to lose a feature.
+        if (each === 'remove a feature') await operator.mergeAll();
         await this.#perform(each, players, () => operator.make(each));
+      }
   }
 
   async #moderate(operations: readonly Operation[], staff: Staff, players: Players): Promise<void> {
