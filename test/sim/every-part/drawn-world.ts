@@ -379,7 +379,8 @@ function fair() {
       markOwn(it, note, 'signed');
     }),
   });
-  const raffle = feature('linearizable', { marks: ownedMarks(), mottos: mottos().ownedBy('player') }).commands({
+  // A world with shards refuses to lose a feature with owned tables.
+  const raffle = feature('linearizable', { marks: table(markColumns), mottos: mottos() }).commands({
     sign: takes({ ...note, ...motto }, (it, { note, text }) => {
       it.mottos.put({ player: it.player, text });
       markOwn(it, note, 'signed');

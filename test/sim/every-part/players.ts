@@ -1,6 +1,7 @@
 // The players of a drawn world. They use the whole shipped client, and remember each call with its outcome.
 import assert from 'node:assert/strict';
 import { InvalidInputError, type Outcome } from '../../../src/base/errors.ts';
+import { CallError } from '../../../src/client/call-error.ts';
 import type { Position } from '../../../src/client/player.ts';
 import type { AnyCalls, Player } from '../../../src/sim/simulate/index.ts';
 import { PLACES } from '../backup/noted-players.ts';
@@ -115,7 +116,7 @@ export class Players {
     const [note, beganMs] = [this.#calls.length + 1, this.#life.nowMs];
     const call: NotedCall = { note, action, player, parts, beganMs, endedMs: Infinity, outcome: { kind: 'uncertain' } };
     this.#calls.push(call);
-    call.outcome = await ask(hero, action.call, this.#argsOf(call));
+    call.outcome = await ask(hero, action.call, this.#argsOf(call)).catch(unlessRemoved);
     call.endedMs = this.#life.nowMs;
     return call.outcome;
   }
@@ -175,6 +176,12 @@ export function mottoOf(player: number): string {
 export async function ask({ face }: Hero, call: string, args: unknown = null): Promise<Outcome<unknown>> {
   const [feature = '', name = ''] = call.split('.');
   return (face as unknown as AnyCalls)[feature]?.[name]?.(args) ?? assert.fail(call);
+}
+
+/** The checks allow this refusal only for a feature that comes and goes. */
+function unlessRemoved(cause: unknown): Outcome<unknown> {
+  if (cause instanceof CallError && cause.reason === 'unknown-call') return { kind: 'rejected', reason: cause.reason };
+  throw cause;
 }
 
 function unlessDown(cause: unknown): undefined {
