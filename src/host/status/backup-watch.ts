@@ -24,6 +24,8 @@ export class BackupWatch {
   #sinceMs: number | undefined;
   /** The newest stored moment of each log by its name, and of each copy of the store by its node. */
   readonly #moments = new Map<string | number, number>();
+  /** No moment up to this one counts, because some log's first state is too late for it. */
+  #baseMoment = 0;
   #newest = 0;
   #hasStore = false;
 
@@ -32,10 +34,11 @@ export class BackupWatch {
     const { backup, groups, regions } = topology;
     const timeline = timelineOf(topology);
     // After the clock was set back, the remembered moments would hide a stalled backup.
-    const isAhead = timeOfMoment(this.#newest) > nowMs;
+    const isAhead = timeOfMoment(Math.max(this.#newest, this.#baseMoment)) > nowMs;
     if (backup === undefined || timeline !== this.#timeline || isAhead) {
       [this.#timeline, this.#sinceMs, this.#newest, this.#hasStore] = [timeline, undefined, 0, false];
       this.#moments.clear();
+      this.#baseMoment = 0;
     }
     if (backup === undefined) return undefined;
     this.#sinceMs ??= nowMs;
@@ -45,7 +48,8 @@ export class BackupWatch {
     const logs = [...groups, ...regions].map(({ name }) => ({ name, moment: this.#moments.get(name) ?? 0 }));
     if (this.#hasStore) logs.push({ name: STORE_NAME, moment: this.#momentOfStore(topology) });
     // A new log has no moment yet, and the earlier moments don't need it.
-    this.#newest = Math.max(this.#newest, Math.min(...logs.map(({ moment }) => moment)));
+    const shared = Math.min(...logs.map(({ moment }) => moment));
+    if (shared > this.#baseMoment) this.#newest = Math.max(this.#newest, shared);
     const newestAtMs = this.#newest === 0 ? undefined : timeOfMoment(this.#newest);
     return {
       to: backup.to,
@@ -58,8 +62,9 @@ export class BackupWatch {
   }
 
   #note({ node, backup }: Report): void {
-    for (const { log, moment, hasBase } of backup?.logs ?? []) {
+    for (const { log, moment, hasBase, baseMoment = 0 } of backup?.logs ?? []) {
       const key = log === STORE_NAME ? node : log;
+      this.#baseMoment = Math.max(this.#baseMoment, baseMoment);
       if (hasBase) this.#moments.set(key, Math.max(moment, this.#moments.get(key) ?? 0));
     }
   }

@@ -29,6 +29,7 @@ export class OpenStretch {
   /** A reader may start at the base with this index, so the next marker repeats the layout. */
   #repeatAfter = Infinity;
   #base: Base | null = null;
+  #firstBase: Base | null = null;
   #unnamed: Base | undefined;
   #lastBase: { readonly at: Progress; stateBytes: number } | undefined;
   #isBaseUnderWay = false;
@@ -63,6 +64,7 @@ export class OpenStretch {
     if (this.#unnamed !== undefined && this.#unnamed.index <= this.#bundled.index) {
       [this.#base, this.#unnamed, this.#isBaseUnderWay] = [this.#unnamed, undefined, false];
     }
+    this.#firstBase ??= this.#base;
     this.#firstBundle ??= bundle;
     const { number: log, name } = this.tail.log;
     return { firstBundle: this.#firstBundle, serial: this.#serial, log, name, base: this.#base, chunks };
@@ -77,7 +79,9 @@ export class OpenStretch {
   shipped(clock: Clock): ShippedLog {
     const { moment, addedMs, hasBase } = this.#stored;
     const collected = Math.floor((clock.wallMs() - clock.monotonicMs() + addedMs) / timeOfMoment(1));
-    return { log: this.tail.log.name, moment: Math.max(0, Math.min(moment, collected)), hasBase };
+    const shown = Math.max(0, Math.min(moment, collected));
+    const base = hasBase && this.#firstBase && { baseMoment: this.#firstBase.moment - (moment - shown) };
+    return { log: this.tail.log.name, moment: shown, hasBase, ...base };
   }
 
   /** Each stretch begins with a base, so that it never depends on another for long. */

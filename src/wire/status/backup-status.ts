@@ -27,4 +27,6 @@ export interface ShippedLog {
   readonly moment: number;
   /** It's `false` until this node has stored a whole state. Until then, a restore needs the former leader's. */
   readonly hasBase: boolean;
+  /** The node's first state has this moment, and serves only later ones. It's absent without a state. */
+  readonly baseMoment?: number;
 }

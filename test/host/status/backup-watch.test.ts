@@ -38,3 +38,13 @@ test('most copies of the CRDT store must have a moment', () => {
   const copies = [100, 98, 96, 10].map((moment, at) => ({ ...report(6 + at, ['store'], moment), store: {} }));
   assert.equal(new BackupWatch().see(topology, [report(1, LOGS, 100), ...copies], 100_000)?.ageMs, 4_000);
 });
+
+test('a moment counts only if each log has an earlier state', () => {
+  const late = report(2, [], 104);
+  const logs = [{ log: 'auth', moment: 104, hasBase: true, baseMoment: 102 }];
+  const newestWith = (moment: number) => {
+    const reports = [report(1, LOGS.slice(1), moment), { ...late, backup: { ...late.backup, logs } }];
+    return new BackupWatch().see(topology, reports, 105_000)?.newestAtMs;
+  };
+  assert.deepEqual([100, 102, 104].map(newestWith), [undefined, undefined, 104_000]);
+});
