@@ -77,6 +77,9 @@ async function sizeOf(
   page: Page,
   tools: CDPSession,
 ): Promise<{ readonly bytes: number; readonly nodes: number; readonly listeners: number }> {
+  // The tabs differ by hundreds of nodes, and a round may end on any of them.
+  await page.getByRole('tab', { name: 'Play' }).click();
+  await page.getByLabel('Say to your region').waitFor();
   await tools.send('HeapProfiler.collectGarbage');
   const { metrics } = await tools.send('Performance.getMetrics');
   const [bytes = 0, nodes = 0, listeners = 0] = ['JSHeapUsedSize', 'Nodes', 'JSEventListeners'].map(

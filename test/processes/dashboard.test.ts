@@ -22,7 +22,7 @@ test(
 
     const bob = await openWindow(browser, address.replace(/#.*/, ''), { isPlain: true });
     await bob.page.getByText(/^There is no globe/).waitFor();
-    const find = bob.page.getByRole('searchbox');
+    const find = bob.page.getByRole('searchbox', { name: 'Find a player' });
     await waitUntil('bob finds ada on the globe', async () => {
       await find.fill('Ada');
       await find.press('Enter');

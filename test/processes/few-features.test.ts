@@ -147,7 +147,7 @@ async function testDashboard(t: test.TestContext, world: Up): Promise<void> {
   await page.getByRole('textbox', { name: 'words' }).fill('hello');
   await page.getByRole('button', { name: 'say' }).click();
   assert.equal(await page.locator('output').innerText(), 'done');
-  await page.getByRole('searchbox').fill('ann');
+  await page.getByRole('searchbox', { name: 'Find a player' }).fill('ann');
   await page.keyboard.press('Enter');
   assert.doesNotMatch(await look('Support', 'log-in ann'), /reports|cases|guild|can't be read/i);
   assert.deepEqual(errors, []);

@@ -25,7 +25,7 @@ async function refusesUnclearLists(bluemarble: Run, file: string): Promise<void>
   writeFileSync(file, `\ufeffsep=;\r\n${'A long title '.repeat(7)}\r\n\r\nId;Name\r\n1;bob\r\n`, 'utf16le');
   const unclear = await bluemarble('gift', '--to', file, '--gold', '5', '--why', 'contest');
   assert.equal(unclear.code, 2);
-  assert.match(unclear.err, /line 4 doesn't say which column has the players \(Id \| Name\)/);
+  assert.match(unclear.err, /line 5, bob: isn't the player with the number "1".* --column/);
   const preview = await bluemarble('gift', '--to', file, '--column', 'name', '--preview');
   assert.match(preview.out, /for 1 player [^]*\(log-in bob\)\nNothing was sent\.$/, preview.err);
 }

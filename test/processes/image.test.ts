@@ -1,7 +1,7 @@
 // Follows a new project's Dockerfile without Docker: it copies, installs and starts as the file says, and as its user.
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, matchesGlob, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
@@ -25,7 +25,11 @@ test("an image has the game's packages and no secret, and plays and publishes wi
   cpSync(process.execPath, join(root, 'bin/node'));
   const { NODE_TEST_CONTEXT: _, NODE_COMPILE_CACHE: __, ...inherited } = process.env;
   const own = Object.entries(inherited).filter(([name]) => !name.startsWith('npm_'));
-  const env = { ...Object.fromEntries(own), PATH: `${game}/node_modules/.bin:${root}/bin:${process.env['PATH']}` };
+  // Each user may write to a container's /tmp.
+  const TMPDIR = mkdtempSync(join(root, 't'));
+  chmodSync(TMPDIR, 0o1777);
+  const PATH = `${game}/node_modules/.bin:${root}/bin:${process.env['PATH']}`;
+  const env = { ...Object.fromEntries(own), PATH, TMPDIR };
   const shell = (cwd: string, command: string, user = {}) => execFileSync('sh', ['-c', command], { cwd, env, ...user });
   const made = await runCommand(['new', project]);
   assert.equal(made.code, 0, made.err);

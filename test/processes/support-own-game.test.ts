@@ -58,7 +58,7 @@ test(
     assert.equal(published.code, 0, published.err);
     await data.getByRole('row', { name: /^own-game.csv 4 / }).waitFor();
 
-    await page.getByRole('searchbox').fill('ann');
+    await page.getByRole('searchbox', { name: 'Find a player' }).fill('ann');
     await page.keyboard.press('Enter');
     const panel = page.getByRole('region', { name: /^Player/ });
     const holdings = await opened(panel, 'holdings');

@@ -37,7 +37,7 @@ test(
 
     const { page, errors } = await openWindow(await openBrowser(t), await addressOf(world));
     await page.getByText('All 6 nodes are up').waitFor();
-    await page.getByRole('searchbox').fill('ada');
+    await page.getByRole('searchbox', { name: 'Find a player' }).fill('ada');
     await page.keyboard.press('Enter');
     const panel = page.getByRole('region', { name: /^Player/ });
     await panel.getByText('log-in ann').waitFor();
