@@ -90,6 +90,8 @@ export const FIRST_LEVELS = {
   'seen-machines': 3,
   /** `/v1/status` shows the messages of failed rules only to supervisors. */
   'private-messages': 3,
+  /** A character's session ends with its account's. */
+  'joint-sessions': 3,
   /** The engine has revisions, and a world file may name its level. Supervisors ask this about machines. */
   revisions: 3,
 } as const;

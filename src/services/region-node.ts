@@ -2,6 +2,7 @@
 //
 // `node.ts` starts it. It keeps the copies on disk and nothing of its players. Players whose region node is gone
 // resume at another one with their token, and repeat calls without an answer under the same command ids.
+import { authoredWith } from '../base/api-level.ts';
 import type { PlayerId } from '../base/id.ts';
 import type { Cache } from '../runtime/ports.ts';
 import { PLACEMENT_PUSH } from '../wire/topology/placement.ts';
@@ -371,7 +372,7 @@ function openLiveQueries(
 
 function openAccounts(
   setting: NodeSetting,
-  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room' | 'isUpgraded'>,
+  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room' | 'shortensSessions'>,
 ): Accounts {
   const { clock } = setting.ports;
   const secrets = logInSecrets(setting.ports.secrets, () => setting.topology.salts);
@@ -381,7 +382,7 @@ function openAccounts(
     secrets,
     rewind: () => setting.topology.rewind,
     room: setting.playerRoom,
-    isUpgraded: () => isWorldRevised(setting),
+    shortensSessions: () => isWorldRevised(setting) && authoredWith(featuresNow(setting), 'joint-sessions'),
     // Clients send regional calls there until their player has entered. A publish may bring maps.
     get region() {
       return mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) })?.name ?? parts.region;

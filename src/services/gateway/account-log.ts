@@ -23,8 +23,8 @@ export interface AccountLogOptions extends RewindGuardOptions {
   /** The gateway's own. */
   readonly region: string;
   readonly shards?: Pick<KnownShards, 'calls'> | undefined;
-  /** Gateways of 0.2.0 can't read the token of a shortened session. */
-  isUpgraded?(): boolean;
+  /** API level 3 opts into this. Gateways of 0.2.0 can't read the token of a shortened session. */
+  shortensSessions?(): boolean;
 }
 
 /** Finds out who a player is at another service, such as Google or Steam. */
@@ -86,7 +86,7 @@ export class AccountLog {
   ): Promise<Outcome<LoggedIn>> {
     if (opened.kind !== 'done') return opened;
     const { player, session, expiresAtMs: usualEndMs, isGuest = false } = opened.value;
-    const expiresAtMs = this.#o.isUpgraded?.() === false ? usualEndMs : Math.min(usualEndMs, latestEndMs);
+    const expiresAtMs = this.#o.shortensSessions?.() === false ? usualEndMs : Math.min(usualEndMs, latestEndMs);
     if (isBoundSession(session)) this.tellEconomy(opened);
     // The world may accept a loss while the shard is looked up.
     const secrets = signingAfter(this.#o.secrets, this.guard.rewind?.id);
