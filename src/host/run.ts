@@ -521,6 +521,7 @@ export class Run {
     this.#page?.broadcaster.looked(watch);
     this.#reportChange(watch.view);
     this.#finishing?.goOn();
+    this.#local.endIfShutOut(this.#apart?.machines);
     const world = this.#changeable(watch);
     const steps = [this.#local.learnFromNodes(watch.statuses), catchUp(world, this.#local.learner), keepUp(world)];
     steps.push(this.#skips.catchUp(this.#apart?.machines.reports));

@@ -4,11 +4,13 @@
 // 1. A topology is on disk before any process starts or stops for it. The next start finishes what was cut off.
 // 2. The saved revision never falls.
 // 3. The folder of a node that has left is renamed, and never deleted.
+import { HUNG_UP } from '../../adapters/node/http/machine-server.ts';
 import { isDrained } from '../../services/changes/unfinished-changes.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { TopologyAdopter } from '../joining/catching-up.ts';
 import { nodesHere, withKeptTopologies } from '../logged-topology.ts';
+import type { Machines } from '../machines/machines.ts';
 import type { WorldHome } from '../repair/changeable-world.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { Supervisor } from '../supervisor.ts';
@@ -55,6 +57,18 @@ export class LocalWorld {
       world: () => this.#world,
       publish: (topology, code) => this.#save(topology, code),
     };
+  }
+
+  /** It's `true` once no local node holds anything. Nobody can cancel their drain then. */
+  get isDrained(): boolean {
+    const { topology } = this.#world;
+    return topology.nodes.every((node) => !isHere(this.#world, node.name) || isDrained(topology, node));
+  }
+
+  /** The others stop trusting a machine that has left. It then can't learn that topology over a new connection. */
+  endIfShutOut(machines: Pick<Machines, 'whySilent'> | undefined): void {
+    const isShutOut = this.#world.topology.nodes.some(({ host }) => machines?.whySilent(host) === HUNG_UP);
+    if (isShutOut && this.isDrained) void this.#following.then(() => this.#o.emptied());
   }
 
   /** Takes over the topology of a local node that reports a later one. */

@@ -18,7 +18,7 @@ const FULL_POLLS = 10;
 
 export interface NearWatchOptions {
   readonly watch: Pick<Watch, 'view' | 'statusesOf'>;
-  readonly local: Pick<LocalWorld, 'now' | 'learnFromNodes'>;
+  readonly local: Pick<LocalWorld, 'now' | 'isDrained' | 'learnFromNodes'>;
   /** It's absent in a world on one machine, where all nodes are near. */
   readonly machines: Pick<Machines, 'reportInTurn'> | undefined;
   /** The skips that this machine has stored. */
@@ -38,7 +38,7 @@ export class NearWatch {
   /** Polls, and takes over a later topology. Returns false if the whole world must be polled. */
   async isEnough(): Promise<boolean> {
     const { watch, local, machines } = this.#o;
-    if (machines === undefined || this.#isRepairing()) return false;
+    if (machines === undefined || local.isDrained || this.#isRepairing()) return false;
     const own = local.now.topology.nodes.filter(({ name }) => isHere(local.now, name));
     const [statuses, report] = await Promise.all([watch.statusesOf(own), machines.reportInTurn(this.#turn++)]);
     // A full poll learns of a later topology too, and reports it if the disk refuses that topology.
