@@ -9,7 +9,7 @@ import { isIdle, promisesIdle } from './idle-promise.ts';
 import type { RunningFeature } from './running-features.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 import { withinBudget } from '../base/step-budget.ts';
-import { isHandWritten, WHOLE_STATE_STEPS } from './hand-written-bytes.ts';
+import { isHandWritten } from './hand-written-bytes.ts';
 import { LocalLimits } from './step-limits.ts';
 
 /** The `wakeMs` of a feature or scope that the next entry must visit. */
@@ -39,8 +39,6 @@ export class Duties {
   watched: WatchedLog | undefined = undefined;
   /** Whether the current entry will ask it for moves and facts. */
   isListed = false;
-  /** The budget of a hand-written feature's next `facts`. Its first call may return all rows. */
-  factsSteps: number | undefined;
   /** Only a hand-written feature has them. Copies review at different entries, so no overrun counts for the log. */
   readonly #limits: LocalLimits | undefined;
 
@@ -51,7 +49,6 @@ export class Duties {
     this.isRolledBack = isRolledBack;
     this.takesContext = part.feature.advance.length > ARGUMENTS_BEFORE_CONTEXT;
     this.promisesIdle = promisesIdle(part.feature);
-    this.factsSteps = isHandWritten(part.feature) ? WHOLE_STATE_STEPS : undefined;
     this.#limits = isHandWritten(part.feature) ? new LocalLimits() : undefined;
   }
 

@@ -16,7 +16,7 @@ import { isOwnFeature } from './stock-mark.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 
 /** Work on a whole state gets this many steps at once. Even a plain loop blocks its node for seconds by then. */
-export const WHOLE_STATE_STEPS = 1_000_000_000;
+const WHOLE_STATE_STEPS = 1_000_000_000;
 /** A stored world must open, so even a `load` that searches all rows for each row has room. */
 const LOAD_STEPS_A_BYTE = 10_000;
 /** A `load` may yield once for this many steps of its budget. */
@@ -112,24 +112,20 @@ function* budgeted(rule: string, steps: number, work: Loading<unknown>): Loading
 type Failed = (at: string, cause: unknown) => void;
 
 /** `failed` gets the exception of a hand-written `facts`. Every replay would otherwise end at the same entry. */
-export function takeFacts(
-  { feature, state }: Part,
-  failed: Failed,
-  steps: number = WHOLE_STATE_STEPS,
-): readonly Fact[] | undefined {
+export function takeFacts({ feature, state }: Part, failed: Failed): readonly Fact[] | undefined {
   const take = (): readonly Fact[] | undefined => feature.facts?.(state);
-  return isHandWritten(feature) ? guarded(`${feature.name}.facts`, steps, take, failed) : take();
+  return isHandWritten(feature) ? guarded(`${feature.name}.facts`, take, failed) : take();
 }
 
 /** `failed` gets the exception of a hand-written `noteAll`, which runs within a publish's entry. */
 export function noteAllFacts({ feature, state }: Part, failed: Failed): void {
   const note = (): void => feature.noteAll?.(state);
-  return isHandWritten(feature) ? guarded(`${feature.name}.noteAll`, WHOLE_STATE_STEPS, note, failed) : note();
+  return isHandWritten(feature) ? guarded(`${feature.name}.noteAll`, note, failed) : note();
 }
 
-function guarded<Result>(rule: string, steps: number, run: () => Result, failed: Failed): Result | undefined {
+function guarded<Result>(rule: string, run: () => Result, failed: Failed): Result | undefined {
   try {
-    return withinSteps(rule, steps, run);
+    return withinSteps(rule, WHOLE_STATE_STEPS, run);
   } catch (cause) {
     failed(rule, cause);
     return undefined;

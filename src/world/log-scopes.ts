@@ -18,7 +18,6 @@ import { zonedFeatures } from './zones/zoned-features.ts';
 import { HOMES } from '../wire/economy/homes.ts';
 import { guardedFeatures } from './homes/home-features.ts';
 import { takeFacts } from './hand-written-bytes.ts';
-import { STEPS_MAX } from '../base/step-budget.ts';
 
 const NONE: readonly never[] = [];
 
@@ -105,12 +104,8 @@ export class LogScopes implements ScopeOwner {
       if (feature.moves !== undefined) this.moves = joined(this.moves, feature.moves(state));
       if (feature.facts === undefined) continue;
       // Nearly every entry passes here with tables or the ledger, which need no guard.
-      const isOurs = duties.factsSteps === undefined;
-      this.facts = joined(
-        this.facts,
-        isOurs ? feature.facts(state) : takeFacts(duties.part, failed, duties.factsSteps),
-      );
-      if (!isOurs) duties.factsSteps = STEPS_MAX;
+      const isOurs = feature.undoLog !== undefined;
+      this.facts = joined(this.facts, isOurs ? feature.facts(state) : takeFacts(duties.part, failed));
     }
     this.#listedCount = 0;
   }

@@ -199,7 +199,7 @@ function spin(purse: Purse, millions = 100_000): Purse {
 
 test('an endless save or facts counts as an exception, and a publish repairs both', () => {
   const { add, faults, machine, publish } = logOf(
-    { ...sound, save: (purse, writer) => sound.save(spin(purse), writer), facts: (purse) => spin(purse, 21) && [] },
+    { ...sound, save: (purse, writer) => sound.save(spin(purse), writer), facts: (purse) => spin(purse) && [] },
     sound,
   );
   assert.deepEqual([add(1), add(-4), faults], [1, -3, ['purse.facts']]);
@@ -225,4 +225,9 @@ test('an endless load is named, corrected code stands in, and a larger state get
   };
   assert.throws(() => coinsAfterRestart(slowWith(100_000)), /purse.load took more than.*same version/);
   assert.deepEqual([coinsAfterRestart(slowWith(0), sound), coinsAfterRestart(slowWith(200_000))], [-3, -3]);
+});
+
+test('slow facts have the same budget at each entry, so a restarted copy decides as the others do', () => {
+  const { add, faults } = logOf({ ...sound, facts: (purse) => spin(purse, 30) && [] });
+  assert.deepEqual([add(-1), add(-1), faults], [-1, -2, []]);
 });
