@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { forgetErased, hasErasures } from '../../../src/adapters/node/audit/audit-log-erasures.ts';
+import { auditFileOf } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import type { AuditLine } from '../../../src/wire/staff/audit-log.ts';
 import { onlyThese } from '../../../src/world/feature-versions.ts';
@@ -46,7 +47,14 @@ test('older files of the audit log forget what an erased player wrote, and keep 
   const [before, linesBefore] = [saved(), linesHere()];
   assert.ok(kept('ada', before).length > 7, kept('ada', before).join());
 
-  assert.equal([...forgetErased(folder)].length, 1);
+  // A damaged older file is reported, and doesn't keep the texts in the sound one.
+  const damaged = auditFileOf(folder, 'economy', 0);
+  writeFileSync(damaged, Uint8Array.of(7, 0, 0, 0, 0x80, 0, 1, 2, 3, 4, 5));
+  const rewritten: string[] = [];
+  assert.throws(() => forgetErased(folder).forEach((file) => rewritten.push(file)), /is damaged/);
+  assert.deepEqual([rewritten.length, hasErasures(folder)], [1, true]);
+  rmSync(damaged);
+  assert.deepEqual([...forgetErased(folder)], []);
   const after = saved();
   assert.deepEqual(kept('ada', after), []);
   assert.equal(after.includes('ada-as-before'), false);

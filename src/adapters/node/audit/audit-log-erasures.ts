@@ -67,16 +67,19 @@ function stampOf({ from, bytes }: FullAuditFile): string {
   return `${from} ${bytes}`;
 }
 
-/** One step for each file that was rewritten. */
+/** Yields each file that it has rewritten. A damaged file holds up no other, and throws at the end. */
 export function* forgetErased(folder: string): Generator<string, void> {
+  const failures: unknown[] = [];
   for (const [log, files] of Map.groupBy(fullAuditFilesIn(folder), (file) => file.log)) {
+    const failedBefore = failures.length;
     const { from, players } = progressIn(files, forgottenIn(folder)[log]);
     const fresh = files.filter((file) => file.from > from);
-    const erased = erasedIn(fresh, new Set(players));
+    const erased = erasedIn(fresh, new Set(players), failures);
     if (erased.players.size > 0)
-      for (const { file, writtenAtMs } of files) if (naming(file, () => rewrite(file, writtenAtMs, erased))) yield file;
+      for (const { file, writtenAtMs } of files)
+        if (tried(file, failures, () => rewrite(file, writtenAtMs, erased))) yield file;
     const last = files.at(-1)?.from ?? from;
-    if (fresh.length > 0)
+    if (fresh.length > 0 && failures.length === failedBefore)
       publishFile(join(folder, FORGOTTEN_FILE), [
         JSON.stringify({
           ...forgottenIn(folder),
@@ -84,13 +87,15 @@ export function* forgetErased(folder: string): Generator<string, void> {
         }),
       ]);
   }
+  if (failures.length > 0) throw failures[0];
 }
 
-function naming<Result>(file: string, read: () => Result): Result {
+function tried<Result>(file: string, failures: unknown[], read: () => Result): Result | undefined {
   try {
     return read();
   } catch (cause) {
-    throw withFileName(cause, file);
+    failures.push(withFileName(cause, file));
+    return undefined;
   }
 }
 
@@ -99,15 +104,15 @@ function forgottenIn(folder: string): Forgotten {
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Forgotten) : {};
 }
 
-function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>): Erased {
+function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>, failures: unknown[]): Erased {
   const players = new Set<number>();
   const things = new Set<string>();
   let columns: Erased['columns'] = {};
   for (const { file } of files) {
     const bytes = readFileSync(file);
     if (!recordsErasure(bytes)) continue;
-    const edits = naming(file, () => [...decodeLines(bytes).filter(({ call }) => call === EDIT_ROWS)]);
-    for (const { facts = [] } of edits) {
+    const edits = tried(file, failures, () => [...decodeLines(bytes).filter(({ call }) => call === EDIT_ROWS)]);
+    for (const { facts = [] } of edits ?? []) {
       for (const { of, key, row } of facts) {
         if (of === GUILDS && row?.['name'] === `#${key}`) things.add(`${of} ${key}`);
         if (of !== ERASED || known.has(Number(key))) continue;
