@@ -162,8 +162,6 @@ function recording(room: Room) {
     const { args, keyNumber: _keyNumber, ...rest } = asked;
     const refused = refusalOf(state, asked);
     if (refused !== undefined) return refused;
-    // An operator could otherwise turn any signed key, such as a shop's, into their own second person.
-    if (asked.call === ADD_CALLER && asked.keyNumber !== 0 && isRevised(state.here)) return reject('not-in-key');
     if (actsOnOwn(state, asked)) return reject('own-player');
     const argsSum = checksumOf(args);
     const [known] = all.by('key', asked.key);
@@ -173,6 +171,8 @@ function recording(room: Room) {
         : reject('key-reused');
     const recalled = room.recall?.(state, { ...asked, argsSum });
     if (recalled !== undefined) return recalled === 'key-reused' ? reject(recalled) : recalled;
+    // An operator could otherwise turn any signed key, such as a shop's, into their own second person.
+    if (asked.call === ADD_CALLER && asked.keyNumber !== 0 && isRevised(state.here)) return reject('not-in-key');
     if (restoresErased(state, asked)) return reject('already-erased');
     if (!room.toRecord(state, asked)) return reject('too-many-calls');
     const isTooMuch = spend(state, asked);
