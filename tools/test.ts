@@ -33,6 +33,8 @@ const LONGEST: readonly string[] = ['world-life', 'sim', 'machines', 'chaos', 'u
 );
 /** A world is up to nine processes of 120 MB each. */
 const FILES_AT_ONCE = 3;
+/** The nightly worlds of these files fill two cores. Beside others, they crawl and miss the client's deadlines. */
+const ALONE_AT_NIGHT: readonly string[] = ['chaos', 'invited-machines'].map((name) => `${PROCESSES}${name}.test.ts`);
 /** Ends a file that hangs. Many pure tests run as one file, which takes 20 minutes on a slow and busy machine. */
 const FILE_MS_MAX: number = 60 * 60_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -155,7 +157,7 @@ function describe(files: readonly string[]): string {
 
 async function runTests(
   files: readonly string[],
-  { name, times }: Wanted,
+  { name, times, nightly }: Wanted,
 ): Promise<{ readonly passed: number; readonly failed: number }> {
   const home = markStarted('bm-test-');
   const interrupted = new AbortController();
@@ -169,21 +171,25 @@ async function runTests(
   let passed = 0;
   let failed = 0;
   const preloaded = ['../test/support/property-seed.ts', ...(times ? ['./processor-time.ts'] : [])];
-  const events = run({
-    files: files.map((file) => join(process.cwd(), file)),
-    concurrency: FILES_AT_ONCE,
-    timeout: FILE_MS_MAX,
-    signal: interrupted.signal,
-    execArgv: preloaded.map((path) => `--import=${import.meta.resolve(path)}`),
-    ...(name === undefined ? {} : { testNamePatterns: name }),
-  });
-  events.on('test:fail', () => (failed += 1));
-  events.on('test:pass', ({ details, skip, file, name: title }) => {
-    // The runner counts a file without tests as a passed test under the file's name.
-    const isFile = file !== undefined && file.endsWith(title);
-    if (details.type !== 'suite' && skip === undefined && !isFile) passed += 1;
-  });
-  for await (const text of events.compose(spec)) process.stdout.write(String(text));
+  const isAlone = (file: string): boolean => nightly && ALONE_AT_NIGHT.includes(file);
+  for (const turn of Map.groupBy(files, (file) => isAlone(file) && file).values()) {
+    if (interrupted.signal.aborted) break;
+    const events = run({
+      files: turn.map((file) => join(process.cwd(), file)),
+      concurrency: FILES_AT_ONCE,
+      timeout: FILE_MS_MAX,
+      signal: interrupted.signal,
+      execArgv: preloaded.map((path) => `--import=${import.meta.resolve(path)}`),
+      ...(name === undefined ? {} : { testNamePatterns: name }),
+    });
+    events.on('test:fail', () => (failed += 1));
+    events.on('test:pass', ({ details, skip, file, name: title }) => {
+      // The runner counts a file without tests as a passed test under the file's name.
+      const isFile = file !== undefined && file.endsWith(title);
+      if (details.type !== 'suite' && skip === undefined && !isFile) passed += 1;
+    });
+    for await (const text of events.compose(spec)) process.stdout.write(String(text));
+  }
   await ended;
   if (times) printTimes(join(home, 'processor-times'));
   rmSync(home, { recursive: true, force: true });

@@ -45,8 +45,8 @@ function seedSteps(seed: number, scale: number): readonly Step[] {
     }));
   return [
     npm('fuzz', `run fuzz -- --from ${seed}`),
-    // From 50 seeds on, this test requires that each part has met each operation.
-    ...tested('every-part', 'PART_SEEDS', 50),
+    // From 24 seeds on, this test requires that each part has met each operation.
+    ...tested('every-part', 'PART_SEEDS', 24),
     ...tested('backup', 'BACKUP_SEEDS', 50),
     ...tested('zones', 'ZONE_SEEDS', 500),
     ...played('sim', 4, 125, 'sim'),
