@@ -13,6 +13,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Feature } from '../world/feature.ts';
 import { checkedFeature, withWrappedHooks } from '../world/findings/checked-feature.ts';
 import type { SomeFeature } from './plan.ts';
+import { isSagaFeature, UNIQUE_KEYS } from '../world/sagas/feature.ts';
 
 interface GivenWorld {
   readonly features: Readonly<Record<string, SomeFeature>>;
@@ -33,11 +34,12 @@ export function takeNamedLevel(given: GivenWorld, isDivisible: boolean): GivenWo
     feature?.['~plan'] === undefined ? feature : { ...feature, '~plan': { ...feature['~plan'], apiLevel } },
   ]);
   const uniform = supports({ apiLevel }, 'uniform-advance') ? given.others.map(withUniformAdvance) : given.others;
+  const keyed = supports({ apiLevel }, 'unique-saga-keys') ? uniform.map(withUniqueKeys) : uniform;
   const isChecked = isDivisible && supports({ apiLevel }, 'findings');
   return {
     features: Object.fromEntries(levelled),
     options: Object.keys(others).length === 0 ? undefined : others,
-    others: isChecked ? uniform.map((each) => checkedFeature(each, apiLevel)) : uniform,
+    others: isChecked ? keyed.map((each) => checkedFeature(each, apiLevel)) : keyed,
   };
 }
 
@@ -50,6 +52,10 @@ function withUniformAdvance(feature: Feature): Feature {
   const advance: Feature['advance'] = (state, nowMs, tell, here, context) =>
     feature.advance(state, nowMs, tell, here, context);
   return withWrappedHooks(feature, { advance });
+}
+
+function withUniqueKeys(feature: Feature): Feature {
+  return isSagaFeature(Object(feature)) ? withWrappedHooks(feature, UNIQUE_KEYS) : feature;
 }
 
 function readLevel(named: unknown): number {

@@ -86,6 +86,8 @@ export const FIRST_LEVELS = {
   bags: 3,
   /** A difference in the twin test refuses `shard add`, `zone split` and `publish`. */
   'binding-twin': 3,
+  /** A saga's idempotency keys have its start, so they differ from those of a lost saga with its number. */
+  'unique-saga-keys': 3,
   /** `up --shards` adds no shards while a machine can't be reached. */
   'seen-machines': 3,
   /** `/v1/status` shows the messages of failed rules only to supervisors. */

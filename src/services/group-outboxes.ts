@@ -114,7 +114,8 @@ export class GroupOutboxes {
     // Two worlds must not both act for one game, so the steps of a fenced one wait.
     const isPaused = (): boolean => isFenced(setting.topology) || setting.backup?.isChecking === true;
     const features = () => (isPaused() ? [] : askingAmong(featuresNow(setting)).filter(isHere));
-    return new SagaOutbox(log, { route: this.#o.route, outside: this.#outside, features, former });
+    const restoredMs = setting.topology.rewind?.restoredMs;
+    return new SagaOutbox(log, { route: this.#o.route, outside: this.#outside, features, former, restoredMs });
   }
 
   #erasuresOf(log: LedLog): ErasureOutbox {

@@ -28,6 +28,7 @@ import { DisabledFeature } from './disabled-feature.ts';
 import { callName } from './named-calls.ts';
 import { continueBags } from './ledger/bag-changes.ts';
 import { isHandWritten, loadedByHand, savedFor, savedSlices, savedWhole, saving } from './hand-written-bytes.ts';
+import { hasUniqueKeys } from './sagas/feature.ts';
 
 const NAME_MAX = 64;
 const CODE_MAX = 64;
@@ -365,7 +366,8 @@ export class RunningFeatures {
       feature: before,
       needed: own,
     });
-    if (o.keepsSagas && state instanceof SagaStates) state.keepCode(former.featureVersion);
+    const keepsSagas = o.keepsSagas || hasUniqueKeys(before) !== hasUniqueKeys(feature);
+    if (keepsSagas && state instanceof SagaStates) state.keepCode(former.featureVersion);
     return state;
   }
 

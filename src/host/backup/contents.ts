@@ -195,11 +195,12 @@ export async function beginFromBackup({ backup, folder, only, again }: BeginOpti
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
   const hadBackup = findWorld(backup)?.topology.backup !== undefined;
-  const { keepsKeys } = findWorld(folder)?.topology.rewind ?? {};
+  const { keepsKeys, restoredMs } = findWorld(folder)?.topology.rewind ?? {};
   return [
     SESSIONS_GO_ON,
     ...(keepsKeys ? [KEYS_GO_ON] : []),
-    `${NUMBERS_REPEAT} ${SAGA_KEYS_REPEAT}`,
+    NUMBERS_REPEAT,
+    ...(restoredMs === undefined ? [SAGA_KEYS_REPEAT] : []),
     ...(restore === undefined ? [UNNAMED] : []),
     ...(hadBackup ? [NO_BACKUP] : []),
   ].join('\n');

@@ -25,7 +25,8 @@ import {
 } from '../../wire/calls/saga-calls.ts';
 import { UNDER_WAY } from '../../wire/zones/zones.ts';
 import type { Feature } from '../../world/feature.ts';
-import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
+import { hasUniqueKeys, isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
+import { SagaStates } from '../../world/sagas/saga-states.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../dispatcher.ts';
 import type { AskOutside } from './outside.ts';
@@ -87,6 +88,8 @@ export interface SagaOutboxOptions {
   readonly features: () => readonly AskingFeature[];
   /** One of former code; `undefined` where that is not kept. Absent where the code never changes. */
   readonly former?: (began: NonNullable<StepToDo['began']>) => SagaFeature | undefined;
+  /** Sagas that start after this time may have the numbers of lost ones. */
+  readonly restoredMs?: number | undefined;
 }
 
 interface SentStep extends Task {
@@ -142,7 +145,24 @@ export class SagaOutbox implements LogOutbox<SentStep, Answered> {
       serviceValue(call, this.log.read(serviceQuery(call, { after }))) ?? [];
     const steps = read(last);
     this.#progress.set(name, { last: steps.at(-1)?.ticket ?? last, again: [] });
-    return again.length === 0 ? steps : [...reread(again, read), ...steps];
+    return this.#withUniqueKeys(name, again.length === 0 ? steps : [...reread(again, read), ...steps]);
+  }
+
+  /** A payment service would answer a lost saga's key with its old result. So later keys also have the saga's start. */
+  #withUniqueKeys(name: string, steps: readonly StepToDo[]): readonly StepToDo[] {
+    const { restoredMs = Infinity, former } = this.#o;
+    if (steps.every(({ home }) => home !== 0)) return steps;
+    const { state: sagas, feature: running } = this.log.parts?.().find(({ feature }) => feature.name === name) ?? {};
+    if (!(sagas instanceof SagaStates)) return steps;
+    return steps.map((step) => {
+      // The saga's own code decides, so a publish changes no key.
+      const afterMs = hasUniqueKeys(step.began === null ? running : former?.(step.began)) ? 0 : restoredMs;
+      if (afterMs === Infinity) return step;
+      const [feature, saga, ...rest] = step.key.split('/');
+      const startedAtMs = sagas.find(Number(saga))?.startedAtMs ?? 0;
+      if (startedAtMs <= afterMs) return step;
+      return { ...step, key: [feature, `${saga}-${startedAtMs.toString(36)}`, ...rest].join('/') };
+    });
   }
 
   send({ feature, step }: SentStep, answered: (answer: Answered | undefined) => void): void {

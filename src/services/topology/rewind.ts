@@ -6,7 +6,7 @@ import { boolean, integer, nullable, object, oneOf, type Schema, text } from '..
 
 export interface Rewind {
   readonly cause: 'backup' | 'loss';
-  /** All machines have the same one. They restore independently, so two unnamed restores of one backup share it too. */
+  /** The same on all machines. Two restores of one backup have the same one, since machines restore independently. */
   readonly id: string;
   /** Unix ms. Each machine has its own after a restore. */
   readonly atMs: number;
@@ -16,6 +16,8 @@ export interface Rewind {
   readonly keepsKeys: boolean;
   /** The last restore from a continuous backup. Later rewinds keep it. */
   readonly branch?: Branch;
+  /** This time lies between the world's first restore and its backup's last entry. Later rewinds keep it. */
+  readonly restoredMs?: number;
 }
 
 /** A restore from a continuous backup starts a branch of the world. Nodes of different branches never link. */
@@ -42,9 +44,12 @@ export interface KeptSessions {
   readonly toMs: number;
 }
 
-/** A log that isn't revised yet numbers its sagas by their positions. */
-export const SAGA_KEYS_REPEAT = "Until all nodes run 0.3.0, a new saga may repeat a lost saga's idempotency key.";
+/** Operators get this warning if a rewind has no `restoredMs` that covers it. */
+export const SAGA_KEYS_REPEAT =
+  "Below API level 3, a new saga may repeat a lost saga's idempotency key. Check your external services.";
 
+/** Clocks differ, so a backup's last entry may seem this much later than the backup. */
+const SKEW_MS_MAX = 5_000;
 /** The ID of a loss names the last restore, because releases before 0.3.0 can't read a further field. */
 const AFTER = '-after-';
 
@@ -57,19 +62,20 @@ const withBranch = object({
   atMs: time,
   kept: nullable(object({ signedFor: nullable(id), fromMs: time, toMs: time })),
   keepsKeys: boolean(),
+  restoredMs: nullable(time),
   branch: nullable(object({ id: text(1, 16, /^[0-9a-z]+$/), isSealed: boolean(), at: nullable(text(1, 256)) })),
 });
 
-/** It leaves out a missing `branch`, because releases before 0.3.0 can't read that field. */
+/** It leaves out a missing `branch` or `restoredMs`, because releases before 0.3.0 can't read these fields. */
 export const rewind: Schema<Rewind> = {
   ...withBranch,
   parse: (input, path) => withoutNull(withBranch.parse(input, path)),
-  encode: (writer, value) => withBranch.encode(writer, { branch: null, ...value }),
+  encode: (writer, value) => withBranch.encode(writer, { branch: null, restoredMs: null, ...value }),
   decode: (reader) => withoutNull(withBranch.decode(reader)),
 };
 
-function withoutNull({ branch, ...rest }: ReturnType<typeof withBranch.parse>): Rewind {
-  return { ...rest, ...(branch && { branch }) };
+function withoutNull({ branch, restoredMs, ...rest }: ReturnType<typeof withBranch.parse>): Rewind {
+  return { ...rest, ...(branch && { branch }), ...(restoredMs !== null && { restoredMs }) };
 }
 
 /** Returns whether the world is a copy of another one's past. */
@@ -83,14 +89,15 @@ export function rewindToMoment({ toMs, nowMs, at, ...rest }: MomentRestore, befo
   return { ...rewindToBackup(toMs, nowMs, before), id: `moment-${branch.id}`, branch };
 }
 
-function inheritedFrom({ branch }: Partial<Rewind> = {}): Pick<Rewind, 'branch'> {
-  return branch === undefined ? {} : { branch };
+function inheritedFrom({ branch, restoredMs }: Partial<Rewind> = {}): Pick<Rewind, 'branch' | 'restoredMs'> {
+  return { ...(branch && { branch }), ...(restoredMs !== undefined && { restoredMs }) };
 }
 
 /** `before` is the rewind that the backup itself has. */
 export function rewindToBackup(takenAtMs: number, nowMs: number, before?: Rewind): Rewind {
   const kept = { signedFor: before?.id ?? null, fromMs: firstSessionMs(before), toMs: takenAtMs };
-  return { cause: 'backup', id: `backup-${takenAtMs}`, atMs: nowMs, kept, keepsKeys: false, ...inheritedFrom(before) };
+  const lasting = { restoredMs: takenAtMs + SKEW_MS_MAX, ...inheritedFrom(before) };
+  return { cause: 'backup', id: `backup-${takenAtMs}`, atMs: nowMs, kept, keepsKeys: false, ...lasting };
 }
 
 /** An earlier restore of the same backup has signed alike, so only the time tells its tokens apart. */

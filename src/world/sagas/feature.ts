@@ -18,7 +18,6 @@ import {
 } from '../../wire/calls/saga-calls.ts';
 import { type Command, command, type EntryContext, type Feature, query } from '../feature.ts';
 import { isIdle, vouched } from '../idle-promise.ts';
-import { isRevised } from '../revision.ts';
 import type { Saga } from './saga.ts';
 import type { RunningSaga } from './running-saga.ts';
 import { type SagaContext, SagaStates } from './saga-states.ts';
@@ -80,7 +79,6 @@ export function sagaFeature({ name, version, sagas: given, outside = {} }: SagaF
   for (const saga of sagas) if ((newest.get(saga.name)?.version ?? -1) < saga.version) newest.set(saga.name, saga);
   const contextOf = ({ nowMs, here, tell: notify }: Pick<EntryContext, 'nowMs' | 'here' | 'tell'>): SagaContext => ({
     log: here.number,
-    isRevised: isRevised(here),
     nowMs,
     homeOf: here.homeOf,
     ended({ saga, player, state, reason }) {
@@ -137,6 +135,13 @@ export function isSagaFeature(feature: Feature): feature is SagaFeature {
   return 'sagas' in feature && 'outside' in feature;
 }
 
+/** `world()` adds this to the sagas of API level 3. */
+export const UNIQUE_KEYS = { '~hasUniqueKeys': true } as const;
+
+export function hasUniqueKeys(feature: object | undefined): boolean {
+  return feature !== undefined && '~hasUniqueKeys' in feature;
+}
+
 function storyFor(states: SagaStates, { saga }: { readonly saga: number }): Decision<SagaHistory, 'no-such-saga'> {
   const found = states.describe(saga);
   return found === undefined ? rejected('no-such-saga') : done(found);
@@ -154,9 +159,8 @@ function starter(saga: Saga, contextOf: (context: EntryContext) => SagaContext):
   return command(by, shape, (states: SagaStates, args, context) => {
     if (states.running >= SAGAS_RUNNING_MAX) return rejected('too-many-sagas');
     const { order, player, nowMs } = context;
-    const ofSagas = contextOf(context);
     const running: RunningSaga = {
-      saga: states.nextNumber(order, ofSagas),
+      saga: order,
       name,
       version,
       player,
@@ -168,7 +172,7 @@ function starter(saga: Saga, contextOf: (context: EntryContext) => SagaContext):
       steps: [],
       history: [],
     };
-    states.start(running, { order, withinMs }, ofSagas);
-    return done({ saga: running.saga });
+    states.start(running, withinMs, contextOf(context));
+    return done({ saga: order });
   });
 }

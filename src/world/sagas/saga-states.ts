@@ -50,11 +50,6 @@ const PAUSE_MS_MIN = 200;
 const PAUSE_MS_MAX = 60_000;
 /** No log of a group becomes longer. */
 const LOG_PLACES: number = 2 ** 40;
-/** The numbers of sagas keep up with the time since 1 January 2026. */
-const FIRST_MS = 1_767_225_600_000;
-const NUMBERS_A_MS = 10;
-/** A wrong clock must not push the numbers of their timers beyond the safe integers. */
-const TIMED_MAX: number = 2 ** 48;
 /** Timers of one saga: its own, and one of each step. */
 const TIMERS_OF_SAGA: number = 1 + STEPS_MAX;
 /** No log: the outside has none. */
@@ -73,7 +68,6 @@ const sagas = { saga: id, rest: savedSaga };
 export interface SagaContext {
   /** The number of the sagas' own log. */
   readonly log: number;
-  readonly isRevised: boolean;
   readonly nowMs: number;
   /** The number of the group that holds a feature. */
   readonly homeOf: Surroundings['homeOf'];
@@ -140,26 +134,9 @@ export class SagaStates {
     return all.sort(compareByNeed).slice(0, max).map(viewOf);
   }
 
-  /**
-   * Numbers the saga that starts at this position. A restore or a loss repeats positions, and a payment service would
-   * answer a lost saga's key with its old result. So the number follows the time.
-   */
-  nextNumber(order: number, { nowMs, isRevised }: SagaContext): number {
-    if (!isRevised) return order;
-    return Math.max(order, this.#lastNumber + 1, Math.min((nowMs - FIRST_MS) * NUMBERS_A_MS, TIMED_MAX));
-  }
-
-  get #lastNumber(): number {
-    return this.#sagas.newest(1)[0]?.saga ?? 0;
-  }
-
-  start(
-    saga: RunningSaga,
-    { order, withinMs }: Readonly<Record<'order' | 'withinMs', number>>,
-    context: SagaContext,
-  ): void {
+  start(saga: RunningSaga, withinMs: number, context: SagaContext): void {
     // No other feature of any log has had its first saga at this place.
-    const session = SERVICE_SESSIONS + context.log * LOG_PLACES + order;
+    const session = SERVICE_SESSIONS + context.log * LOG_PLACES + saga.saga;
     if (this.#heads.get().session === 0) this.#heads.update({ session });
     this.timers.set(timerOf(saga.saga), context.nowMs + withinMs);
     // The undo log removes the whole row, so a new saga needs no copy.
@@ -411,15 +388,10 @@ export class SagaStates {
     this.#asked.insert({ ticket, saga, step, isUndo, home, number });
   }
 
-  #end(saga: RunningSaga, state: 'done' | 'undone', { ended, isRevised }: SagaContext): void {
+  #end(saga: RunningSaga, state: 'done' | 'undone', { ended }: SagaContext): void {
     saga.state = state;
     this.timers.cancel(timerOf(saga.saga));
     this.#over.insert({ saga: saga.saga });
-    // The next number depends on the newest saga, so that one is never forgotten.
-    if (isRevised && this.#over.size > REMEMBERED_MAX && this.#over.oldest?.saga === this.#lastNumber) {
-      this.#over.delete(this.#lastNumber);
-      this.#over.insert({ saga: this.#lastNumber });
-    }
     const { oldest } = this.#over;
     if (this.#over.size > REMEMBERED_MAX && oldest !== undefined) {
       noteLimit('ended-sagas');

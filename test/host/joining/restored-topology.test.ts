@@ -15,6 +15,7 @@ import { KnownTopology } from '../../../src/services/topology/lineage.ts';
 import { rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { smallTopology } from '../../support/small-topology.ts';
+import { noteRewind } from '../../../src/host/backup/backup-rewind.ts';
 import { beginFromBackup } from '../../../src/host/backup/contents.ts';
 import { findWorld, publishWorld } from '../../../src/host/world-folder.ts';
 
@@ -112,7 +113,19 @@ test('two restores of one backup refuse each other, unless several machines rest
   }
   assert.ok(started(itsPeer.topology, named.topology) && itsPeer.identity === named.identity);
   assert.match(unnamed.warnings, /--again NAME/);
-  // A machine with 0.2.0 makes the same ID, and reads no other field.
+  // A machine with 0.2.0 makes the same ID.
   assert.equal(unnamed.topology.rewind?.id, 'backup-5');
-  assert.deepEqual(Object.keys(unnamed.topology.rewind ?? {}), ['cause', 'id', 'atMs', 'kept', 'keepsKeys']);
+});
+
+test('a restore on several machines writes only fields that a machine with 0.2.0 can read', (t) => {
+  const fieldsOn = (machines: number): readonly string[] => {
+    const folder = mkdtempSync(join(tmpdir(), 'bm-rewind-'));
+    t.after(() => rmSync(folder, { recursive: true }));
+    const nodes = FOUNDED.nodes.map((node, at) => ({ ...node, host: `127.0.0.${1 + (at % machines)}` }));
+    publishWorld({ folder, basePort: 7_400, topology: { ...FOUNDED, nodes } });
+    noteRewind(folder, 5, '');
+    return Object.keys(findWorld(folder)?.topology.rewind ?? {});
+  };
+  assert.deepEqual(fieldsOn(3), ['cause', 'id', 'atMs', 'kept', 'keepsKeys']);
+  assert.ok(fieldsOn(1).includes('restoredMs'));
 });

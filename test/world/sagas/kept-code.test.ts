@@ -17,6 +17,10 @@ import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
+import { world } from '../../../src/authoring/world.ts';
+import { SagaOutbox } from '../../../src/services/sagas/saga-outbox.ts';
+import { Dispatcher } from '../../../src/services/dispatcher.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
 
 /** A purchase that is paid, and then ends with this step. */
 function shop(name: string, last: string): Feature {
@@ -96,3 +100,42 @@ test('a saga ends with the steps, the functions and the keys that it began with,
   restored.restore(machine.snapshot());
   for (const other of [replayed, restored]) assert.deepEqual(other.snapshot(), machine.snapshot());
 });
+
+for (const levels of [
+  ['2', '3'],
+  ['3', '2'],
+]) {
+  test(`only sagas of API level 3 have their start in their keys, also across a publish from ${levels.join(' to ')}`, () => {
+    const built = new Map(levels.map((level) => [level, world({}, { apiLevel: +level }, shop('shop', 'thanks'))]));
+    const find = ({ code }: { readonly code: string }) => built.get(code)?.at(-1) as Feature & SagaFeature;
+    const [founding = [], wanted = []] = levels.map((code) => [versionOfFeature(find({ code }), code)]);
+    const { machine, parts } = createVersionedMachine({ founding, wanted, find }, NOWHERE);
+    const buy = (number: number): void => {
+      const head = { session: 7, sessionExpiresAtMs: 9e12, number, answeredBelow: number, player: 7 };
+      const command = encodeCommand({ ...head, call: 'shop.buy', args: encodeWith(nothing, null) });
+      machine.apply({ index: number, timeMs: 1_000, command });
+    };
+    const keysOfNewLeader = (): readonly string[] => {
+      const [keys, clock] = [[] as string[], new VirtualClock()];
+      const read = (request: Uint8Array) => machine.query(request, 3, 1_000);
+      const outbox = new SagaOutbox(
+        { number: 1, parts, read, leadership: () => ({ term: 1, committed: 3 }), propose: () => assert.fail() },
+        {
+          route: { ask: () => assert.fail() },
+          outside: (_, { key }) => keys.push(key),
+          features: () => wanted.map(find),
+          former: find,
+        },
+      );
+      new Dispatcher(clock, [outbox]).start();
+      clock.advance(1_000);
+      return keys;
+    };
+    const expected = levels.map((level, at) => `shop/${1 + 2 * at}${level === '3' ? '-rs' : ''}/payment`);
+    buy(1);
+    assert.deepEqual(keysOfNewLeader(), expected.slice(0, 1));
+    machine.apply({ index: 2, timeMs: 1_000, command: machine.opening?.() ?? assert.fail() });
+    buy(3);
+    assert.deepEqual(keysOfNewLeader(), expected);
+  });
+}
