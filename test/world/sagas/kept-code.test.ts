@@ -14,7 +14,7 @@ import { encodeWith, nothing } from '../../../src/wire/schema.ts';
 import { type FeatureVersion, versionOfFeature } from '../../../src/world/feature-versions.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
-import { sagaFeature } from '../../../src/world/sagas/feature.ts';
+import { type SagaFeature, sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
 import { world } from '../../../src/authoring/world.ts';
