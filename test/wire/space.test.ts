@@ -40,7 +40,7 @@ test('a message that was cut short or has a tail is refused', () => {
 
 test('a count that lies, an unknown kind and a place off the Earth are refused', () => {
   assert.throws(() => decodeSpaceMessage(Uint8Array.of(4, 0xff, 0xff, 0x03)), /a count of 65535/);
-  assert.throws(() => decodeSpaceMessage(Uint8Array.of(99)), /space message 99/);
+  assert.throws(() => decodeSpaceMessage(Uint8Array.of(255)), /space message 255/);
   const enter = encodeSpaceMessage({ kind: 'enter', ...stay, place, allowedMm: undefined });
   enter[enter.length - 1] = 0x7f;
   assert.throws(() => decodeSpaceMessage(enter), /no place on Earth/);
