@@ -80,7 +80,7 @@ export const staffRights: readonly StaffRight[] = [
   { role: 'lead', does: 'decline a call that waits', calls: 'staff.decline' },
   {
     role: 'operator',
-    does: "renew or revoke keys, and add them with the world's folder",
+    does: 'add, renew or revoke keys (a staff key adds none)',
     calls: 'staff.addCaller staff.renewCaller staff.revokeCaller',
   },
   {
