@@ -176,6 +176,26 @@ test('two nodes that dial each other lose no frame, whichever of them is a few t
   }
 });
 
+test("a stranger's hello in a peer's name doesn't end the call to that peer", async (t) => {
+  const second = await start(t, { self: TWO, port: 0, others: [at(ONE, 1)] });
+  const calls: Socket[] = [];
+  const slowLine = createServer((socket) => calls.push(socket.on('error', () => undefined)));
+  const port = await freePort();
+  await once(slowLine.listen(port, HOST), 'listening');
+  t.after(() => void slowLine.close());
+  const first = await start(t, { port: 0, others: [at(TWO, port)] });
+  await until(() => calls.length > 0);
+  const received = t.mock.method(Handshake.prototype, 'receive');
+  const stranger = await dialByHand(first.peers.port, { key: new Uint8Array(32) });
+  await until(() => received.mock.callCount() > 0);
+  const [call = assert.fail()] = calls;
+  const onward = connect(second.peers.port, HOST).on('error', () => undefined);
+  t.after(() => [stranger, onward, ...calls].forEach((socket) => socket.destroy()));
+  call.pipe(onward).pipe(call);
+  await until(() => first.causes.includes('wrong-key'));
+  assert.deepEqual([first.events, calls.length], [['up 2'], 1]);
+});
+
 test('two nodes that dial each other end with one link that both agree on', async (t) => {
   const [portOne, portTwo] = [await freePort(), await freePort()];
   const [first, second] = await Promise.all([

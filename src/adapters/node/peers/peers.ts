@@ -118,6 +118,8 @@ interface Peer {
   attempt: Socket | undefined;
   /** Its own call, which this node has answered and which isn't proved yet. This node doesn't dial meanwhile. */
   answered?: Socket | undefined;
+  /** These answer the calls in its name once `attempt` has ended. Each belongs to an unproved connection. */
+  readonly waiting: Set<() => void>;
   redial: NodeJS.Timeout | undefined;
   failures: number;
   /** A link stood, and that nobody listens there since has not been told. */
@@ -270,7 +272,18 @@ class TcpPeers implements Peers {
   #know({ id, name = '', generationMin = 0, host, port }: PeerPlan, o: Pick<Peer, 'dialled' | 'wasThere'>): void {
     if (id === this.#options.self) return;
     const fresh = { link: undefined, attempt: undefined, redial: undefined, failures: 0, stood: false };
-    this.#peers.set(id, { id, name, generationMin, host, port, soughtSinceMs: performance.now(), ...fresh, ...o });
+    const waiting = new Set<() => void>();
+    this.#peers.set(id, {
+      id,
+      name,
+      generationMin,
+      host,
+      port,
+      waiting,
+      soughtSinceMs: performance.now(),
+      ...fresh,
+      ...o,
+    });
   }
 
   #want(peer: Peer | undefined): boolean {
@@ -366,22 +379,25 @@ class TcpPeers implements Peers {
 
   /**
    * A caller sends frames as soon as it has the answer. They would be lost if this node's own call replaced that link.
-   * So this node gives its call up, or answers only after the other node has that link.
+   * So the two calls take turns. A hello proves nothing, so it never ends this node's call, and delays it only once.
    */
   #answer(socket: Socket, { claimed, hasReleaseMark }: Handshake, answer: () => void): void {
     const peer = claimed === undefined ? undefined : this.#peers.get(claimed);
     if (peer === undefined || !hasReleaseMark || peer.id < this.#options.self) return answer();
-    // A call without a hello ends once it's open, because a broken TLS handshake looks like a wrong certificate.
-    if ((peer.attempt?.bytesWritten ?? 0) > 0) peer.attempt?.destroy();
-    peer.attempt = undefined;
-    peer.answered = socket;
+    const takeTurn = (): void => {
+      if (socket.destroyed) return;
+      peer.answered ??= socket;
+      if (peer.link?.dialled === true) peer.link.whenConfirmed(answer);
+      else answer();
+    };
     socket.once('close', () => {
+      peer.waiting.delete(takeTurn);
       if (peer.answered !== socket) return;
       peer.answered = undefined;
       this.#dial(peer);
     });
-    if (peer.link?.dialled === true) peer.link.whenConfirmed(answer);
-    else answer();
+    if (peer.attempt === undefined) takeTurn();
+    else peer.waiting.add(takeTurn);
   }
 
   #dial(peer: Peer): void {
@@ -406,16 +422,14 @@ class TcpPeers implements Peers {
       isConnected = true;
       clearTimeout(connecting);
     });
-    socket.once(wire.opened, () => (peer.attempt === socket ? socket.write(handshake.hello()) : socket.end()));
+    socket.once(wire.opened, () => socket.write(handshake.hello()));
     introduce(socket, handshake, (introduction) => {
       clearTimeout(connecting);
-      if (peer.attempt !== socket) return;
       peer.attempt = undefined;
-      if (introduction.kind === 'proved') {
-        this.#join(socket, introduction, true, wire);
-        return;
-      }
-      if (!peer.dialled) return;
+      if (introduction.kind === 'proved') this.#join(socket, introduction, true, wire);
+      for (const takeTurn of peer.waiting) takeTurn();
+      peer.waiting.clear();
+      if (introduction.kind === 'proved' || !peer.dialled) return;
       peer.failures += 1;
       if (this.#isOnDemand && !this.#closed) this.#listener?.missed?.(peer.id);
       // While its own call is being checked, an old node hangs up on this one.
