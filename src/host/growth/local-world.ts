@@ -68,7 +68,7 @@ export class LocalWorld {
   /** The others stop trusting a machine that has left. It then can't learn that topology over a new connection. */
   endIfShutOut(machines: Pick<Machines, 'whySilent'> | undefined): void {
     const isShutOut = this.#world.topology.nodes.some(({ host }) => machines?.whySilent(host) === HUNG_UP);
-    if (isShutOut && this.isDrained) void this.#following.then(() => this.#o.emptied());
+    if (isShutOut && this.isDrained) this.#queue(() => this.#leave());
   }
 
   /** Takes over the topology of a local node that reports a later one. */
@@ -95,12 +95,14 @@ export class LocalWorld {
 
   #followLater(): void {
     this.#isBehind = false;
-    this.#following = this.#following
-      .then(() => this.#follow())
-      .catch((cause: unknown) => {
-        this.#isBehind = true;
-        this.#o.event(`this machine can't follow the topology, and tries again: ${String(cause)}`);
-      });
+    this.#queue(() => this.#follow());
+  }
+
+  #queue(step: () => Promise<void>): void {
+    this.#following = this.#following.then(step).catch((cause: unknown) => {
+      this.#isBehind = true;
+      this.#o.event(`this machine can't follow the topology, and tries again: ${String(cause)}`);
+    });
   }
 
   async #follow(): Promise<void> {
@@ -112,14 +114,29 @@ export class LocalWorld {
     await supervisor.keepOnly(plans);
     // The step for a later topology waits behind this one.
     if (!haveSameNodes(this.#world.topology, topology)) return;
+    this.#setAside(world);
+    supervisor.add(plans);
+    if (world.here?.length === 0) this.#o.emptied();
+  }
+
+  /** Ends as if the topology without the drained nodes had arrived. Only the log may write that topology. */
+  async #leave(): Promise<void> {
+    if (!this.isDrained) return;
+    const world = this.#world;
+    await this.#o.supervisor().keepOnly([]);
+    const { nodes, retired = [] } = world.topology;
+    const drained = nodes.filter(({ name }) => isHere(world, name)).map(({ id }) => id);
+    this.#setAside({ ...world, topology: { ...world.topology, retired: [...retired, ...drained] } });
+    this.#o.emptied();
+  }
+
+  #setAside(world: World): void {
     for (const node of leftInPlace(world)) {
       setNodeAside(world, node);
       this.#o.event(
         `${node.name} (ID ${node.id}) has left the world. Its data is kept in ${retiredFolder(world, node)}`,
       );
     }
-    supervisor.add(plans);
-    if (world.here?.length === 0) this.#o.emptied();
   }
 }
 
