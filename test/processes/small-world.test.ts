@@ -51,7 +51,8 @@ async function run({ folder }: Up, ...words: string[]): Promise<string> {
 }
 
 test('a small world survives the loss of any one node, and status says so', async (t) => {
-  const { world, ann } = await begin(t);
+  const source = hangingWorld("{ if (word !== 'a') throw new Error('Ann is ill'); }");
+  const { world, ann } = await begin(t, source.replace('stock: []', 'apiLevel: 3, stock: []'));
   assert.match(await run(world, 'status'), /SURVIVES +the loss of any one node, but not of its only machine/);
   assert.equal(await ann('shared.say'), 1);
   for (const [at, node] of NODES.entries()) {
@@ -66,6 +67,16 @@ test('a small world survives the loss of any one node, and status says so', asyn
     await order(world, { kind: 'restart', nodes: [node] });
     await untilWhole(world);
   }
+  // Only the supervisor's token shows a rule's message.
+  assert.equal(await ann('shared.say', 'b'), 'faulty-call');
+  const view = await until(world, (each) => troublesOf(each).join().includes('failed in shared.say'));
+  assert.match(troublesOf(view).join(), /Ann is ill/);
+  const address = `http://${new URL(view.nodes[0]?.playersAt ?? '').host}/v1/status`;
+  const keyless = await waitUntil('the node reports the rule', async () => {
+    const text = await (await fetch(address)).text();
+    return text.includes('failed in shared.say') && text;
+  });
+  assert.doesNotMatch(keyless, /Ann is ill/);
   assert.equal(await end(world, 'SIGTERM'), 0);
   const logsOf = (kind: 'global' | 'region'): readonly string[] =>
     auditCopiesIn(world.folder, kind).map(([log]) => log);
