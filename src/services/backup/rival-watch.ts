@@ -1,7 +1,8 @@
 // Decides what a node does when a related world has taken its bucket.
 //
-// `node-backup.ts` ticks it. A world that finds a rival while it starts is fenced. A world in play only loses its
-// backup, because the rival may be a careless rehearsal. The topology keeps either verdict, so no restart changes it.
+// `node-backup.ts` ticks it. A world is fenced if a restore owns its bucket, or if it finds a copy while it starts.
+// A mere copy proves no replacement, so a world in play then only loses its backup.
+// The topology keeps either verdict, so no restart changes it.
 import type { Clock } from '../../runtime/ports.ts';
 import type { TopologyLog } from '../changes/topology-log.ts';
 import { worldGroupOf } from '../topology/sites.ts';
@@ -98,10 +99,11 @@ function hasRival({ isSuperseded, guard }: WatchedShelf): boolean {
 }
 
 /** Not every node of a copy can notice that it is one. Another ID keeps them all out, also from later timelines. */
-function withLoss(now: Topology, { shelf, backupId, guard }: WatchedShelf, isInPlay: boolean): Topology {
+function withLoss(now: Topology, watched: WatchedShelf, isInPlay: boolean): Topology {
+  const { shelf, backupId, guard, isSuperseded } = watched;
   const { timeline } = now;
   // A node that was down may only have missed a new timeline.
   if (!backupId || !timeline || now.backupId !== backupId || timelineOf(now) !== shelf.timeline) return now;
-  const lost = isInPlay ? 'in-play' : 'at-start';
+  const lost = isInPlay && !isSuperseded ? 'in-play' : 'fenced';
   return { ...now, backupId: copiedId(backupId, guard.name), timeline: { ...timeline, lost } };
 }

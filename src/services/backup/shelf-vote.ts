@@ -2,7 +2,7 @@
 //
 // `node-backup.ts` asks when its shelf is ahead of its disk. A world runs only with most of these members, and each of
 // them stores a bundle at every tick. So if half still have their own shelves, no other world has gone on.
-// The members also say whether their world is in play, because no rival may close such a world.
+// The members also say whether their world is in play, because no mere copy may close such a world.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import { boolean, decodeWith, encodeWith, type Infer, object, oneOf, text } from '../../wire/schema.ts';

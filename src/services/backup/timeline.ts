@@ -10,14 +10,14 @@ export function timelineOf({ backup, timeline, rewind }: Topology): string | und
   return backup !== undefined && timeline?.rewind === (rewind?.id ?? null) ? timeline.id : undefined;
 }
 
-/** Returns when this world found that a related one has its bucket, or `undefined` if it hasn't. */
-export function lossOfBucket(topology: Topology): 'at-start' | 'in-play' | undefined {
+/** Returns this world's state since a related one took its bucket, or `undefined` if none has. */
+export function lossOfBucket(topology: Topology): 'fenced' | 'in-play' | undefined {
   return timelineOf(topology) === undefined ? undefined : (topology.timeline?.lost ?? undefined);
 }
 
 /** Returns whether another world has taken this one's place. It then serves nobody, until its backup moves or stops. */
 export function isFenced(topology: Topology): boolean {
-  return lossOfBucket(topology) === 'at-start';
+  return lossOfBucket(topology) === 'fenced';
 }
 
 /** Gives the topology a timeline that begins after `moment`, if it needs one. */

@@ -53,7 +53,7 @@ const OF_WORLD: Schemas = {
   timeline: object({
     id: text(1, 64, /^\d+-[\da-f]+$/, 'the name of a timeline'),
     rewind: nullable(text(1, 64)),
-    lost: nullable(oneOf(['at-start', 'in-play'] as const)),
+    lost: nullable(oneOf(['fenced', 'in-play'] as const)),
   }),
   network: networkSchema,
   backupId: text(1, 64),

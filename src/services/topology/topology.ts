@@ -219,7 +219,7 @@ export interface Topology {
   readonly timeline?: {
     readonly id: string;
     readonly rewind: string | null;
-    readonly lost?: 'at-start' | 'in-play' | null;
+    readonly lost?: 'fenced' | 'in-play' | null;
   };
   /** Tells this world's buckets from those of other worlds, which may have its name. It outlasts `backup`. */
   readonly backupId?: string;
