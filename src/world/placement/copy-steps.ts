@@ -7,7 +7,7 @@
 // Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 4.1.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import type { Search } from '../../wire/topology/placement.ts';
+import { COPIES_MAX, type Search } from '../../wire/topology/placement.ts';
 
 type Fence = Pick<Search, 'cause' | 'to'>;
 
@@ -24,7 +24,9 @@ export function isRecount(fence: Fence | null | undefined): boolean {
 
 /** Returns how many copies with data an election needs. In a recount, any two may have been a majority. */
 export function copiesNeeded(copies: readonly NodeId[], fence: Fence | null): number {
-  return Math.max(majority(copies.length), isRecount(fence) ? copies.length - 1 : 0);
+  // A full list may already leave copies out.
+  const spared = copies.length < COPIES_MAX ? 1 : 0;
+  return Math.max(majority(copies.length), isRecount(fence) ? copies.length - spared : 0);
 }
 
 /** Returns the step that leads from `copies` to `next`, or `undefined` unless they differ by exactly one node. */

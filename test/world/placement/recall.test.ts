@@ -1,8 +1,11 @@
 // A placement group has lost appointments, and restarted copies know only their epochs.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { nodeId } from '../../../src/base/id.ts';
+import { type NodeId, nodeId } from '../../../src/base/id.ts';
+import { majority } from '../../../src/base/quorum.ts';
+import { nextCopyStep } from '../../../src/services/placement/copy-changes.ts';
 import type { PlacedRegion, SoughtRegion } from '../../../src/wire/topology/placement.ts';
+import { copiesNeeded } from '../../../src/world/placement/copy-steps.ts';
 import { recalled, reminderOf } from '../../../src/world/placement/recall.ts';
 import { placedRegion } from '../../../src/world/placement/state.ts';
 import { promised, search, succeeded } from '../../../src/world/placement/succession.ts';
@@ -100,4 +103,27 @@ test('a copy that remembers nodes which have left asks for an election among tho
 test('a restarted copy that has missed the lost steps asks for the new copies too', () => {
   const plan = { copies, wanted: moved, admitted: [nodeId(4)] };
   assert.deepEqual(reminderOf(electing('moved'), undefined, 4, plan)?.copies, grown);
+});
+
+test('a recount hears one copy of each majority, at each step of a move to other nodes', () => {
+  const nodes = (length: number, first: number): NodeId[] => Array.from({ length }, (_, at) => nodeId(first + at));
+  const sizes = [3, 4, 5, 6, 7];
+  for (const [from, to] of sizes.flatMap((one) => sizes.map((other) => [one, other] as const))) {
+    const plan = { copies: nodes(from, 1), wanted: nodes(to, 11), admitted: nodes(0, 0) };
+    let placed: Pick<PlacedRegion, 'copies' | 'primary'> = { copies: plan.copies, primary: nodeId(1) };
+    for (;;) {
+      const asked = reminderOf(record, undefined, 50, plan) ?? assert.fail();
+      // The old copies may leave in any order.
+      const old = placed.copies.filter((node) => plan.copies.includes(node)).length;
+      const omitted = Math.min(old, from + plan.admitted.length - asked.copies.length);
+      const spared = asked.copies.length - copiesNeeded(asked.copies, asked.fence);
+      assert.ok(omitted + spared < majority(placed.copies.length), `${from} to ${to}, at ${placed.copies.join()}`);
+      const step = nextCopyStep(plan, placed, () => true);
+      if (step?.kind === 'admit') plan.admitted.push(step.node);
+      else if (step?.kind === 'hand-over') placed = { ...placed, primary: step.node };
+      else if (step?.kind === 'change') placed = { ...placed, copies: step.copies };
+      else break;
+    }
+    assert.deepEqual(placed.copies, plan.wanted);
+  }
 });
