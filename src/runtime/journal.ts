@@ -23,6 +23,8 @@ const SEGMENT_BYTES: number = 16 * 1024 * 1024;
 export const SEGMENTS_HELD_MAX = 8;
 /** A writer that one huge batch has grown beyond this is not kept. */
 const WRITER_BYTES_MAX: number = 1024 * 1024;
+const CUT_NAME = /^cut-in-(\d+)\.txt$/;
+const CUT_TEXT = 'A start has dropped an unreadable last write from the journal. Keep this file.\n';
 
 /** What a group finds that was never here: no term, no vote, an empty log. */
 export function emptyRecovered(): Recovered {
@@ -33,6 +35,8 @@ export function emptyRecovered(): Recovered {
 export class Journal {
   /** Is true if this start has cut off an unreadable last write. A crash has torn it, or the disk has damaged it. */
   readonly wasCut: boolean;
+  /** The highest term in which this start or an earlier one has cut off a write. It's 0 if none has. */
+  readonly cutTerm: number;
   readonly #disk: Disk;
   readonly #segmentBytes: number;
   readonly #groups: Map<number, JournalGroup>;
@@ -73,6 +77,7 @@ export class Journal {
     this.#groups = found.groups;
     this.#nextBatch = found.nextBatch;
     this.wasCut = found.torn !== undefined;
+    this.cutTerm = recordCut(disk, found);
     this.#settle(found);
     this.#segment = (found.segments.at(-1) ?? 0) + 1;
     this.#segments = [...found.segments, this.#segment];
@@ -286,6 +291,17 @@ export class Journal {
     }
     this.#segments = this.#segments.filter((segment) => segment >= needed);
   }
+}
+
+/** Returns the term of the latest cut. A file records it first, because the cut removes the only sign of the damage. */
+function recordCut(disk: Disk, { torn, groups }: RecoveredJournal): number {
+  const names = disk.names().filter((name) => CUT_NAME.test(name));
+  const recorded = Math.max(0, ...names.map((name) => Number(CUT_NAME.exec(name)?.[1])));
+  const term = Math.max(0, ...[...groups.values()].map(({ hardState }) => hardState.term));
+  if (torn === undefined || term <= recorded) return recorded;
+  disk.publish(`cut-in-${term}.txt`, [new TextEncoder().encode(CUT_TEXT)]);
+  for (const name of names) disk.remove(name);
+  return term;
 }
 
 // What waits for the journal: lists of steps, each done when the flush that it depends on is durable. The loops of a

@@ -144,7 +144,7 @@ export class ReplicaSet implements Group, RuledLog {
     const { recovered, snapshot } = startOfCopy(options, storage);
     const foundsItself = options.lease === 'always';
     this.#copy = new RegionCopy(
-      { ...COPY_DEFAULTS, ...options.timing, foundsItself, self, copies, life, wasCut: storage.journal.wasCut },
+      { ...COPY_DEFAULTS, ...options.timing, foundsItself, self, copies, life, cutEpoch: storage.journal.cutTerm },
       recovered,
       this.#now(),
     );

@@ -356,3 +356,24 @@ function zero(disk: VirtualDisk, byte: number): void {
   const value = disk.read(FIRST)[byte] ?? 0;
   for (let bit = 0; bit < 8; bit++) if ((value >> bit) & 1) disk.flipBit(FIRST, byte * 8 + bit);
 }
+
+test('every later start knows the term of a cut, even if a start fails before it has recorded that', () => {
+  let disk = new VirtualDisk();
+  for (const term of [3, 12]) {
+    const { journal } = Journal.open(disk, SMALL);
+    const hardState = { term, votedFor: undefined };
+    for (let batch = 0; batch < 2; batch++) {
+      journal.stage(1, { hardState, entries: [] });
+      journal.flush(() => {});
+    }
+    disk.flipBit(term === 3 ? FIRST : SECOND, (512 + 10) * 8);
+    disk.publish = () => assert.fail('the disk is full');
+    assert.throws(() => Journal.open(disk, SMALL), /the disk is full/);
+    for (const wasCut of [true, false, false]) {
+      disk = disk.killed();
+      const opened = Journal.open(disk, SMALL).journal;
+      assert.deepEqual([opened.wasCut, opened.cutTerm], [wasCut, term]);
+    }
+  }
+  assert.equal(disk.names().filter((name) => name.startsWith('cut')).length, 1);
+});

@@ -42,6 +42,7 @@ function answerPromise(s: CopyState, ticket: number): void {
       lastEpoch: s.log.lastEpoch,
       lastSequence: s.log.last,
       isBlank: s.isBlank,
+      ...(s.cutEpoch > 0 && { cutEpoch: s.cutEpoch }),
     },
   });
 }

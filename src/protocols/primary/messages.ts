@@ -85,6 +85,8 @@ export interface Promised {
   readonly lastSequence: number;
   /** True: what it holds says nothing about what it may have acknowledged. */
   readonly isBlank: boolean;
+  /** The last epoch in which the copy has dropped an unreadable write, if any. */
+  readonly cutEpoch?: number;
 }
 
 /** What a copy has told from its disk: the epoch that it promised, and where its log ended. */

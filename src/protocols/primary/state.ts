@@ -34,8 +34,8 @@ export interface CopyOptions {
   readonly life: number;
   /** Where no placement appoints anybody: the first copy begins the world, and is primary of epoch 1. */
   readonly foundsItself: boolean;
-  /** The start has dropped an unreadable last write, which other copies may hold. */
-  readonly wasCut?: boolean;
+  /** A start in this epoch has dropped an unreadable last write, which other copies may hold. */
+  readonly cutEpoch?: number;
   readonly heartbeatMs: number;
   readonly statusReportMs: number;
   /** From so many entries behind on, a copy is unhealthy: it serves no bounded read. */
@@ -149,7 +149,7 @@ export class CopyState {
     this.statusReportDueMs = nowMs;
     this.heartbeatDueMs = nowMs;
     this.promised = recovered.promised;
-    this.cutEpoch = options.wasCut === true ? this.promised : 0;
+    this.cutEpoch = options.cutEpoch ?? 0;
     this.awaitsPeersUntilMs = recovered.isBlank ? nowMs : nowMs + AWAIT_PEERS_MS;
     this.isBlank = recovered.isBlank;
     this.checkpoint = recovered.mark;

@@ -17,6 +17,7 @@ import {
   reportDesertion,
   reportTail,
   reportWiped,
+  UNKNOWN_END,
 } from '../../wire/topology/placement.ts';
 import type { WitnessedNode } from '../../wire/status/status.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
@@ -218,17 +219,18 @@ export class Appointments {
     // The promise of an earlier life says nothing of the disk of this one: it may be lost since, or back.
     const isKnown = fence.promised.includes(self) && this.#promised.get(number) === fence.epoch;
     if (isKnown || this.#isHeldUp(region, fence)) return;
-    copy.promise(fence.epoch, ({ epoch, lastEpoch, lastSequence, isBlank }) => {
+    copy.promise(fence.epoch, ({ epoch, lastEpoch, lastSequence, isBlank, cutEpoch }) => {
       if (epoch !== fence.epoch) return;
       if (isBlank) this.#begunBlank.set(number, epoch);
       const heard = copy.status().copies.reduce((most, { last = 0 }) => Math.max(most, last), lastSequence);
+      const isCut = cutEpoch !== undefined && cutEpoch >= region.epoch;
       const promise = {
         region: number,
         epoch,
         node: self,
         last: { epoch: lastEpoch, sequence: lastSequence },
         isBlank,
-        heard: { epoch: lastEpoch, sequence: heard },
+        heard: { epoch: isCut ? UNKNOWN_END : lastEpoch, sequence: heard },
       };
       this.calls.serve('placement.promise', promiseEpoch, promise, ({ kind }) => {
         if (kind === 'done') this.#promised.set(number, epoch);

@@ -44,6 +44,7 @@ export interface PromisedPlace {
   readonly lastEpoch: number;
   readonly lastSequence: number;
   readonly isBlank: boolean;
+  readonly cutEpoch?: number;
 }
 
 /** Whether a working primary hands its region over: at an operator's word, in a failback, or before it stops. */

@@ -98,9 +98,9 @@ export class Drive {
     return true;
   }
 
-  /** What a copy of a region keeps here, but for lost tails: those stay until an operator has seen them. */
+  /** Counts the files of a region's copy. It leaves out lost tails and the record of a cut, which stay. */
   copyFiles(): { readonly files: number; readonly stateBytes: number } {
-    const names = this.disk.names().filter((name) => !name.startsWith('lost'));
+    const names = this.disk.names().filter((name) => !/^(lost|cut)-/.test(name));
     const checkpoints = names.filter((name) => name.startsWith('checkpoint'));
     const sizes = checkpoints.map((name) => this.disk.sizeOf(name));
     return { files: names.length, stateBytes: Math.max(0, ...sizes) };
@@ -152,9 +152,12 @@ export class Drive {
 
   #recordPlaces(): readonly SourceRange[] {
     const places: SourceRange[] = [];
-    for (const name of this.disk.names().filter((each) => each.startsWith('journal')).sort()) {
+    for (const name of this.disk
+      .names()
+      .filter((each) => each.startsWith('journal'))
+      .sort()) {
       const bytes = this.disk.read(name);
-      for (let at = 0; ; ) {
+      for (let at = 0; ;) {
         const record = recordAt(bytes, at);
         if (record === undefined) break;
         places.push({ name, start: at, end: record.end });
@@ -165,7 +168,10 @@ export class Drive {
   }
 
   #checkpointPlaces(): readonly SourceRange[] {
-    const names = this.disk.names().filter((name) => name.startsWith('checkpoint')).sort();
+    const names = this.disk
+      .names()
+      .filter((name) => name.startsWith('checkpoint'))
+      .sort();
     return names.map((name) => ({ name, start: 0, end: this.disk.read(name).length }));
   }
 }

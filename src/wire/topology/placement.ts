@@ -87,6 +87,12 @@ export const statement = object({
 });
 export type Statement = Infer<typeof statement>;
 
+/**
+ * As the epoch of `heard`, it says that the copy has dropped an unreadable write since the last appointment. Its log
+ * may have been longer. This has no field of its own, because 0.2.0 must read each promise.
+ */
+export const UNKNOWN_END = 0;
+
 /** A copy's answer to a fence: from now on it refuses everything of lower epochs. */
 const copyPromise = object({
   region: number,

@@ -14,6 +14,8 @@
 //    the word of witnesses who acknowledge nothing to it before they have taken that back.
 // 5. A deserted primary does not stand for election while a majority of the others can vouch for its log: it
 //    would win by what it alone holds, and could commit nothing.
+// 6. A copy that has dropped an unreadable write may lack confirmed entries. So an election that needs it waits for
+//    all running copies. Such a primary lets blank copies count only if no copy is missing.
 // Only `forced` breaks the first rule, at an operator's word, and where the majority is gone.
 // Source: Lampson 1996 and Raft 5.4.1 for the choice.
 import { invariant } from '../../base/errors.ts';
@@ -27,6 +29,7 @@ import {
   type Position,
   type Search,
   type SoughtRegion,
+  UNKNOWN_END,
 } from '../../wire/topology/placement.ts';
 import { copiesAgreed, copiesNeeded, isCopyStep, promisersOf } from './copy-steps.ts';
 import { hasSkippedEpochs } from './recall.ts';
@@ -81,7 +84,7 @@ export function succeeded(
     cause: isRevised ? causeOf(region, sought, primary) : sought.cause,
     atMs: nowMs,
     start,
-    mayLose: beyond(start, [region.start, ...sought.promises.flatMap(({ last, heard }) => [last, heard])]),
+    mayLose: beyond(start, [region.start, ...sought.promises.flatMap((each) => positionsIn(each, isRevised))]),
     lost: [],
   };
   return {
@@ -120,7 +123,8 @@ function choose(
   const mayLead = copies.includes(primary) && !hasFailed(primary) && cause !== 'founded';
   if (mayLead && !isThere(primary)) return undefined;
   const isPrimaryUnknown = isRevised && hasSkippedEpochs({ epoch, appointments });
-  if (isPrimaryUnknown && !copies.every((node) => isThere(node) || hasFailed(node))) return undefined;
+  const isAnyAwaited = copies.some((node) => !isThere(node) && !hasFailed(node));
+  if (isPrimaryUnknown && isAnyAwaited) return undefined;
   if (cause === 'forced') return present.find(({ node }) => node === to);
   const isAllBlank = present.length === copies.length && present.every(({ isBlank }) => isBlank);
   // The primary of the newest epoch began with all that was acknowledged, and nobody has an entry of its
@@ -133,10 +137,14 @@ function choose(
   const isUnused =
     isRevised && present.every(({ last, heard }) => Math.max(last.sequence, heard.sequence) <= emptyEntries);
   const isNew = cause === 'founded' || (!isBegun && (isUnused || isAllBlank));
-  const mayBeBlank = isNew || (!isPrimaryUnknown && present.some(isComplete));
+  const uncut = isRevised && present.length < copies.length ? present.filter((each) => !isCut(each)) : present;
+  const mayBeBlank = isNew || (!isPrimaryUnknown && uncut.some(isComplete));
   const sound = present.filter(({ node, isBlank }) => (mayBeBlank || !isBlank) && !hasFailed(node));
   if (sound.length < majority(copies.length)) return undefined;
   if (isRevised && sound.length < copiesNeeded(copies, { cause, to })) return undefined;
+  const cut = sound.filter((each) => !uncut.includes(each)).length;
+  const needsCutCopy = !mayBeBlank && cut > 0 && sound.length - cut < majority(copies.length);
+  if (needsCutCopy && isAnyAwaited) return undefined;
   const isPatient = isPatientAt({ sinceMs }, nowMs);
   if (to !== null && !isThere(to) && !hasFailed(to) && isPatient) return undefined;
   // What the deserted primary alone holds is lost with it, as if it had failed; else it would stay.
@@ -146,6 +154,16 @@ function choose(
   const counted = cause === 'deserted' && isMajority ? others : sound;
   const preferred = to === null ? [primary] : [to, primary];
   return counted.reduce((best, other) => (isBetter(other, best, preferred) ? other : best));
+}
+
+function isCut({ last, heard }: CopyPromise): boolean {
+  return heard.epoch === UNKNOWN_END && last.epoch !== UNKNOWN_END;
+}
+
+/** Returns the positions that a copy knows to have existed. */
+function positionsIn(promise: CopyPromise, isRevised: boolean): readonly Position[] {
+  const { last, heard } = promise;
+  return [last, isRevised && isCut(promise) ? { ...heard, epoch: last.epoch } : heard];
 }
 
 /** Returns how far a log can reach before it serves anybody. Each primary writes one empty entry after its start. */

@@ -22,7 +22,7 @@ const remembered = (epoch: number, sequence: number): Message => {
 
 /** A copy that has just started, with the first two entries of epoch 1 on its disk. */
 function started(self: NodeId, wasCut = false): RegionCopy {
-  const options = { ...COPY_DEFAULTS, foundsItself: false, self, copies: COPIES, life: 7, wasCut };
+  const options = { ...COPY_DEFAULTS, foundsItself: false, self, copies: COPIES, life: 7, cutEpoch: wasCut ? 1 : 0 };
   const entries = [entry(1), entry(2)];
   const copy = new RegionCopy(options, { promised: 1, isBlank: false, mark: MARK, entries }, NOW);
   copy.noteApplied(2);

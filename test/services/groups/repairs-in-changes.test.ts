@@ -310,10 +310,34 @@ test('a region goes on in a new epoch after a power cut has torn all journals', 
   const open = Journal.open.bind(Journal);
   t.mock.method(Journal, 'open', (...words: Parameters<typeof open>) => {
     const opened = open(...words);
-    Object.assign(opened.journal, { wasCut: true });
+    Object.assign(opened.journal, { cutTerm: epoch });
     return opened;
   });
   for (const id of ids) world.join(id, topology);
   await world.until('eu commits', () => (world.copiesOf('eu').get(REGION)?.committed ?? 0) > last);
   assert.deepEqual([world.copiesOf('eu').get(REGION)?.epoch, world.failures], [epoch + 1, []]);
 });
+
+test(
+  'a primary with a damaged end waits for a copy with data, also at its second start',
+  { skip: untilNight },
+  async () => {
+    const world = await tradingWorld(0);
+    await world.clock.live(1_000);
+    const [ids, topology] = [[...world.nodes.keys()], world.latestTopology];
+    const { epoch, last } = world.copiesOf('eu').get(REGION) ?? assert.fail();
+    const [, blank, holder = assert.fail()] = world.planOf('eu')?.copies ?? [];
+    await killAll(world, ids);
+    assert.ok(world.copyDisks.delete(`${blank}/eu`));
+    const disk = world.copyDisks.get(`${REGION}/eu`) ?? assert.fail();
+    const segment = disk.names().find((name) => name.startsWith('journal')) ?? assert.fail();
+    disk.flipBit(segment, disk.sizeOf(segment) * 8 - 1);
+    assert.ok(Journal.open(disk, { segmentBytes: 4096 }).journal.wasCut);
+    for (const id of ids) if (id !== holder) world.join(id, topology);
+    await world.clock.live(15_000);
+    assert.partialDeepStrictEqual(world.copiesOf('eu').get(REGION), { role: 'fenced', epoch: epoch + 1 });
+    world.join(holder, topology);
+    await world.until('eu commits', () => (world.copiesOf('eu').get(REGION)?.committed ?? 0) > last);
+    assert.deepEqual(world.failures, []);
+  },
+);

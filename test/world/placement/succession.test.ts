@@ -3,7 +3,12 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { majority } from '../../../src/base/quorum.ts';
 import { Random } from '../../../src/base/random.ts';
-import type { CopyPromise, Position, SoughtRegion } from '../../../src/wire/topology/placement.ts';
+import {
+  type CopyPromise,
+  type Position,
+  type SoughtRegion,
+  UNKNOWN_END,
+} from '../../../src/wire/topology/placement.ts';
 import { promised, search, succeeded } from '../../../src/world/placement/succession.ts';
 
 const STEPS = 300;
@@ -207,7 +212,7 @@ test('a blank copy counts beside the primary of the newest epoch, which has all 
   const word = (node: NodeId, last: Position | undefined): CopyPromise => {
     const nothing = { epoch: 0, sequence: 0 };
     const isBlank = last === undefined;
-    return { region: 1, epoch: 4, node, last: last ?? nothing, isBlank, heard: nothing };
+    return { region: 1, epoch: 4, node, last: last ?? nothing, isBlank, heard: last ?? nothing };
   };
   const among = (words: readonly CopyPromise[], failed?: NodeId): NodeId | undefined =>
     succeeded(words.reduce(promised, sought), (node) => node === failed, 0)?.primary;
@@ -302,4 +307,36 @@ test("a move that misses its target counts as an operator's choice only if the p
     all.map(({ appointments }) => appointments.at(-1)?.cause),
     ['returned', 'moved', 'moved', 'returned', 'moved'],
   );
+});
+
+/** Elects among three copies, of which the first was primary. A copy without an answer hasn't promised. */
+function electedAfter(
+  answers: readonly ('cut' | 'blank' | number)[],
+  { failed = 0, isRevised = true } = {},
+): SoughtRegion | undefined {
+  const start = { epoch: 1, sequence: 1 };
+  const record = { number: 1, copies: [1, 2, 3].map(nodeId), epoch: 2, primary: nodeId(1), start, isBegun: true };
+  let region = search({ ...record, appointments: [], search: null }, { cause: 'failed', to: null }, 0);
+  for (const [at, answer] of answers.entries()) {
+    const isBlank = answer === 'blank';
+    const last = isBlank ? { epoch: 0, sequence: 0 } : { epoch: 2, sequence: answer === 'cut' ? 8 : answer };
+    const heard = answer === 'cut' ? { epoch: UNKNOWN_END, sequence: 9 } : last;
+    region = promised(region, { region: 1, epoch: 3, node: nodeId(at + 1), last, heard, isBlank });
+  }
+  return succeeded(region, (node) => node === failed, 60_000, isRevised);
+}
+
+test("a primary that has dropped a write doesn't win beside a blank copy while another is missing", () => {
+  assert.equal(electedAfter(['cut', 'blank'], { failed: 3 }), undefined);
+  assert.equal(electedAfter(['cut', 'blank', 9])?.primary, 3);
+  assert.equal(electedAfter(['cut', 'blank', 'blank'])?.primary, 1);
+  assert.equal(electedAfter([8, 'blank'])?.primary, 1);
+  assert.equal(electedAfter(['cut', 'blank'], { isRevised: false })?.primary, 1);
+});
+
+test('an election that needs a copy with a dropped write waits for each running copy', () => {
+  assert.equal(electedAfter(['cut', 7]), undefined);
+  assert.equal(electedAfter(['cut', 7, 9])?.primary, 3);
+  assert.equal(electedAfter([9, 'cut'])?.primary, 1);
+  assert.partialDeepStrictEqual(electedAfter(['cut', 7], { failed: 3 })?.appointments, [{ primary: 1, mayLose: 1 }]);
 });
