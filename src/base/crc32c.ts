@@ -17,16 +17,16 @@ export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes
   let i = start;
   for (; i + 8 <= end; i += 8) {
     crc =
-      at(1792 + ((crc ^ byte(bytes, i)) & 255)) ^
-      at(1536 + (((crc >>> 8) ^ byte(bytes, i + 1)) & 255)) ^
-      at(1280 + (((crc >>> 16) ^ byte(bytes, i + 2)) & 255)) ^
-      at(1024 + ((crc >>> 24) ^ byte(bytes, i + 3))) ^
-      at(768 + byte(bytes, i + 4)) ^
-      at(512 + byte(bytes, i + 5)) ^
-      at(256 + byte(bytes, i + 6)) ^
-      at(byte(bytes, i + 7));
+      (TABLE[1792 + ((crc ^ (bytes[i] as number)) & 255)] as number) ^
+      (TABLE[1536 + (((crc >>> 8) ^ (bytes[i + 1] as number)) & 255)] as number) ^
+      (TABLE[1280 + (((crc >>> 16) ^ (bytes[i + 2] as number)) & 255)] as number) ^
+      (TABLE[1024 + ((crc >>> 24) ^ (bytes[i + 3] as number))] as number) ^
+      (TABLE[768 + (bytes[i + 4] as number)] as number) ^
+      (TABLE[512 + (bytes[i + 5] as number)] as number) ^
+      (TABLE[256 + (bytes[i + 6] as number)] as number) ^
+      (TABLE[bytes[i + 7] as number] as number);
   }
-  for (; i < end; i++) crc = at((crc ^ byte(bytes, i)) & 255) ^ (crc >>> 8);
+  for (; i < end; i++) crc = (TABLE[(crc ^ (bytes[i] as number)) & 255] as number) ^ (crc >>> 8);
   return ~crc >>> 0;
 }
 
@@ -37,14 +37,6 @@ function inPieces(bytes: Uint8Array, seed: number): number {
     crc = crc32c(piece, 0, piece.length, crc);
   }
   return crc;
-}
-
-function at(index: number): number {
-  return TABLE[index] as number;
-}
-
-function byte(bytes: Uint8Array, index: number): number {
-  return bytes[index] as number;
 }
 
 function makeTable(): Int32Array {
