@@ -12,6 +12,7 @@ import { withRunningFeatures } from '../../world/log-features.ts';
 import { Plots } from '../../world/maps/plots.ts';
 import type { NestedCommandContext } from '../../world/nested-context.ts';
 import { editRow, holderOf } from '../../world/personal/edit-rows.ts';
+import { RETIRED } from '../../world/personal/find-rows.ts';
 import { REVISION, withRevision } from '../../world/revision.ts';
 import { type RunningFeature, RunningFeatures } from '../../world/running-features.ts';
 import type { Table } from '../../world/tables/table.ts';
@@ -102,7 +103,9 @@ export class WholeLog {
   }
 
   edit(edits: readonly RowEdit[]): void {
-    for (const edit of edits) {
+    for (const given of edits) {
+      // A feature that the divided world has removed still runs here.
+      const edit = given.of.startsWith(RETIRED) ? { ...given, of: given.of.slice(RETIRED.length) } : given;
       const part = holderOf(this.features.all, edit);
       if (part !== undefined) editRow(part, edit, this.#here.name);
     }
