@@ -6,7 +6,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
-import { isLinked, type Peers } from '../../runtime/ports.ts';
+import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
 import type { NewsOf } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
 import { type BatchedSender, noticeFrame } from '../calls/batched-sender.ts';
@@ -22,8 +22,12 @@ const UNSENT_MAX = 10_000;
 /** With up to this many gateways, a frame for each costs less than the hop over a relay. */
 const DIRECT_GATEWAYS_MAX = 8;
 
+/** Relays learn of a new site well within this time. */
+const SETTLING_MS = 30_000;
+
 export interface PushesOptions {
   readonly self: NodeId;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly peers: Pick<Peers, 'connected' | 'linked'>;
   readonly sender: Pick<BatchedSender, 'send'>;
   readonly relay: Pick<Relay, 'forward'>;
@@ -36,6 +40,8 @@ export class Pushes {
   readonly #unsent = new Map<NodeId, NewsOf<'relay'>[]>();
 
   #isDirect = false;
+  /** These groups have given gateways to another one. Their relays may not know that yet, and would double each push. */
+  readonly #bypassedUntilMs = new Map<number, number>();
 
   constructor(options: PushesOptions) {
     this.#o = options;
@@ -47,6 +53,12 @@ export class Pushes {
   }
 
   adopt(neighbours: Pick<Neighbours, 'groups' | 'zoneRegions'>): void {
+    for (const [group, { gateways }] of this.#neighbours?.groups ?? []) {
+      const isShared = [...neighbours.groups].some(
+        ([other, later]) => other !== group && [...gateways].some((gateway) => later.gateways.has(gateway)),
+      );
+      if (isShared) this.#bypassedUntilMs.set(group, this.#o.clock.monotonicMs() + SETTLING_MS);
+    }
     this.#neighbours = neighbours;
     const [only, ...others] = neighbours.groups.values();
     this.#isDirect = others.length === 0 && (only?.gateways.size ?? 0) <= DIRECT_GATEWAYS_MAX;
@@ -82,7 +94,9 @@ export class Pushes {
 
   #send(push: NewsOf<'relay'>): void {
     const { peers, relay, self, sender } = this.#o;
-    const to = this.#isDirect ? self : relayFor(this.#neighbours?.groups.get(push.group), self, this.#o);
+    const untilMs = this.#bypassedUntilMs.get(push.group);
+    const isDirect = this.#isDirect || (untilMs !== undefined && this.#o.clock.monotonicMs() < untilMs);
+    const to = isDirect ? self : relayFor(this.#neighbours?.groups.get(push.group), self, this.#o);
     if (to === self) return relay.forward(push);
     sender.send(to, linkFrame(push));
     if (isLinked(peers, to)) return;

@@ -10,6 +10,8 @@ import { untilNight } from '../../support/nightly.ts';
 import { REGION } from '../../support/seed-world.ts';
 import { EU_NODES, EU_WITNESSES, PARIS, SiteWorld, withSite } from '../../support/site-world.ts';
 import type { TestLink } from '../../support/tiny-world.ts';
+import { Relay } from '../../../src/services/links/relay.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const [NEAR, FAR] = [nodeId(14), nodeId(7)];
 const FAR_RELAYS = [1, 2, 3, 4, 5].map(nodeId);
@@ -64,11 +66,32 @@ test('a ban ends a connection in another site, although no relay passes it on', 
   assert.ok(world.clock.monotonicMs() - bannedMs <= 1_100);
 });
 
+test('a gateway of a new site gets a push once, although its former relay knows no site yet', () => {
+  const [self, former, clock] = [nodeId(20), nodeId(1), new VirtualClock()];
+  const group = (number: number, relay: NodeId, gateways: readonly NodeId[]) =>
+    [number, { number, relays: [relay], gateways: new Set(gateways) }] as const;
+  const before = { groups: new Map([group(1, former, [FAR, NEAR])]), zoneRegions: new Map() };
+  const after = { ...before, groups: new Map([group(1, former, [FAR]), group(2, self, [NEAR])]) };
+  const sent: NodeId[] = [];
+  const sender = { send: (to: NodeId) => sent.push(to) > 0 };
+  const relay = new Relay({ self, clock, sender });
+  const pushes = new Pushes({ self, clock, sender, relay, peers: { connected: () => true } });
+  for (const known of [before, after]) for (const part of [relay, pushes]) part.adopt(known);
+  const receivers = (): readonly NodeId[] => {
+    pushes.notify({ player: 1, push: 'bell', value: 1 });
+    return sent.splice(0);
+  };
+  assert.deepEqual(receivers(), [FAR, NEAR]);
+  clock.advance(30_000);
+  assert.deepEqual(receivers(), [former, NEAR]);
+});
+
 test("a zone's push for its players goes to everybody in its region", () => {
   const [self, zone, region] = [nodeId(1), 105, 103];
   const heard: unknown[] = [];
   const pushes = new Pushes({
     self,
+    clock: { monotonicMs: () => 0 },
     peers: { connected: () => true },
     sender: { send: () => assert.fail('this node is the relay') },
     relay: { forward: (push) => void heard.push(push.region, decodePeerMessage(push.frame)) },
