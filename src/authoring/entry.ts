@@ -27,6 +27,9 @@ import { homeHooksOf } from '../world/homes/home-hooks.ts';
 import { emitToHomes } from './homes/owned-events.ts';
 import { BAG_NOT_EMPTY } from '../wire/economy/bags.ts';
 import type { DroppedBag } from './bags/row-bags.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import { isRevised } from '../world/revision.ts';
+import { movesOf } from '../world/space/entry-moves.ts';
 
 export interface RuleOptions extends CheckedRule {
   /** `feature.call`, for messages. */
@@ -192,7 +195,7 @@ export class Call implements CallUnderWay {
   /** `parts`: the tables and capabilities that rules change, by name. `asked`: what rules can ask about places. */
   sees(parts: Context, asked: Reach): void {
     const { tell, tellRegion, send, trySend } = this;
-    const sight = sightWithin(asked, () => this.#now);
+    const sight = sightWithin(asked, () => this.#now, this.moved.bind(this));
     this.#refusesStandsAt = asked === 'undeclared' && !Object.hasOwn(parts, 'standsAt');
     this.#context = copyTemplate({
       order: 0,
@@ -295,6 +298,13 @@ export class Call implements CallUnderWay {
     if (this.#now.player !== player || this.#hasMovedCaller) return undefined;
     this.#hasMovedCaller = true;
     return this.#now.at;
+  }
+
+  /** Lets later rules see the player at this place. In a region with zones, that news travels with the player's rows. */
+  moved(player: number, place: Place, isOnMap: boolean = false): void {
+    if (!isRevised(this.here) || !Number.isSafeInteger(player) || player < 1) return;
+    this.zoned?.guard?.touches(player);
+    movesOf(this)?.note(player, place, isOnMap);
   }
 
   event(name: string): EventShape<unknown> {

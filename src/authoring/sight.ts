@@ -10,6 +10,7 @@ import type { NearPlayer } from '../wire/space/turns.ts';
 import type { Surroundings, Tell } from '../world/feature.ts';
 import { isRevised } from '../world/revision.ts';
 import { MOVED_PUSH } from '../world/shown-rows.ts';
+import type { EntryMoves } from '../world/space/entry-moves.ts';
 import { mustBeSpeed, straightWalk } from '../world/space/straight-walk.ts';
 import { lacksPositions } from './positions.ts';
 
@@ -74,6 +75,18 @@ export interface Seen {
   };
 }
 
+type Look = NonNullable<Seen['look']>;
+
+/** Returns a look with the places to which rules have moved its players since. See `EntryMoves.placeOf`. */
+export function lookAfter(moves: EntryMoves, look: Look, seenAtMs?: number): Look {
+  const { near, located, comer } = look;
+  return {
+    ...look,
+    near: comer === undefined ? moves.placesOf(near, seenAtMs) : [comer, ...moves.placesOf(near.slice(1), seenAtMs)],
+    located: located && moves.placesOf(located, seenAtMs),
+  };
+}
+
 /** The players of a look by their distance from a place. Rules ask several times from where their row stands. */
 class NearestFirst {
   #of: readonly NearPlayer[] = [];
@@ -126,12 +139,15 @@ const NO_SIGHT: Omit<OwnSight, 'isNear' | 'standsAt' | 'placeOf'> = {
  */
 export type Reach = 'all' | 'caller' | 'none' | 'undeclared';
 
+/** Hears of each move on the Earth. */
+type Moved = (player: number, place: Place) => void;
+
 /** Returns the methods for a feature's rules. Those beyond its reach throw. `entry`: that of the rule under way. */
-export function sightWithin(reach: Reach, entry: () => Seen): Omit<OwnSight, 'standsAt'> {
+export function sightWithin(reach: Reach, entry: () => Seen, moved: Moved): Omit<OwnSight, 'standsAt'> {
   const placeOf: Sight['placeOf'] = (player) => placeIn(entry(), player, reach);
   if (reach === 'undeclared') return { ...NO_SIGHT, isNear: () => lacksPositions('isNear'), placeOf };
   if (reach === 'none') return { ...NO_SIGHT, isNear: () => withoutCaller(entry()), placeOf };
-  const sight = sightOf(entry);
+  const sight = sightOf(entry, moved);
   if (reach === 'all') return { ...sight, placeOf };
   return {
     ...NO_SIGHT,
@@ -160,11 +176,14 @@ function placeIn(
   return found && { lat: found.lat, lon: found.lon };
 }
 
-function sightOf(entry: () => Seen): Omit<OwnSight, 'standsAt' | 'placeOf'> {
+function sightOf(entry: () => Seen, moved: Moved): Omit<OwnSight, 'standsAt' | 'placeOf'> {
   const near = new NearestFirst();
   return {
-    move: (player, to) =>
-      entry().tell(playerId(player), MOVED_PUSH, placeAt(spot.parse(to, 'the place of move()'), entry().nowMs)),
+    move(player, to) {
+      const [whom, place] = [playerId(player), placeAt(spot.parse(to, 'the place of move()'), entry().nowMs)];
+      entry().tell(whom, MOVED_PUSH, place);
+      moved(whom, place);
+    },
     isNear(place, metres) {
       const { at, nowMs } = entry();
       return at !== undefined && distanceMm(at, placeAt(place, nowMs)) <= metres * 1_000;

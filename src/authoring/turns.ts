@@ -28,6 +28,8 @@ import { metRows, metRules } from './met-rules.ts';
 import type { DueRun } from './plan.ts';
 import type { Row } from './rows.ts';
 import { partWith } from './shown-parts.ts';
+import { movesOf } from '../world/space/entry-moves.ts';
+import { lookAfter } from './sight.ts';
 
 /** Rows that one look finds for each rule: more than a tenth of a second suffices for. */
 const DUE_MAX = 4_096;
@@ -45,6 +47,7 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
   const rules = dueRules(o);
   return command('service', shape, (state: FeatureState, { rules: names, people, turns }, context: CommandContext) => {
     let waiting: Set<unknown> | undefined;
+    const moves = movesOf(context);
     for (const given of turns) {
       const { rule: place, key, near: places, located: named } = given;
       const rule = rules.get(names[place] ?? '');
@@ -57,7 +60,8 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
       const located = named?.flatMap((each) => people[each] ?? []);
       const checked = withLocatesChecked(state, withPlayer(o, rule, near[0]), located, context.nowMs);
       const comer = rule.metres === undefined ? undefined : near[0];
-      const looking = { ...context, look: { near, located, comer, metres: rule.sees } };
+      const look = { near, located, comer, metres: rule.sees };
+      const looking = { ...context, look: moves?.isUsed === true ? lookAfter(moves, look) : look };
       if (!seeTo(state, looking, { due, rule: checked, work }) && work === UNTIMED) (waiting ??= new Set()).add(given);
     }
     if (waiting === undefined) return done(null);

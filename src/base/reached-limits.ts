@@ -17,6 +17,7 @@ export type Limit =
   | 'event-names'
   | 'latest-events'
   | 'waiting-pushes'
+  | 'pending-moves'
   | 'unread-pushes'
   | 'name-lookups'
   | 'listed-holdings'

@@ -362,11 +362,6 @@ export class ReplicaSet implements Group, RuledLog {
     return this.#state.applied;
   }
 
-  /** It's `true` while the log has entries that the state lacks. */
-  get hasUnapplied(): boolean {
-    return this.#state.applied < this.#copy.last;
-  }
-
   /** A primary has reported the notices of all entries up to this index. */
   get reported(): number {
     return this.#reported;

@@ -28,6 +28,7 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'latest-events':
     "512 events with keep: 'latest' waited for another log, so the oldest was dropped. Check that this log is reachable",
   'waiting-pushes': '10,000 pushes waited for other nodes, so players miss some. Check that all nodes are reachable',
+  'pending-moves': 'Rules moved over 25,000 players at once, so rules may find some at their old place. Move fewer',
   'unread-pushes': 'A player with 256 KiB unread missed a push. Send less, or use a live query',
   'name-lookups': 'A call asked for more than 20 names that were not cached, and got null for the rest. Ask again',
   'listed-holdings':

@@ -49,6 +49,7 @@ import { Arrivals } from './space/arrivals.ts';
 import { withPlaces } from './space/find-players.ts';
 import { mapLogOf } from './space/map-log.ts';
 import type { MapLog } from './space/map-space.ts';
+import { type ArrivalSpace, MoveArrivals } from './space/move-arrivals.ts';
 import { RecentMoves } from './space/recent-moves.ts';
 import { RegionTasks, type TaskSpace } from './space/region-tasks.ts';
 import { type SeenSpace, Turns } from './space/turns.ts';
@@ -68,7 +69,7 @@ export interface CopyTuning {
 }
 
 /** The space of this node's regions, as their logs need it. */
-export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand' | 'thingsNear'> {
+export interface CopiedSpace extends SeenSpace, ArrivalSpace, Pick<TaskSpace, 'isLand' | 'thingsNear'> {
   /** Takes out of a region's notices what they say of things that players see; returns the others. */
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[];
   /** The region's log has applied entries. */
@@ -102,6 +103,7 @@ export class RegionCopies {
   readonly #tasks: RegionTasks | undefined;
   readonly #arrivals = new Map<number, Arrivals>();
   readonly #moves = new Map<number, RecentMoves>();
+  readonly #moveArrivals = new Map<number, MoveArrivals>();
   /** Each new primary of a log does this work. */
   readonly #upkeep = new Map<number, readonly (LostAnswers | RouteLessons)[]>();
   readonly #machines = new Map<number, VersionedMachine>();
@@ -247,6 +249,7 @@ export class RegionCopies {
     this.#tasks?.stop();
     for (const arrivals of this.#arrivals.values()) arrivals.stop();
     for (const moves of this.#moves.values()) moves.forget();
+    for (const arrivals of this.#moveArrivals.values()) arrivals.stop();
     for (const work of [...this.#upkeep.values()].flat()) work.stop();
     this.#upkeep.clear();
     for (const set of this.sets.values()) set.stop();
@@ -287,6 +290,8 @@ export class RegionCopies {
     this.#upkeep.delete(number);
     this.#moves.get(number)?.forget();
     this.#moves.delete(number);
+    this.#moveArrivals.get(number)?.stop();
+    this.#moveArrivals.delete(number);
     this.#openings.get(number)?.close();
     for (const part of [this.#dispatcher, this.#turns, this.#tasks]) part?.remove(number);
     for (const part of [preparations, outcomeChecks]) part?.close(number);
@@ -309,7 +314,7 @@ export class RegionCopies {
   /** Returns the command as the log gets it. A newcomer asks again until the feature has had `joined`. */
   #look(
     set: ReplicaSet,
-    { space, revision }: VersionedMachine,
+    { space, moves }: VersionedMachine,
     command: Uint8Array,
   ): ReturnType<NonNullable<ReplicaSetOptions['look']>> {
     const region = set.number;
@@ -319,10 +324,8 @@ export class RegionCopies {
     if (asked === undefined) return command;
     const placed = withPlaces(this.#space, region, asked, space.wantedBy(asked, set.timeMs()));
     if ('inMs' in placed) return { kind: 'unavailable', retryAfterMs: placed.inMs };
-    // An entry ahead of this one may move the caller. Nodes of 0.2.0 can't read the stamp.
-    const mayBeMoved = space.hasMaps && set.hasUnapplied && revision() > 0;
-    const moves = mayBeMoved ? space.stayOf(asked.player)?.moves : undefined;
-    return encodeCommand(moves === undefined ? placed : { ...placed, moves });
+    if (moves.pending.size > 0) this.#moveArrivals.get(region)?.before(placed);
+    return encodeCommand(placed);
   }
 
   #openFolder(setting: NodeSetting, plan: RegionPlan): ReplicaSet {
@@ -369,6 +372,7 @@ export class RegionCopies {
         held?.release(() => set.standing);
         reports.release(set);
         this.#progressed(number);
+        if (versionedMachine.moves.pending.size > 0) this.#moveArrivals.get(number)?.watch();
       },
       fail: (cause) => ports.fail(cause),
       tap: ports.tap,
@@ -390,15 +394,20 @@ export class RegionCopies {
     machine: VersionedMachine,
     held: HeldLines | undefined,
   ): Pick<ReplicaSetOptions, 'onEntry' | 'onNotices' | 'shown' | 'onInstall'> {
-    const { clock } = this.#setting.ports;
+    const shared = { log, clock: this.#setting.ports.clock, moves: machine.moves, copy };
     const moves = new RecentMoves({
-      log,
-      clock,
-      copy,
+      ...shared,
       notify: (notices) => this.#asked.notify(notices),
       moved: (player, place) => this.#space?.appliedMove?.(log, playerId(player), place),
     });
+    const arrivals = new MoveArrivals({
+      ...shared,
+      space: this.#space,
+      hasStayOf: (player) => machine.space.stayOf(player) !== undefined,
+      missed: (move) => moves.missed(move),
+    });
     this.#moves.set(log, moves);
+    this.#moveArrivals.set(log, arrivals);
     return {
       // Gateways of 0.2.0 can't read a stamped move.
       onEntry: (entry, notices, isPrimary) =>

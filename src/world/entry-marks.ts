@@ -7,6 +7,7 @@ import type { LateAnswer, Notice } from '../protocols/state-machine.ts';
 import type { EntryChance } from './chance.ts';
 import { MoveAttribution } from './move-attribution.ts';
 import type { RollbackScope } from './rollback-scope.ts';
+import type { EntryMoves } from './space/entry-moves.ts';
 
 export interface Mark {
   /** The marks of the undo logs that had changed by then. */
@@ -14,6 +15,7 @@ export interface Mark {
   readonly undoEffects: () => void;
   readonly decidedWithin: number;
   readonly drawn: number;
+  readonly moved: number;
   readonly notUndone: number;
   /** Goes back to the mark, for callers who know that undo logs cover all changes. */
   readonly takeBack: () => void;
@@ -29,10 +31,12 @@ export class EntryMarks {
   /** How often code has run in this scope and entry that could reach a state without an undo log. */
   notUndone = 0;
   readonly #effects: EntryEffects;
+  readonly #moves: EntryMoves;
   readonly #start: Mark;
 
   /** The effects must be empty. */
-  constructor(effects: EntryEffects) {
+  constructor(effects: EntryEffects, moves: EntryMoves) {
+    this.#moves = moves;
     this.#effects = effects;
     this.#start = this.#newMark(NO_STATES, effects.mark());
   }
@@ -43,22 +47,25 @@ export class EntryMarks {
     this.chance = undefined;
     this.decidedWithin = 0;
     this.notUndone = 0;
+    // A time limit may have cut a preview off.
+    if (this.#moves.changes.length > 0) this.#moves.undo(0);
   }
 
   mark(): Mark {
     const { scope } = this;
     const undoEffects = this.#effects.mark();
     if (scope !== undefined && scope.changedCount > 0) return this.#newMark(scope.marks(), undoEffects);
-    const counted = this.decidedWithin + this.notUndone + (this.chance?.drawn ?? 0);
+    const counted = this.decidedWithin + this.notUndone + this.#moves.changes.length + (this.chance?.drawn ?? 0);
     const isStart = counted === 0 && undoEffects === this.#start.undoEffects;
     return isStart ? this.#start : this.#newMark(NO_STATES, undoEffects);
   }
 
   /** Returns false and undoes nothing, if a state without an undo log may have changed since the mark. */
-  undo({ states, undoEffects, decidedWithin, drawn, notUndone }: Mark): boolean {
+  undo({ states, undoEffects, decidedWithin, drawn, moved, notUndone }: Mark): boolean {
     if (this.notUndone !== notUndone) return false;
     this.scope?.undo(states);
     undoEffects();
+    if (this.#moves.changes.length > moved) this.#moves.undo(moved);
     this.decidedWithin = decidedWithin;
     if (this.chance !== undefined) this.chance.drawn = drawn;
     return true;
@@ -70,6 +77,7 @@ export class EntryMarks {
       undoEffects,
       decidedWithin: this.decidedWithin,
       drawn: this.chance?.drawn ?? 0,
+      moved: this.#moves.changes.length,
       notUndone: this.notUndone,
       takeBack: () => invariant(this.undo(mark), 'what is taken back has reached states with undo logs alone'),
     };

@@ -52,6 +52,7 @@ import { finish, applyCall } from './budgeted-calls.ts';
 import { StepSanctions } from './step-sanctions.ts';
 import type { WantedRules } from './hand-written-bytes.ts';
 import { HOLDINGS } from './homes/home-features.ts';
+import { EntryMoves } from './space/entry-moves.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -89,12 +90,13 @@ const NO_COMMAND = { player: 0, session: 0, number: 0 } as const;
 export class EntryWork {
   readonly #o: EntryWorkOptions;
   readonly effects: EntryEffects = new EntryEffects();
+  readonly moves: EntryMoves;
   /** How many rows the last scope with edits has changed. */
   edited = 0;
   readonly #blame: Blame;
   readonly #restrictions = new OwnerRestrictions(() => this.sanctions());
   readonly #stepSanctions = new StepSanctions(() => this.#o.sanctions());
-  readonly #marks = new EntryMarks(this.effects);
+  readonly #marks: EntryMarks;
   readonly #limits = new ReducingLimits();
   #step: Step | undefined;
   #scope: RollbackScope | undefined;
@@ -164,6 +166,11 @@ export class EntryWork {
 
   constructor(options: EntryWorkOptions) {
     this.#o = options;
+    this.moves = new EntryMoves(options.here, () => ({
+      step: this.#step as Step,
+      run: this.#isAgain ? 'repeated' : this.#scope?.isReloaded === true ? 'first' : 'only',
+    }));
+    this.#marks = new EntryMarks(this.effects, this.moves);
     this.#limits.isLacking = () => options.homes.hooks?.isLacking === true;
     this.#blame = new Blame({ faults: options.faults, report: (at, cause) => this.#report(at, cause) });
   }
@@ -182,6 +189,7 @@ export class EntryWork {
       const reply = this.#guarded(scope, step);
       this.#blame.end(step);
       scope.did(step, this.#o.here);
+      if (this.moves.changes.length > 0) this.moves.commit();
       return reply;
     } finally {
       useStepLimits(outerLimits);
@@ -232,6 +240,7 @@ export class EntryWork {
   #reload(scope: RollbackScope, { undoEffects }: Mark): void {
     this.#isAgain = true;
     scope.goBack(this.#o.rules, (before) => {
+      this.moves.undo(0);
       this.repeatsUnrevised = before.reduced === undefined;
       this.#attempt(scope, before);
       // Shards look at all moves of an entry, and would take these for moves of the next one.
@@ -239,6 +248,7 @@ export class EntryWork {
     });
     // Tables report the rows of the last step only after its commit.
     scope.dropReports();
+    this.moves.undo(0);
     this.#isAgain = false;
     this.repeatsUnrevised = false;
     undoEffects();
@@ -601,9 +611,12 @@ export class EntryWork {
 
   #contextOf(
     step: Step,
-    { player, session, number, at, others }: Pick<CommandEnvelope, 'player' | 'session' | 'number' | 'at' | 'others'>,
+    command: Pick<CommandEnvelope, 'player' | 'session' | 'number' | 'at' | 'others'>,
     place = 0,
   ): CommandContext {
+    const { player, session, number } = command;
+    const isCorrected = (command.at ?? command.others) !== undefined && this.moves.isUsed;
+    const { at, others } = isCorrected ? this.moves.placesIn(command) : command;
     const { here } = this.#o;
     const context: CommandContext & { readonly within: NestedCommandContext } = {
       order: numberOf(here.shard ?? 0, step.index, place),

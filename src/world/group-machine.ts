@@ -90,6 +90,9 @@ import { inPlaceOfEdits } from './homes/edits.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
 import { lendSanctions } from './player-status.ts';
 import { noteAllFacts, savedWhole, takeFacts } from './hand-written-bytes.ts';
+import { ARRIVED } from '../wire/space/moves.ts';
+import { lendMoves } from './space/entry-moves.ts';
+import type { LastMoves } from './space/last-moves.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -107,6 +110,7 @@ export interface VersionedMachine {
   facts(): readonly Fact[];
   /** What its rules see and show of space. */
   readonly space: SpaceRules;
+  readonly moves: LastMoves;
   /**
    * What a change of rules needs beforehand, or has left to do: work that no entry waits for, bit by bit. `undefined`
    * where there is none. It is over where the state is replaced, or the rules change.
@@ -166,6 +170,7 @@ export function createVersionedMachine(
     states: () => inner.states,
     facts: () => inner.allFacts(),
     space: inner.space,
+    moves: inner.moves,
     chores: () => inner.chores(),
   };
 }
@@ -206,6 +211,7 @@ class FeatureMachine implements StateMachine {
   /** Whether any feature does. */
   #drawsChance = false;
   readonly space: SpaceRules = new SpaceRules(() => this.#parts, this.#zones);
+  readonly moves: LastMoves;
   sessionLimits: SessionLimits = limitsBy([]);
   /** Whose state has what players may not do; `undefined` in logs without. */
   #sanctions: RunningFeature | undefined;
@@ -234,7 +240,7 @@ class FeatureMachine implements StateMachine {
     const homeOf: Surroundings['homeOf'] = (feature, own = this.#own) => here.homeOf(feature, own);
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
     this.#revision = this.#foundingRevision;
-    const lent = lendSanctions(() => this.#work.sanctions());
+    const lent = { ...lendSanctions(() => this.#work.sanctions()), ...lendMoves(() => this.#work.moves) };
     const revised = withRevision({ ...here, homeOf, ...lent }, () =>
       this.#work.repeatsUnrevised ? 0 : this.#revision,
     );
@@ -254,6 +260,7 @@ class FeatureMachine implements StateMachine {
       zones: this.#zones,
       homes: this.#homes,
     });
+    this.moves = this.#work.moves.last;
     const [parts, scopes] = [() => this.#parts, () => this.#scopes];
     this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed });
     this.#rules = withZonesFounded(withSessionRule(this.#work.taking(rules)), here);
@@ -427,8 +434,8 @@ class FeatureMachine implements StateMachine {
     this.#timeMs = timeMs;
     this.#work.effects.begin();
     this.#faults.expire(timeMs);
-    const given = this.#commandIn(bytes);
-    const command = given?.moves === undefined ? given : this.space.afterMoves(given);
+    if (timeMs >= this.moves.expiresAtMs) this.moves.expire(timeMs);
+    const command = this.#commandIn(bytes);
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
     const recovery = this.#revision < REVISION && isEqual(bytes, REVISE) ? strandedGoodsIn(this.#parts.all) : undefined;
     // The recovery needs the corrections in this very entry.
@@ -505,7 +512,8 @@ class FeatureMachine implements StateMachine {
   }
 
   #savedHead(): Uint8Array | undefined {
-    return savedHead({ revision: this.#raisedRevision, secret: this.#secret, faults: this.#faults });
+    const moves = [...this.moves.all.values()];
+    return savedHead({ revision: this.#raisedRevision, secret: this.#secret, faults: this.#faults, moves });
   }
 
   restore(snapshot: Uint8Array): void {
@@ -513,7 +521,7 @@ class FeatureMachine implements StateMachine {
   }
 
   *restoreInSlices(snapshot: Uint8Array): Loading<undefined> {
-    const { revision, secret, faults, bytes } = headOf(snapshot);
+    const { revision, secret, faults, moves, bytes } = headOf(snapshot);
     const places = new Map<RunningFeature, readonly [number, number]>();
     const parts = yield* RunningFeatures.load(bytes, this.#rules, this.#here.number, (part, ...place) => {
       places.set(part, place);
@@ -521,6 +529,7 @@ class FeatureMachine implements StateMachine {
     this.#setRevision(revision);
     this.#secret = secret;
     this.#faults = faults;
+    this.moves.replace(moves);
     this.#parts = parts;
     this.#scopes = new LogScopes(parts.all);
     for (const scope of this.#scopes.all) scope.replaced(statesOf(scope, bytes, places));
@@ -554,8 +563,17 @@ class FeatureMachine implements StateMachine {
   #answerItself(command: CommandEnvelope | undefined, { order, atMs }: Pick<AuditLine, 'order' | 'atMs'>): Uint8Array {
     if (command === undefined) return refusal('unreadable-command', order);
     if (command.call === NEW_SECRET) return this.#takeSecret(command, { order, atMs });
+    if (command.call === ARRIVED.name && this.#revision > 0) return this.#takeArrivals(command, order);
     const isChange = command.call === RULES_CHANGE || command.call === RULES_JOIN;
     return isChange ? this.#change(command, order) : refusal('unknown-call', order);
+  }
+
+  #takeArrivals(command: CommandEnvelope, order: number): Uint8Array {
+    if (!mayCommand('service', command)) return refusal('not-allowed', order);
+    const arrived = argsOf(ARRIVED.shape.args, command.args);
+    if (arrived instanceof InvalidInputError) return refusal('invalid-input', order, arrived.message);
+    this.moves.arrived(arrived);
+    return valueReply(ARRIVED.shape.value, done(null), order);
   }
 
   /** Refused where nothing is drawn, as by releases that know no secrets. */

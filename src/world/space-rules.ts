@@ -6,7 +6,7 @@ import type { TileOwners } from '../base/zone-tiles.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/calls/command.ts';
 import type { Feature } from './feature.ts';
 import type { LookingRules, MetRow, MetRows, MetRule, WantedLook, WantedPlayers } from './looking.ts';
-import { hasMaps, terrainOf } from './maps/plots.ts';
+import { terrainOf } from './maps/plots.ts';
 import type { Stay, Terrain } from './maps/terrain.ts';
 import { type LogSight, logSightOf } from './player-sight.ts';
 import type { RunningFeatures } from './running-features.ts';
@@ -34,7 +34,6 @@ export function lookMetresOf(features: readonly Feature[]): number {
 export class SpaceRules {
   /** It's `undefined` unless a feature of the log has `.sight`. */
   sight: LogSight | undefined;
-  hasMaps = false;
   readonly #parts: () => RunningFeatures;
   readonly #zones: Pick<GuardHolder, 'hooks'>;
   #seesPlaces = false;
@@ -50,7 +49,6 @@ export class SpaceRules {
     const features = this.#parts().all.map(({ feature }) => feature);
     this.#seesPlaces = features.some(({ seesPlaces }) => seesPlaces === true);
     this.#looksAround = features.some(({ looking }) => looking !== undefined);
-    this.hasMaps = hasMaps(features);
     this.sight = logSightOf(
       () => this.#parts().all,
       (player) => this.zone?.has(player) !== false,
@@ -80,13 +78,6 @@ export class SpaceRules {
   /** Returns `undefined` on the Earth, and while another zone has the player's rows. */
   stayOf(player: number): Stay | undefined {
     return this.zone?.has(player) === false ? undefined : this.terrain?.stayOf(player);
-  }
-
-  /** Returns the command with its caller's new place, if the log has moved them since the primary looked. */
-  afterMoves(command: CommandEnvelope): CommandEnvelope {
-    const stay = this.stayOf(command.player);
-    if (stay === undefined || stay.moves === command.moves) return command;
-    return { ...command, at: { lat: stay.place.lat, lon: stay.place.lon } };
   }
 
   /** The command, if its rules ask where the player stands. */

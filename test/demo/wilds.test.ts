@@ -15,6 +15,7 @@ import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { callOf } from '../../src/world/named-calls.ts';
 import { MOVED_PUSH } from '../../src/world/shown-rows.ts';
+import { ARRIVED } from '../../src/wire/space/moves.ts';
 
 const PARIS: Place = { lat: 488_566_000, lon: 23_522_000 };
 const here: Surroundings = { number: 103, name: 'eu', otherRegions: [], homeOf: () => 2 };
@@ -51,6 +52,11 @@ class Region {
       ),
     );
     return reply.kind === 'done' ? decodeWith(shape.value, reply.value) : reply.reason;
+  }
+
+  /** The primary stops waiting for the player's move. */
+  giveUpMove(player: number): void {
+    this.#apply(serviceCommand(ARRIVED, { players: [player], applied: this.#index }));
   }
 
   healthOf(player: number): number {
@@ -199,6 +205,7 @@ test('guests who lost their way out of a lair come to its door again, and go bac
   const [door] = moved();
   assert.deepEqual(region.ask(ANN, 'descend', { lair: null }, door), { lair });
   assert.equal(region.ask(ANN, 'ascend', null, door), null);
+  region.giveUpMove(ANN);
   assert.equal(region.ask(ANN, 'ascend', null, door), null, 'they were not told, and are still there');
   assert.equal(region.ask(ANN, 'ascend', null, PARIS), 'not-inside');
   assert.deepEqual(moved(), [door, door, PARIS, PARIS]);

@@ -45,10 +45,6 @@ test('a command has the place of its caller behind all else, and is asked for ag
       assert.deepEqual(decodeCommandHead(placed), decodeCommandHead(asked));
       assert.deepEqual(askedCommand(placed), asked);
       assert.equal(askedCommand(asked), asked);
-      for (const more of [{ moves: 300 }, { moves: 0, others: { near: [], located: [] } }]) {
-        const stamped = encodeCommand({ ...command, at, ...more });
-        assert.deepEqual([decodeCommand(stamped), askedCommand(stamped)], [{ ...command, at, ...more }, asked]);
-      }
       // As all releases have read it.
       assert.deepEqual([asked[0], placed.subarray(1, -8)], [1, asked.subarray(1)]);
     }),
@@ -89,7 +85,7 @@ test('a command that was cut, lengthened, or is of another version is refused', 
     'the others are missing',
   );
   assert.throws(() => decodeCommand(Uint8Array.of(4, ...bytes.subarray(1))), InvalidInputError);
-  assert.throws(() => decodeCommandHead(Uint8Array.of(5, ...bytes.subarray(1))), InvalidInputError);
+  assert.throws(() => decodeCommandHead(Uint8Array.of(4, ...bytes.subarray(1))), InvalidInputError);
 });
 
 test('a query is read as it was written', () => {

@@ -150,6 +150,7 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
     const left = stays.of(playerOf(plots, player, 'move')).map;
     if (left === map) mustBeUncovered(map, place);
     stays.move(player, { map, place }, call.movesFrom(player));
+    call.moved(player, place, true);
     if (left === map) return;
     instances.review(left.id, call.nowMs);
     instances.review(map.id, call.nowMs);

@@ -36,6 +36,8 @@ import { decide } from '../rule.ts';
 import { costRefusals } from './cost-types.ts';
 import { answerEconomy, economyOf, type OpenCost, type OrdersState, sendToEconomy } from './orders-state.ts';
 import { callerOf, checkedStake } from './rule-orders.ts';
+import { movesOf } from '../../world/space/entry-moves.ts';
+import { lookAfter } from '../sight.ts';
 
 /** Further commands with a cost are `unavailable`. Their verdicts must all fit in the outbox's room for answers. */
 const OPEN_COSTS_MAX = 2_048;
@@ -152,7 +154,8 @@ type Verdict = Pick<OpenCost, 'stage' | 'kept'>;
 type Refused = Extract<Decision<never>, { readonly kind: 'rejected' }>;
 
 /** If a publish has changed the command's arguments or its cost, the player must call again. */
-function runPaid({ by, kept }: OpenCost, context: EntryContext): Verdict {
+function runPaid(open: OpenCost, context: EntryContext): Verdict {
+  const { by, kept } = open;
   const { form, args: bytes, stake, seen } = JSON.parse(kept) as Waiting;
   const { feature, command } = namesIn(by.call);
   const part = partNamed(feature, context);
@@ -161,10 +164,18 @@ function runPaid({ by, kept }: OpenCost, context: EntryContext): Verdict {
   const args = decodeWith(call.args, octetsOf(bytes));
   if (call.paid.stakeOf(args) !== stake) return refunded(rejected(TOO_BUSY));
   const within = nestedContext(nestedContextOf(context), by.session, by.number);
-  const own = { ...context, ...seen, origin: undefined, player: playerId(by.player), within };
+  const own = { ...context, ...seenNow(seen, open, context), origin: undefined, player: playerId(by.player), within };
   const decision = call.paid.apply(part.state as FeatureState, args, own as CommandContext);
   const reply = sendable(replyOf({ part, call }, decision, 0), context.here);
   return { stage: decision.kind === 'done' ? 'paid' : 'refunded', kept: octetText(reply) };
+}
+
+/** Rules may have moved players while the economy reserved the cost. */
+function seenNow(seen: Waiting['seen'], { player, dueMs }: OpenCost, context: EntryContext): Waiting['seen'] {
+  const [moves, seenAtMs] = [movesOf(context), dueMs - RESERVING_MS_MAX];
+  if (moves?.isUsed !== true) return seen;
+  const at = seen.at && moves.placeOf(player, seen.at, seenAtMs);
+  return { ...(at && { at }), ...(seen.look && { look: lookAfter(moves, seen.look, seenAtMs) }) };
 }
 
 export function namesIn(call: string): { readonly feature: string; readonly command: string } {

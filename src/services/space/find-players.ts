@@ -47,7 +47,7 @@ export function withPlaces(
   command: CommandEnvelope,
   wanted: WantedPlayers | undefined,
 ): CommandEnvelope | { readonly inMs: number } {
-  const { at: _at, moves: _moves, others: _others, ...asked } = command;
+  const { at: _at, others: _others, ...asked } = command;
   const at = asked.player === 0 ? undefined : space?.seenAt(region, playerId(asked.player));
   if (at !== undefined && 'inMs' in at) return at;
   const placed = at === undefined ? asked : { ...asked, at };

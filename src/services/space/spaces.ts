@@ -198,6 +198,12 @@ export class Spaces {
     this.#spaces.get(log)?.applied();
   }
 
+  /** See `Region.isMoving`. */
+  isMoving(log: number, player: PlayerId): boolean {
+    const region = this.#spaces.get(log)?.region;
+    return region instanceof Region && region.isMoving(player, this.#options.clock.monotonicMs());
+  }
+
   /** See `Region.moved`. */
   moved(log: number, player: PlayerId, place: Place): void {
     const region = this.#spaces.get(log)?.region;

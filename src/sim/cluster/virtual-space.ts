@@ -11,7 +11,7 @@ import type { CopiedSpace } from '../../services/region-copies.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';
-import type { Move } from '../../wire/space/moves.ts';
+import type { LastMove, Move } from '../../wire/space/moves.ts';
 import type { Thing } from '../../wire/space/things.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
@@ -35,6 +35,8 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   protected topology: ZonedTopology;
   readonly #onEarth = new Map<PlayerId, Place>();
   readonly #moves = new Map<PlayerId, TakenMoves>();
+  /** Each player's place on the Earth follows all moves up to this time. */
+  readonly #placedAtMs = new Map<PlayerId, number>();
   /** Each log has yet to hear that its players stood at these places. */
   readonly #stops = new Map<number, Map<PlayerId, readonly Place[]>>();
   #stays: VirtualStays | undefined;
@@ -69,12 +71,25 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     if (place === undefined) this.#onEarth.delete(player);
     else this.#onEarth.set(player, place);
     this.#movesOf(player).entered(this.nowMs());
+    // A move in this very millisecond comes later.
+    this.#notePlaced(player, this.nowMs() - 1);
   }
 
   /** A gateway has heard of a rule's move. */
   moved(player: PlayerId, { place, stamp }: Move): void {
     const nowMs = this.nowMs();
-    if (this.#movesOf(player).take(stamp, { nowMs, wallMs: nowMs })) this.#onEarth.set(player, place);
+    if (!this.#movesOf(player).take(stamp, { nowMs, wallMs: nowMs })) return;
+    this.#onEarth.set(player, place);
+    this.#notePlaced(player, stamp?.timeMs ?? nowMs);
+  }
+
+  /** These players jump, so their places prove nothing. On maps, they follow the logs at once. */
+  hasArrived(_log: number, player: PlayerId, { isOnMap, timeMs }: LastMove): boolean {
+    return isOnMap || timeMs <= (this.#placedAtMs.get(player) ?? 0);
+  }
+
+  #notePlaced(player: PlayerId, atMs: number): void {
+    this.#placedAtMs.set(player, Math.max(atMs, this.#placedAtMs.get(player) ?? 0));
   }
 
   #movesOf(player: PlayerId): TakenMoves {

@@ -16,8 +16,6 @@ const COMMAND_VERSION = 1;
 const PLACED_VERSION = 2;
 /** Ends with a flag, the caller's place if the flag is 1, and the places of other players. */
 const LOOKING_VERSION = 3;
-/** Ends with the caller's place, `moves`, and the places of other players if there are any. */
-const STAMPED_VERSION = 4;
 const CALL_NAME_MAX = 64;
 const REASON_MAX = 64;
 export const DETAIL_MAX = 512;
@@ -42,8 +40,6 @@ export interface CommandEnvelope {
    * decides alike.
    */
   readonly at?: Place;
-  /** On maps, `at` holds only while the caller's stay has these `moves`. An earlier entry may still raise them. */
-  readonly moves?: number;
   /** The primary adds these too, if the command sets `sees` or `locates`. */
   readonly others?: OtherPlayers;
 }
@@ -107,11 +103,9 @@ export const SERVICE_OUTSTANDING_MAX = 16_384;
 export const SERVICE_SESSION_END_MS: number = 2 ** 43;
 
 export function encodeCommand(command: CommandEnvelope): Uint8Array {
-  const { at, moves = 0, others } = command;
-  const unstamped = others !== undefined ? LOOKING_VERSION : at === undefined ? COMMAND_VERSION : PLACED_VERSION;
-  const version = at !== undefined && command.moves !== undefined ? STAMPED_VERSION : unstamped;
+  const { at, others } = command;
   const writer = new ByteWriter(64 + command.args.length)
-    .u8(version)
+    .u8(others !== undefined ? LOOKING_VERSION : at === undefined ? COMMAND_VERSION : PLACED_VERSION)
     .varint(command.session)
     .varint(command.sessionExpiresAtMs)
     .varint(command.number)
@@ -119,9 +113,8 @@ export function encodeCommand(command: CommandEnvelope): Uint8Array {
     .varint(command.player)
     .text(command.call)
     .bytes(command.args);
-  if (version === LOOKING_VERSION) writer.u8(at === undefined ? 0 : 1);
+  if (others !== undefined) writer.u8(at === undefined ? 0 : 1);
   if (at !== undefined) writer.i32(at.lat).i32(at.lon);
-  if (version === STAMPED_VERSION) writer.varint(moves);
   if (others !== undefined) otherPlayers.encode(writer, others);
   return writer.finish();
 }
@@ -139,7 +132,6 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
     call: reader.text(CALL_NAME_MAX),
     args: reader.view(COMMAND_BYTES_MAX),
   };
-  if (bytes[0] === STAMPED_VERSION) return withStampedPlace(command, reader);
   const isLooking = bytes[0] === LOOKING_VERSION;
   const isPlaced = isLooking ? reader.u8() === 1 : bytes[0] === PLACED_VERSION;
   const placed = isPlaced ? { ...command, at: { lat: reader.i32(), lon: reader.i32() } } : command;
@@ -148,17 +140,10 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   return others === undefined ? placed : { ...placed, others };
 }
 
-function withStampedPlace(command: CommandEnvelope, reader: ByteReader): CommandEnvelope {
-  const placed = { ...command, at: { lat: reader.i32(), lon: reader.i32() }, moves: reader.varint() };
-  const others = reader.remaining > 0 ? otherPlayers.decode(reader) : undefined;
-  reader.end();
-  return others === undefined ? placed : { ...placed, others };
-}
-
 /** The command as its gateway sent it, without the places that the primary has added. */
 export function askedCommand(bytes: Uint8Array): Uint8Array {
-  if (bytes[0] !== PLACED_VERSION && bytes[0] !== LOOKING_VERSION && bytes[0] !== STAMPED_VERSION) return bytes;
-  const { at: _at, moves: _moves, others: _others, ...asked } = decodeCommand(bytes);
+  if (bytes[0] !== PLACED_VERSION && bytes[0] !== LOOKING_VERSION) return bytes;
+  const { at: _at, others: _others, ...asked } = decodeCommand(bytes);
   return encodeCommand(asked);
 }
 
@@ -169,7 +154,7 @@ export function decodeCommandHead(bytes: Uint8Array): CommandHead {
 
 function readHead(reader: ByteReader): CommandHead {
   const version = reader.u8();
-  if (version < COMMAND_VERSION || version > STAMPED_VERSION) throw new InvalidInputError(`command version ${version}`);
+  if (version < COMMAND_VERSION || version > LOOKING_VERSION) throw new InvalidInputError(`command version ${version}`);
   return {
     session: reader.varint(),
     sessionExpiresAtMs: reader.varint(),

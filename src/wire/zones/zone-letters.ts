@@ -5,6 +5,7 @@ import { ByteReader, ByteWriter, startsWith } from '../../base/bytes.ts';
 import type { EventShape } from '../events/events.ts';
 import { boolean, type Infer, integer, list, object, octets, oneOf, type Schema, text } from '../schema.ts';
 import { tileOwner, ZONES } from './zones.ts';
+import { sentMove } from '../space/moves.ts';
 
 /** With its name and length, a piece of this size fits an event. */
 export const PIECE_BYTES_MAX = 2_000;
@@ -108,6 +109,8 @@ const bodies = {
   /** These rules wait for rows or players of the next letter. */
   rules: list(object(ruleFields), ANY),
   seededEvent: object({ event, seed: anyText }),
+  /** Rules have recently moved these players of the next letter. */
+  moves: list(sentMove, ANY),
 };
 
 export type LetterKind = keyof typeof bodies;

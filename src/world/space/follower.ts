@@ -70,6 +70,11 @@ export class Follower {
   }
 }
 
+/** Returns whether rules can follow a player from one place to the other in this time. */
+export function isWalkable(from: Place, to: Place, inMs: number): boolean {
+  return distanceMm(from, to) <= SPARE_MM + Math.max(0, inMs) * SPEED_METRES_PER_SECOND;
+}
+
 function between(from: Place, to: Place, share: number): Place {
   const lat = from.lat + Math.trunc((to.lat - from.lat) * share);
   return { lat, lon: normalLon(from.lon + Math.trunc(normalLon(to.lon - from.lon) * share)) };

@@ -214,6 +214,11 @@ export class Region {
     if (mover !== undefined) mover.target = { place: normalPlace(place), untilMs: nowMs + MOVING_MS };
   }
 
+  /** Returns whether the region still waits for a gateway to bring a moved player. */
+  isMoving(player: PlayerId, nowMs: number): boolean {
+    return nowMs < (this.#movers.get(player)?.target?.untilMs ?? -Infinity);
+  }
+
   /** Where rules see everybody who is here, or in sight beyond an edge. */
   seen(nowMs: number): readonly SeenPerson[] {
     const seenIn = (people: Iterable<Pick<Mover, 'follower'>>, isBeyond: boolean): readonly SeenPerson[] =>

@@ -11,6 +11,7 @@ import { HOLD_MS, pointAfter, SENT_PER_ENTRY_MAX, takePartitions } from './playe
 import { sendRules } from './waiting-rules.ts';
 import type { Claim } from './zone-state.ts';
 import type { Zone } from './zone.ts';
+import { sendMoves } from './carried-moves.ts';
 
 export function serveClaims(zone: Zone): void {
   const { claims, held } = zone.state;
@@ -94,6 +95,7 @@ function grant(zone: Zone, log: number, ready: readonly Claim[], room: number): 
   }
   if (granted.length === 0) return count;
   const [keys, players] = [granted.map(({ key }) => key), granted.flatMap((claim) => claim.players)];
+  sendMoves(zone, log, partitions);
   sendRules(zone, log, partitions);
   const stamp = post(zone, log, 'granted', { keys, held: players, slots: partitions });
   for (const { player } of partitions) away.insert({ player, at: log, stamp, isRecalled: false });

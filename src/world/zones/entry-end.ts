@@ -21,6 +21,7 @@ import { takeSentOn, type WaitingEvents } from './waiting-events.ts';
 import { expireRules, takeRules } from './waiting-rules.ts';
 import { withOutdated } from './zoned-rule-changes.ts';
 import type { Zone } from './zone.ts';
+import { takeMoves } from './carried-moves.ts';
 
 /** A letter that threw is read again after this time. */
 const UNREAD_AGAIN_MS = 5_000;
@@ -35,6 +36,7 @@ const READERS: { readonly [Kind in LetterKind]: (zone: Zone, body: LetterBody<Ki
   event: (zone, event) => takeSentOn(zone, event),
   seededEvent: (zone, { event, seed }) => takeSentOn(zone, event, seed),
   rules: takeRules,
+  moves: takeMoves,
   secret: (zone, bytes) => noteSecret(zone, zone.number, bytes),
   confirmed: (zone, confirmed, origin) => zone.setPeer(origin, { confirmed }),
   claims: queueClaims,

@@ -14,6 +14,7 @@ import { point } from './pointers.ts';
 import { sendRules } from './waiting-rules.ts';
 import { firstDueMs } from './zone-state.ts';
 import type { Zone } from './zone.ts';
+import { sendMoves } from './carried-moves.ts';
 
 /** Gateways and timers try again sooner than this. */
 export const HOLD_MS = 200;
@@ -120,6 +121,7 @@ export function returnPlayers(zone: Zone): void {
   }
   if (returned.length === 0) return;
   const partitions = returned.map(({ slot: partition }) => partition);
+  sendMoves(zone, zone.region, partitions);
   sendRules(zone, zone.region, partitions);
   pointAfter(zone, partitions, zone.region, post(zone, zone.region, 'returned', returned));
 }

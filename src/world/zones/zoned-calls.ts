@@ -18,6 +18,7 @@ import { doubt, isConfirmed } from './pointers.ts';
 import { isLacking, type Needs, type RuleWatch } from './rule-watch.ts';
 import type { Zone } from './zone.ts';
 import { hasWaitingTimers } from './waiting-rules.ts';
+import { awaitsArrival } from './carried-moves.ts';
 
 /** A creature that runs along an edge can make a command miss it a few times. */
 export const BOUNCES_MAX = 16;
@@ -64,6 +65,7 @@ export function runCommand(zone: Zone, watch: RuleWatch, asked: ZonedCommand): U
   const session = hasPartition ? sessionOf(zone, command) : undefined;
   const known = session && replyWithoutRunning(zone, session, command, value);
   if (known !== undefined || isPaused(zone)) return known;
+  if (awaitsArrival(zone, command)) return undefined;
   // Without the partition the rule still runs, so that a command for another log doesn't fetch its caller here.
   const takeBack = zone.markTry();
   watch.begin(zone, { mode: 'command', caller: command.player });

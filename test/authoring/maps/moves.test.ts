@@ -2,13 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, reject, t, takes, tilemaps, world } from 'bluemarble';
-import { simulate } from 'bluemarble/test';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { onlyThese } from '../../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { REVISE } from '../../../src/world/revision.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
-import { untilNight } from '../../support/nightly.ts';
 
 const [ANN, BOB] = [1, 2];
 const grid = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
@@ -32,10 +30,6 @@ const field = feature('regional', {
       },
       { locates: (_, { friend }) => [friend] },
     ),
-    finish: ({ maps, move, player, isNear }) =>
-      isNear(maps.get('town').spawn, 1)
-        ? move(player, maps.get('town').placeOf({ x: 3.5, y: 0.5 }))
-        : reject('too-far'),
     shout: takes({}, ({ near, maps }) => near(maps.get('town').spawn, 5).map(({ player }) => player), { sees: 5 }),
     where: ({ maps, standsAt }) => standsAt && [maps.at(standsAt).name, maps.at(standsAt).pointOf(standsAt).x],
   })
@@ -94,33 +88,3 @@ test('near leaves out a player whom an earlier entry has taken to another map', 
   region.apply(REVISE);
   assert.deepEqual(shout(), [ANN]);
 });
-
-test("a stamped place counts only until the caller's next move, also within one map", () => {
-  const region = new Region();
-  const seen = { at: region.place(ANN, 0), moves: 1 };
-  const finish = () =>
-    region.answer('field.finish', region.apply(region.command(ANN, 'field.finish', null, seen))).kind;
-  assert.deepEqual([finish(), finish()], ['done', 'rejected']);
-  assert.equal(
-    region.ask(ANN, 'field.finish', null, seen.at).kind,
-    'done',
-    'an entry without a stamp replays as it was decided',
-  );
-});
-
-test(
-  'a burst of commands passes a finish line once, because the first moves its player away',
-  { skip: untilNight },
-  async () => {
-    const game = await simulate(world({ field }, { stock: [] }), {
-      walking: true,
-      zones: [{ map: 'town' }],
-      twin: true,
-    });
-    const ann = await game.player('ann');
-    await ann.position.enter().orThrow();
-    await ann.field.where().orThrow();
-    const outcomes = await Promise.all(Array.from({ length: 8 }, () => ann.field.finish()));
-    assert.equal(outcomes.filter(({ kind }) => kind === 'done').length, 1);
-  },
-);

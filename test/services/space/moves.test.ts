@@ -11,6 +11,7 @@ import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { decodeServerMotion } from '../../../src/wire/space/motion.ts';
 import { THINGS } from '../../../src/wire/space/things.ts';
+import { LastMoves } from '../../../src/world/space/last-moves.ts';
 import { TakenMoves } from '../../../src/world/space/taken-moves.ts';
 import { EU, NA_EAST, NA_WEST, Planet, Traveller } from '../../support/planet.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
@@ -64,18 +65,26 @@ test('a move on the Earth arrives once', async (scope) => {
       await next.call('position.enter', PARIS);
       return next;
     };
-    const where = async () => (await link.call('ferry.where', {}, `${session}.2`, 1))['value'];
+    const where = async (over = link) => (await over.call('ferry.where', {}, `${session}.2`, 1))['value'];
     return { link, ride, reconnect, where };
   }
 
   await scope.test('after a lost message, and not again on the next connection', async () => {
     const ann = await strand('ann', 'ferry.ride');
     assert.equal(await ann.where(), north(500).lat, 'rules see the move before it arrives');
-    await seed.clock.live(2_100);
+    await seed.clock.live(2_200);
     await ann.ride(ann.link);
     const next = await ann.reconnect();
     await seed.clock.live(2_100);
     assert.deepEqual([teleportsOf(ann.link), teleportsOf(next)], [[500], []]);
+  });
+
+  await scope.test('on a new connection that repeats no command, and rules never see the old place', async () => {
+    const eve = await strand('eve', 'ferry.ride');
+    const next = await eve.reconnect();
+    assert.equal(await eve.where(next), north(500).lat);
+    await seed.clock.live(2_100);
+    assert.deepEqual([teleportsOf(eve.link), teleportsOf(next)], [[], [500]]);
   });
 
   await scope.test('after its primary has gone, also for callers who connect again and repeat', async () => {
@@ -156,7 +165,9 @@ function overseas() {
     for (const { place, stamp } of notices.map(({ value }) => value as Move))
       if (planet.lost === 0) nodes.get(NA_WEST)?.presences.put(ANN, place, stamp);
   };
+  const last = new LastMoves();
   const moves: RecentMoves = new RecentMoves({
+    moves: last,
     log,
     clock,
     copy: () => ({ timeMs: () => clock.wallMs(), reported: Infinity, hasTakenOver: true, standing }),
@@ -167,6 +178,8 @@ function overseas() {
   /** Without `metres`, the entry only repeats the command. */
   const apply = (metres?: number, term = 1) => {
     const entry = { kind: 'command', term, index: ++index, timeMs: clock.wallMs(), data: RIDE } as const;
+    const made = { player: ANN, index, timeMs: entry.timeMs, untilMs: Infinity, isOwn: true, isOnMap: false };
+    if (metres !== undefined) last.keep({ move: { ...made, place: north(metres) }, isPending: true });
     return moves.applied(
       entry,
       metres === undefined ? [] : [{ player: ANN, push: '$moved', value: north(metres) }],
@@ -179,9 +192,10 @@ function overseas() {
   return { planet, clock, ann, moves, apply, deliver, seen: () => nodes.get(EU)?.seenAt(log, ANN) };
 }
 
-test('a move outlasts a long cut, and counts once after a second cut', () => {
-  const { planet, clock, ann, apply } = overseas();
+test('a move outlasts a loaded checkpoint and a long cut, and counts once after a second cut', () => {
+  const { planet, clock, ann, apply, moves } = overseas();
   apply(500);
+  moves.forget();
   for (const cutMs of [35_000, 5_000]) {
     planet.lost = 1_000;
     clock.advance(cutMs);
