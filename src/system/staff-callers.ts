@@ -4,7 +4,7 @@
 // `refusalOf` and `spend` in the entry that records a call. So a revoked key stops working everywhere at once, and
 // daily totals are exact.
 // 1. Nobody acts on their own players or on other characters of those accounts, whatever their key.
-// 2. Only holders of the world's key add people, so nobody raises their own role.
+// 2. Only holders of the world's key add people or renew their keys, so nobody raises their own role.
 // 3. A restore or a loss pauses every key, because the log may have lost its revocation. `renewCaller` ends the pause.
 import { call, column, type ContextOf, feature, type ObjectOf, reject, t, table } from '../authoring/index.ts';
 import { earlyMs, paidAfter } from '../base/pace.ts';

@@ -32,6 +32,7 @@ import {
   mayAsk,
   outcomeOfCall,
   recordCall,
+  RENEW_CALLER,
   staffAnswers,
   STAFF_BYTES_MAX,
   staffColumns,
@@ -47,6 +48,7 @@ import {
   callerQueries,
   refundDailyLimit,
   keyStateOf,
+  type NewCaller,
   refusalOf,
   spend,
   ownedAmong,
@@ -55,6 +57,9 @@ import { keepReceipt, outcomeInReceipt, receiptParts } from './staff-receipts.ts
 import { RESTORE } from '../wire/staff/row-search.ts';
 import { isRevised } from '../world/revision.ts';
 import { departureOf } from './gone-players.ts';
+import { InvalidInputError } from '../base/errors.ts';
+import type { Schema } from '../wire/schema.ts';
+import { argsOf } from '../world/replies.ts';
 
 const DAY_MS = 86_400_000;
 /** The log remembers a call's idempotency key for this long. */
@@ -171,8 +176,7 @@ function recording(room: Room) {
         : reject('key-reused');
     const recalled = room.recall?.(state, { ...asked, argsSum });
     if (recalled !== undefined) return recalled === 'key-reused' ? reject(recalled) : recalled;
-    // An operator could otherwise turn any signed key, such as a shop's, into their own second person.
-    if (asked.call === ADD_CALLER && asked.keyNumber !== 0 && isRevised(state.here)) return reject('not-in-key');
+    if (asked.keyNumber !== 0 && isRevised(state.here) && needsWorldKey(state, asked)) return reject('not-in-key');
     if (restoresErased(state, asked)) return reject('already-erased');
     if (!room.toRecord(state, asked)) return reject('too-many-calls');
     const isTooMuch = spend(state, asked);
@@ -198,6 +202,18 @@ function recording(room: Room) {
     waiting.insert({ staffCall: row.staffCall, args });
     return row;
   });
+}
+
+/**
+ * An operator could turn any signed key, such as a colleague's old one, into their own second person. So a staff key
+ * may only keep the current key of a program.
+ */
+function needsWorldKey({ callers }: Office, { call: name, args }: WantedCall): boolean {
+  if (name !== RENEW_CALLER) return name === ADD_CALLER;
+  const renewal = argsOf(made.commands['renewCaller']?.args as Schema<Pick<NewCaller, 'name' | 'keyNumber'>>, args);
+  if (renewal instanceof InvalidInputError) return true;
+  const known = callers.get(renewal.name);
+  return known?.role !== 'program' || known.keyNumber !== renewal.keyNumber;
 }
 
 /** An erasure that begins after this entry waits for the call's answer. So no restore brings erased data back. */

@@ -63,6 +63,22 @@ test("an operator's staff key adds no caller, so it can't make its own second pe
   );
 });
 
+test("an operator's staff key revives no colleague's key, and only keeps the current key of a program", () => {
+  const { group } = open();
+  const { endsAtMs } = shop;
+  for (const caller of [shop, { ...mara, role: 'operator' }, { ...mara, name: 'ole', keyNumber: 6 }])
+    group.serve('staff.addCaller', caller);
+  const renew = (name: string, keyNumber: number, own = 5): string => {
+    const call = 'staff.renewCaller';
+    const args = group.argsOf(call, { name, keyNumber, endsAtMs });
+    return reasonOf(group.serve('staff.record', { ...wanted, key: name + keyNumber, call, args, keyNumber: own }));
+  };
+  assert.deepEqual(
+    [renew('ole', 4), renew('ole', 6), renew('mara', 5), renew('shop', 76), renew('shop', 77), renew('ole', 4, 0)],
+    ['not-in-key', 'not-in-key', 'not-in-key', 'not-in-key', 'done', 'done'],
+  );
+});
+
 test('a call is asked of its log until that has answered, and a repeat gets the first outcome', () => {
   const { group, valueOf, steps } = open();
   const first = valueOf(group.serve('staff.record', wanted));

@@ -3,7 +3,7 @@
 // `outside-calls.ts` returns them. What a log refuses by its own rules stays as it is.
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { OutsideCall, OutsideRefusal, StaffAnswer } from '../../wire/staff/outside-call.ts';
-import { ADD_CALLER, PAUSED_KEY } from '../../wire/staff/staff-calls.ts';
+import { ADD_CALLER, PAUSED_KEY, RENEW_CALLER } from '../../wire/staff/staff-calls.ts';
 import type { GroupCall } from '../calls/group-calls.ts';
 import type { ServiceKey } from './service-key.ts';
 
@@ -45,6 +45,8 @@ export function explained(outcome: StaffAnswer, by: string, call = 'it'): StaffA
         `the key of ${by} was revoked or has ended: \`bluemarble keys\` and \`bluemarble staff\` list those that work`,
       );
     case 'not-in-key':
+      if (call === RENEW_CALLER)
+        return refused('not-allowed', "a staff key can only keep a program's key: run this with the world's folder");
       if (call === ADD_CALLER)
         return refused('not-allowed', "a staff key can't add keys: run `bluemarble staff add` with the world's folder");
       return refused('not-allowed', `the key of ${by} doesn't name ${call}: \`bluemarble keys\` shows what it may do`);

@@ -80,7 +80,7 @@ export const staffRights: readonly StaffRight[] = [
   { role: 'lead', does: 'decline a call that waits', calls: 'staff.decline' },
   {
     role: 'operator',
-    does: 'add, renew or revoke keys (a staff key adds none)',
+    does: 'add, renew or revoke keys (a staff key only revokes, or keeps those of programs)',
     calls: 'staff.addCaller staff.renewCaller staff.revokeCaller',
   },
   {

@@ -10,6 +10,7 @@ import { nothing, octets } from '../schema.ts';
 export const STAFF = 'staff';
 /** Makes the key of a program known. */
 export const ADD_CALLER = 'staff.addCaller';
+export const RENEW_CALLER = 'staff.renewCaller';
 /** The details of `wrong-key` for a key that a restore or a loss has paused. */
 export const PAUSED_KEY = { program: 'paused-program', person: 'paused-person' } as const;
 /** The reasons of a call that ended while it waited for a second person. */

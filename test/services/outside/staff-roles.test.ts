@@ -105,7 +105,7 @@ function cellOf(answer: StaffAnswer): string {
   if (answer.kind !== 'rejected') return 'yes';
   if (answer.reason === 'not-allowed' && answer.detail?.includes('needs the role') === true) return 'no';
   // Only the right role learns that it needs the world's folder too.
-  if (answer.detail?.startsWith("a staff key can't add keys") === true) return 'yes';
+  if (answer.detail?.endsWith("with the world's folder") === true) return 'yes';
   // This world has no map. Gateways say so only to a role that may make the call.
   if (answer.detail === 'this gateway has no grid of parcels') return 'yes';
   const isStopped = ['not-allowed', 'bad-arguments', 'unknown-call', 'wrong-key'].includes(answer.reason);
