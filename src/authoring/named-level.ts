@@ -20,6 +20,8 @@ interface GivenWorld {
   readonly options: unknown;
   /** The features that write their own bytes. */
   readonly others: readonly Feature[];
+  /** It's absent if the file names no level. */
+  readonly apiLevel?: number;
 }
 
 /** Returns the features at the named level, and the other options. Throws `InvalidInputError`. */
@@ -37,10 +39,21 @@ export function takeNamedLevel(given: GivenWorld, isDivisible: boolean): GivenWo
   const keyed = supports({ apiLevel }, 'unique-saga-keys') ? uniform.map(withUniqueKeys) : uniform;
   const isChecked = isDivisible && supports({ apiLevel }, 'findings');
   return {
+    apiLevel,
     features: Object.fromEntries(levelled),
     options: Object.keys(others).length === 0 ? undefined : others,
     others: isChecked ? keyed.map((each) => checkedFeature(each, apiLevel)) : keyed,
   };
+}
+
+/** Nodes read a world's level from its features. If no logged feature carries it, the first of the list does. */
+export function withCarriedLevel(features: readonly Feature[], authoredLevel: number = API_LEVEL): readonly Feature[] {
+  if (authoredLevel < NAMED_API_LEVEL || features.some((each) => Object(each).authoredLevel === authoredLevel))
+    return features;
+  if (features.length === 0)
+    throw new InvalidInputError('apiLevel has no effect on an empty world: add a feature, or the option stock');
+  // A later check reports entries that aren't features.
+  return features.map((each, at) => (at === 0 && each?.name ? withWrappedHooks(each, { authoredLevel }) : each));
 }
 
 /** Logs pass only as much as `advance.length` asks for, so `advance(...args)` would get no context and no timer. */

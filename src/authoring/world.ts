@@ -17,7 +17,7 @@ import { refuseAudiences } from './audiences/refuse-audiences.ts';
 import { worldMapsOf } from './maps/world-maps.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { mirrorFeatures } from './mirrors/mirror-features.ts';
-import { takeNamedLevel } from './named-level.ts';
+import { takeNamedLevel, withCarriedLevel } from './named-level.ts';
 import { Names } from './names.ts';
 import type { SomeFeature } from './plan.ts';
 import { repliesFeature } from './replies-feature.ts';
@@ -64,7 +64,8 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
 ): World<WithMadeStock<F, Listed>, Listed['name']> {
   const { isDivisible, options: rest } = takeDivisible(options);
   const all = takeNamedLevel({ ...takeMadeStock(features, rest), others }, isDivisible);
-  const built = worldFrom(isDivisible ? withFindings(all.features) : all.features, all.options, all.others);
+  const listed = worldFrom(isDivisible ? withFindings(all.features) : all.features, all.options, all.others);
+  const built = withCarriedLevel(listed, all.apiLevel);
   return (isDivisible ? built : built.map(asIndivisible)) as World<WithMadeStock<F, Listed>, Listed['name']>;
 }
 

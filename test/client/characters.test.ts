@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { memoryStore } from '../../src/client/device-store.ts';
 import { connect } from '../../src/client/index.ts';
-import { feature, world } from '../../src/index.ts';
+import { world } from '../../src/index.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { plainSecrets, TinyWorld } from '../support/tiny-world.ts';
@@ -85,10 +85,7 @@ test("a new password ends a character's stored session at once, and the account'
 
 test("a character's session ends with its account's only at API level 3", async (t) => {
   for (const apiLevel of [2, 3] as const) {
-    const tiny = new TinyWorld(
-      plainSecrets(),
-      world({ own: feature('linearizable', {}).queries({ one: () => 1 }) }, { stock: [], characters: 3, apiLevel }),
-    );
+    const tiny = new TinyWorld(plainSecrets(), world({}, { stock: [], characters: 3, apiLevel }));
     const account = await entranceTo(tiny).enter(ANN);
     t.after(() => account.session.close());
     tiny.clock.advance(2_000);
