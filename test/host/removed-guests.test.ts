@@ -53,11 +53,11 @@ test("a guest with a name, a message or a row in a studio's feature stays", asyn
 });
 
 /** Guest 1 gets gold just before the removal, and guest 2 gets a row. Guest 3 gets nothing. */
-function overtakingWorld() {
+function overtakingWorld(second: 'holder' | 'guest' = 'holder') {
   const world = new IdleWorld();
   const own = [...studioWorld({ diary })] as readonly unknown[] as readonly Feature[];
   Object.assign(world, { economy: new AskedGroup([...world.economy.features, ...own]) });
-  for (let made = 0; made < 3; made++) world.holder();
+  for (const kind of ['holder', second, 'holder'] as const) world[kind]();
   world.auth.timeMs += 30 * DAY_MS;
   const giver = world.holder();
   const sweep = (lostCall = '') => {
@@ -85,6 +85,12 @@ test('a guest who gets gold or a row during their removal keeps everything, also
     assert.deepEqual([1, 2, 3].map(kindsOf), ['done done', 'done done', 'rejected rejected']);
     assert.equal(world.guest(), 5);
   }
+});
+
+test('the run after a broken one also brings back a guest who has a row, but no holdings', async () => {
+  const { world, sweep } = overtakingWorld('guest');
+  await sweep('idle-guests.bringBack');
+  assert.deepEqual([await sweep(), world.comeBack(2).kind], [{ guests: 0, kept: 2 }, 'done']);
 });
 
 test('two days after a broken run, the devices are gone, and the command names those guests', async () => {

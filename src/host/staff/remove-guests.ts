@@ -2,7 +2,7 @@
 //
 // It goes through all player numbers, a few hundred at a time. It removes the account before the holdings, so no player
 // ever enters without them. Then it checks again, and brings back each guest who got goods or a row meanwhile.
-// An interrupted run leaves holdings without an account, and the next run finishes those guests.
+// An interrupted run leaves holdings or rows without an account. So each run checks all removed guests again.
 import { STORE_AS_LOG } from '../../wire/personal.ts';
 import { FIND_PLAYED, GUESTS_AT_ONCE, type PlayedPage } from '../../wire/accounts/played.ts';
 import type { PlayerRange } from '../../system/account-numbers.ts';
@@ -119,8 +119,7 @@ async function sweepSome(
   if (removal === undefined) return undefined;
   const removed = removal.value as readonly number[];
   const holders = [...untouched, ...inUse];
-  const unfinished = [...removed, ...gone.filter((guest) => holders.includes(guest))];
-  const back = await finishRemovals(unfinished, { holders, why }, world);
+  const back = await finishRemovals([...removed, ...gone], { holders, why }, world);
   if (back === undefined) return undefined;
   const guests = removed.filter((guest) => !back.includes(guest)).length;
   return { guests, kept: kept + back.length };
