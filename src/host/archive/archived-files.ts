@@ -3,7 +3,7 @@
 // `archive --trim` and each node's own trimming ask here.
 import { type FullAuditFile, linesBeyond } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Archive, ArchivedLog, ArchiveGap, EngineAnswer } from '../../runtime/ports.ts';
-import { COVERED, RESUMED } from '../../wire/staff/audit-log.ts';
+import { COVERED, FOLLOWS, RESUMED } from '../../wire/staff/audit-log.ts';
 
 /** A database that fails over may lose its last rows, and then needs their lines again. */
 const SURE_AFTER_MS: number = 24 * 60 * 60 * 1_000;
@@ -36,7 +36,7 @@ function fillsGap(file: FullAuditFile, gap: ArchiveGap): boolean {
   if (file.log !== gap.log || file.upTo <= gap.after || file.from > gap.upTo) return false;
   for (const { order, call } of linesBeyond(file, gap.after)) {
     if (order > gap.upTo) return false;
-    if (call !== COVERED && call !== RESUMED) return true;
+    if (call !== COVERED && call !== RESUMED && call !== FOLLOWS) return true;
   }
   return false;
 }

@@ -66,6 +66,8 @@ export interface AuditLine extends MoveSource {
  */
 export const COVERED = '=';
 export const RESUMED = '>';
+/** This mark begins a file, and repeats the last position of the file before. A reader who hasn't come so far has a gap. */
+export const FOLLOWS = '<';
 /** As the `commandId` of a `RESUMED` mark, these say why no earlier line exists. */
 export const TRIMMED = 'trimmed';
 export const UNRECORDED = 'unrecorded';
@@ -73,6 +75,18 @@ export const UNRECORDED = 'unrecorded';
 /** What a member writes down when it has saved its state at a place, or was given one. */
 export function markOf(call: typeof COVERED | typeof RESUMED, order: number, atMs: number): AuditLine {
   return { order, atMs, call, player: 0, commandId: '', moves: [] };
+}
+
+/** Returns the first line of a file whose predecessor ends at this position. */
+export function followingMark(order: number, atMs: number): AuditLine {
+  return { ...markOf(COVERED, order, atMs), call: FOLLOWS };
+}
+
+/** Returns that line's bytes for a file of copied lines. A log's first file needs none, nor does the mark of a gap. */
+export function headOfFile(after: number, first: Pick<AuditLine, 'call' | 'atMs'>): Uint8Array {
+  const writer = new ByteWriter();
+  if (after > 0 && first.call !== RESUMED) writeLine(writer, followingMark(after, first.atMs), true);
+  return writer.finish();
 }
 
 const LOCKED = 1;

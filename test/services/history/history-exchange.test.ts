@@ -1,6 +1,6 @@
 // Audit logs in real files: how a node fills its gaps from others, and what readers learn while lines are missing.
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -8,7 +8,13 @@ import test, { type TestContext } from 'node:test';
 import { oldestAsideMs } from '../../../src/adapters/node/files/set-aside.ts';
 import { AuditHistoryFiles, noteRestore } from '../../../src/adapters/node/audit/audit-history.ts';
 import { forgetErased, hasErasures } from '../../../src/adapters/node/audit/audit-log-erasures.ts';
-import { auditFileOf, readAuditLog, trimAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
+import {
+  auditFileOf,
+  auditFilesBeyond,
+  AuditLogReader,
+  readAuditLog,
+  trimAuditLog,
+} from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { missingHistory } from '../../../src/host/audit/missing-history.ts';
 import { HistoryExchange } from '../../../src/services/history/history-exchange.ts';
@@ -21,11 +27,12 @@ import {
   RESUMED,
   writeLine,
 } from '../../../src/wire/staff/audit-log.ts';
-import { ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
+import { missingFrom, ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
 import { EDIT_ROWS, ERASED } from '../../../src/wire/personal.ts';
 import { LOOKS } from '../../../src/wire/staff/staff-records.ts';
 import { ByteWriter } from '../../../src/base/bytes.ts';
 import { InvalidInputError } from '../../../src/base/errors.ts';
+import { auditPages } from '../../../src/adapters/node/audit/audit-log-pages.ts';
 
 const LOG = 'economy';
 const gap = (order: number): AuditLine => markOf(RESUMED, order, order);
@@ -235,4 +242,50 @@ test('a node writes the lines of 0.2.0 until the upgrade is finished, and reads 
   await files.extent(LOG);
   const expected = Buffer.concat([encodeLine(line(128)), withChecksum(line(129))]);
   assert.deepEqual([readFileSync(auditFileOf(folder, LOG, 128)), orders()], [expected, [128, 129]]);
+});
+
+/** Reads a folder as `audit` does. */
+async function gapsIn(folder: string, firstFile = 0) {
+  const read = new ReadSpans(LOG, 0);
+  for await (const page of auditPages(auditFilesBeyond(folder, () => undefined).slice(firstFile))) read.note(page);
+  return missingFrom(read.all).map(({ after, upTo }) => [after, upTo]);
+}
+
+/** A file with an erasure ends after a day, so the last line begins another. */
+const TWO_FILES = [
+  line(1),
+  { ...line(3), facts: [{ of: ERASED, key: 9, row: {} }] },
+  line(5),
+  { ...line(8), atMs: 90_000_000 },
+];
+
+test('readers notice an older file that has lost its end, and its node fetches the rest', async (t) => {
+  const { node } = bench(t);
+  const { length } = withChecksum(line(1));
+  for (const size of [0, length, length + 20]) {
+    const [whole, cut, after] = [node(TWO_FILES), node(), Math.sign(size)];
+    const reports: unknown[] = [];
+    const write = cut.files.open(LOG, (report) => reports.push(report));
+    for (const each of TWO_FILES) write(each);
+    write.close?.();
+    assert.deepEqual(await cut.files.extent(LOG), { end: 8, gaps: [] });
+    assert.deepEqual([await gapsIn(cut.folder), await gapsIn(cut.folder, 1)], [[], []]);
+    truncateSync(auditFileOf(cut.folder, LOG, 1), size);
+    assert.deepEqual(await gapsIn(cut.folder), [[after, 5]]);
+    assert.partialDeepStrictEqual(new AuditLogReader(cut.folder).after(LOG, after), { kind: 'gap', upTo: 5 });
+    assert.partialDeepStrictEqual([...decodeLines(await cut.files.read(LOG, { after, upTo: 8 }))], [{ call: RESUMED }]);
+    await cut.copyFrom(whole);
+    assert.deepEqual([cut.lines(), await gapsIn(cut.folder), reports.length], [TWO_FILES, [], 1]);
+    truncateSync(auditFileOf(cut.folder, LOG, size === 0 ? 1 : 3), 0);
+    assert.deepEqual(await gapsIn(cut.folder), [[after, 3]], 'copied files are covered too');
+  }
+});
+
+test('a file from before the end of an upgrade begins as in 0.2.0', async (t) => {
+  const { files, folder } = bench(t).node();
+  const write = files.open(LOG, assert.ifError, () => false);
+  for (const each of TWO_FILES) write(each);
+  write.close?.();
+  await files.extent(LOG);
+  assert.deepEqual(readFileSync(auditFileOf(folder, LOG, 8)), Buffer.concat(TWO_FILES.slice(3).map(encodeLine)));
 });

@@ -11,6 +11,9 @@ import {
   COVERED,
   decodeLines,
   encodeLine,
+  endOfLines,
+  FOLLOWS,
+  headOfFile,
   lineHeads,
   markOf,
   RESUMED,
@@ -111,12 +114,14 @@ export class AuditHistoryFiles implements AuditHistory {
       const final = pages.at(-1) ?? new Uint8Array(0);
       const last = [...lineHeads(final)].at(-1);
       if (last === undefined) return;
-      if (last.order < gap.upTo) return this.#publish(log, pages, last.atMs);
-      await this.#publish(log, [...pages.slice(0, -1), final.subarray(0, last.start)], last.atMs);
+      if (last.order < gap.upTo) return this.#publish(log, pages, gap.after, last.atMs);
+      const earlier = [...pages.slice(0, -1), final.subarray(0, last.start)];
+      await this.#publish(log, earlier, gap.after, last.atMs);
+      const reached = Math.max(gap.after, ...earlier.slice(-2).map((page) => endOfLines(page).order));
       // The sender doesn't know the log's time at a position where it has no line.
       const [{ atMs } = last] = lineHeads(readWhole(auditFileOf(this.#folder, log, gap.upTo), 0));
       const end = last.call === COVERED ? encodeLine(markOf(COVERED, gap.upTo, atMs)) : final.subarray(last.start);
-      await this.#publish(log, [end], atMs);
+      await this.#publish(log, [end], reached, atMs);
     });
   }
 
@@ -127,12 +132,12 @@ export class AuditHistoryFiles implements AuditHistory {
     for (const { file } of auditFilesOf(this.#folder, log).toReversed()) rmSync(file, { force: true });
   }
 
-  async #publish(log: string, pages: readonly Uint8Array[], atMs: number): Promise<void> {
+  async #publish(log: string, pages: readonly Uint8Array[], after: number, atMs: number): Promise<void> {
     const [first] = lineHeads(pages[0] ?? new Uint8Array(0));
     if (first === undefined) return;
     const draft = `${this.#folder}/copied-books${DRAFT}`;
     try {
-      await writeFile(draft, pages, { flush: true });
+      await writeFile(draft, [headOfFile(after, first), ...pages], { flush: true });
       // Trimming goes by the time of a file's last line.
       await utimes(draft, atMs / 1_000, atMs / 1_000);
       await rename(draft, auditFileOf(this.#folder, log, first.order));
@@ -156,6 +161,7 @@ function linesWithin(page: Uint8Array, { after, upTo }: Span): Uint8Array {
   const heads = [...lineHeads(page)].filter(({ order }) => order > after);
   const [first] = heads;
   if (first === undefined) return new Uint8Array(0);
+  if (first.call === FOLLOWS) return encodeLine(markOf(RESUMED, first.order, first.atMs));
   if (first.call === RESUMED) {
     if (first.end - first.start <= MARK_BYTES_MAX) return page.subarray(first.start, first.end);
     return encodeLine({ ...markOf(RESUMED, first.order, first.atMs), commandId: UNRECORDED });

@@ -26,6 +26,8 @@ import {
   encodeLine,
   endOfLines,
   type Fact,
+  followingMark,
+  FOLLOWS,
   lineHeads,
   markOf,
   RESUMED,
@@ -88,6 +90,7 @@ export function openAuditLog(
     if (line.order <= last) return;
     // How all was then matters where the books begin: later on others have the lines.
     const written = line.call === RESUMED && last > 0 ? markOf(RESUMED, line.order, line.atMs) : line;
+    const before = last;
     last = line.order;
     if (line.call === RESUMED) {
       close();
@@ -105,6 +108,7 @@ export function openAuditLog(
       }
       close();
       out = new AuditLogAppender(file, failed);
+      if (bytes === 0 && before > 0 && hasChecksums()) bytes = out.append(followingMark(before, line.atMs), true);
     }
     bytes += out.append(written, hasChecksums());
     // A checkpoint begins, and after it no replay brings these lines back.
@@ -128,7 +132,7 @@ export function* readAuditLog(
   beyond: (group: string) => number | undefined = () => undefined,
 ): Generator<{ readonly group: string; readonly line: AuditLine }> {
   for (const { group, file, place } of auditFilesBeyond(folder, beyond)) {
-    for (const line of decodeLines(readFileSync(file), place)) yield { group, line };
+    for (const line of decodeLines(readFileSync(file), place)) if (line.call !== FOLLOWS) yield { group, line };
   }
 }
 
@@ -180,7 +184,7 @@ export function recoverAuditEnd(folder: string, group: string): End {
   if (file === undefined) return { last: 0, file, bytes: 0, endsAtMs: Infinity };
   const found = readFileSync(file);
   const { order: last, bytes } = endOfLines(beforeZeros(found));
-  if (bytes === 0) {
+  if (lineHeads(found.subarray(0, bytes)).every(({ call }) => call === FOLLOWS)) {
     rmSync(file);
     return recoverAuditEnd(folder, group);
   }
@@ -268,7 +272,7 @@ function pageOf(bytes: Uint8Array, place: number): AuditLogPage & { readonly byt
   let last: AuditLine | undefined;
   for (const line of decodeLines(bytes, place)) {
     const { order: upTo, atMs, call } = line;
-    if (call === RESUMED && line.moves.length === 0) {
+    if ((call === RESUMED || call === FOLLOWS) && line.moves.length === 0) {
       if (last === undefined)
         return { kind: 'gap', upTo, atMs, bytes: 0, ...(line.facts === undefined ? {} : { facts: line.facts }) };
       // What was read is told first, and read again when the rest is asked for.

@@ -5,18 +5,20 @@
 import { existsSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { encodeLine, type LineHead, lineHeads, markOf, RESUMED } from '../../../wire/staff/audit-log.ts';
+import { encodeLine, FOLLOWS, type LineHead, lineHeads, markOf, RESUMED } from '../../../wire/staff/audit-log.ts';
 import type { AuditExtent, AuditGap } from '../../../wire/staff/audit-spans.ts';
 import { auditFileOf, auditFilesOf, isTrimMark, type OpenAuditLog, readWhole, sizeOf } from './audit-log-file.ts';
 import { readPiece } from '../files/backup-files.ts';
 import { publishJson, readJson } from '../files/process-files.ts';
 import { publishFile } from '../files/publish.ts';
-import { InvalidInputError } from '../../../base/errors.ts';
+import { InvalidInputError, readable } from '../../../base/errors.ts';
 import { cutDamagedFile } from './damaged-audit-file.ts';
 
 const INDEX_FILE = 'books.json';
 /** A smaller file is read again each time. */
 const INDEXED_BYTES_MIN: number = 1024 * 1024;
+/** The mark at a file's start fits in this many bytes. */
+const HEAD_BYTES = 64;
 
 interface Scan {
   /** The position of the last line. */
@@ -48,7 +50,7 @@ export class AuditLogIndex {
     let end = 0;
     for (const { file, from } of files) {
       const scan = file === open?.file ? { last: open.last, firsts: [] } : await this.#scanOrCut(log, file, from);
-      if (scan === undefined) return this.extent(log, writer);
+      if (scan === undefined || this.#marksLostEnd(log, { file, from }, end)) return this.extent(log, writer);
       const { last, firsts } = scan;
       const isMark = firsts[0]?.call === RESUMED;
       if (firsts.length > 1 || (isMark && file !== auditFileOf(this.#folder, log, last))) {
@@ -60,6 +62,15 @@ export class AuditLogIndex {
     }
     if (this.#isChanged) this.#save();
     return { end, gaps };
+  }
+
+  /** Marks a gap if the files before this one, which reach `end`, once reached further. Returns whether it did. */
+  #marksLostEnd(log: string, { file, from }: { readonly file: string; readonly from: number }, end: number): boolean {
+    const [head] = readable(readPiece(file, 0, HEAD_BYTES), (bytes) => lineHeads(bytes).take(1).toArray()) ?? [];
+    if (head?.call !== FOLLOWS || head.order <= end || head.order >= from) return false;
+    publishFile(auditFileOf(this.#folder, log, head.order), [encodeLine(markOf(RESUMED, head.order, head.atMs))]);
+    this.#wasCut(log, `The audit file before ${file} has lost its end. The node asks others for the rest.`);
+    return true;
   }
 
   /** Returns `undefined` if the file was damaged, and a gap now stands for its rest. */
@@ -85,6 +96,7 @@ export class AuditLogIndex {
     let offset = 0;
     for (let page = readWhole(file, 0); page.length > 0; page = readWhole(file, offset)) {
       for (const head of lineHeads(page)) {
+        if (head.call === FOLLOWS) continue;
         if (last === undefined || last.call === RESUMED || head.call === RESUMED)
           firsts.push({ ...head, start: offset + head.start });
         last = head;

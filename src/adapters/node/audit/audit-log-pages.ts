@@ -3,7 +3,7 @@
 // `host/audit/audit-lines.ts` calls it, also in a supervisor, which must go on watching its nodes.
 import { readFile } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
-import { type AuditLine, decodeLines, encodeLine } from '../../../wire/staff/audit-log.ts';
+import { type AuditLine, decodeLines, encodeLine, FOLLOWS, RESUMED } from '../../../wire/staff/audit-log.ts';
 import { type AuditFile, sizeOf, trimMarkAt, wasRemoved } from './audit-log-file.ts';
 import { withFileName } from './damaged-audit-file.ts';
 
@@ -17,13 +17,18 @@ export function newestFiles(files: readonly AuditFile[], bytes: number): readonl
   return files.slice(Math.max(0, first));
 }
 
-/** Throws `InvalidInputError` for a damaged file. */
+/** Throws `InvalidInputError` for a damaged file. A file's lost end reads as a gap. All files must be of one log. */
 export async function* auditPages(files: readonly AuditFile[]): AsyncGenerator<readonly AuditLine[]> {
+  let last = 0;
   for (const file of files) {
     let page: AuditLine[] = [];
     try {
       for (const line of decodeLines(await bytesOf(file), file.place)) {
-        if (page.push(line) < PAGE_LINES) continue;
+        if (line.call !== FOLLOWS) page.push(line);
+        // The caller may have left out the files before the first.
+        else if (line.order > last && file !== files[0]) page.push({ ...line, call: RESUMED });
+        last = Math.max(last, line.order);
+        if (page.length < PAGE_LINES) continue;
         yield page;
         page = [];
         await setImmediate();

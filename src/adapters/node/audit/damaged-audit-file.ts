@@ -5,7 +5,7 @@
 // the gap. Other nodes fill both gaps.
 import { readFileSync, statSync } from 'node:fs';
 import { InvalidInputError, readable } from '../../../base/errors.ts';
-import { decodeLines, encodeLine, lineHeads, markOf, RESUMED } from '../../../wire/staff/audit-log.ts';
+import { decodeLines, encodeLine, FOLLOWS, lineHeads, markOf, RESUMED } from '../../../wire/staff/audit-log.ts';
 import { publishFile } from '../files/publish.ts';
 
 /** `from` is the position of the file's first line. Returns a report for the node's log. */
@@ -29,9 +29,9 @@ export function withFileName(cause: unknown, file: string): unknown {
 function soundLines(bytes: Uint8Array): Uint8Array {
   let length = 0;
   readable(bytes, () => {
-    for (const { start, end } of lineHeads(bytes)) {
+    for (const { start, end, call } of lineHeads(bytes)) {
       Array.from(decodeLines(bytes.subarray(start, end)));
-      length = end;
+      if (call !== FOLLOWS) length = end;
     }
   });
   return bytes.subarray(0, length);

@@ -6,6 +6,7 @@ import {
   COVERED,
   decodeLines,
   encodeLine,
+  headOfFile,
   lineHeads,
   markOf,
   RESUMED,
@@ -25,6 +26,7 @@ export class FetchedAuditLog {
   readonly #log: string;
   #parts: Uint8Array[] = [];
   #bytes = 0;
+  #flushedEnd = 0;
   #atMs = 0;
 
   constructor(folders: readonly string[], log: string) {
@@ -64,10 +66,10 @@ export class FetchedAuditLog {
     for (const folder of this.#folders) {
       const file = auditFileOf(folder, this.#log, first.order);
       makeWithParents(folder);
-      publishFile(file, this.#parts);
+      publishFile(file, [headOfFile(this.#flushedEnd, first), ...this.#parts]);
       // Trimming goes by the time of a file's last line.
       utimesSync(file, this.#atMs / 1_000, this.#atMs / 1_000);
     }
-    [this.#parts, this.#bytes] = [[], 0];
+    [this.#parts, this.#bytes, this.#flushedEnd] = [[], 0, this.end];
   }
 }
