@@ -5,10 +5,11 @@ import { Random } from '../../../src/base/random.ts';
 import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
 import { SEARCH_MS } from '../../../src/world/homes/letters.ts';
 import { forgeHomes, PLAYERS, stir, totalsOf } from '../../support/home-books.ts';
-import type { LinkedHomes, Loose, WatchedLog } from '../../support/linked-homes.ts';
+import { LinkedHomes, type Loose, type WatchedLog } from '../../support/linked-homes.ts';
 import { DEALS_MAX } from '../../../src/world/homes/deals.ts';
 import { reasonOf } from '../../support/asked-group.ts';
 import { untilNight } from '../../support/nightly.ts';
+import { feature, holdings, t, table, world } from '../../../src/index.ts';
 
 const SEEDS = Number(process.env['LOSS_SEEDS'] ?? 6);
 const gift = { to: 2, gold: 3, items: [], stacks: [] };
@@ -231,6 +232,21 @@ test('the hub repeats none of its first item numbers after a loss', () => {
   accept(homes);
   homes.settle();
   assert.ok(homes.play(3, 'forge.make', {}).value > 1_000);
+});
+
+test("a timer that runs before the hub hears of its loss repeats no item's number", () => {
+  const oven = feature('linearizable', { holdings, loaves: table({ player: t.player.key, doneAt: t.time }) })
+    .commands({
+      bake: ({ loaves, player, now }) => void loaves.put({ player, doneAt: now + 500 }),
+      buy: ({ holdings: held, player }) => held.make(player, 'cake'),
+    })
+    .at('loaves.doneAt', ({ holdings: held }, { player }) => void held.make(player, 'loaf'));
+  const homes = new LinkedHomes(world({ oven }, { apiLevel: 3, stock: [], newPlayers: { gold: 1, items: [] } }));
+  homes.enter(3);
+  homes.play(3, 'oven.bake');
+  loses(homes.hub, () => assert.equal(homes.play(3, 'oven.buy').value, 1));
+  homes.pass(1_000);
+  assert.partialDeepStrictEqual(homes.hub.stateOf('holdings').rows.itemsOf(3), [{ id: 1_001, kind: 'loaf' }]);
 });
 
 test('a doubled item that a shard removes is named', () => {
