@@ -61,6 +61,7 @@ import { PLOTS } from '../world/maps/terrain.ts';
 import { ORDERS } from '../wire/economy/orders.ts';
 import type { OrdersState } from './region-goods/orders-state.ts';
 import { starterOf } from './effects/effect-rules.ts';
+import { lostNumbers } from '../world/lost-numbers.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -328,7 +329,7 @@ export class TablePlans {
     const { saved } = this.#plan;
     if (saved !== undefined) {
       const savedRows = ({ part, stored }: OwnTable): Following => ({
-        nextId: () => call.order,
+        nextId: () => call.order + (saved.tables[part]?.skipsLostNumbers ? lostNumbers(call.here) : 0),
         nowMs: () => call.nowMs,
         deleted(row) {
           const kept = saved.tables[part]?.archivedLast?.(row as never);

@@ -90,6 +90,8 @@ export interface SavedTable<Row = never, Tables = never> {
   archived?(row: Row, tables: Tables): Readonly<Record<string, number | string>>;
   /** Returns the values that the archive keeps for a deleted row. By default it keeps nothing. */
   archivedLast?(row: Row): Readonly<Record<string, number | string>>;
+  /** New rows leave out the numbers of lost ones. The feature needs the stock trait of this name. */
+  readonly skipsLostNumbers?: true;
   /** Returns further changes for a due row that gets a later time, because its rule needs a shard that is away. */
   delayed?(row: Row, now: number): object;
   /**

@@ -38,6 +38,8 @@ export type Limit =
   | 'line-places'
   | 'zone-erasures'
   | 'slot-repairs'
+  | 'doubled-items'
+  | 'lost-guilds'
   | 'staff-name'
   | 'item-kind'
   | 'compared-results'
@@ -71,7 +73,7 @@ export interface ReachedLimit {
 /** It holds one number for each limit and rule, however long nobody takes them. */
 const counts = new Map<Limit, Map<string, number>>();
 
-/** `at` must be a name from the world's code, never a player's text. */
+/** `at` must be a name from the world's code, or name goods that a loss has cost. It's never a player's text. */
 export function noteLimit(limit: Limit, at: string = ruleUnderWay()): void {
   const byRule = counts.get(limit) ?? new Map<string, number>();
   counts.set(limit, byRule.set(at, (byRule.get(at) ?? 0) + 1));

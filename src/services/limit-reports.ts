@@ -61,6 +61,10 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     'Over 100,000 players left the log-in line of a gateway, so the earliest lose their places. Add gateways',
   'zone-erasures':
     'A zone or shard remembers 100,000 erased players, and now forgets the oldest. Finish moves that `bluemarble status` lists',
+  'doubled-items':
+    'After an accepted loss, two items had this number, so this one was removed. See `bluemarble audit item`, and replace it if they differ',
+  'lost-guilds':
+    'An accepted loss took a guild while this gold was on its way. See `bluemarble audit player`, and correct their gold',
   'slot-repairs': 'A shard names 10,000 repaired players, and now forgets the oldest. Save `bluemarble status --json`',
   'staff-name': 'The by= of a call was cut to 64 characters, also in the audit log. Send a shorter name',
   'item-kind':
@@ -101,6 +105,8 @@ const TROUBLING: ReadonlySet<Limit> = new Set([
   'cases',
   'evidence',
   'staff-looks',
+  'doubled-items',
+  'lost-guilds',
   'failed-tiles',
   'open-effects',
   'effect-tries',

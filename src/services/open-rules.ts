@@ -99,7 +99,7 @@ function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, 
 function engineGoals(
   setting: NodeSetting,
   log: number,
-): Pick<FeatureRegistry, 'mayRevise' | 'nearbyHomes' | 'acceptedLoss'> {
+): Pick<FeatureRegistry, 'mayRevise' | 'nearbyHomes' | 'acceptedLoss' | 'rewind'> {
   let known: Topology | undefined;
   let nearby: readonly number[] | undefined;
   const nearbyHomes = (): typeof nearby => {
@@ -113,8 +113,12 @@ function engineGoals(
     const { topology } = setting;
     return topology.rewind?.cause === 'loss' ? { atMs: topology.rewind.atMs, shards: openHomes(topology) } : undefined;
   };
+  const rewind = () => {
+    const last = setting.topology.rewind;
+    return last && { atMs: last.atMs, isLoss: last.cause === 'loss' };
+  };
   // No older node can read a topology with homes.
-  return { nearbyHomes, acceptedLoss, mayRevise: () => isWorldRevised(setting) || nearbyHomes() !== undefined };
+  return { nearbyHomes, acceptedLoss, rewind, mayRevise: () => isWorldRevised(setting) || nearbyHomes() !== undefined };
 }
 
 /** A gateway that starts now lacks the removed feature's calls, so players may be unable to take their goods out. */

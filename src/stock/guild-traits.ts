@@ -28,6 +28,7 @@ export const guildTraits: StockTraits = {
     advice: 'Run `bluemarble close guilds.deposit --why closing`, and have the guilds withdraw their gold',
     needsOwners: true,
   }),
+  skipsLostNumbers: true,
   personal,
   giving: ['guilds.deposit'],
   staffRights: [{ role: 'support', does: 'read totals', calls: 'guilds.audit' }],

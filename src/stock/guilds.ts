@@ -34,6 +34,8 @@ import { type AnsweredGold, collectGold, goldCollected, goldPaid, payGold } from
 import { guildTraits } from './guild-traits.ts';
 import { isActive, isGone } from '../world/player-status.ts';
 import { hasForfeited, heirOf } from './guild-heirs.ts';
+import { isRevised } from '../world/revision.ts';
+import { noteLimit } from '../base/reached-limits.ts';
 
 const name = t.text(NAME_BYTES_MAX);
 /** `name` is `null` if the player has none. */
@@ -277,6 +279,8 @@ const calls = guildsDefinition
         told: ['name', 'leader', 'treasury'],
         ordered: [],
         manyOf: ['name'],
+        // Other logs may still grant access to a lost guild's number.
+        skipsLostNumbers: true,
         columns: { treasury: booked },
         archived: ({ name, leader, treasury: { gold } }) => ({ name, leader, gold }),
       },
@@ -475,17 +479,21 @@ function uninvite(state: Guilds, guild: number, player: number): Rejection<'not-
 
 /** Records that gold in transit has arrived or come back. */
 function settle(
-  { guilds, tell }: Pick<Guilds, 'guilds' | 'tell'>,
+  { guilds, tell, here }: Pick<Guilds, 'guilds' | 'tell' | 'here'>,
   answer: AnsweredGold,
   way: 'arriving' | 'leaving',
 ): void {
   const { guild, player, gold, reason } = answer;
   const found = guilds.get(guild);
+  // An accepted loss may have taken the guild, or only its request.
+  if (found === undefined && isRevised(here)) return noteLimit('lost-guilds', `player ${player} with ${gold} gold`);
   invariant(found !== undefined, 'a guild that waits for gold stays');
   const { treasury } = found;
+  const reserved = isRevised(here) ? Math.min(gold, treasury[way]) : gold;
+  const free = treasury.gold - (way === 'leaving' ? gold - reserved : 0);
   const isOurs = (reason === '') === (way === 'arriving');
   guilds.update(guild, {
-    treasury: { ...treasury, [way]: treasury[way] - gold, gold: treasury.gold + (isOurs ? gold : 0) },
+    treasury: { ...treasury, [way]: treasury[way] - reserved, gold: Math.max(0, free + (isOurs ? gold : 0)) },
   });
   tell(player, way === 'arriving' ? 'collected' : 'paid', answer);
 }

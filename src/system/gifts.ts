@@ -38,6 +38,8 @@ import {
   type WithoutCatalogue,
 } from './carried-goods.ts';
 import { mintGoods, sortByCatalogue } from './new-goods.ts';
+import { WrittenRows } from '../authoring/rows.ts';
+import { lostNumbers } from '../world/lost-numbers.ts';
 
 const DAY_MS = 86_400_000;
 /** An unopened gift is deleted after this time, so a second person has this long to confirm it. */
@@ -101,10 +103,11 @@ function callsOf(goods: CarriedGoods) {
           returns: { ...number, players: t.int, isOpen: t.flag },
           refuses: ['too-many-gifts'],
         },
-        ({ gifts, receivers, now }, { list, parts }) => {
+        ({ gifts, receivers, now, here }, { list, parts }) => {
           const [known] = gifts.by('list', list);
           if (known?.isOpen === true) return known;
           if (known === undefined && gifts.count >= GIFTS_MAX) return reject('too-many-gifts');
+          WrittenRows.skipIds(gifts, lostNumbers(here));
           const { gift, players: before } =
             known ??
             gifts.insert({

@@ -123,7 +123,9 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
       const { player, gold } = request;
       bookedAs(context, 'guilds.withdraw', request);
       const holder = ledger.holder(player);
-      const reason = holder === undefined ? 'not-open' : (ledger.roomRefusal(holder, { gold, items: 0 }) ?? '');
+      const refusal = holder === undefined ? 'not-open' : ledger.roomRefusal(holder, { gold, items: 0 });
+      // An accepted loss may have taken the deposit out of the vault.
+      const reason = refusal ?? (isRevised(context.here) && ledger.vault().balance < gold ? 'not-enough-gold' : '');
       if (holder !== undefined && reason === '') ledger.move(ledger.vault(), holder.gold, gold);
       answer(context, goldPaid, { ...request, reason });
     }),

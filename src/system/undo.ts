@@ -28,6 +28,8 @@ import { verdicts } from './taint/verdicts.ts';
 import type { Holder, Stake } from '../world/ledger/ledger.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
 import type { WideTravel } from '../world/shards/transfers.ts';
+import { WrittenRows } from '../authoring/rows.ts';
+import { lostNumbers } from '../world/lost-numbers.ts';
 
 export const PLANS_MAX = 100;
 /** All plans together hold this many losses. One staff call for each takes some minutes in total. */
@@ -122,7 +124,7 @@ const calls = desk
   .commandsBy('operator', {
     open: call(
       { takes: { cause: plan.cause, planned: plan.planned }, returns: { plan: t.int }, refuses: ['too-many-plans'] },
-      ({ plans, losses, now }, { cause, planned }) => {
+      ({ plans, losses, now, here }, { cause, planned }) => {
         const draft = plans.all().find(({ isApproved, forgottenAtMs }) => !isApproved && forgottenAtMs > now);
         const isFull = plans.count >= PLANS_MAX;
         if (isFull && draft === undefined) return reject('too-many-plans');
@@ -132,6 +134,7 @@ const calls = desk
           plans.update(draft.plan, { forgottenAtMs: now });
         }
         const counts = { revision: 0, players: 0, left: 0, unjudged: 0 };
+        WrittenRows.skipIds(plans, lostNumbers(here));
         return plans.insert({
           cause,
           planned,

@@ -110,6 +110,8 @@ export class EntryWork {
   #isAgain = false;
   /** It's true while a scope repeats a step from before the log's revision. */
   repeatsUnrevised = false;
+  /** It's set while a scope repeats a step, which must get the same numbers again. */
+  repeatedRewindMs: number | undefined;
   /** Where the watched command has sent events whose handlers might take a held player's goods. */
   #emittedTo: number[] | undefined;
   readonly #notify: Tell = (player, push, value) => this.#say({ player, push, value });
@@ -242,6 +244,7 @@ export class EntryWork {
     scope.goBack(this.#o.rules, (before) => {
       this.moves.undo(0);
       this.repeatsUnrevised = before.reduced === undefined;
+      this.repeatedRewindMs = before.rewoundMs;
       this.#attempt(scope, before);
       // Shards look at all moves of an entry, and would take these for moves of the next one.
       scope.dropReports();
@@ -251,6 +254,7 @@ export class EntryWork {
     this.moves.undo(0);
     this.#isAgain = false;
     this.repeatsUnrevised = false;
+    this.repeatedRewindMs = undefined;
     undoEffects();
   }
 

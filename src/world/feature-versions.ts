@@ -107,6 +107,8 @@ export interface FeatureRegistry {
   nearbyHomes?(): readonly number[] | undefined;
   /** Returns the world's last accepted loss, unless a restore has followed it. */
   acceptedLoss?(): AcceptedLoss | undefined;
+  /** Returns the world's last restore or accepted loss. */
+  rewind?(): KnownRewind | undefined;
   /** `changed` is to be called when the world wants others while the log runs. */
   watch?(changed: () => void): void;
   /** Whether every node knows the wanted rules by now, so that a leader may change them; always when not said. */
@@ -234,4 +236,10 @@ export function describedVersion(description: string): number {
 /** Such versions have no order: none is newer than another. */
 export function isDescribed(version: number): boolean {
   return version >= DESCRIBED_MIN;
+}
+
+/** A restore or an accepted loss, as a log records it. */
+export interface KnownRewind {
+  readonly atMs: number;
+  readonly isLoss: boolean;
 }

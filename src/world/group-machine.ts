@@ -35,12 +35,13 @@ import { RELEASE_GOODS } from '../wire/economy/held-goods.ts';
 import { LATE_PUSH } from '../wire/economy/journeys.ts';
 import { editRows } from '../wire/personal.ts';
 import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
-import { encodeWith, isTextOfJson } from '../wire/schema.ts';
+import { encodeWith, isTextOfJson, nothing } from '../wire/schema.ts';
 import {
   areSameVersions,
   changeRules,
   type FeatureRegistry,
   type FeatureVersions,
+  type KnownRewind,
   isAskedAlike,
   isRuledAlike,
   isSameRule,
@@ -93,6 +94,7 @@ import { noteAllFacts, savedWhole, takeFacts } from './hand-written-bytes.ts';
 import { ARRIVED } from '../wire/space/moves.ts';
 import { lendMoves } from './space/entry-moves.ts';
 import type { LastMoves } from './space/last-moves.ts';
+import { givesNumbers, lostItemsIn, rewindCommand, rewindIn, REWOUND, withRewind } from './lost-numbers.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -217,6 +219,7 @@ class FeatureMachine implements StateMachine {
   #sanctions: RunningFeature | undefined;
   /** Of the last entry. */
   #timeMs = 0;
+  #rewoundMs = 0;
   /** `undefined` while the rules in force are those that the world wants. */
   #wanted: FeatureVersions | undefined;
   /** Whether this log has refused the wanted rules. */
@@ -241,9 +244,8 @@ class FeatureMachine implements StateMachine {
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
     this.#revision = this.#foundingRevision;
     const lent = { ...lendSanctions(() => this.#work.sanctions()), ...lendMoves(() => this.#work.moves) };
-    const revised = withRevision({ ...here, homeOf, ...lent }, () =>
-      this.#work.repeatsUnrevised ? 0 : this.#revision,
-    );
+    const rewound = withRewind({ ...here, homeOf, ...lent }, () => this.#work.repeatedRewindMs ?? this.#rewoundMs);
+    const revised = withRevision(rewound, () => (this.#work.repeatsUnrevised ? 0 : this.#revision));
     const decided = withRunningFeatures(
       withHomeHooks(withGuard(revised, this.#zones), this.#homes),
       () => this.#parts.all,
@@ -333,10 +335,24 @@ class FeatureMachine implements StateMachine {
     return this.#wanted !== undefined && !this.#isRefused && this.#homes.isEmptyHome;
   }
 
-  /** A shard takes no other command before this one, because it may have lost entries. */
+  /** The log takes no other command before this one, because it may have lost entries. */
   get #lossOpening(): Uint8Array | undefined {
+    const rewind = this.#rules.rewind?.();
+    if (this.#isNews(rewind) && givesNumbers(this.#parts.all, this.#here)) return rewindCommand(rewind);
     const { hooks } = this.#homes;
     return hooks && lossOpening(hooks.shard.state, this.#rules.acceptedLoss?.());
+  }
+
+  #isNews(rewind: KnownRewind | undefined): rewind is KnownRewind {
+    return rewind !== undefined && rewind.atMs > this.#rewoundMs && this.#revision > 0;
+  }
+
+  /** Records a rewind, and returns the entry's further work. */
+  #takeRewind(command: CommandEnvelope | undefined): ReturnType<typeof lostItemsIn> {
+    const rewind = command?.call === REWOUND ? rewindIn(command) : undefined;
+    if (!this.#isNews(rewind)) return undefined;
+    this.#rewoundMs = rewind.atMs;
+    return rewind.isLoss && this.#homes.hooks === undefined ? lostItemsIn(this.#parts.all) : undefined;
   }
 
   #waitsForSwitch(request: Uint8Array): boolean {
@@ -442,7 +458,7 @@ class FeatureMachine implements StateMachine {
     if (recovery !== undefined) this.#revise(REVISION, index);
     const wanted = command && editsIn(command);
     const gathering = wanted && this.#homes.hooks && inPlaceOfEdits(this.#homes.hooks.shard, wanted);
-    const special = release ?? recovery ?? gathering;
+    const special = release ?? recovery ?? gathering ?? this.#takeRewind(command);
     const asked = special ?? (command && (this.#parts.command(command.call) ?? this.#homes.relayFor(command.player)));
     const elsewhere = wanted && this.#zones.hooks?.refusalOf(wanted, index);
     const edits = (elsewhere ?? gathering) === undefined ? wanted : undefined;
@@ -455,6 +471,7 @@ class FeatureMachine implements StateMachine {
       isFaulty: command !== undefined && this.#faults.isTooOften(command, timeMs),
       idle: this.#skipped?.idleAt(index, timeMs, this.#faults) ?? this.#faults.idle,
       reduced: this.#revision > 0 ? this.#faults.reducedRules(timeMs) : undefined,
+      rewoundMs: this.#rewoundMs,
       secret: this.#secret?.bytes,
       lost: NO_EVENTS,
       unfinished: undefined,
@@ -513,7 +530,13 @@ class FeatureMachine implements StateMachine {
 
   #savedHead(): Uint8Array | undefined {
     const moves = [...this.moves.all.values()];
-    return savedHead({ revision: this.#raisedRevision, secret: this.#secret, faults: this.#faults, moves });
+    return savedHead({
+      revision: this.#raisedRevision,
+      rewoundMs: this.#rewoundMs,
+      secret: this.#secret,
+      faults: this.#faults,
+      moves,
+    });
   }
 
   restore(snapshot: Uint8Array): void {
@@ -521,12 +544,13 @@ class FeatureMachine implements StateMachine {
   }
 
   *restoreInSlices(snapshot: Uint8Array): Loading<undefined> {
-    const { revision, secret, faults, moves, bytes } = headOf(snapshot);
+    const { revision, rewoundMs, secret, faults, moves, bytes } = headOf(snapshot);
     const places = new Map<RunningFeature, readonly [number, number]>();
     const parts = yield* RunningFeatures.load(bytes, this.#rules, this.#here.number, (part, ...place) => {
       places.set(part, place);
     });
     this.#setRevision(revision);
+    this.#rewoundMs = rewoundMs;
     this.#secret = secret;
     this.#faults = faults;
     this.moves.replace(moves);
@@ -564,6 +588,7 @@ class FeatureMachine implements StateMachine {
     if (command === undefined) return refusal('unreadable-command', order);
     if (command.call === NEW_SECRET) return this.#takeSecret(command, { order, atMs });
     if (command.call === ARRIVED.name && this.#revision > 0) return this.#takeArrivals(command, order);
+    if (command.call === REWOUND && this.#rewoundMs > 0) return valueReply(nothing, done(null), order);
     const isChange = command.call === RULES_CHANGE || command.call === RULES_JOIN;
     return isChange ? this.#change(command, order) : refusal('unknown-call', order);
   }

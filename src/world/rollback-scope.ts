@@ -42,6 +42,8 @@ export interface Step {
   idle: ReadonlySet<string>;
   /** The rules with a reduced budget of steps. It's `undefined` before the log is revised, when no rule has a limit. */
   readonly reduced: ReadonlySet<string> | undefined;
+  /** The time of the last rewind that the log knew at that entry. */
+  readonly rewoundMs?: number;
   /** Of the log at that entry: out of it the entry draws its chance. */
   readonly secret: Uint8Array | undefined;
   /** Events of the command that are taken to no effect, counted from 1. */

@@ -1,4 +1,4 @@
-// Saves and reads the start of a log's snapshot: its revision, its secret, and its recent faults and moves.
+// Saves and reads the start of a log's snapshot: its revision, last rewind and secret, and its recent faults and moves.
 //
 // `group-machine.ts` calls it. A section that the log doesn't use takes no bytes.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
@@ -7,7 +7,8 @@ import { loadSecret, type LogSecret, saveSecret } from './chance.ts';
 import { loadRevision, saveRevision } from './revision.ts';
 import { type KeptMove, savedMoves } from '../wire/space/moves.ts';
 
-/** These marks stand before the formats of features. The secret comes first. */
+/** These marks stand before the formats of features, in this order. */
+const WITH_REWIND = 252;
 const WITH_SECRET = 254;
 const WITH_FAULTS = 255;
 const WITH_MOVES = 253;
@@ -15,15 +16,18 @@ const WITH_MOVES = 253;
 export interface LogHead {
   /** It's 0 until an entry raises it. */
   readonly revision: number;
+  /** It's 0 until an entry records a restore or a loss. */
+  readonly rewoundMs: number;
   readonly secret: LogSecret | undefined;
   readonly faults: Faults;
   readonly moves: readonly KeptMove[];
 }
 
 /** Returns `undefined` if there is nothing to save. */
-export function savedHead({ revision, secret, faults, moves }: LogHead): Uint8Array | undefined {
+export function savedHead({ revision, rewoundMs, secret, faults, moves }: LogHead): Uint8Array | undefined {
   const writer = new ByteWriter();
   if (revision > 0) saveRevision(writer, revision);
+  if (rewoundMs > 0) writer.u8(WITH_REWIND).varint(rewoundMs);
   if (secret !== undefined) saveSecret(writer.u8(WITH_SECRET), secret);
   if (!faults.isEmpty) faults.save(writer.u8(WITH_FAULTS));
   if (moves.length > 0) savedMoves.encode(writer.u8(WITH_MOVES), moves);
@@ -35,8 +39,16 @@ export function headOf(snapshot: Uint8Array): LogHead & { readonly bytes: Uint8A
   const reader = new ByteReader(snapshot);
   const has = (mark: number): boolean => snapshot[reader.offset] === mark && reader.u8() === mark;
   const revision = loadRevision(reader, snapshot);
+  const rewoundMs = has(WITH_REWIND) ? reader.varint() : 0;
   const secret = has(WITH_SECRET) ? loadSecret(reader) : undefined;
   const faults = has(WITH_FAULTS) ? Faults.load(reader) : new Faults();
   const moves = has(WITH_MOVES) ? savedMoves.decode(reader) : [];
-  return { revision, secret, faults, moves, bytes: reader.offset === 0 ? snapshot : reader.rawView(reader.remaining) };
+  return {
+    revision,
+    rewoundMs,
+    secret,
+    faults,
+    moves,
+    bytes: reader.offset === 0 ? snapshot : reader.rawView(reader.remaining),
+  };
 }

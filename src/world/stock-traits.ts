@@ -21,6 +21,8 @@ export interface StockTraits<State = unknown> {
   readonly giving?: readonly string[];
   /** The feature creates items of fixed kinds, and knows no stacks or slots. A world with a catalogue refuses it. */
   readonly refusesCatalogue?: true;
+  /** The feature calls `lostNumbers`, so its log must record each rewind. The economy's hub always does. */
+  readonly skipsLostNumbers?: true;
   /** It keeps stacks. Gateways then count a call's argument `stacks` against the daily limits of staff. */
   readonly keepsStacks?: true;
   /** Returns the players' gold and items that the feature holds, if any. Its log then refuses to remove it. */

@@ -292,8 +292,9 @@ async function undoAfterRestore(studio: Studio, world: Up): Promise<void> {
   const gold = async (): Promise<number> =>
     Number(/"gold":\s*(\d+)/.exec(await studio.run(['call', 'holdings.of', '{"player":1}', '--json', ...data]))?.[1]);
   const before = await gold();
-  await studio.run(['undo', 'farm.harvest', '--from', '1h ago', '--rightful', '40', ...data]);
-  const carryOut = ['undo', '1', '--do', '--why', 'paid too much', ...data];
+  const found = await studio.run(['undo', 'farm.harvest', '--from', '1h ago', '--rightful', '40', ...data]);
+  const plan = /bluemarble undo (\d+) --do/.exec(found)?.[1] ?? assert.fail(found);
+  const carryOut = ['undo', plan, '--do', '--why', 'paid too much', ...data];
   const asked = studio.start(carryOut);
   await studio.confirm(world, (await asked.out) + (await asked.err));
   const report = await studio.run(carryOut);

@@ -137,7 +137,7 @@ export const DRAFT = '.from-backup.partial';
 export const WHOLE = '.from-backup';
 const SUFFIX_DIGITS = 8;
 export const NUMBERS_REPEAT =
-  "New rows, such as guilds and gifts, may get lost ones' numbers. Don't act on older notes.";
+  "New items and rows of your own features may get lost ones' numbers. Don't act on older notes.";
 const UNNAMED =
   "If you have restored this backup before, this world can't tell those folders from its own. " +
   'Delete them, or start over with the same new `--again NAME` on every machine.';

@@ -41,6 +41,9 @@ const ONE_SIDED =
   'Regions log each request that has lost its reply as `request-unanswered`. ' +
   'Check a player with `bluemarble audit player NUMBER`';
 
+/** The economy can't tell a lost job from one that its player hasn't collected yet. */
+const OF_A_REGION = `A lost crafting job doesn't return its rare item, so your staff must replace that. ${ONE_SIDED}`;
+
 /** Returns the warning for a loss in these groups. */
 function lossWarning(topology: Topology, concerned: readonly StrandedGroup[]): string {
   const shards = shardsOf(topology).map(({ name }) => name);
@@ -49,7 +52,7 @@ function lossWarning(topology: Topology, concerned: readonly StrandedGroup[]): s
   if (!isShard) return warning;
   const sequel = wantsHomes(topology)
     ? "The world then holds their players' goods for your staff"
-    : "These shards haven't switched, so they can't name the players, and items may vanish";
+    : "These shards haven't switched, so they can't name the players. They report each doubled item that they remove";
   return `${warning}. Trades between shards may stay half done. ${sequel}: see docs/operate/runbook.md`;
 }
 
@@ -95,7 +98,7 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
   };
   ask();
   if (await pauseUntil(world.clock, PROMOTE_MS_MAX, isPrimary)) {
-    const loss = acceptLoss ? `; ${lossOf(placed, node)}${nextSteps(view, placed)}. ${ONE_SIDED}` : '';
+    const loss = acceptLoss ? `; ${lossOf(placed, node)}${nextSteps(view, placed)}. ${OF_A_REGION}` : '';
     return { done: true, text: `${node} is primary of ${region}${loss}` };
   }
   const often = tries === 1 ? '' : ` in ${tries} tries`;
@@ -187,7 +190,7 @@ function copiesHindrance(view: WorldView, { region, node, acceptLoss }: Promotio
   if (acceptLoss) return undefined;
   const sentence =
     `Refused: only ${run}, and ${copiesNeeded} are needed. Start another copy. ` +
-    `If the others are gone for good, repeat this with --accept-loss. Then ${lossOf(placed, node)}. ${ONE_SIDED}.`;
+    `If the others are gone for good, repeat this with --accept-loss. Then ${lossOf(placed, node)}. ${OF_A_REGION}.`;
   // A copy that answers may be filled or trusted again in a moment.
   return { sentence, mayPass: copies.length - silent.length >= copiesNeeded };
 }

@@ -108,6 +108,7 @@ export type RulesListener = Pick<
   FeatureRegistry,
   | 'nearbyHomes'
   | 'acceptedLoss'
+  | 'rewind'
   | 'mayChange'
   | 'mayRevise'
   | 'revised'

@@ -12,7 +12,7 @@
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { itemId, type PlayerId, playerId } from '../../base/id.ts';
-import { textWithin } from '../../base/reached-limits.ts';
+import { noteLimit, textWithin } from '../../base/reached-limits.ts';
 import { atOnce, loadedInSlices, type Loading, savedInSlices, savedTogether, type Slices } from '../../base/slices.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { type Audit, GOLD_MAX, HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
@@ -278,6 +278,12 @@ export class Ledger {
     return id;
   }
 
+  /** Leaves out item numbers. They count as minted and consumed, so the books balance. */
+  skipItems(count: number): void {
+    const { itemsMinted, itemsConsumed } = this.#totals.get();
+    this.#totals.update({ itemsMinted: itemsMinted + count, itemsConsumed: itemsConsumed + count });
+  }
+
   /** Makes an item in place of one that is in work. */
   makeOf(consumed: number, kind: string, owner: Holder): HeldItem {
     this.guard?.needsHub(IN_WORK);
@@ -322,7 +328,9 @@ export class Ledger {
       const { itemsMinted, itemsConsumed } = this.#totals.get();
       // Every ID up to the highest ever seen here counts as minted. Absent IDs count as consumed.
       const missing = Math.max(0, id - itemsMinted) - 1;
-      // No shard sends an item that is here already. One that did would move it.
+      // Only a loss lets an item arrive that is here already.
+      const double = this.#items.get(id);
+      if (double !== undefined) noteDouble(double, double.owner);
       this.#items.delete(id);
       // With homes, only `undo` calls this. An item of another shard's span must not change this log's next number.
       if (this.guard !== undefined) this.slots.add('arrived', 1);
@@ -673,4 +681,9 @@ function* chained<Row>(first: Iterable<Row>, second: Iterable<Row>): Generator<R
 
 function sumOf({ gold, goldLocked }: BalanceRow): number {
   return gold + goldLocked;
+}
+
+/** Reports that a player has lost an item, because another one has its number. */
+export function noteDouble({ id, kind }: { readonly id: number; readonly kind: string }, owner: number): void {
+  noteLimit('doubled-items', `item ${id} (${JSON.stringify(kind)}) of player ${owner}`);
 }

@@ -11,7 +11,7 @@ import type { CarriedCommand } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith, integer, list, object, text } from '../../wire/schema.ts';
 import type { StackTraffic } from '../../wire/economy/shard-calls.ts';
 import { wideFormOf } from '../../wire/events/wide-events.ts';
-import type { EntryContext, Travel } from '../feature.ts';
+import type { EntryContext, Surroundings, Travel } from '../feature.ts';
 import type { ItemLedger } from '../ledger/item-ledger.ts';
 import type { Holder, Ledger } from '../ledger/ledger.ts';
 import type { PlacesElsewhere, Purse, PurseItem, Stake } from '../ledger/stake.ts';
@@ -256,9 +256,9 @@ export class ItemShards extends Shards {
     }
   }
 
-  override admit(holder: Holder, purse: Purse): void {
+  override admit(holder: Holder, purse: Purse, here: Surroundings): void {
     const items = purse.items.map((item) => this.lent.settle(holder.player, item));
-    super.admit(holder, { ...purse, items });
+    super.admit(holder, { ...purse, items }, here);
   }
 
   override livesIn(player: number, log: number): void {

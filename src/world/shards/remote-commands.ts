@@ -228,7 +228,7 @@ export function spoilRemoteCommand(state: Shards, remote: RemoteCommand, context
 
 function welcome(state: Shards, remote: RemoteCommand, here: Surroundings): void {
   const { player, home } = remote;
-  state.admit(state.guestOf(player), remote);
+  state.admit(state.guestOf(player), remote, here);
   // A partner who has moved may live where the command comes from.
   if (home === here.number) return;
   state.livesIn(player, home);

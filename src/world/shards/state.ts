@@ -24,7 +24,15 @@ import {
 } from '../../wire/schema.ts';
 import { type Piece, PIECE_BYTES_MAX, wideFormOf, widePiece } from '../../wire/events/wide-events.ts';
 import type { EntryContext, Surroundings, Travel } from '../feature.ts';
-import { type Holder, type Ledger, type Needed, type OtherShards, type Purse, wireKind } from '../ledger/ledger.ts';
+import {
+  type Holder,
+  type Ledger,
+  type Needed,
+  noteDouble,
+  type OtherShards,
+  type Purse,
+  wireKind,
+} from '../ledger/ledger.ts';
 import type { Stake } from '../ledger/stake.ts';
 import { nestedContextOf } from '../nested-context.ts';
 import { argsOf } from '../replies.ts';
@@ -496,8 +504,12 @@ export class Shards implements OtherShards {
     };
   }
 
-  admit(holder: Holder, goods: Purse): void {
-    this.ledger.admit(holder, goods);
+  /** If a loss has doubled an item, the one that is here stays, because an offer may have locked it. */
+  admit(holder: Holder, goods: Purse, here: Surroundings): void {
+    const doubles = goods.items.filter(({ id }) => this.ledger.isHere(id) && isRevised(here));
+    if (doubles.length === 0) return this.ledger.admit(holder, goods);
+    for (const item of doubles) noteDouble(item, holder.player);
+    this.ledger.admit(holder, { ...goods, items: goods.items.filter((item) => !doubles.includes(item)) });
   }
 
   /** Returns the fields by which an event numbers goods that leave for their player's home. */

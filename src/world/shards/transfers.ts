@@ -144,12 +144,12 @@ export function takeReturned(state: Shards, coming: Returned, context: EventCont
   const onward = state.homeOf(player);
   if (onward !== undefined && !isMoving) {
     // It has missed the player, and is back where it began: `returnAll` sends it on, with today's news of what is locked here.
-    if (log === context.here.number) return state.admit(state.guestOf(player), coming);
+    if (log === context.here.number) return state.admit(state.guestOf(player), coming, context.here);
     return send(state, onward, coming, context);
   }
   if (isMoving && isMore) state.livesIn(player, context.origin);
   else tables.homes.delete(player);
-  state.admit(ledger.holder(player) ?? ledger.open(playerId(player)), coming);
+  state.admit(ledger.holder(player) ?? ledger.open(playerId(player)), coming, context.here);
   // Only a log's own word is taken, since these come in order.
   if (log === context.origin) state.stand(player, log, { gold, items, stacks, isAnew });
   else if (log !== context.here.number) nestedContextOf(context).emitSurely(newsWanted, { player }, log);
@@ -161,7 +161,7 @@ function takeOvertaken(state: Shards, coming: Returned, context: EventContext): 
   state.takenLate();
   if (isMoving && !isMore) state.tables.homes.delete(player);
   // If the player lives elsewhere by now, `returnAll` sends the goods on.
-  state.admit(state.guestOf(player), coming);
+  state.admit(state.guestOf(player), coming, context.here);
   if (log !== context.here.number && state.isResident(player))
     nestedContextOf(context).emitSurely(newsWanted, { player }, log);
 }
@@ -265,7 +265,7 @@ export function sendGoods(state: Shards, request: GoodsRequest, context: EntryCo
 export function takeGoodsBrought(state: Shards, brought: Brought, context: EventContext): void {
   const { player, locked } = brought;
   state.taken(context.origin, brought);
-  state.admit(state.guestOf(player), brought);
+  state.admit(state.guestOf(player), brought, context.here);
   state.borrow(player, brought, { home: context.origin, visit: 'fetch' });
   const guest = state.guestFrom(player, brought, { home: context.origin, here: context.here.number });
   state.during({ ...guest, locked }, () => takeAgain(state, brought, context));

@@ -1,0 +1,77 @@
+// Lets a log leave out the numbers that its lost entries may have given out.
+//
+// After a restore or an accepted loss, other logs, waiting staff calls and people's notes still have those numbers. So
+// the leader appends the rewind's time before any other command, and `group-machine.ts` keeps it in the snapshot's head.
+// Invariant: that time never falls, so a repeated or outdated entry changes nothing.
+import { done, InvalidInputError } from '../base/errors.ts';
+import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
+import { SHARDS } from '../wire/economy/journeys.ts';
+import { boolean, encodeWith, integer, nothing, object } from '../wire/schema.ts';
+import { type Command, command, type Surroundings } from './feature.ts';
+import { argsOf, mayCommand } from './replies.ts';
+import type { LocatedCall } from './rollback-scope.ts';
+import type { RunningFeature } from './running-features.ts';
+import { Shards } from './shards/state.ts';
+import type { KnownRewind } from './feature-versions.ts';
+import { Ledger } from './ledger/ledger.ts';
+import { traitsOf } from './stock-mark.ts';
+
+export const REWOUND = '$rewound';
+/** Time counts from 1 January 2026. At four numbers a second, they fit 31 bits until 2042. */
+const FIRST_MS = 1_767_225_600_000;
+const MS_A_NUMBER = 250;
+/** A surviving member lacks fewer items than this. It also covers a clock that stands before 2026. */
+const MARGIN = 1_000_000;
+
+const shape = {
+  args: object({ atMs: integer(0, Number.MAX_SAFE_INTEGER), isLoss: boolean() }),
+  value: nothing,
+  refusals: [],
+};
+
+/** A symbol keeps the time out of the type that studios see. */
+const REWOUND_MS: unique symbol = Symbol('rewound');
+
+interface WithRewind {
+  readonly [REWOUND_MS]?: () => number;
+}
+
+/** Attaches the time of a log's last rewind to the surroundings that its rules get. */
+export function withRewind(here: Surroundings, rewoundMs: () => number): Surroundings & WithRewind {
+  return { ...here, [REWOUND_MS]: rewoundMs };
+}
+
+/** Returns how many numbers a feature must leave out. It's 0 in a world that has never gone back. */
+export function lostNumbers(here: (Surroundings & WithRewind) | undefined): number {
+  const atMs = here?.[REWOUND_MS]?.() ?? 0;
+  return atMs === 0 ? 0 : MARGIN + Math.floor(Math.max(0, atMs - FIRST_MS) / MS_A_NUMBER);
+}
+
+/** Returns whether a log needs to record rewinds. */
+export function givesNumbers(parts: readonly RunningFeature[], { shard = 0 }: Surroundings): boolean {
+  return (
+    shard === 0 && parts.some(({ feature, state }) => state instanceof Ledger || traitsOf(feature).skipsLostNumbers)
+  );
+}
+
+/** Returns the command that records a rewind. */
+export function rewindCommand(rewind: KnownRewind): Uint8Array {
+  return encodeCommand({ ...OF_A_SERVICE, call: REWOUND, args: encodeWith(shape.args, rewind) });
+}
+
+/** Returns the rewind in such a command, unless the command is invalid. */
+export function rewindIn(envelope: CommandEnvelope): KnownRewind | undefined {
+  const rewind = argsOf(shape.args, envelope.args);
+  return rewind instanceof InvalidInputError || !mayCommand('service', envelope) ? undefined : rewind;
+}
+
+const call = command('service', shape, ({ ledger }: Shards) => {
+  ledger.skipItems(MARGIN);
+  return done(null);
+}) as Command;
+
+/** Returns the work of a hub without homes, whose lost items may live on in other shards. */
+export function lostItemsIn(parts: readonly RunningFeature[]): LocatedCall<Command> | undefined {
+  const part = parts.find(({ feature }) => feature.name === SHARDS);
+  return part?.state instanceof Shards && part.state.tables.homes.size > 0 ? { part, call } : undefined;
+}
