@@ -8,6 +8,7 @@ import { untilNight } from '../support/nightly.ts';
 import { runCommand } from '../support/program.ts';
 import { GAME, openGame, picture, press, sees } from '../support/quest-page.ts';
 import { allUp, end, order, until, type Up, upSmall } from '../support/real-world.ts';
+import { waitUntil } from '../support/wait-until.ts';
 
 /** The hero, their name and a neighbour on each side stand in this part of the window. */
 const HERO = { left: 540, right: 740, top: 290, bottom: 420 };
@@ -42,9 +43,9 @@ test('a newcomer plays quest', { skip: untilNight || withoutBrowser }, async (t)
   const printed = (await runCommand(['dashboard', '--game', '--data', world.folder])).out.trim();
   const [address = '', key = ''] = printed.split('#');
   const { page } = await openGame(t, address);
-  const firstBlow = Promise.withResolvers<void>();
+  let hasStruck = false;
   page.on('websocket', (socket) =>
-    socket.on('framesent', ({ payload }) => payload.includes('field.attack') && firstBlow.resolve()),
+    socket.on('framesent', ({ payload }) => (hasStruck ||= payload.includes('field.attack'))),
   );
 
   await t.test('a slow log-in retries by itself', () => logInSlowly(page, world));
@@ -59,7 +60,7 @@ test('a newcomer plays quest', { skip: untilNight || withoutBrowser }, async (t)
     for (const step of ['Equip it', 'Go shopping', 'Buy Tunic', 'Equip it', 'Go hunting']) await press(page, step);
     await sees(page, 'area', 'The Meadow');
     await press(page, 'Attack');
-    await firstBlow.promise;
+    await waitUntil('the hero strikes', () => hasStruck);
     await page.locator('#kill').dispatchEvent('click');
     await sees(page, 'kill-status', /^You killed \w+, and \w+ took over/);
     await picture(page, 'killed');

@@ -110,9 +110,10 @@ test('up --bots runs a program in the world, and outlives its failure', { skip: 
      throw new Error('the robot was player ' + me.session.player);`,
   );
   const { world } = await upSmall(t, '--bots', file, '--json');
-  await waitUntil('the bots have failed', () =>
-    /the robot was player \d/.test(textOf(join(world.folder, 'bots.stderr'))),
-  );
+  let said = '';
+  world.process.stderr.on('data', (more) => (said += more));
+  await waitUntil('the bots have failed', () => said.includes('the bots failed'));
+  assert.match(textOf(join(world.folder, 'bots.stderr')), /the robot was player \d/);
   await until(world, allUp);
   await end(world, 'SIGINT');
   assert.match(await world.err, /the bots failed with exit code \d+\. The world continues without them/);

@@ -55,7 +55,7 @@ function hintFor(game: Game, orders: Orders): Hint {
       self,
     ) ??
     all[0];
-  const fight = (text: string): Hint => ({ text, label: 'Attack', follow: () => foe && orders.fight(foe) });
+  const fight = (text: string): Hint => (foe ? { text, label: 'Attack', follow: () => orders.fight(foe) } : { text });
   if (land?.isDungeon) {
     if (!foe || !all.some(({ kind }) => kind === BOSS)) return goTo('portal', 'The Warden has fallen.', 'Go home');
     return fight(
