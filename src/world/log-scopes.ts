@@ -131,6 +131,7 @@ function stepOf(entry: Step, isAsked: boolean, edits: readonly RowEdit[]): Step 
     isFaulty: entry.isFaulty,
     idle: entry.idle,
     reduced: entry.reduced,
+    rewoundMs: entry.rewoundMs,
     secret: entry.secret,
     lost: entry.lost,
     unfinished: undefined,

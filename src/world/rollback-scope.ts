@@ -43,7 +43,7 @@ export interface Step {
   /** The rules with a reduced budget of steps. It's `undefined` before the log is revised, when no rule has a limit. */
   readonly reduced: ReadonlySet<string> | undefined;
   /** The time of the last rewind that the log knew at that entry. */
-  readonly rewoundMs?: number;
+  readonly rewoundMs: number | undefined;
   /** Of the log at that entry: out of it the entry draws its chance. */
   readonly secret: Uint8Array | undefined;
   /** Events of the command that are taken to no effect, counted from 1. */

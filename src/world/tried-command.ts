@@ -29,6 +29,7 @@ export function unhindered(tried: TriedCommand): Step {
     isFaulty: false,
     idle: NONE,
     reduced: NONE,
+    rewoundMs: undefined,
     secret: undefined,
     lost: NONE,
     unfinished: undefined,

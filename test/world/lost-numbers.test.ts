@@ -7,6 +7,8 @@ import { nodeId } from '../../src/base/id.ts';
 import { withLost } from '../../src/host/repair/promoting.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { type KnownRewind, onlyThese } from '../../src/world/feature-versions.ts';
+import { nothing } from '../../src/wire/schema.ts';
+import { command, type Feature } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { rewindCommand } from '../../src/world/lost-numbers.ts';
 import { REVISE } from '../../src/world/revision.ts';
@@ -66,6 +68,32 @@ for (const [names, make] of Object.entries(makers)) {
     assert.deepEqual([numbers[0], new Set(numbers).size, Math.max(...numbers) < 2 ** 31], [1, 3, true]);
   });
 }
+
+test('a gift keeps its number when an exception after a rewind makes the log repeat its entries', () => {
+  const fail = command('service', { args: nothing, value: nothing, refusals: [] }, () => assert.fail('broken'));
+  // This feature has no undo log, so its exception reloads the gifts too.
+  const faulty: Feature = {
+    name: 'faulty',
+    version: 1,
+    promise: 'linearizable',
+    needs: ['holdings'],
+    create: () => ({}),
+    *load() {
+      yield;
+      return {};
+    },
+    save: () => {},
+    advance: (_state) => {},
+    commands: { fail },
+    queries: {},
+  };
+  const log = new AskedGroup([...stock('holdings gifts'), faulty], surroundingsOf(topology, HUB));
+  const address = (): number => valueOf(log.serve('gifts.address', { list: 'all', parts: [] })).gift;
+  const before = address();
+  log.apply(rewindCommand(LOSS));
+  assert.equal(reasonOf(log.serve('faulty.fail', null)), 'faulty-call');
+  assert.equal(address(), before);
+});
 
 test('a log records a rewind only after its upgrade', () => {
   const log = logWith('holdings', () => LOSS, 0);
