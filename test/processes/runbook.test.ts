@@ -22,6 +22,8 @@ import { isWhole } from '../support/world-on-machines.ts';
 const skip = whyNoLoopbackMachines || untilNight;
 const NEW_HOST = '127.0.0.4';
 const NEW_MACHINE = 'up --data /var/lib/bluemarble --world world.ts --topology my.json --only global-2,eu';
+/** `invited-machines.test.ts` and `replay-live.test.ts` run these, because they need other worlds. */
+const TESTED_ELSEWHERE = ['invite NEW --replace LOST', 'replay'];
 
 /** Runs commands with `--data keys/operator`. */
 class Operator {
@@ -67,10 +69,12 @@ async function lose(machine: Computer): Promise<void> {
 async function lookAfterPlayers(operator: Operator, bob: Client): Promise<void> {
   const { runbook } = operator;
   assert.match(await operator.run(['who', 'bob']), new RegExp(`^player ${bob.player} `));
-  assert.match(await operator.run(['audit', 'player', 'bob']), /tips\.give/);
+  assert.match(await operator.run(runbook.words('audit player NUMBER', { NUMBER: `${bob.player}` })), /tips\.give/);
   await operator.run(['ban', 'cid', '--for', '1d', '--reason', 'insults']);
   await operator.run(['close', 'tips.give', '--why', 'pays too much']);
-  assert.match(await operator.run(['sanctions']), /closed +tips\.give/);
+  assert.match(await operator.run(runbook.words('sanctions')), /closed +tips\.give/);
+  await operator.run(['hold', 'bob', '--why', 'goods in doubt']);
+  await operator.run([...runbook.words('release'), 'bob', '--why', 'checked']);
   await operator.run(['open', 'tips.give', '--why', 'fixed']);
   await operator.run(['staff', 'add', 'mara', '--role', 'support']);
   assert.match(await operator.run(['staff']), /^mara +support/);
@@ -80,6 +84,7 @@ async function lookAfterPlayers(operator: Operator, bob: Client): Promise<void> 
   await operator.run(runbook.words('confirm'));
   // No saga is stuck here, because that takes 15 minutes.
   assert.match(await operator.run(runbook.words('sagas shop/74'), 1), /There is no saga shop\/74/);
+  assert.match(await operator.run(runbook.words('sagas effect:12'), 1), /There is no/);
   const skipUndo = runbook.words('sagas shop/74 --skip-undo "refunded by hand, ticket 12"');
   assert.match(await operator.run(skipUndo, 2), /There is no saga shop\/74/);
 }
@@ -97,7 +102,7 @@ async function publish(operator: Operator, ann: Client): Promise<void> {
   assert.equal(valueOf(await ann.ask('tips.mine', null)), 0);
   assert.match(await operator.run(['publish', 'next.ts']), /All logs are decided by the published file/);
   assert.equal(valueOf(await ann.ask('tips.mine', null)), -1);
-  assert.deepEqual(readdirSync(join(project, 'keys/operator')).toSorted(), ['certs', 'topology.json']);
+  assert.deepEqual(readdirSync(join(project, 'keys/operator')).toSorted(), ['.code', 'certs', 'topology.json']);
 }
 
 /** Returns the machine that takes the place of the second. */
@@ -172,5 +177,11 @@ test('every command of the runbook works on three machines with features of thei
   assert.match(refused.err, /several machines starts without its lost members.*bluemarble promote/);
   await until(first.up(...runbook.words('up').slice(1)), ({ nodes }) => nodes.length > 0);
   await first.stop();
-  assert.deepEqual(runbook.unused, []);
+  assert.deepEqual(runbook.unused, TESTED_ELSEWHERE);
+});
+
+test('the nightly test of the runbook names each of its commands', () => {
+  const source = readFileSync(import.meta.filename, 'utf8');
+  const missing = new RunbookCommands().unused.filter((command) => !source.includes(`'${command}'`));
+  assert.deepEqual(missing, []);
 });
