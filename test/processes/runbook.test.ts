@@ -73,7 +73,7 @@ async function lookAfterPlayers(operator: Operator, bob: Client): Promise<void> 
   await operator.run(['ban', 'cid', '--for', '1d', '--reason', 'insults']);
   await operator.run(['close', 'tips.give', '--why', 'pays too much']);
   assert.match(await operator.run(runbook.words('sanctions')), /closed +tips\.give/);
-  await operator.run(['hold', 'bob', '--why', 'goods in doubt']);
+  await operator.run(['hold', 'bob', '--for', '1d', '--reason', 'goods in doubt']);
   await operator.run([...runbook.words('release'), 'bob', '--why', 'checked']);
   await operator.run(['open', 'tips.give', '--why', 'fixed']);
   await operator.run(['staff', 'add', 'mara', '--role', 'support']);
