@@ -136,12 +136,15 @@ class Passage {
   /** Finishes the work that is due now, and goes to the next. Returns what creatures had to do with this stop. */
   async #toNextStop(lastMs: number): Promise<{ readonly isTurn: boolean; readonly mayMeet: boolean }> {
     const { cluster, erasures, space } = this.#world;
+    // These turns may come and go while a timer's work finishes.
+    const coming = turnsOf(this.#world).filter((dueMs) => dueMs > this.#nowMs);
     await this.#untilQuiet(lastMs);
     await erasures.finishNew();
     const beganMs = this.#nowMs;
     const untilMs = Math.min(lastMs, ...duesOf(this.#world).filter((dueMs) => dueMs > beganMs));
     const meetable = space.holdsTurns ? [] : spacesOf(cluster).flatMap((rules) => rules.meetable());
-    const stop = { isTurn: turnsOf(this.#world).some((dueMs) => dueMs <= untilMs), mayMeet: meetable.length > 0 };
+    const isTurn = coming.some((dueMs) => dueMs <= beganMs) || turnsOf(this.#world).some((dueMs) => dueMs <= untilMs);
+    const stop = { isTurn, mayMeet: meetable.length > 0 };
     if (untilMs <= beganMs) return stop;
     if (stop.mayMeet) {
       // A meeting has no time that is known beforehand. So the primary looks once after all rows have come to rest.

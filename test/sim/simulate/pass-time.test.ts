@@ -192,8 +192,11 @@ test('a span of ten minutes is never thinned out', () => {
   assert.deepEqual([isAfforded(600_000), isAfforded(601_000)], [true, false]);
 });
 
-test('a test can ask for every turn of a long span', { skip: untilNight }, async () => {
+test('turns are thinned out even if each one follows close behind a timer', { skip: untilNight }, async () => {
   assert.equal((await snakeAfter(200, '11 min', { exact: false })).isThinned, true);
+});
+
+test('a test can ask for every turn of a long span', { skip: untilNight }, async () => {
   const { turns, isThinned } = await snakeAfter(200, '11 min', { exact: true });
   assert.deepEqual([turns, isThinned], [3_300, false]);
 });
