@@ -57,6 +57,8 @@ export class Operator {
         return void (await command());
       } catch (cause) {
         if (!(cause instanceof ChangeError) || cause.reason !== 'refused' || tries === 30) throw cause;
+        // A region with zones takes no removed feature back.
+        if (cause.message.includes("can't become zoned")) await this.mergeAll();
       }
       await this.#life.game.wait(400);
     }
