@@ -317,7 +317,11 @@ function endOffers(state: Trade, { isGuest, max }: Guests, { tell, here }: Entry
 }
 
 function withdrawOffers({ ledger, offers }: Trade, { player, tell }: Withdrawal): readonly Lock[] {
-  return [...offers.by('from', ledger.touched(player))].map((made) => {
+  // A borrowed player's offers arrive in any order.
+  const open = offers
+    .by('from', ledger.touched(player))
+    .toSorted((a, b) => a.expiresAtMs - b.expiresAtMs || a.offer - b.offer);
+  return open.map((made) => {
     offers.delete(made.offer);
     for (const side of [player, ledger.touched(made.to)])
       tellSettled(tell, side, { offer: made.offer, result: 'withdrawn' });

@@ -79,6 +79,22 @@ for (const shards of [1, 3]) {
     assert.ok(homes.hub.replaysAlike());
   });
 
+  test(`death ends offers from the oldest to the newest, in ${shards} logs`, () => {
+    const { homes, play } = opened(shards);
+    homes.enter(4, homes.hub);
+    const offers = [1, 4, 1, 4].map((to) => {
+      homes.pass(1_000);
+      return play(2, 'trade.offer', { to, give: { ...NONE, gold: 1 }, want: NONE });
+    });
+    homes.pushes = [];
+    play(2, 'bank.die', { isAll: false });
+    const ended = new Set(homes.pushes.flatMap(({ value }: Loose) => value?.offer ?? []));
+    assert.deepEqual(
+      [...ended],
+      offers.map(({ offer }) => offer),
+    );
+  });
+
   test(`a bag's number is no player, in ${shards} logs`, () => {
     const { play, run, look, bag } = opened(shards);
     const to = bagNumber(bag);
