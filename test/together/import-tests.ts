@@ -32,6 +32,8 @@ export async function importTests(isWanted: (path: string) => boolean): Promise<
 
 /** Many tests of services run in simulated worlds, too. With them, both processes take about as long. */
 export function isOfSimulator(path: string): boolean {
+  // At night, these take over ten minutes, so the other process runs them.
+  if (path.startsWith('test/sim/steps/')) return false;
   return path.startsWith('test/sim/') || path.startsWith('test/services/');
 }
 
