@@ -18,6 +18,8 @@ import { SLOW_SYNC_MS_MAX } from '../plan/draws.ts';
 
 /** No process writes more for longer than a moment: a batch is a sector or two, and waits for a message. */
 const BYTES_PER_MS_MAX = 1_024;
+/** A drill has one restless writer at each gateway, so more gateways than these raise that rate. */
+const USUAL_GATEWAYS = 4;
 /** The present segment, and the one that is prepared. */
 const OPEN_SEGMENTS = 2;
 /** What is written for an entry is so many times what it weighs when a checkpoint is due, or less. */
@@ -173,9 +175,10 @@ export class RunProgress {
   #boundFiles(): void {
     const { cluster, electionMs } = this.parts;
     const { plan, topology } = cluster.world;
+    const gateways = cluster.regions.size;
     for (const [node, { drive }] of cluster.globals) {
       const groups = groupsOf(topology, node);
-      const most = groupFilesMax(plan, { groups, starts: drive.starts, timerMs: electionMs });
+      const most = groupFilesMax(plan, { groups, gateways, starts: drive.starts, timerMs: electionMs });
       const files = drive.disk.fileCount;
       if (files > most) this.broken('BND', `node ${node} has ${files} files, and ${most} are enough`);
     }
@@ -210,6 +213,7 @@ function groupsOf({ groups }: Topology, node: number): number {
 
 interface NodeFacts {
   readonly groups: number;
+  readonly gateways: number;
   /** So often did a process find the folder as it is. */
   readonly starts: number;
   /** The longest time in which no timer rings. */
@@ -227,9 +231,10 @@ interface CopyFacts {
  * Of all groups of a global node, which share a journal. Whichever holds back more segments than are
  * awaited takes two checkpoints, each when the next timer rings, or writes anew what is not committed.
  */
-export function groupFilesMax(plan: Plan, { groups, starts, timerMs }: NodeFacts): number {
+export function groupFilesMax(plan: Plan, { groups, gateways, starts, timerMs }: NodeFacts): number {
   const reliefMs = CHECKPOINTS_COVERED * (timerMs + publishMsMax(plan));
-  const writtenMeanwhile = Math.ceil((reliefMs * BYTES_PER_MS_MAX) / plan.segmentBytes);
+  const bytesPerMs = BYTES_PER_MS_MAX * Math.max(1, gateways / USUAL_GATEWAYS);
+  const writtenMeanwhile = Math.ceil((reliefMs * bytesPerMs) / plan.segmentBytes);
   // Each start opens a segment.
   const segments = SEGMENTS_HELD_MAX + OPEN_SEGMENTS + starts + writtenMeanwhile;
   return segments + CHECKPOINTS_KEPT * groups;

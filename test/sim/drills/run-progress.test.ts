@@ -13,7 +13,7 @@ import { stockWorld } from '../../../src/sim/play/worlds.ts';
 
 const plan: Plan = drawPlan({ seed: 1, topology: stockWorld.topology });
 const withSegments = (kibibytes: number): Plan => ({ ...plan, segmentBytes: kibibytes * 1_024 });
-const node = { groups: 4, starts: 1, timerMs: 300 };
+const node = { groups: 4, gateways: 4, starts: 1, timerMs: 300 };
 const copy = { limits: { checkpointBytesMin: 2_048 }, starts: 1, stateBytes: 0 };
 
 test('a node may keep more files the smaller its segments are, and of large ones few', () => {
@@ -26,6 +26,15 @@ test('a node may keep two checkpoints of each group, and a segment for each star
   const most = groupFilesMax(plan, node);
   assert.equal(groupFilesMax(plan, { ...node, groups: 5 }), most + 2);
   assert.equal(groupFilesMax(plan, { ...node, starts: 4 }), most + 3);
+});
+
+test('added gateways allow a node more files, but a journal that keeps two seconds of a drill still fails', () => {
+  const [three, four = 0, six = 0] = [3, 4, 6].map((gateways) =>
+    groupFilesMax(withSegments(16), { ...node, gateways }),
+  );
+  assert.equal(three, four);
+  const segmentsOfTwoSeconds = 2_000 / 16;
+  assert.ok(four < six && six < segmentsOfTwoSeconds, `${four} and ${six} files`);
 });
 
 test('a copy may keep the log of two checkpoints, each as heavy as its state or the least', () => {
