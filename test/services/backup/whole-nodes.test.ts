@@ -6,10 +6,13 @@ import type { Topology } from '../../../src/services/topology/topology.ts';
 import { timeOfMoment } from '../../../src/base/moment.ts';
 import { routesOf } from '../../../src/host/ask-node.ts';
 import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
+import { setBackup } from '../../../src/services/changes/backup-change.ts';
+import type { ChangeFacts } from '../../../src/services/changes/change-kind.ts';
 import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
 import { openCopyStorage } from '../../support/copy-storage.ts';
+import { untilNight } from '../../support/nightly.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 
 test('a running world starts its backup without an election, and an orderly stop ships the last call', async () => {
@@ -50,17 +53,21 @@ test('a running world starts its backup without an election, and an orderly stop
   assert.deepEqual(world.failures, []);
 });
 
-test('a replaced world that starts again serves nobody and runs no effect, until its backup stops', async () => {
+test('a replaced world that starts again serves nobody and runs no effect, until its backup stops', async (t) => {
   const [bucket, keys] = [new MemoryBucket(), new Array<string>()];
   const post = effect({ takes: {} }, (_, { key }) => (keys.push(key), new Promise<void>(() => {})));
   const till = feature('linearizable', { post }).commands({ pay: (it) => void it.post.start({}) });
   const own = gameOf({ till }, { apiLevel: 3 });
   let isReplaced = false;
+  const watchers: (() => void)[] = [];
   const topology = withAllFeatures(firstTopology({ world: 'seed' }, own, 'standard'), own);
   const world = new SeedWorld(topology, own, undefined, () => ({
+    // Only the nightly part reads a moment, which needs the store.
+    ...(!untilNight && { openStore: () => openCopyStorage(new VirtualDisk()) }),
     effects: { logsMessages: false, secret: () => undefined, contain: (work) => work() },
     openBucket(_address, superseded) {
       if (isReplaced) queueMicrotask(superseded);
+      else watchers.push(superseded);
       return bucket;
     },
   }));
@@ -96,4 +103,30 @@ test('a replaced world that starts again serves nobody and runs no effect, until
   await change((now) => withBackup(now, undefined), 600);
   await world.player('bob');
   assert.deepEqual([node.status().gateway?.connections, keys, world.failures], [1, [keys[0], keys[0]], []]);
+
+  isReplaced = false;
+  for (const [how, backup] of Object.entries({ stops: null, moves: { to: '/d', keepMs: 60_000 } })) {
+    await t.test(`a world that is replaced in play reopens when its backup ${how}`, { skip: untilNight }, async () => {
+      const set = (plan: typeof backup) =>
+        change(
+          (now) => setBackup.edit(now, { kind: 'set-backup', backup: plan }, {} as ChangeFacts) as Topology,
+          6_000,
+        );
+      const ready = () => new Set([...world.nodes.values()].map((each) => routesOf(each).ready()));
+      await set({ to: '/c', keepMs: 60_000 });
+      await world.player(how);
+      for (const superseded of watchers.splice(0)) superseded();
+      for (let left = 60; left > 0 && node.status().gateway?.connections !== 0; left--) await world.clock.live(1_000);
+      assert.deepEqual([node.status().gateway?.connections, ready()], [0, new Set([false])]);
+
+      await set(backup);
+      const [back, effects] = [await world.logIn(how), new Set(keys).size];
+      assert.equal((await back.link.call('till.pay', null, `${back.session}.1`))['kind'], 'done');
+      await world.clock.live(6_000);
+      const { gateway, troubles } = node.status();
+      assert.deepEqual([gateway?.connections, ready(), new Set(keys).size], [1, new Set([true]), effects + 1]);
+      assert.deepEqual([troubles, world.failures], [[], []]);
+      if (backup) assert.ok(world.clock.wallMs() - timeOfMoment((await findCut(bucket)).moment) < 6_000);
+    });
+  }
 });
