@@ -115,7 +115,7 @@ function engineGoals(
   };
   const rewind = () => {
     const last = setting.topology.rewind;
-    return last && { atMs: last.atMs, isLoss: last.cause === 'loss' };
+    return last && { id: last.id, atMs: last.atMs, isLoss: last.cause === 'loss' };
   };
   // No older node can read a topology with homes.
   return { nearbyHomes, acceptedLoss, rewind, mayRevise: () => isWorldRevised(setting) || nearbyHomes() !== undefined };

@@ -240,6 +240,7 @@ export function isDescribed(version: number): boolean {
 
 /** A restore or an accepted loss, as a log records it. */
 export interface KnownRewind {
+  readonly id: string;
   readonly atMs: number;
   readonly isLoss: boolean;
 }

@@ -94,7 +94,16 @@ import { noteAllFacts, savedWhole, takeFacts } from './hand-written-bytes.ts';
 import { ARRIVED } from '../wire/space/moves.ts';
 import { lendMoves } from './space/entry-moves.ts';
 import type { LastMoves } from './space/last-moves.ts';
-import { givesNumbers, lostItemsIn, rewindCommand, rewindIn, REWOUND, withRewind } from './lost-numbers.ts';
+import {
+  afterRewind,
+  givesNumbers,
+  lostItemsIn,
+  NO_REWINDS,
+  rewindCommand,
+  rewindIn,
+  REWOUND,
+  withRewind,
+} from './lost-numbers.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -219,7 +228,7 @@ class FeatureMachine implements StateMachine {
   #sanctions: RunningFeature | undefined;
   /** Of the last entry. */
   #timeMs = 0;
-  #rewoundMs = 0;
+  #rewinds = NO_REWINDS;
   /** `undefined` while the rules in force are those that the world wants. */
   #wanted: FeatureVersions | undefined;
   /** Whether this log has refused the wanted rules. */
@@ -244,7 +253,7 @@ class FeatureMachine implements StateMachine {
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
     this.#revision = this.#foundingRevision;
     const lent = { ...lendSanctions(() => this.#work.sanctions()), ...lendMoves(() => this.#work.moves) };
-    const rewound = withRewind({ ...here, homeOf, ...lent }, () => this.#work.repeatedRewindMs ?? this.#rewoundMs);
+    const rewound = withRewind({ ...here, homeOf, ...lent }, () => this.#work.repeatedRewindMs ?? this.#rewinds.atMs);
     const revised = withRevision(rewound, () => (this.#work.repeatsUnrevised ? 0 : this.#revision));
     const decided = withRunningFeatures(
       withHomeHooks(withGuard(revised, this.#zones), this.#homes),
@@ -344,14 +353,14 @@ class FeatureMachine implements StateMachine {
   }
 
   #isNews(rewind: KnownRewind | undefined): rewind is KnownRewind {
-    return rewind !== undefined && rewind.atMs > this.#rewoundMs && this.#revision > 0;
+    return rewind !== undefined && !this.#rewinds.ids.includes(rewind.id) && this.#revision > 0;
   }
 
   /** Records a rewind, and returns the entry's further work. */
   #takeRewind(command: CommandEnvelope | undefined): ReturnType<typeof lostItemsIn> {
     const rewind = command?.call === REWOUND ? rewindIn(command) : undefined;
     if (!this.#isNews(rewind)) return undefined;
-    this.#rewoundMs = rewind.atMs;
+    this.#rewinds = afterRewind(this.#rewinds, rewind);
     return rewind.isLoss && this.#homes.hooks === undefined ? lostItemsIn(this.#parts.all) : undefined;
   }
 
@@ -471,7 +480,7 @@ class FeatureMachine implements StateMachine {
       isFaulty: command !== undefined && this.#faults.isTooOften(command, timeMs),
       idle: this.#skipped?.idleAt(index, timeMs, this.#faults) ?? this.#faults.idle,
       reduced: this.#revision > 0 ? this.#faults.reducedRules(timeMs) : undefined,
-      rewoundMs: this.#rewoundMs,
+      rewoundMs: this.#rewinds.atMs,
       secret: this.#secret?.bytes,
       lost: NO_EVENTS,
       unfinished: undefined,
@@ -532,7 +541,7 @@ class FeatureMachine implements StateMachine {
     const moves = [...this.moves.all.values()];
     return savedHead({
       revision: this.#raisedRevision,
-      rewoundMs: this.#rewoundMs,
+      rewinds: this.#rewinds,
       secret: this.#secret,
       faults: this.#faults,
       moves,
@@ -544,13 +553,13 @@ class FeatureMachine implements StateMachine {
   }
 
   *restoreInSlices(snapshot: Uint8Array): Loading<undefined> {
-    const { revision, rewoundMs, secret, faults, moves, bytes } = headOf(snapshot);
+    const { revision, rewinds, secret, faults, moves, bytes } = headOf(snapshot);
     const places = new Map<RunningFeature, readonly [number, number]>();
     const parts = yield* RunningFeatures.load(bytes, this.#rules, this.#here.number, (part, ...place) => {
       places.set(part, place);
     });
     this.#setRevision(revision);
-    this.#rewoundMs = rewoundMs;
+    this.#rewinds = rewinds;
     this.#secret = secret;
     this.#faults = faults;
     this.moves.replace(moves);
@@ -588,7 +597,7 @@ class FeatureMachine implements StateMachine {
     if (command === undefined) return refusal('unreadable-command', order);
     if (command.call === NEW_SECRET) return this.#takeSecret(command, { order, atMs });
     if (command.call === ARRIVED.name && this.#revision > 0) return this.#takeArrivals(command, order);
-    if (command.call === REWOUND && this.#rewoundMs > 0) return valueReply(nothing, done(null), order);
+    if (command.call === REWOUND && this.#rewinds.atMs > 0) return valueReply(nothing, done(null), order);
     const isChange = command.call === RULES_CHANGE || command.call === RULES_JOIN;
     return isChange ? this.#change(command, order) : refusal('unknown-call', order);
   }

@@ -2,11 +2,11 @@
 //
 // After a restore or an accepted loss, other logs, waiting staff calls and people's notes still have those numbers. So
 // the leader appends the rewind's time before any other command, and `group-machine.ts` keeps it in the snapshot's head.
-// Invariant: that time never falls, so a repeated or outdated entry changes nothing.
+// Invariant: each new rewind raises that time, whatever its clock says. A repeated or outdated entry changes nothing.
 import { done, InvalidInputError } from '../base/errors.ts';
 import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
 import { SHARDS } from '../wire/economy/journeys.ts';
-import { boolean, encodeWith, integer, nothing, object } from '../wire/schema.ts';
+import { boolean, encodeWith, integer, list, nothing, object, type Schema, text } from '../wire/schema.ts';
 import { type Command, command, type Surroundings } from './feature.ts';
 import { argsOf, mayCommand } from './replies.ts';
 import type { LocatedCall } from './rollback-scope.ts';
@@ -22,9 +22,32 @@ const FIRST_MS = 1_767_225_600_000;
 const MS_A_NUMBER = 250;
 /** A surviving member lacks fewer items than this. It also covers a clock that stands before 2026. */
 const MARGIN = 1_000_000;
+/** A rewind whose clock is behind skips the numbers of at least this time. */
+const DAY_MS = 86_400_000;
+/** No leader's topology is this many rewinds behind. */
+const IDS_KEPT = 16;
+
+/** A log keeps this about its rewinds. */
+export interface RecordedRewinds {
+  /** Numbers continue from this time. */
+  readonly atMs: number;
+  readonly ids: readonly string[];
+}
+
+export const NO_REWINDS: RecordedRewinds = { atMs: 0, ids: [] };
+
+const rewindId = text(1, 64);
+const time = integer(0, Number.MAX_SAFE_INTEGER);
+export const recordedRewinds: Schema<RecordedRewinds> = object({ atMs: time, ids: list(rewindId, IDS_KEPT) });
+
+/** Adds a new rewind. A clock that is behind still tells two restores of one backup apart, by its time of day. */
+export function afterRewind(before: RecordedRewinds, { id, atMs }: KnownRewind): RecordedRewinds {
+  const isBehind = atMs < before.atMs + MS_A_NUMBER;
+  return { atMs: isBehind ? before.atMs + DAY_MS + (atMs % DAY_MS) : atMs, ids: [...before.ids, id].slice(-IDS_KEPT) };
+}
 
 const shape = {
-  args: object({ atMs: integer(0, Number.MAX_SAFE_INTEGER), isLoss: boolean() }),
+  args: object({ id: rewindId, atMs: time, isLoss: boolean() }),
   value: nothing,
   refusals: [],
 };

@@ -1,9 +1,10 @@
-// Saves and reads the start of a log's snapshot: its revision, last rewind and secret, and its recent faults and moves.
+// Saves and reads the start of a log's snapshot: its revision, rewinds and secret, and its recent faults and moves.
 //
 // `group-machine.ts` calls it. A section that the log doesn't use takes no bytes.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { Faults } from './faults.ts';
 import { loadSecret, type LogSecret, saveSecret } from './chance.ts';
+import { NO_REWINDS, type RecordedRewinds, recordedRewinds } from './lost-numbers.ts';
 import { loadRevision, saveRevision } from './revision.ts';
 import { type KeptMove, savedMoves } from '../wire/space/moves.ts';
 
@@ -16,18 +17,17 @@ const WITH_MOVES = 253;
 export interface LogHead {
   /** It's 0 until an entry raises it. */
   readonly revision: number;
-  /** It's 0 until an entry records a restore or a loss. */
-  readonly rewoundMs: number;
+  readonly rewinds: RecordedRewinds;
   readonly secret: LogSecret | undefined;
   readonly faults: Faults;
   readonly moves: readonly KeptMove[];
 }
 
 /** Returns `undefined` if there is nothing to save. */
-export function savedHead({ revision, rewoundMs, secret, faults, moves }: LogHead): Uint8Array | undefined {
+export function savedHead({ revision, rewinds, secret, faults, moves }: LogHead): Uint8Array | undefined {
   const writer = new ByteWriter();
   if (revision > 0) saveRevision(writer, revision);
-  if (rewoundMs > 0) writer.u8(WITH_REWIND).varint(rewoundMs);
+  if (rewinds.atMs > 0) recordedRewinds.encode(writer.u8(WITH_REWIND), rewinds);
   if (secret !== undefined) saveSecret(writer.u8(WITH_SECRET), secret);
   if (!faults.isEmpty) faults.save(writer.u8(WITH_FAULTS));
   if (moves.length > 0) savedMoves.encode(writer.u8(WITH_MOVES), moves);
@@ -39,13 +39,13 @@ export function headOf(snapshot: Uint8Array): LogHead & { readonly bytes: Uint8A
   const reader = new ByteReader(snapshot);
   const has = (mark: number): boolean => snapshot[reader.offset] === mark && reader.u8() === mark;
   const revision = loadRevision(reader, snapshot);
-  const rewoundMs = has(WITH_REWIND) ? reader.varint() : 0;
+  const rewinds = has(WITH_REWIND) ? recordedRewinds.decode(reader) : NO_REWINDS;
   const secret = has(WITH_SECRET) ? loadSecret(reader) : undefined;
   const faults = has(WITH_FAULTS) ? Faults.load(reader) : new Faults();
   const moves = has(WITH_MOVES) ? savedMoves.decode(reader) : [];
   return {
     revision,
-    rewoundMs,
+    rewinds,
     secret,
     faults,
     moves,

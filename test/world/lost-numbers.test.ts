@@ -22,7 +22,7 @@ import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { untilNight } from '../support/nightly.ts';
 
-const LOSS = { atMs: Date.UTC(2040, 0), isLoss: true };
+const LOSS = { id: 'loss', atMs: Date.UTC(2040, 0), isLoss: true };
 const topology = withAllFeatures(seedTopology({ world: 'seed' }), []);
 const ofGuilds = topology.groups.find(({ name }) => name === 'guild') ?? assert.fail();
 const stock = (names: string) => names.split(' ').map((name) => findFeature(name) ?? assert.fail(name));
@@ -55,17 +55,37 @@ for (const [names, make] of Object.entries(makers)) {
     const numbers: number[] = [];
     loses(log, () => numbers.push(make(log)));
     for (const atMs of [LOSS.atMs, LOSS.atMs + 60_000]) {
-      rewind = { atMs, isLoss: false };
+      rewind = { id: 'backup', atMs, isLoss: false };
       loses(log, () => {
         assert.ok(log.machine.isForeign?.(new Uint8Array(), 'command'), 'commands wait for the entry');
         log.apply(log.machine.opening?.() ?? assert.fail());
-        log.apply(rewindCommand({ ...LOSS, atMs: 1 }));
+        log.apply(rewindCommand({ id: 'backup', atMs: 1, isLoss: false }));
         log.restart();
         assert.equal(log.machine.opening?.(), undefined);
         numbers.push(make(log));
       });
     }
     assert.deepEqual([numbers[0], new Set(numbers).size, Math.max(...numbers) < 2 ** 31], [1, 3, true]);
+  });
+
+  test(`a log of ${names} repeats no number if the clock is behind its last rewind`, () => {
+    let rewind: KnownRewind = LOSS;
+    const log = logWith(names, () => rewind);
+    const numbers = new Set<number>();
+    log.apply(rewindCommand(LOSS));
+    loses(log, () => numbers.add(make(log)));
+    // Two restores have their clock's time. A loss is always a little later than the last rewind.
+    for (const laterMs of [-120_000, -60_000, 1]) {
+      loses(log, () => {
+        rewind = { id: 'next', atMs: LOSS.atMs + laterMs, isLoss: laterMs > 0 };
+        log.apply(log.machine.opening?.() ?? assert.fail('the log ignores the rewind'));
+        log.restart();
+        rewind = LOSS;
+        assert.equal(log.machine.opening?.(), undefined, 'an outdated leader records nothing');
+        numbers.add(make(log));
+      });
+    }
+    assert.equal(numbers.size, 4);
   });
 }
 

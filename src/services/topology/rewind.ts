@@ -126,6 +126,9 @@ interface Rewound {
 export function laterRewind(own: Rewound, other: Rewound): Rewind | undefined {
   const [mine, theirs] = [own.rewind, other.rewind];
   if (mine === undefined || theirs === undefined || mine.id === theirs.id) return mine ?? theirs;
+  // A restore names its backup's rewind, and its clock may be behind that one's.
+  if (mine.kept?.signedFor === theirs.id) return mine;
+  if (theirs.kept?.signedFor === mine.id) return theirs;
   const moreLost = haveSameOrigin(own, other) ? (other.lost?.length ?? 0) - (own.lost?.length ?? 0) : 0;
   return (moreLost || theirs.atMs - mine.atMs) > 0 ? theirs : mine;
 }

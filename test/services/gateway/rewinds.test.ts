@@ -3,7 +3,7 @@ import test from 'node:test';
 import { RewindGuard, type RewindGuardOptions } from '../../../src/services/gateway/rewind-guard.ts';
 import { issueToken } from '../../../src/services/gateway/token.ts';
 import { withHistory } from '../../../src/services/topology/lineage.ts';
-import { type Rewind, rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
+import { laterRewind, type Rewind, rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
 import { done, type Outcome } from '../../../src/base/errors.ts';
 import { nodeId } from '../../../src/base/id.ts';
@@ -120,4 +120,10 @@ test('while a restored log has the rules of an earlier release, new players and 
   );
   assert.match(guard.trouble() ?? '', /new players, keys .* wait/);
   assert.ok(guard.awaitsNewRules);
+});
+
+test("a restore is later than its backup's own rewind, whatever the clock says", () => {
+  const old = { rewind: rewindByLoss(undefined, 200) };
+  const restored = { rewind: rewindToBackup(300, 100, old.rewind) };
+  assert.deepEqual([laterRewind(old, restored), laterRewind(restored, old)], [restored.rewind, restored.rewind]);
 });
