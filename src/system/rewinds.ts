@@ -4,6 +4,7 @@
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { WrittenRows } from '../authoring/rows.ts';
+import { LOSS_PREFIX } from '../wire/staff/outside-call.ts';
 import { latestJump, type Numbering } from './account-numbers.ts';
 
 /** Player numbers follow the clock at 10 a second, so these rise by 100 a second. */
@@ -12,6 +13,8 @@ const NUMBERS_A_PLAYER = 10;
 export interface Rewinds {
   /** Returns whether a restore or a loss has paused the keys that were added at this log time. */
   has(pause: { readonly ofKeysAddedAtMs: number }): boolean;
+  /** Returns whether the world has accepted a group's loss after this log time. */
+  hasLossAfter(timeMs: number): boolean;
   /** Returns a number above any that a counter reached in lost history. It's 0 if nothing was lost. */
   numbersUsed(): number;
   /** Makes the table's `t.id` continue from `numbersUsed`. Call it before an insert whose number people write down. */
@@ -35,6 +38,14 @@ function rewindsIn(state: unknown): Rewinds {
   };
   return {
     has: ({ ofKeysAddedAtMs }) => latestJump({ jumps }).keysPausedAtMs > ofKeysAddedAtMs,
+    hasLossAfter(timeMs) {
+      for (let number = jumps?.count ?? 0; number > 0; number--) {
+        const jump = jumps?.get(number);
+        if (jump === undefined || jump.atMs <= timeMs) break;
+        if (jump.rewind.startsWith(LOSS_PREFIX)) return true;
+      }
+      return false;
+    },
     numbersUsed,
     skipUsedIds: (rows) => WrittenRows.skipIds(rows, numbersUsed()),
   };

@@ -37,6 +37,9 @@ export type Receipts = Pick<ContextOf<typeof drawer>, 'receipts' | 'now'>;
 /** A repeat has the same values. */
 type Order = Pick<WantedCall, 'key' | 'call' | 'log'> & { readonly argsSum: number };
 
+/** A receipt knows only the day of `forgottenAtMs`, and gives that day's start. */
+export type Remembered = StaffOutcome & { readonly log: number; readonly forgottenAtMs: number };
+
 interface Receipt {
   /** `low` and `high` are the two halves of the key's hash. */
   readonly low: number;
@@ -71,13 +74,13 @@ export function keepReceipt(
 }
 
 /** Returns the first outcome of a repeat, without its value. Returns `undefined` for a key without a receipt. */
-export function outcomeInReceipt(state: Receipts, order: Order): StaffOutcome | 'key-reused' | undefined {
+export function outcomeInReceipt(state: Receipts, order: Order): Remembered | 'key-reused' | undefined {
   const { bucket, low, high } = bucketAndHashOf(order.key);
   const found = receiptsIn(state, bucket).find((each) => each.low === low && each.high === high);
   if (found === undefined) return undefined;
   if (found.sum !== checksumOf(order)) return 'key-reused';
-  const { staffCall, isDone } = found;
-  const known = { staffCall, call: order.call, value: NOTHING };
+  const { staffCall, isDone, endDay } = found;
+  const known = { staffCall, call: order.call, value: NOTHING, log: order.log, forgottenAtMs: (endDay - 1) * DAY_MS };
   return isDone
     ? { ...known, state: 'done', reason: '' }
     : { ...known, state: 'refused', reason: `${REFUSED_BEFORE}: the audit log has the reason for call ${staffCall}` };

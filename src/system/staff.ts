@@ -7,6 +7,7 @@
 //    lost number, and no log mistakes a new command for a retry.
 // 5. A call that waits for a second person ends if somebody declines it, or its author loses their key.
 // 6. The log remembers a call's key for 90 days. A call deleted earlier leaves a receipt (`staff-receipts.ts`).
+// 7. If another log did a call before an accepted loss, a repeat says so. That log may have lost the call.
 // Guarantee: linearizable, in the log of `accounts`.
 import {
   call,
@@ -26,6 +27,7 @@ import { REASON_MAX, STEPS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
 import {
   ADD_CALLER,
   AUTHOR_REMOVED,
+  BEFORE_LOSS,
   confirmCall,
   DECLINED,
   heldCall,
@@ -53,7 +55,7 @@ import {
   spend,
   ownedAmong,
 } from './staff-callers.ts';
-import { keepReceipt, outcomeInReceipt, receiptParts } from './staff-receipts.ts';
+import { keepReceipt, outcomeInReceipt, receiptParts, type Remembered } from './staff-receipts.ts';
 import { RESTORE } from '../wire/staff/row-search.ts';
 import { isRevised } from '../world/revision.ts';
 import { departureOf } from './gone-players.ts';
@@ -172,10 +174,10 @@ function recording(room: Room) {
     const [known] = all.by('key', asked.key);
     if (known !== undefined)
       return known.call === asked.call && known.log === asked.log && known.argsSum === argsSum
-        ? known
+        ? repeated(state, known)
         : reject('key-reused');
     const recalled = room.recall?.(state, { ...asked, argsSum });
-    if (recalled !== undefined) return recalled === 'key-reused' ? reject(recalled) : recalled;
+    if (recalled !== undefined) return recalled === 'key-reused' ? reject(recalled) : repeated(state, recalled);
     if (asked.keyNumber !== 0 && isRevised(state.here) && needsWorldKey(state, asked)) return reject('not-in-key');
     if (restoresErased(state, asked)) return reject('already-erased');
     if (!room.toRecord(state, asked)) return reject('too-many-calls');
@@ -202,6 +204,17 @@ function recording(room: Room) {
     waiting.insert({ staffCall: row.staffCall, args });
     return row;
   });
+}
+
+/** Returns the outcome for a repeat. This log's own calls are certain, because it loses their answers first. */
+function repeated(state: Office, first: Remembered): Remembered {
+  const mayBeLost = first.state === 'done' && first.log !== state.here.number && predatesLoss(state, first);
+  return mayBeLost ? { ...first, reason: BEFORE_LOSS } : first;
+}
+
+/** Returns whether a call's 90 days began before an accepted loss. */
+function predatesLoss({ rewinds, here }: Office, { forgottenAtMs }: Remembered): boolean {
+  return isRevised(here) && rewinds.hasLossAfter(forgottenAtMs - REMEMBERED_MS);
 }
 
 /**
@@ -232,7 +245,8 @@ function confirming(isFirstVersion: boolean) {
       const refused = refusalOf(state, { ...row, ...caller }, true);
       if (refused !== undefined) return refused;
       // The answer to their first try may have been lost.
-      if (held === undefined) return !isFirstVersion && row.confirmedBy === caller.by ? row : reject('not-waiting');
+      if (held === undefined)
+        return !isFirstVersion && row.confirmedBy === caller.by ? repeated(state, row) : reject('not-waiting');
       if (actsOnOwn(state, { ...row, ...caller })) return reject('own-player');
       const isAlone = caller.keyNumber === 0 && state.now >= row.atMs + SELF_CONFIRM_AFTER_MS;
       if (row.by === caller.by && !isAlone) return reject('same-person');
@@ -249,7 +263,8 @@ function confirming(isFirstVersion: boolean) {
 const common = office
   .commandsBy('service', {
     /** Records the answers of other logs. */
-    answer: call({ takes: { answers: column(staffAnswers.args) } }, ({ calls: all, pending, spent }, { answers }) => {
+    answer: call({ takes: { answers: column(staffAnswers.args) } }, (state, { answers }) => {
+      const { calls: all, pending, spent, now } = state;
       for (const { ticket, outcome: said, value, reason } of answers) {
         const asked = pending.get(ticket);
         if (asked === undefined) continue;
@@ -261,6 +276,8 @@ const common = office
           state: said === 'refused' ? 'refused' : 'done',
           value,
           reason: textWithin(reason, REASON_MAX, 'stored-reason'),
+          // The survivors gave this answer, so the loss casts no doubt on it.
+          ...(predatesLoss(state, recorded) && { forgottenAtMs: now + REMEMBERED_MS }),
         });
         if (said === 'refused') refundDailyLimit({ spent }, recorded);
       }

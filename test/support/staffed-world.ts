@@ -22,7 +22,7 @@ import { makeCallerKey } from '../../src/services/outside/caller-key.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { withShards } from '../../src/services/topology/shards.ts';
-import { seedTopology } from '../../src/services/topology/topology.ts';
+import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { encodeLine } from '../../src/wire/staff/audit-log.ts';
 import type { OutsideCall, StaffAnswer } from '../../src/wire/staff/outside-call.ts';
@@ -61,7 +61,7 @@ export class StaffedWorld {
   readonly #secrets: Secrets;
   #made = 0;
 
-  private constructor(own: readonly Feature[], shards: number) {
+  private constructor(own: readonly Feature[], shards: number, edit: (topology: Topology) => Topology) {
     const real = openSecrets(loadOrCreateWorldKey(join(this.folder, KEY_FILE)));
     // Commands sign with the real key. Real hashes of passwords would only cost time.
     const secrets = {
@@ -74,7 +74,7 @@ export class StaffedWorld {
     this.#secrets = secrets;
     for (const { name } of seedTopology({ world: 'seed' }).nodes) mkdirSync(join(this.folder, name));
     const fileOf = (log: string): string => join(this.folder, 'global-1', `books-${log}-${'0'.repeat(16)}.bin`);
-    const topology = withAllFeatures(seedTopology({ world: 'seed' }), own);
+    const topology = edit(withAllFeatures(seedTopology({ world: 'seed' }), own));
     this.seed = new SeedWorld(shards > 1 ? withShards(topology, shards) : topology, own, undefined, (id) => ({
       secrets,
       openStore: () => openCopyStorage(new VirtualDisk()),
@@ -86,8 +86,9 @@ export class StaffedWorld {
     t: TestContext,
     own = studioWorld({ chest, well }) as readonly Feature[],
     shards = 1,
+    edit = (topology: Topology): Topology => topology,
   ): Promise<StaffedWorld> {
-    const world = new StaffedWorld(own, shards);
+    const world = new StaffedWorld(own, shards, edit);
     const logger = memoryLogger();
     const server = createServer(
       (request, response) => void answerCall({ request, response, logger }, (call) => world.#call(call)),

@@ -9,7 +9,7 @@ import { SELF_CONFIRM_AFTER_MS, CALLS_MAX, REMEMBERED_MS, staff, WAITING_MAX } f
 import { CALLERS_MAX, RENEWING_MS } from '../../src/system/staff-callers.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf, START_MS } from '../support/asked-group.ts';
-import { entryContext } from '../support/entry-context.ts';
+import { entryContext, NOWHERE } from '../support/entry-context.ts';
 import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
 import { erasures } from '../../src/system/erasures.ts';
 import { ErasureOutbox } from '../../src/services/erasures/erasure-outbox.ts';
@@ -37,8 +37,8 @@ const done = (ticket: number, value = Uint8Array.of(1)): object => ({
 const DAY_MS = 86_400_000;
 const groups: AskedGroup[] = [];
 
-function open() {
-  const group = new AskedGroup([accounts as Feature, staff as Feature]);
+function open(here = NOWHERE) {
+  const group = new AskedGroup([accounts as Feature, staff as Feature], here);
   groups.push(group);
   const valueOf = (answer: Answer): Record<string, unknown> =>
     answer.kind === 'done' ? (answer.value as Record<string, unknown>) : assert.fail(answer.reason);
@@ -100,6 +100,24 @@ test('a call is asked of its log until that has answered, and a repeat gets the 
     [first['staffCall'], 'done', Uint8Array.of(1)],
   );
   assert.equal(reasonOf(group.serve('staff.record', { ...wanted, args: Uint8Array.of(8) })), 'key-reused');
+});
+
+test('a repeat doubts only a call that another log did before an accepted loss', () => {
+  const { group, valueOf, steps } = open({ ...NOWHERE, number: 1 });
+  const calls = [wanted, { ...wanted, key: 'own', log: 1 }, { ...wanted, key: 'answered later' }];
+  const reasons = () => calls.map((each) => valueOf(group.serve('staff.record', each))['reason']);
+  const goBack = (rewind: string): void => {
+    group.timeMs += 1_000;
+    valueOf(group.serve('accounts.jumpNumbers', { rewind }));
+  };
+  reasons();
+  for (const { ticket } of steps().slice(0, 2)) group.serve('staff.answer', done(ticket));
+  goBack('backup-1');
+  assert.deepEqual(reasons(), ['', '', '']);
+  goBack('loss-2');
+  for (const { ticket } of steps()) group.serve('staff.answer', done(ticket));
+  goBack('backup-3');
+  assert.deepEqual(reasons(), ['before-loss', '', '']);
 });
 
 test('what needs a second person is asked once that person confirms it', () => {

@@ -168,7 +168,7 @@ export async function callOrReport(
   const better =
     outcome.kind === 'rejected'
       ? explain(outcome.reason, outcome.detail)
-      : outcome.kind === 'uncertain'
+      : outcome.kind === 'uncertain' && !outcome.mayBeLost
         ? RUN_AGAIN
         : undefined;
   terminal.note(`${better ?? sentenceOf(call, id, outcome)}\n`);
@@ -284,6 +284,7 @@ async function retryUntilDecided(
       outcome?.kind === 'rejected' && outcome.staffCall === undefined && BLIND_REFUSALS.includes(outcome.reason);
     if (isBlind && last.kind === 'uncertain') return last;
     if (outcome?.kind === 'done' || outcome?.kind === 'rejected' || outcome?.kind === 'waiting') return outcome;
+    if (outcome?.mayBeLost) return outcome;
     // Once the outcome is uncertain, a later `unavailable` doesn't prove that the call didn't happen.
     if (last.kind !== 'uncertain' && outcome !== undefined) last = outcome;
     if (clock.monotonicMs() >= endsAtMs) return last;
@@ -437,6 +438,8 @@ export function sentenceOf(call: string, id: string, outcome: Exclude<StaffAnswe
     case 'unavailable':
       return `${call} has not happened in this try: no node of the world could decide it. An earlier try may have succeeded. \`bluemarble status\` says what is wrong.${gatewayHint()}`;
     case 'uncertain':
+      if (outcome.mayBeLost)
+        return `${call} was done, but an accepted loss may have undone it. Check with \`bluemarble who\`, \`gift\` or \`undo\`. If the change is missing, ask again with a new ID.`;
       return `${call} may have happened. Repeat it with --id ${id} to learn the answer: it is done once at most.`;
   }
 }

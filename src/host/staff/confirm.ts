@@ -178,7 +178,7 @@ function noSuchCall(staffCall: number): string {
 }
 
 function whyNot(staffCall: number, outcome: Parameters<typeof sentenceOf>[2]): string {
-  if (outcome.kind === 'uncertain')
+  if (outcome.kind === 'uncertain' && !outcome.mayBeLost)
     return `The answer did not come in time, so staff call ${staffCall} may have been made. Run the same command again to learn the outcome.`;
   switch (outcome.kind === 'rejected' ? outcome.reason : '') {
     case 'same-person':

@@ -8,6 +8,7 @@ import type { Shape } from '../../wire/calls/call-shape.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { decodeWith, type Schema } from '../../wire/schema.ts';
 import {
+  BEFORE_LOSS,
   type CallerOf,
   confirmCall,
   heldCall,
@@ -140,6 +141,7 @@ export class StaffCalls {
       const [word = '', ...detail] = reason.split(': ');
       return detail.length === 0 ? rejected(word) : rejected(word, detail.join(': '));
     }
+    if (reason === BEFORE_LOSS) return { kind: 'uncertain', mayBeLost: true };
     // A value that was too long isn't kept.
     return done(value.length === 0 ? null : (decoded(this.#named(call)?.value, value) ?? null));
   }

@@ -2,6 +2,7 @@
 //
 // The topology holds it, so every node and every machine that joins later knows it. Gateways then refuse lost tokens,
 // and have the numbers of players jump ahead (`gateway/rewind-guard.ts`).
+import { LOSS_PREFIX } from '../../wire/staff/outside-call.ts';
 import { boolean, integer, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 
 export interface Rewind {
@@ -109,7 +110,7 @@ export function firstSessionMs(rewind: Rewind | undefined): number {
 export function rewindByLoss(before: Rewind | undefined, nowMs: number): Rewind {
   const atMs = Math.max(nowMs, (before?.atMs ?? 0) + 1);
   const origin = originOf(before);
-  const named = `loss-${atMs}${origin === undefined ? '' : AFTER + origin}`;
+  const named = `${LOSS_PREFIX}${atMs}${origin === undefined ? '' : AFTER + origin}`;
   return { cause: 'loss', id: named, atMs, kept: null, keepsKeys: false, ...inheritedFrom(before) };
 }
 

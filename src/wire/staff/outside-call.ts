@@ -13,6 +13,8 @@ export const ID_HEADER = 'idempotency-key';
 export const ID_LENGTH_MAX = 128;
 /** As much as a command has room for. */
 export const ARGS_BYTES_MAX: number = 64 * 1024;
+/** The ID of each accepted loss begins with this. The log of staff calls recognizes a loss by it. */
+export const LOSS_PREFIX = 'loss-';
 
 export interface OutsideCall {
   /** `feature.call`. */
@@ -41,6 +43,8 @@ export type StaffAnswer = (Outcome<unknown> | { readonly kind: 'waiting' }) & {
   readonly staffCall?: number;
   /** Says why the value may lack rows. */
   readonly incomplete?: string;
+  /** The call is `uncertain` for good: it was done, but an accepted loss may have undone it. */
+  readonly mayBeLost?: boolean;
 };
 
 /** Refused before any log was asked; all other refusals are a log's. */

@@ -18,6 +18,8 @@ export const DECLINED = 'declined';
 export const AUTHOR_REMOVED = 'author-removed';
 /** The reason for a late repeat of a refused call, of which only a receipt is left. */
 export const REFUSED_BEFORE = 'refused-before';
+/** The reason in a repeat's outcome, if another log did the call before an accepted loss. No record stores it. */
+export const BEFORE_LOSS = 'before-loss';
 /** Each may do what those before it may. */
 export const staffRoles = ['support', 'moderator', 'lead', 'operator'] as const;
 export type StaffRole = (typeof staffRoles)[number];

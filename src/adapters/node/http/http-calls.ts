@@ -254,7 +254,7 @@ function statusOf(outcome: StaffAnswer): number {
 
 function headersFor(outcome: StaffAnswer, { headers }: IncomingMessage): Readonly<Record<string, string>> {
   if (outcome.kind === 'unavailable') return retryAfter(outcome.retryAfterMs);
-  if (outcome.kind === 'uncertain') return retryAfter(0);
+  if (outcome.kind === 'uncertain' && !outcome.mayBeLost) return retryAfter(0);
   if (outcome.kind !== 'rejected') return {};
   if (outcome.reason === 'wrong-key') return challengeFor(headers.authorization);
   // Daily limits begin again at midnight UTC.
@@ -291,6 +291,8 @@ function helpFor(outcome: StaffAnswer): string | undefined {
     case 'unavailable':
       return 'This request changed nothing, but an earlier try may have. Repeat the request with the same Idempotency-Key.';
     case 'uncertain':
+      if (outcome.mayBeLost)
+        return "It was done, but an accepted loss may have undone it. Repeats get this same answer. Have staff check the player's data. If the change is missing, send it with a new Idempotency-Key.";
       return 'It may have been done. Repeat the request with the same Idempotency-Key to learn the outcome: it is done once at most.';
   }
 }

@@ -104,9 +104,14 @@ async function openGift(
   const outcome = waiting
     ? ({ kind: 'waiting', staffCall: waiting } as const)
     : await callAsOperator(world, order, clock);
-  if (outcome.kind === 'rejected' && ENDED.includes(outcome.reason)) {
+  // The gift isn't open, so a call that may be lost is lost.
+  const isLost = outcome.kind === 'uncertain' && outcome.mayBeLost === true;
+  if (isLost || (outcome.kind === 'rejected' && ENDED.includes(outcome.reason))) {
+    const cause = isLost
+      ? `The economy has lost the opening of gift ${gift}, so players don't see it.`
+      : `The request for gift ${gift} was declined or dropped, so nobody got it.`;
     terminal.note(
-      `The request for gift ${gift} was declined or dropped, so nobody got it. To ask again, run \`bluemarble gift --withdraw ${gift} --why …\`, and then repeat this command.\n`,
+      `${cause} To ask again, run \`bluemarble gift --withdraw ${gift} --why …\`, and then repeat this command.\n`,
     );
     return EXIT_NOT_DONE;
   }

@@ -21,6 +21,8 @@ import { bagNumberIn } from '../../../wire/economy/bags.ts';
 /** The default message to players. */
 const TEXT = 'This came from a fault in the game, which is now undone.';
 const HELD_TEXT = 'Staff are undoing a fault in the game.';
+const LOST_APPROVAL =
+  'The economy has lost the approval of this plan, so nothing was taken now. To ask again, give another --why.';
 const PREVIEWED_AT_ONCE = 8;
 
 export type PlanAction =
@@ -240,6 +242,7 @@ async function perform(
       printResult(desk.ports.terminal, desk.options.isJson, { plan: plan.plan, waitsFor: answer.staffCall }, [then]);
       return 0;
     }
+    if (answer.mayBeLost) return complain(desk, LOST_APPROVAL, EXIT_NOT_DONE);
     if (answer.kind !== 'done') throw new NotDone('undo.approve', answer);
   }
   const taken = await carryOut(desk.plans, plan.plan, why);
