@@ -193,7 +193,7 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
   return {
     applied: (region) => spaces().applied(region),
     appliedMove: (region, player, place) => spaces().moved(region, player, place),
-    hasArrived: (region, player) => (spaces().isMoving(region, player) ? false : undefined),
+    hasArrived: (region, player, move) => spaces().hasArrived(region, player, move),
     ofLog: (region, notices) => spaces().ofLog(region, notices),
     seenAt: (region, player) => spaces().seenAt(region, player),
     near: (region, place, metres, max) => spaces().near(region, place, metres, max),

@@ -10,6 +10,7 @@ import type { TileOwner } from '../../base/zone-tiles.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
+import type { LastMove } from '../../wire/space/moves.ts';
 import { joinedMapViews } from '../../wire/page/joined-map-views.ts';
 import type { MapsQuestion, MapViews } from '../../wire/page/map-views.ts';
 import { NO_REGION } from '../../wire/peers/connections.ts';
@@ -198,10 +199,10 @@ export class Spaces {
     this.#spaces.get(log)?.applied();
   }
 
-  /** See `Region.isMoving`. */
-  isMoving(log: number, player: PlayerId): boolean {
+  /** See `Region.hasArrived`. */
+  hasArrived(log: number, player: PlayerId, move: LastMove): boolean | undefined {
     const region = this.#spaces.get(log)?.region;
-    return region instanceof Region && region.isMoving(player, this.#options.clock.monotonicMs());
+    return region instanceof Region ? region.hasArrived(player, move, this.#options.clock.monotonicMs()) : undefined;
   }
 
   /** See `Region.moved`. */

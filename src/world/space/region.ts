@@ -22,6 +22,7 @@ import {
   MOTION_PLAYER_MAX,
   type MotionUpdate,
 } from '../../wire/space/motion.ts';
+import type { LastMove } from '../../wire/space/moves.ts';
 import type { InRegion, SpaceMessage } from '../../wire/space/space.ts';
 import { audiencesOf } from '../../wire/space/audiences.ts';
 import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
@@ -126,6 +127,8 @@ interface Mover {
   crossesUntilMs: number;
   /** A rule has moved the player, and their gateway has yet to bring them there. */
   target: { readonly place: Place; readonly untilMs: number } | undefined;
+  /** The player left for this target, and another move has brought them back. */
+  backFrom: Place | undefined;
 }
 
 /** A player whom rules see. */
@@ -148,7 +151,7 @@ export class Region {
   readonly #interest: Interest;
   readonly #movers = new Map<PlayerId, Mover>();
   /** Players who left of late, and when, in the order in which they left. */
-  readonly #left = new Map<PlayerId, Trace>();
+  readonly #left = new Map<PlayerId, Trace & Partial<Pick<Mover, 'target'>>>();
   readonly #ghosts = new Map<PlayerId, Ghost>();
   readonly #clocks = new Map<number, RemoteClock>();
   #phase = 0;
@@ -211,12 +214,18 @@ export class Region {
   /** A rule has moved the player. Later rules see them there, although only their gateway can bring them. */
   moved(player: PlayerId, place: Place, nowMs: number): void {
     const mover = this.#movers.get(player);
-    if (mover !== undefined) mover.target = { place: normalPlace(place), untilMs: nowMs + MOVING_MS };
+    if (mover === undefined) return;
+    mover.target = { place: normalPlace(place), untilMs: nowMs + MOVING_MS };
+    mover.backFrom = undefined;
   }
 
-  /** Returns whether the region still waits for a gateway to bring a moved player. */
-  isMoving(player: PlayerId, nowMs: number): boolean {
-    return nowMs < (this.#movers.get(player)?.target?.untilMs ?? -Infinity);
+  /** Returns whether a gateway has carried out this move, or `undefined` if only the player's place can show that. */
+  hasArrived(player: PlayerId, { place, isOwn }: LastMove, nowMs: number): boolean | undefined {
+    const { target, backFrom } = this.#movers.get(player) ?? {};
+    if (target !== undefined && nowMs < target.untilMs) return false;
+    // A region never sees its player at a far target in another region. Their return shows that the move is over.
+    if (!isOwn || backFrom === undefined || within(this.#options, backFrom.lon)) return undefined;
+    return distanceMm(backFrom, place) <= SPARE_MM || undefined;
   }
 
   /** Where rules see everybody who is here, or in sight beyond an edge. */
@@ -317,6 +326,7 @@ export class Region {
       sequence: undefined,
       crossesUntilMs,
       target,
+      backFrom: isMoved && here === undefined ? this.#left.get(player)?.target?.place : here?.backFrom,
     });
     this.#ghosts.delete(player);
     this.#interest.place(player, stands, nowMs);

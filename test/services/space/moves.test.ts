@@ -19,6 +19,7 @@ import type { TestLink } from '../../support/tiny-world.ts';
 import { METRE, PARIS } from '../../support/world-walker.ts';
 
 const north = (metres: number) => ({ lat: PARIS.lat + metres * METRE, lon: PARIS.lon });
+const OHIO = { lat: 400_000_000, lon: -830_000_000 };
 const fares = feature('linearizable', {}).requests({ pay: takes({ metres: t.int }, () => null) });
 const ferry = feature('regional', { piers: table({ id: t.id, place: t.place }) })
   .commands({
@@ -26,6 +27,7 @@ const ferry = feature('regional', { piers: table({ id: t.id, place: t.place }) }
       move(player, PARIS);
       move(player, north(metres));
     }),
+    sail: takes({ to: t.place }, ({ player, move }, { to }) => move(player, to)),
     where: takes({}, ({ standsAt }) => standsAt?.lat ?? 0),
     book: takes({ metres: t.int }, ({ ask }, trip) => ask(fares, 'pay', trip)),
   })
@@ -85,6 +87,17 @@ test('a move on the Earth arrives once', async (scope) => {
     assert.equal(await eve.where(next), north(500).lat);
     await seed.clock.live(2_100);
     assert.deepEqual([teleportsOf(eve.link), teleportsOf(next)], [[], [500]]);
+  });
+
+  await scope.test('and rules see the player at once if another region moves them back', async () => {
+    const { link, session } = await seed.player('fay', NA_WEST);
+    await link.call('position.enter', PARIS);
+    for (const [at, to] of [OHIO, PARIS].entries()) {
+      assert.equal((await link.call('ferry.sail', { to }, `${session}.${at + 1}`, 1))['kind'], 'done');
+      await seed.clock.live(300);
+    }
+    assert.equal(teleportsOf(link).length, 2);
+    assert.equal((await link.call('ferry.where', {}, `${session}.3`, 1))['value'], PARIS.lat);
   });
 
   await scope.test('after its primary has gone, also for callers who connect again and repeat', async () => {
