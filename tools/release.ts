@@ -3,10 +3,9 @@
 // `npm run nightly` runs the same steps with ten times the seeds and drills, and packs nothing.
 // The commit's hash picks the seeds, and `TEST_SAMPLE` overrides it.
 import { spawnSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { withoutBrowser } from '../test/support/browser.ts';
 import { whyNoMachines } from '../test/support/machines.ts';
 import { commitHash } from './commit-hash.ts';
@@ -42,7 +41,7 @@ function readOptions(): Options {
     .description('Checks this commit with all tests, planted faults, new seeds and drills, and then packs it.')
     .option('--list', 'show each step and its result so far, and run nothing')
     .option('--only <names...>', 'run only the steps whose names begin with one of these')
-    .option('--again', "forget this commit's results first")
+    .addOption(new Option('--again', "forget the chosen steps' results first").conflicts('list'))
     .option('--nightly', 'run ten times the seeds and drills, and pack nothing')
     .option('--json', 'print the results as one line of JSON')
     .addHelpText('after', HELP)
@@ -61,12 +60,12 @@ async function main(o: Options): Promise<number> {
   if (unknown !== undefined) return refuse(`No step begins with ${unknown}. --list shows their names.`);
   const steps = all.filter(({ name }) => o.only?.some((start) => name.startsWith(start)) ?? true);
   const folder = join(ROOT, '.bluemarble-release', `${commit}-${seed}${o.nightly ? '-nightly' : ''}`);
-  if (o.again) rmSync(folder, { recursive: true, force: true });
   const [results, stop] = [new Results(folder), stopSignal()];
   // Without this, tests skip what a machine lacks.
   if (!o.nightly) process.env['REQUIRE_ENGINES'] = '1';
   const lack = o.nightly || o.list || o.only !== undefined ? false : withoutBrowser || whyNoMachines();
   if (lack) return refuse(`This machine would skip some tests: ${lack}. Run .ci/run first, and use root.`);
+  if (o.again) for (const { name } of steps) results.forget(name);
   const run = { root: ROOT, results, stop, stepMsMax: STEP_MS_MAX, isSameCode, say: console.error };
   if (!o.list) await runSteps(steps, run);
   if (!isSameCode()) return refuse(`Files changed during the run. \`git status\` lists them. Return to ${commit}.`);

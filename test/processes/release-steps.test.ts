@@ -51,6 +51,14 @@ test('a stopped step counts as not run, although it exits with 0', async (t) => 
   assert.equal(read('ran'), 'abbc');
 });
 
+test('a forgotten step runs again, and the others keep their results', async (t) => {
+  const { run, read, results } = runOf(t, { a: '', ab: '' });
+  await run();
+  results.forget('a');
+  await run();
+  assert.equal(read('ran'), 'aaba');
+});
+
 test('a step that hangs has failed', async (t) => {
   const { run, results } = runOf(t, { a: 'sleep 600' });
   await run({ stepMsMax: 50 });

@@ -1,5 +1,5 @@
 // Keeps the result and the log of each finished step in a folder, so that a stopped run can resume.
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface Result {
@@ -33,6 +33,11 @@ export class Results {
     const file = this.#fileOf(step);
     writeFileSync(`${file}.new`, JSON.stringify(result), { flush: true });
     renameSync(`${file}.new`, file);
+  }
+
+  /** Deletes the step's result and its logs. */
+  forget(step: string): void {
+    for (const file of readdirSync(this.#folder)) if (file.startsWith(`${step}.`)) rmSync(join(this.#folder, file));
   }
 
   #failuresOf(step: string): number {
