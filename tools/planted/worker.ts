@@ -8,7 +8,7 @@ import { scenarios } from '../../test/sim/steps/all.ts';
 import type { ScenarioRun } from '../../test/sim/steps/scenario.ts';
 import { causeOf } from './cause.ts';
 import type { SoughtFault } from './fault.ts';
-import { loadPlanted } from './load-planted.ts';
+import { loadPlanted, type Simulator } from './load-planted.ts';
 import { plansOf, withRecordedPlan } from './recorded-seeds.ts';
 
 /** Looks for a seed that finds the fault, the recorded one first. */
@@ -33,6 +33,9 @@ export interface Sought {
 export type SoughtOrTrouble =
   | ({ readonly kind: 'sought' } & Sought)
   | { readonly kind: 'trouble'; readonly sentence: string };
+
+/** For each set of sources, this says which plans have failed. */
+const verdicts = new WeakMap<Simulator['runPlan'], Map<string, boolean>>();
 
 if (parentPort !== null) ignoreKilledPromises();
 parentPort?.on('message', (task: PlantedTask) => void perform(task).then((result) => parentPort?.postMessage(result)));
@@ -65,15 +68,19 @@ async function seek({ fault, ...o }: PlantedTask): Promise<Sought> {
     runs += 1;
     steps += verdict.steps;
     if (invariant === undefined) continue;
-    const cause = await causeOf(
-      fault,
-      what,
-      async (other) => (await other.runPlan(plan, other.stockWorld)).result !== 'ok',
-    );
+    const cause = await causeOf(fault, what, (other) => fails(other, plan));
     if (cause === 'the fault') return { by: { seed: plan.seed, invariant, what }, plan, runs, steps, discounted };
     discounted.push(`seed ${plan.seed} fails with ${cause} alone`);
   }
   return { by: undefined, runs, steps, discounted };
+}
+
+/** One plan finds many faults, and its run without them costs most. So each set of sources plays it only once. */
+async function fails({ runPlan, stockWorld }: Pick<Simulator, 'runPlan' | 'stockWorld'>, plan: Plan): Promise<boolean> {
+  const [known, key] = [verdicts.get(runPlan) ?? new Map<string, boolean>(), JSON.stringify(plan)];
+  const hasFailed = known.get(key) ?? (await runPlan(plan, stockWorld)).result !== 'ok';
+  verdicts.set(runPlan, known.set(key, hasFailed));
+  return hasFailed;
 }
 
 /** A scenario has no seed, so the result names its place in the list of scenarios. */
