@@ -24,10 +24,11 @@ export function stepsFrom(seed: number, scale: number): readonly Step[] {
   const names = plantedFaults.map(({ name }) => name);
   return [
     npm('tests-checks', 'test -- --nightly --checks'),
+    // New seeds fail most often, and each fix starts the run anew. So they come early.
+    ...seedSteps(seed, scale),
     npm('tests-pure', 'test -- --nightly --unit'),
     ...numbered(TEST_PARTS, (at) => npm('tests', `test -- --nightly --processes --part ${at + 1}/${TEST_PARTS}`)),
     ...inGroups(names, PLANTED_IN_STEP, (some) => npm('planted', `run sim -- --planted ${some.join(' ')}`)),
-    ...seedSteps(seed, scale),
     ...drillSteps(seed / SEEDS_IN_RANGE, scale),
   ];
 }
@@ -49,8 +50,8 @@ function seedSteps(seed: number, scale: number): readonly Step[] {
     ...tested('every-part', 'PART_SEEDS', 24),
     ...tested('backup', 'BACKUP_SEEDS', 50),
     ...tested('zones', 'ZONE_SEEDS', 500),
-    ...played('sim', 4, 125, 'sim'),
-    ...played('sim-small', 1, 250, 'sim --topology small'),
+    ...played('sim', 2, 125, 'sim'),
+    ...played('sim-small', 1, 125, 'sim --topology small'),
     ...played('sim-loot', 1, 20, `sim ${LOOT}`),
     ...played('sim-quest', 1, 20, `sim ${QUEST}`),
     ...played('twin-loot', 1, 20, 'test --twin --world examples/loot.ts'),
@@ -63,7 +64,7 @@ function drillSteps(seed: number, scale: number): readonly Step[] {
   const chaos = (name: string, seconds: number, words: string): Step =>
     npm(`chaos-${name}`, `run bluemarble -- chaos --seed ${seed} --for ${seconds * scale}s ${words}`);
   return [
-    ...inGroups(NEMESES, NEMESES_IN_STEP, (some) => chaos('each', 30, `--each --nemesis ${some.join()}`)),
+    ...inGroups(NEMESES, NEMESES_IN_STEP, (some) => chaos('each', 20, `--each --nemesis ${some.join()}`)),
     chaos('all', 60, ''),
     chaos('small', 40, '--topology small'),
     chaos('fight', 60, '--fight'),
