@@ -27,7 +27,7 @@ export const inHomes: readonly PlantedFault[] = [
       {
         file: 'world/homes/inbox.ts',
         from: '    slot &&= takeSlot(shard, slot.player, slot.ticket);',
-        to: '    slot = outcome === LACKING ? null : slot && takeSlot(shard, slot.player, slot.ticket);',
+        to: "    slot = outcome.result !== 'decided' ? null : slot && takeSlot(shard, slot.player, slot.ticket);",
       },
     ],
   },

@@ -79,7 +79,8 @@ export const inFencing: readonly PlantedFault[] = [
     changes: [
       {
         file: 'world/placement/succession.ts',
-        from: `  if (sound.length < majority(copies.length)) return undefined;`,
+        from: `  if (sound.length < majority(copies.length)) return undefined;
+  if (isRevised && sound.length < copiesNeeded(copies, { cause, to })) return undefined;`,
         to: `  if (sound.length === 0) return undefined;`,
       },
     ],

@@ -92,6 +92,7 @@ export const inStaffLimits: readonly PlantedFault[] = [
         from: `role: 'operator',\n    does: 'add, renew`,
         to: `role: 'support',\n    does: 'add, renew`,
       },
+      { isSafeguard: true, file: 'system/staff.ts', from: 'return name === ADD_CALLER;', to: 'return false;' },
     ],
   },
   {
