@@ -23,7 +23,7 @@ import { inRanks } from './ranks.ts';
 import { inRareItems } from './rare.ts';
 import { inLeases, inReads } from './reads.ts';
 import { inRealm } from './realm.ts';
-import { inFencing, inService } from './regions.ts';
+import { inFencing, inOpenings, inService } from './regions.ts';
 import { inRenames } from './renames.ts';
 import { inRequests } from './requests.ts';
 import { inRules } from './rules.ts';
@@ -37,7 +37,7 @@ import { inStackOffers } from './stack-offers.ts';
 import { inStaffCalls, inStaffLimits } from './staff.ts';
 import { inStates } from './states.ts';
 import { inStays } from './stays.ts';
-import { inSpread, inStores } from './stores.ts';
+import { inRemovals, inSpread, inStores } from './stores.ts';
 import { inJournal, inSnapshots } from './storage.ts';
 import { inElections } from './votes.ts';
 import { inWalks } from './walks.ts';
@@ -91,6 +91,8 @@ export const plantedFaults: readonly SoughtFault[] = [
     inWitnesses,
     afterPromotions,
     inHomes,
+    inOpenings,
+    inRemovals,
   ),
 ];
 

@@ -136,17 +136,6 @@ export const inFencing: readonly PlantedFault[] = [
       },
     ],
   },
-  {
-    name: 'served-before-opening',
-    what: 'a new primary answers before anything of its own epoch is applied',
-    changes: [
-      {
-        file: 'protocols/primary/copy.ts',
-        from: `  return s.applied >= s.start && s.log.epochAt(s.applied) === s.promised ? 'serve' : 'wait';`,
-        to: `  return s.applied >= s.start ? 'serve' : 'wait';`,
-      },
-    ],
-  },
 ];
 
 export const inService: readonly PlantedFault[] = [
@@ -246,6 +235,21 @@ export const inService: readonly PlantedFault[] = [
         file: 'services/region-copies.ts',
         from: `role === 'primary' && isServing ? { term, committed } : undefined;`,
         to: `role === 'primary' && isServing && committed > 0 ? { term, committed: set.status().applied } : undefined;`,
+      },
+    ],
+  },
+];
+
+/** Seeded worlds seldom read a lost entry at that moment, so a scenario does. */
+export const inOpenings: readonly PlantedFault[] = [
+  {
+    name: 'served-before-opening',
+    what: 'a new primary answers before anything of its own epoch is applied',
+    changes: [
+      {
+        file: 'protocols/primary/copy.ts',
+        from: `  return s.applied >= s.start && s.log.epochAt(s.applied) === s.promised ? 'serve' : 'wait';`,
+        to: `  return s.applied >= s.start ? 'serve' : 'wait';`,
       },
     ],
   },

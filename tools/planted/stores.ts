@@ -17,17 +17,6 @@ export const inSpread: readonly PlantedFault[] = [
     ],
   },
   {
-    name: 'removed-value-comes-back',
-    what: 'a copy takes a value that it has seen and has no more, when another one still has it',
-    changes: [
-      {
-        file: 'protocols/crdt/dot-store.ts',
-        from: `else if (isUnseen(theirs, others, mine)) kept`,
-        to: `else if (order > 0) kept`,
-      },
-    ],
-  },
-  {
     name: 'copy-counted-twice',
     what: 'a copy that holds a change is counted twice towards a quorum',
     changes: [
@@ -112,6 +101,21 @@ export const inStores: readonly PlantedFault[] = [
         file: 'world/convergent/states.ts',
         from: `for (const answer of record.answers) this.#sessions.learn(answer);`,
         to: ``,
+      },
+    ],
+  },
+];
+
+/** Seeded worlds seldom repeat a delta after its removal, so a scenario does. */
+export const inRemovals: readonly PlantedFault[] = [
+  {
+    name: 'removed-value-comes-back',
+    what: 'a copy takes a value that it has seen and has no more, when another one still has it',
+    changes: [
+      {
+        file: 'protocols/crdt/dot-store.ts',
+        from: `else if (isUnseen(theirs, others, mine)) kept`,
+        to: `else if (order > 0) kept`,
       },
     ],
   },

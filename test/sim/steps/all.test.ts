@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { scenarios, walkAll } from './all.ts';
-import { describeRun, type ScenarioRun, walkByTwo } from './scenario.ts';
+import { describeRun, type Scenario, type ScenarioRun, walkByTwo } from './scenario.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { isSampleWhole, SAMPLE } from '../../support/sample.ts';
 
@@ -28,5 +28,14 @@ test('whatever happens at whatever step, a saga is done whole or undone whole, a
 
 test('and so it is where two things happen, in the scenario that the commit picks', { skip: untilNight }, () => {
   const scenario = scenarios[SAMPLE % scenarios.length] ?? assert.fail();
-  assert.deepEqual(judge(walkByTwo(scenario)).wrong, []);
+  assert.deepEqual(judge(walkByTwo(scenario, Math.floor(SAMPLE / scenarios.length))).wrong, []);
+});
+
+test('one of the samples of a long scenario finds a failure that needs two certain faults', () => {
+  const play: Scenario['play'] = (faults) => {
+    const isHit = faults.map(({ step, kind }) => `${kind} ${step}`).join() === 'lost 23,late 31';
+    return { steps: 40, hasDied: () => false, wrong: isHit ? 'it broke' : undefined };
+  };
+  const scenario: Scenario = { name: 'long', invariant: 'LIN', parties: [], shipped: [], play };
+  assert.equal([0, 1, 2, 3].flatMap((sample) => judge(walkByTwo(scenario, sample)).wrong).length, 1);
 });

@@ -18,6 +18,8 @@ import { outcomeScenario } from './outcome-scenario.ts';
 import { partyScenario } from './party-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
 import { portalScenario } from './portal-scenario.ts';
+import { openingScenario } from './opening-scenario.ts';
+import { removalScenario } from './removal-scenario.ts';
 import { rankScenario } from './rank-scenario.ts';
 import { realmScenarios } from './realm-scenario.ts';
 import { renameScenarios } from './rename-scenario.ts';
@@ -77,6 +79,8 @@ export const scenarios: readonly Scenario[] = [
   deposedScenario,
   homesScenario,
   chestScenario,
+  openingScenario,
+  removalScenario,
 ];
 
 /**

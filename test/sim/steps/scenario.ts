@@ -35,6 +35,8 @@ export interface Steps {
 }
 
 const ALL_STEPS: Steps = { from: 1, every: 1 };
+/** A scenario of up to this many steps gets every pair of faults. */
+const WHOLLY_PAIRED_STEPS = 20;
 
 /** Plays a scenario without fault, with each at each of these steps, and with each death between two calls. */
 export function* walk(scenario: Scenario, steps: Steps = ALL_STEPS): Iterable<ScenarioRun> {
@@ -50,9 +52,11 @@ export function* walk(scenario: Scenario, steps: Steps = ALL_STEPS): Iterable<Sc
   }
 }
 
-/** Plays a scenario with each two faults: many thousand runs. */
-export function* walkByTwo(scenario: Scenario): Iterable<ScenarioRun> {
-  for (const first of further(run(scenario, []), ALL_STEPS)) {
+/** Plays pairs of faults. All pairs of a long scenario take hours, so `sample` picks the steps of its first fault. */
+export function* walkByTwo(scenario: Scenario, sample: number): Iterable<ScenarioRun> {
+  const calm = run(scenario, []);
+  const every = Math.max(1, Math.ceil((calm.played.steps / WHOLLY_PAIRED_STEPS) ** 2));
+  for (const first of further(calm, { from: 1 + (sample % every), every })) {
     yield* further(first, { from: (first.faults[0]?.step ?? 0) + 1, every: 1 });
   }
 }
