@@ -73,7 +73,9 @@ export class Load {
     let wrong = 0;
     for (const { worker, done, uncertain } of this.#tallies) {
       const count = await worker.count();
-      if (count.kind !== 'done' || count.value < done || count.value > done + uncertain) wrong += 1;
+      if (count.kind === 'done' && count.value >= done && count.value <= done + uncertain) continue;
+      console.error(`A player had ${done} calls done and ${uncertain} uncertain, but read ${JSON.stringify(count)}.`);
+      wrong += 1;
     }
     return wrong;
   }
