@@ -14,6 +14,8 @@ import { type Row, table } from './spread.ts';
 const PLAYERS = 160;
 /** The gateway `west` has this port above the world's. */
 const GATEWAY = 4;
+/** These players stand nowhere. Without a named region, their calls would follow them to another gateway's region. */
+const IN_WEST = { region: 'west' } as const;
 const PEAK_LOAD = 3;
 const NORMAL_LOAD = 0.5;
 const PHASE_SECONDS = 5;
@@ -65,7 +67,9 @@ async function enterAll(ending: Ending, port: number): Promise<Record<`in${'Grou
       return (await entering.outcome()).kind === 'done' && { entered: await entering };
     });
     ending.after(() => player.entered.session.close());
-    players.push(player.entered);
+    const { inGroup, inRegion, inStore } = player.entered;
+    const inWest = { work: () => inRegion.work(null, IN_WEST), count: () => inRegion.count(null, IN_WEST) };
+    players.push({ inGroup, inRegion: inWest, inStore });
   }
   return players;
 }
