@@ -145,6 +145,7 @@ const WALLS = [tiles('walls')];
 const LONG = Buffer.alloc(1024 * 1024);
 const LARGEST = { width: 2048, height: 2048 };
 for (const [what, text, message] of [
+  ['a file of blanks', ' \r\n', /a\.tmj: the file is empty\. Save/],
   ['an empty XML map', '<?xml version="1.0"?><map/>', /a\.tmj: "tilewidth" is missing/],
   ['a merge conflict', '{\n<<<<<<< HEAD', /a\.tmj, line 2, column 1/],
   ['a tileset', '{"type":"tileset"}', /a\.tmj: this is no Tiled map/],

@@ -5,7 +5,7 @@ import { posix, win32 } from 'node:path';
 import { isObject } from '../../wire/json-checks.ts';
 import { parseWithOrigins } from '../json/json-origins.ts';
 import { TILE_ID_BITS } from './tile-layers.ts';
-import { TiledPart } from './tiled-part.ts';
+import { damaged, TiledPart } from './tiled-part.ts';
 import { xmlAsJson } from './xml-as-json.ts';
 
 /** Returns a parsed file, or `undefined` if there is none. Paths have forward slashes. */
@@ -89,6 +89,7 @@ export class LinkedFiles {
 
 /** Parses a map, a tileset or a template. The text decides between XML and JSON, whatever the file's ending. */
 export function parseTiled(text: string, file: string): TiledPart {
+  if (text.trim() === '') throw damaged(file, 'the file is empty');
   return new TiledPart(/^\s*<[?!a-z]/i.test(text) ? xmlAsJson(text, file) : parseWithOrigins(text, file), file);
 }
 
