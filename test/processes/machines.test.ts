@@ -214,6 +214,7 @@ test(
     const restored = await asked(machines, 'restore', 'west', '--to', String(place), '--force');
     assert.equal(restored.code, 0, restored.err);
     assert.match(restored.out, new RegExp(`^Restored west to entry ${place} `));
+    assert.match(restored.out, /Staff calls that the region loses still count as done/);
     await until(first, isWhole);
     await trade(machines, first)();
   },

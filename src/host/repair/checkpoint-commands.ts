@@ -24,7 +24,13 @@ import {
 } from '../checkpoints/restoring.ts';
 import type { WaitingJobs } from '../../world/settling-calls.ts';
 import { listed } from '../checkpoints/later-exchanges.ts';
-import { refusalFor, type RestoreRisk, riskLines, type Risks } from '../checkpoints/restore-risks.ts';
+import {
+  refusalFor,
+  type RestoreRisk,
+  riskLines,
+  type Risks,
+  STAFF_CALLS_STAY_DONE,
+} from '../checkpoints/restore-risks.ts';
 import { toType, unknownName } from '../refusals.ts';
 import { pauseUntil } from '../waits.ts';
 import { findWorld } from '../world-folder.ts';
@@ -140,6 +146,7 @@ function reportRestored(
       ? []
       : ['Goods may be doubled or lost. Check players with `bluemarble audit player NUMBER`.']),
     ...(oneSided === '' ? [] : [`Other logs keep these later events of stock features: ${oneSided}.`]),
+    STAFF_CALLS_STAY_DONE,
     ...jobLines(jobs),
     ...(requests && risks.length > 0
       ? [`Open requests at that point: ${requests}. If one was answered since, .replied won't run for it.`]

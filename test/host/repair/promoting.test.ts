@@ -66,7 +66,7 @@ test('a copy that would go on alone is refused first, with what is known to be l
   assert.equal(done, false);
   assert.match(
     text,
-    /^Refused: only 1 of 3 copies of eu run, and 2 are needed\. .*--accept-loss\. Then .* lose entries 451 to 455, and possibly newer ones\. A lost crafting job .*goods may be doubled or lost/,
+    /^Refused: only 1 of 3 copies of eu run, and 2 are needed\. .*--accept-loss\. Then .* lose entries 451 to 455, and possibly newer ones\. A lost crafting job .*use a new --id .*goods may be doubled or lost/,
   );
   const nothing = await promote(worldView({ asia: 450 }, { heard: 450 }), TO_ASIA);
   assert.match(nothing.text, /the log ends at entry 450, and you lose newer entries if there were any/);
