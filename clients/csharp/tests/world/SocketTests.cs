@@ -55,6 +55,12 @@ namespace BlueMarble.Tests
             });
             await Test("a program ends although it has left a connection open", async () =>
                 Equal(SocketMessageKind.Opened, (await Next(new NetSocket(new Uri(plain + "/echo"), null))).Kind));
+            await Test("a program ends although its connections are just closing", async () =>
+            {
+                NetSocket[] sockets = Enumerable.Range(0, 200).Select(each => new NetSocket(new Uri(plain + "/echo"), null)).ToArray();
+                foreach (NetSocket socket in sockets) Equal(SocketMessageKind.Opened, (await Next(socket)).Kind);
+                foreach (NetSocket socket in sockets) socket.Dispose();
+            });
         }
 
         private static async Task<SocketMessage> Next(IGameSocket socket)

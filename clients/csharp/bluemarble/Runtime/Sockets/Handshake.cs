@@ -22,11 +22,23 @@ namespace BlueMarble
         private const int AddressMsMax = 1200;
         private const int WriteMsMax = 10000;
 
+        private static readonly object ExitGate = new object();
+        private static bool _isExiting;
+
         private readonly Uri _gateway;
         private readonly RemoteCertificateValidationCallback _checkCertificate;
         private readonly object _gate = new object();
         private Socket _socket;
         private bool _isAborted;
+
+        // Mono's `Close` waits for an I/O thread that stops with the program. A `Close` at that moment would hang the exit.
+        static Handshake()
+        {
+            AppDomain.CurrentDomain.ProcessExit += (sender, unused) =>
+            {
+                lock (ExitGate) _isExiting = true;
+            };
+        }
 
         public Handshake(Uri gateway, RemoteCertificateValidationCallback checkCertificate)
         {
@@ -63,17 +75,21 @@ namespace BlueMarble
         private void CloseSocket()
         {
             Socket socket = _socket;
+            if (socket == null) return;
             _socket = null;
             try
             {
                 // This wakes a blocked reader at once. `Close` alone makes Mono wait for it.
-                if (socket != null && socket.Connected) socket.Shutdown(SocketShutdown.Both);
+                if (socket.Connected) socket.Shutdown(SocketShutdown.Both);
             }
             catch (SocketException)
             {
                 // The other side was quicker.
             }
-            socket?.Close();
+            lock (ExitGate)
+            {
+                if (!_isExiting) socket.Close();
+            }
         }
 
         private Socket ConnectTcp()
