@@ -31,6 +31,7 @@ const SESSIONS = 20_000;
 const TICK_MS = 10;
 /** 2,000 commands per second, each changing one of the entities. */
 const COMMANDS_PER_TICK = 20;
+const TRIES_MAX = 3;
 const LIMITS = {
   checkpointBytesMin: Number.MAX_SAFE_INTEGER,
   checkpointEveryMs: Number.MAX_SAFE_INTEGER,
@@ -224,8 +225,14 @@ class Links {
 function loadOn(set: ReplicaSet): { restart(): void; longestMs(): number; stop(): void } {
   let [longest, before, sent] = [0, performance.now(), 0];
   const kinds = new Set<string>();
-  const answered = (answer: GroupAnswer): void => {
-    kinds.add(answer.kind === 'answered' ? decodeReply(answer.reply).kind : answer.kind);
+  // The first writes behind a checkpoint copy much, so the log may refuse some. A gateway offers those again, too.
+  const offer = (command: Uint8Array, triesLeft: number): void => {
+    const answered = (answer: GroupAnswer): void => {
+      if (answer.kind === 'unavailable' && answer.isOverloaded && triesLeft > 1)
+        setTimeout(offer, answer.retryAfterMs, command, triesLeft - 1);
+      else kinds.add(answer.kind === 'answered' ? decodeReply(answer.reply).kind : answer.kind);
+    };
+    set.propose(command, answered, 'one');
   };
   const timer = setInterval(() => {
     const now = performance.now();
@@ -236,7 +243,7 @@ function loadOn(set: ReplicaSet): { restart(): void; longestMs(): number; stop()
       const number = 1_000 + Math.floor(sent / SESSIONS);
       const key = (sent * 7919) % ENTITIES;
       const command = putCommand({ key, value: sent, session: 1 + (sent % SESSIONS), number });
-      set.propose(command, answered, 'one');
+      offer(command, TRIES_MAX);
     }
   }, TICK_MS);
   return {

@@ -10,6 +10,8 @@ export function heapBytes(): number {
 
 /** All of it, at once. */
 export function collectGarbage(): void {
+  // V8 would drop unused code after some time, and a benchmark would subtract those megabytes.
+  setFlagsFromString('--no-flush-bytecode');
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as () => void)();
 }

@@ -19,8 +19,8 @@ const BALANCE = 1_000_000;
 const TURNS = 60;
 const TRANSFERS = 2_000;
 const BEGAN_MS = 1_790_000_000_000;
-const NO_BUDGET = `export const STEPS_MAX = 0, REDUCED_STEPS_MAX = 0, STEPS_OF = {}, rowsRead = { count: 0 };
-  export class StepLimitError extends Error {}
+/** The query loads the real module once more, for all exports that this text doesn't replace. */
+const NO_BUDGET = `export * from './step-budget.ts?real';
   export function addSteps() {}
   export function useStepLimits() {}
   export function withinBudget(rule, run, given) { return run(given); }`;
