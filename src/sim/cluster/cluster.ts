@@ -14,7 +14,7 @@ import type { NodePlan, RegionPlan, Topology } from '../../services/topology/top
 import type { Place } from '../../wire/calls/calls.ts';
 import { withoutMoment } from '../../wire/peers/frame-moment.ts';
 import type { Appointment } from '../../wire/topology/placement.ts';
-import { MachineClock } from '../machine/queue.ts';
+import { MachineClock, WALL_START_MS } from '../machine/queue.ts';
 import type { Drive } from '../machine/drive.ts';
 import { GlobalHost } from './global-host.ts';
 import { Network } from '../machine/network.ts';
@@ -66,6 +66,7 @@ export class Cluster {
   readonly #successors = new Map<number, number>();
   /** Who is to start when the world is up again; `undefined` while it is. */
   #held: Set<number> | undefined;
+  #wallStartMs = WALL_START_MS;
   #digest = 0;
   #steps = 0;
 
@@ -182,6 +183,12 @@ export class Cluster {
     return this.#machines.get(node) as MachineClock;
   }
 
+  /** Sets all wall clocks before the world starts. Machines that are added later count from this time too. */
+  beginAt(wallMs: number): void {
+    this.#wallStartMs = wallMs;
+    for (const machine of this.#machines.values()) machine.jumpWall(wallMs - machine.wallMs);
+  }
+
   life(node: number): VirtualProcess | undefined {
     return this.#host(node)?.life;
   }
@@ -296,6 +303,7 @@ export class Cluster {
     const driftPpm = this.#random.integer(-plan.driftPpmMax, plan.driftPpmMax);
     const skewMs = this.#random.integer(-plan.skewMsMax, plan.skewMsMax);
     const machine = new MachineClock(queue, { driftPpm, skewMs });
+    machine.jumpWall(this.#wallStartMs - WALL_START_MS);
     // A test may have moved all clocks since the world began.
     const [first] = this.#machines.values();
     if (plan.hasOneClock === true && first !== undefined) machine.jumpWall(first.wallMs - machine.wallMs);

@@ -40,7 +40,6 @@ import { VirtualSpace } from '../cluster/virtual-space.ts';
 import { areLogsOpen, areRegionsLevel, haveLivingCopiesApplied, isGroupLevel } from '../cluster/levels.ts';
 import { JudgedWorld } from '../judged-world.ts';
 import type { VirtualProcess } from '../machine/process.ts';
-import type { MachineClock } from '../machine/queue.ts';
 import { calmPlan, type Plan } from '../plan/plan.ts';
 import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
@@ -192,7 +191,7 @@ export class SimulatedGame implements Growth {
       },
     });
     this.#space.follow(this.#judged.cluster);
-    if (copy !== undefined) for (const clock of this.#clocks) clock.jumpWall(copy.wallMs - clock.wallMs);
+    if (copy !== undefined) this.#judged.cluster.beginAt(copy.wallMs);
     this.#beganMs = this.#wallMs;
     this.#story = new Story(seed, () => this.#wallMs - this.#beganMs);
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver());
@@ -608,11 +607,6 @@ export class SimulatedGame implements Growth {
     this.#code.keep(digest, features);
     this.#code.want(digest);
     return this.#code.begin();
-  }
-
-  get #clocks(): readonly MachineClock[] {
-    const { cluster } = this.#judged;
-    return cluster.nodes.map((node) => cluster.machine(node));
   }
 
   get #wallMs(): number {
