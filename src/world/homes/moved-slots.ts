@@ -11,6 +11,8 @@ import { reach } from './letters.ts';
 
 /** A member that takes over rarely lags this far. A drain moves at most 77,000 slots in this time. */
 const COPY_MS = 60_000;
+/** A home looks for the hub's answer this soon, because its copy may hold an erased player's texts. */
+const ANSWER_MS = 2_000;
 
 /** Notes a slot that leaves the hub. A copy without a time has had its last loan. */
 export function noteDeparture({ state: { moved, unopened }, nowMs }: Shard, copy: Slot): void {
@@ -33,8 +35,8 @@ export function keepIfInHub({ state: { away, moved }, hub, nowMs }: Shard, playe
 export function reviewCopy(shard: Shard, { player, ticket }: Slot): void {
   const { state, hub, nowMs } = shard;
   if ((state.peers.get(hub)?.heardMs ?? 0) >= serialMs(ticket) + COPY_MS) return void state.moved.delete(player);
-  reach(shard, hub);
-  state.moved.update(player, { dueMs: nowMs + COPY_MS });
+  const waitMs = reach(shard, hub) === 'away' ? COPY_MS : ANSWER_MS;
+  state.moved.update(player, { dueMs: nowMs + waitMs });
 }
 
 /** The hub has lost a player's move to itself. So the slot is lent again, and `losses.ts` asks about it at once. */

@@ -40,6 +40,8 @@ function written() {
   return homes;
 }
 
+const hasText = (log: WatchedLog) => Buffer.from(log.machine.snapshot()).includes('my address');
+
 function erase(log: WatchedLog, beforeCommand = () => {}) {
   const ask = async (mode: string, body: Uint8Array) => {
     if (mode === 'query') return log.machine.query(body, log.index, log.timeMs);
@@ -62,18 +64,47 @@ test("the hub's copy of a moved player brings no erased text back", async () => 
   const homes = written();
   const [hub, , next] = homes.shards;
   const before = next.machine.snapshot();
-  const hasText = () => Buffer.from(hub.machine.snapshot()).includes('my address');
   hub.serve('shards.move', { from: 1, upTo: 1, to: next.number });
   homes.pass(1_000);
-  assert.ok(hasText());
+  assert.ok(hasText(hub));
   hub.serve('$homes.gather', { players: [1], forMs: 500 });
   homes.settle();
   assert.equal(await erase(hub), true);
   homes.pass(1_000);
-  assert.ok(!hasText());
+  assert.ok(!hasText(hub));
   next.restore(before);
   homes.pass(61_000);
   assert.deepEqual([next.query(1, 'diary.page').value, homes.goodsOf(1).gold], ['', 9]);
+});
+
+/** Moves the player to the hub, and then erases them in every shard. */
+async function eraseAfterMove(homes: LinkedHomes) {
+  homes.hub.serve('shards.move', { from: 1, upTo: 1, to: homes.hub.number });
+  homes.pass(1_000);
+  for (const log of homes.shards) assert.equal(await erase(log), true);
+}
+
+test("a former home drops its copy of an erased player's text after a minute, even if the hub is quiet", async () => {
+  const homes = written();
+  await eraseAfterMove(homes);
+  homes.pass(65_000);
+  assert.ok(!homes.shards.some(hasText));
+});
+
+test("a former home's copy brings no erased text back if the hub loses the move", async () => {
+  const homes = written();
+  const { hub, shards } = homes;
+  const before = hub.machine.snapshot();
+  await eraseAfterMove(homes);
+  hub.restore(before);
+  for (const log of shards)
+    log.serve('$homes.compare', { atMs: hub.timeMs, shards: shards.map(({ number }) => number) });
+  homes.pass(1_000);
+  // A repaired slot must pass the hub before its home uses it.
+  hub.serve('$homes.gather', { players: [1], forMs: 0 });
+  homes.pass(1_000);
+  assert.deepEqual([shards[1].query(1, 'diary.page').value, homes.goodsOf(1).gold], ['', 9]);
+  assert.ok(!shards.some(hasText));
 });
 
 test('a text that waits in a job during an erasure is blanked when the job writes it', async () => {
