@@ -82,7 +82,11 @@ function seekMissing(shard: Shard, job: Job, tried: Try): Outcome | undefined {
 
 /** Pursues a job that has waited. If that throws, as with a full list of skipped events, the other jobs go on. */
 export function resume(shard: Shard, job: Job): Outcome | undefined {
-  if (job.dueMs && shard.nowMs - job.dueMs >= AWAY_MS / 2) restartWaits(shard, job);
+  if (job.dueMs && shard.nowMs - job.dueMs >= AWAY_MS / 2) {
+    restartWaits(shard, job);
+    // The answer gets its time again, or the player's later work would overtake this job at once.
+    if (job.sentTo !== 0) return void park(shard, job, { dueMs: shard.nowMs + AWAY_MS });
+  }
   const takeBack = shard.means.mark();
   try {
     return pursue(shard, job.sentTo === 0 ? underNewRules(shard, job) : job);

@@ -100,6 +100,20 @@ test('a call that has left just before the hub stopped is decided once when the 
   assert.deepEqual([goldAfterReturn(homes), reasonOf(answer())], [[1, 0, 1], 'done']);
 });
 
+test("a home that was down itself keeps a player's later call behind the one that it had sent away", () => {
+  const homes = without(0, 0);
+  const answers = [3, 1].map((player) => homes.ask(1, 'bank.earn', { to: player }));
+  homes.wait(600_000);
+  homes.pass(AWAY_MS / 2);
+  assert.deepEqual(
+    answers.map((answer) => answer()),
+    [undefined, undefined],
+  );
+  homes.pass(AWAY_MS);
+  assert.equal(reasonOf(answers[1]?.()), 'done', 'the later call goes on once the hub counts as away');
+  assert.deepEqual(goldAfterReturn(homes), [1, 0, 1]);
+});
+
 test('a full outbox refuses further calls at once, and each call that it took is decided', () => {
   const homes = without(0, 0);
   const ask = (at: number) => homes.ask(10 + at, 'bank.earn', { to: 3 }, homes.shards[1]);
