@@ -21,6 +21,7 @@ import { Plots } from '../../world/maps/plots.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { Shards } from '../../world/shards/state.ts';
+import { blankingTaps } from '../../world/zones/moving-erasures.ts';
 import { EffectWatch, noEffects } from './effects.ts';
 import { isAuthored, isRepeated, writtenTables } from './feature-roles.ts';
 import { intercept } from './intercept.ts';
@@ -88,7 +89,9 @@ export class DividedLog implements FeatureWatcher {
   }
 
   opened(feature: Feature, state: unknown): void {
-    for (const table of writtenTables({ feature, state })) this.#watch.follow(table);
+    const tables = writtenTables({ feature, state });
+    for (const table of tables) this.#watch.follow(table);
+    if (tables.length > 0) blankingTaps.set(state as object, (blank) => this.#keepUp(feature, blank));
     if (state instanceof Ledger && state !== this.#watch.ledger) {
       this.#watch.ledger = state;
       intercept(state, 'mintItem', (mint) => noted(mint(), ({ id }) => this.#now?.choices.items.push(id)));

@@ -28,6 +28,9 @@ const ERASED_MAX = 100_000;
 /** One entry searches this many pages for erased players, and the next entry goes on. */
 export const ERASURE_PAGES_MAX = 8;
 
+/** The twin test puts a function here for each of its states, because no command names the rows that this file blanks. */
+export const blankingTaps: WeakMap<object, (blank: () => void) => void> = new WeakMap();
+
 /** A zone or a shard has these. */
 interface Erasing {
   readonly state: Pick<ZoneState, 'erased'>;
@@ -82,8 +85,13 @@ export function blankArrived(zone: Erasing): void {
 
 /** A row that can't be without its text goes as a whole, as in `erase-in-log.ts`. */
 function blank(part: HeldFeature, { of, key, erased }: PersonalRow): void {
-  if (erased !== undefined && !editRow(part, { of, key, ...erased }, ''))
-    editRow(part, { of, key, was: {}, set: null }, '');
+  if (erased === undefined) return;
+  const edit = (): void => {
+    if (!editRow(part, { of, key, ...erased }, '')) editRow(part, { of, key, was: {}, set: null }, '');
+  };
+  const tap = blankingTaps.get(part.state as object);
+  if (tap === undefined) edit();
+  else tap(edit);
 }
 
 /**
