@@ -98,10 +98,13 @@ export function resume(shard: Shard, job: Job): Outcome | undefined {
 }
 
 /** A job that runs this late shows that its own log was down. That time must not count against other shards. */
-function restartWaits({ state: { peers, loans }, nowMs }: Shard, { needs }: Job): void {
+function restartWaits({ state: { peers, loans, away }, nowMs, hub }: Shard, { needs }: Job): void {
   for (const { log, pingedMs } of Array.from(peers))
     if (pingedMs !== null && pingedMs < nowMs) peers.update(log, { pingedMs: nowMs });
-  for (const player of needs) if (loans.get(player)?.isHere === false) loans.update(player, { sinceMs: nowMs });
+  for (const player of needs) {
+    if (loans.get(player)?.isHere === false) loans.update(player, { sinceMs: nowMs });
+    if ((away.get(player)?.log ?? hub) !== hub) away.update(player, { sinceMs: nowMs });
+  }
 }
 
 /** Returns the fault of a rule that needs more slots than the hub can borrow at once. */

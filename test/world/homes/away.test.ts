@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { event, feature, holdings, t, table, takes, world } from '../../../src/index.ts';
+import { TELL_VISITS } from '../../../src/wire/accounts/visit-calls.ts';
 import { AWAY_MS } from '../../../src/world/homes/letters.ts';
 import { ALWAYS_EVENTS_MAX } from '../../../src/world/outboxes.ts';
 import { reasonOf } from '../../support/asked-group.ts';
@@ -112,6 +113,22 @@ test("a home that was down itself keeps a player's later call behind the one tha
   homes.pass(AWAY_MS);
   assert.equal(reasonOf(answers[1]?.()), 'done', 'the later call goes on once the hub counts as away');
   assert.deepEqual(goldAfterReturn(homes), [1, 0, 1]);
+});
+
+test('a home that was down itself still waits for a slot that visits another home', () => {
+  const share = ({ holdings: goods, player }: Loose) => [player, 2].forEach((each) => goods.earn(each, 1));
+  const club = feature('linearizable', { holdings }).commands({ share }).joined(share);
+  const homes = new LinkedHomes(world({ club }, { stock: [] }));
+  for (const player of [1, 2, 3]) homes.enter(player);
+  homes.play(1, 'club.share');
+  homes.stopped.add(homes.shards[2]);
+  homes.shards[1].serve(TELL_VISITS, { node: 1, run: 1, number: 1, changes: [{ player: 1, isHere: true }] });
+  homes.settle();
+  const answer = homes.ask(1, 'club.share');
+  homes.wait(AWAY_MS);
+  homes.pass(AWAY_MS / 2);
+  assert.equal(answer(), undefined);
+  assert.deepEqual([goldAfterReturn(homes), reasonOf(answer())], [[3, 3, 0], 'done']);
 });
 
 test('a full outbox refuses further calls at once, and each call that it took is decided', () => {
