@@ -157,6 +157,8 @@ test('a watch equals its query through zones, shards and failovers, and a move r
           await pick().field.hit({ player: pick().session.player });
           await pick().heroes.train({ player: pick().session.player });
         }
+        // The calls above may all miss a zone that fails over. A watch's time begins once its log answers.
+        for (const each of players) await each.field.me().orThrow();
         await pass(game, ms);
         for (const { each, level, me } of shown)
           assert.deepEqual([level(), me()], [await each.heroes.mine().orThrow(), await each.field.me().orThrow()]);
