@@ -32,6 +32,7 @@ const TICK_MS = 10;
 /** 2,000 commands per second, each changing one of the entities. */
 const COMMANDS_PER_TICK = 20;
 const TRIES_MAX = 3;
+const ANSWER_MS_MAX = 30_000;
 const LIMITS = {
   checkpointBytesMin: Number.MAX_SAFE_INTEGER,
   checkpointEveryMs: Number.MAX_SAFE_INTEGER,
@@ -97,8 +98,7 @@ async function measureOne(folder: string): Promise<One> {
   while (!hasCheckpoint(folder)) await sleep(5);
   const durableMs = performance.now() - beganMs;
   const pauseMs = load.longestMs();
-  load.stop();
-  await sleep(200);
+  await load.stop();
   set.stop();
   const [file] = fs.readdirSync(folder).filter((name) => name.startsWith('checkpoint-'));
   const { size: bytes } = fs.statSync(join(folder, file ?? ''));
@@ -139,8 +139,7 @@ async function measureTwo(folder: string): Promise<Two> {
   };
   while (!isLevel()) await sleep(5);
   const two = { moveMs: performance.now() - beganMs, movePauseMs: load.longestMs() };
-  load.stop();
-  await sleep(200);
+  await load.stop();
   sender.stop();
   receiver.stop();
   mustHoldAll(received);
@@ -222,15 +221,16 @@ class Links {
 }
 
 /** Commands all the time, and how late the loop was at most since the last restart. `stop` throws if one wasn't done. */
-function loadOn(set: ReplicaSet): { restart(): void; longestMs(): number; stop(): void } {
-  let [longest, before, sent] = [0, performance.now(), 0];
+function loadOn(set: ReplicaSet): { restart(): void; longestMs(): number; stop(): Promise<void> } {
+  let [longest, before, sent, ended] = [0, performance.now(), 0, 0];
   const kinds = new Set<string>();
-  // The first writes behind a checkpoint copy much, so the log may refuse some. A gateway offers those again, too.
+  // The log may refuse commands as overloaded during a checkpoint. A gateway offers those again, too.
   const offer = (command: Uint8Array, triesLeft: number): void => {
     const answered = (answer: GroupAnswer): void => {
       if (answer.kind === 'unavailable' && answer.isOverloaded && triesLeft > 1)
-        setTimeout(offer, answer.retryAfterMs, command, triesLeft - 1);
-      else kinds.add(answer.kind === 'answered' ? decodeReply(answer.reply).kind : answer.kind);
+        return void setTimeout(offer, answer.retryAfterMs, command, triesLeft - 1);
+      ended += 1;
+      kinds.add(answer.kind === 'answered' ? decodeReply(answer.reply).kind : answer.kind);
     };
     set.propose(command, answered, 'one');
   };
@@ -252,8 +252,10 @@ function loadOn(set: ReplicaSet): { restart(): void; longestMs(): number; stop()
       before = performance.now();
     },
     longestMs: () => longest,
-    stop() {
+    async stop() {
       clearInterval(timer);
+      for (let leftMs = ANSWER_MS_MAX; leftMs > 0; leftMs -= TICK_MS) if (ended < sent) await sleep(TICK_MS);
+      mustEqual('the number of answers', ended, sent);
       mustEqual('the outcome of the commands', [...kinds].join(' or '), 'done');
     },
   };
