@@ -122,3 +122,30 @@ test('a player with more rows than an entry may change goes to a zone and back, 
     assert.deepEqual([from.rows('diary.pages').length, to.rows('diary.pages').length], [0, count + 1]);
   }
 });
+
+test("a timer that moves to a zone with an earlier time runs once, when that zone's time has come", () => {
+  const garden = feature('regional', {
+    crops: table({ id: t.id, place: t.place, sownAt: t.int, ripeAt: t.time, yields: t.int }),
+  })
+    .commandsBy('operator', {
+      sow: ({ crops, now }) => crops.insert({ place: placeIn(0), sownAt: now, ripeAt: now + 1_000, yields: 0 }).id,
+    })
+    .queries({
+      look: takes({ id: t.int }, ({ crops, now }, { id }) => {
+        const crop = crops.get(id);
+        return crop && { ageMs: now - crop.sownAt, yields: crop.yields };
+      }),
+    })
+    .at('crops.ripeAt', ({ crops }, { id, yields }) => void crops.update(id, { yields: yields + 1 }));
+  const { all, region, east, settle } = zoned(world({ garden }));
+  region.skewMs = 600_000;
+  const id = valueOf(region.append('garden.sow', null));
+  region.append('$zones.seal', SEAL);
+  const lookAfter = (ms: number): unknown => {
+    settle(ms);
+    return valueOf(east.query('garden.look', { id }, 1));
+  };
+  assert.deepEqual(lookAfter(0), { ageMs: -600_000, yields: 0 });
+  assert.deepEqual(lookAfter(600_999), { ageMs: 999, yields: 0 });
+  assert.deepEqual([lookAfter(1), all.faults], [{ ageMs: 1_000, yields: 1 }, []]);
+});
