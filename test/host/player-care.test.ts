@@ -79,12 +79,11 @@ test('by default a gift lasts 30 days, an erasure waits 3, and a removed guest w
 test("`erasures` names the logs, and then the nodes, that haven't finished", () => {
   const topology = seedTopology({ world: 'seed' });
   const erasures = [{ player: 1, askedAtMs: 0, dueAtMs: DAY_MS, by: 'mara', number: 1 }];
-  const logs = [...topology.groups, ...topology.regions].map(({ number }) => ({ log: number, upTo: 1 }));
+  const logs = [...topology.groups, ...topology.regions].map(({ number }) => ({ log: number, upTo: 1, atMs: DAY_MS }));
   const shown = (finished: typeof logs, oldestMs: number) =>
-    shownErasures({ erasures, logs: finished }, { topology }, new Map([['eu', oldestMs]])).map(({ state, left }) => [
-      state,
-      ...left,
-    ]);
+    shownErasures({ erasures, logs: finished }, { topology }, new Map([['eu', oldestMs]]), []).map(
+      ({ state, left }) => [state, ...left],
+    );
   assert.deepEqual(shown(logs.slice(1), 0), [['erasing', topology.groups[0]?.name]]);
   assert.deepEqual(shown(logs, DAY_MS), [['in old files', 'eu']]);
   assert.deepEqual(shown(logs, 2 * DAY_MS), [['done']]);

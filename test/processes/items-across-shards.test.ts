@@ -129,5 +129,8 @@ test('staff commands cover stacks and properties in all shards', { skip: untilNi
     );
     const kept = ['economy: {"bonus":0} in bag', 'economy: 17 gems, 3 locked', 'economy: letter ""'];
     assert.deepEqual(await exported(world, '#2'), kept);
+    await waitUntil('no shard has an older copy of a slot', async () =>
+      (await printed(world, 'erasures', '--json')).includes('in old files'),
+    );
   });
 });

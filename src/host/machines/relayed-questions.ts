@@ -4,7 +4,7 @@
 import type { CodeOffer } from '../../adapters/node/code/code-pieces.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 
-export const NODE_PAGES = ['/v1/status', '/v1/calls'] as const;
+export const NODE_PAGES = ['/v1/status', '/v1/calls', '/v1/audit'] as const;
 export type NodePage = (typeof NODE_PAGES)[number];
 
 /** Nodes have stricter limits. These only keep nonsense out. */

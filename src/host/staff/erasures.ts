@@ -2,7 +2,9 @@
 //
 // Once an erasure is due, logs blank the rows within a minute. The nodes' files keep the old data for some days. Each
 // node reports the age of its oldest file.
-import type { NodeStatus } from '../../wire/status/status.ts';
+import { shardsOf } from '../../services/topology/shards.ts';
+import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
+import type { GroupAudit, NodeAudit, NodeStatus } from '../../wire/status/status.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { ERASURES_OF } from '../../wire/personal.ts';
 import { LISTED_MAX, REPEATED_MAX } from '../../system/erasures.ts';
@@ -13,6 +15,7 @@ import { erasedIn } from './erasure-list.ts';
 import { playerInWorld, REMOVED_GUEST } from './find-player.ts';
 import { printResult } from '../lines.ts';
 import { operatedWorld, readNodePage } from '../machines/operators-folder.ts';
+import { mostAdvancedCopies, readFact } from '../status/audits.ts';
 import type { World } from '../world-folder.ts';
 
 const UNDECIDED =
@@ -20,6 +23,8 @@ const UNDECIDED =
 
 const DAY_MS = 86_400_000;
 const ANSWER_MS_MAX = 2_000;
+/** A node may have to count its logs before it answers. */
+const AUDIT_MS_MAX = 20_000;
 
 /** Returns the world with its logs and nodes. A staff key alone doesn't give access to those. */
 export function wholeWorldIn(folder: string, terminal: CommandPorts['terminal']): World | undefined {
@@ -140,7 +145,7 @@ interface ListedErasure {
 
 interface Erasures {
   readonly erasures: readonly ListedErasure[];
-  readonly logs: readonly { readonly log: number; readonly upTo: number }[];
+  readonly logs: readonly { readonly log: number; readonly upTo: number; readonly atMs: number }[];
 }
 
 export interface ShownErasure extends ListedErasure {
@@ -167,7 +172,11 @@ export async function listErasures({ folder, isJson }: AskOptions, ports: Comman
   }
   const statuses = await statusesOf(world);
   const oldest = new Map([...statuses].map(([node, status]) => [node, oldestOf(status)]));
-  const shown = shownErasures({ erasures, logs }, world, oldest);
+  const audits = await shardAuditsOf(world, statuses);
+  // A node that sends no audit may have copies of any age.
+  for (const [node, audit] of audits) if (audit === undefined) oldest.set(node, 0);
+  const counted = [...audits.values()].flatMap((audit) => audit?.groups ?? []);
+  const shown = shownErasures({ erasures, logs }, world, oldest, counted);
   printResult(
     terminal,
     isJson,
@@ -207,6 +216,18 @@ async function statusesOf({ folder, topology }: World): Promise<ReadonlyMap<stri
   return new Map(topology.nodes.map(({ name }, place) => [name, statuses[place]]));
 }
 
+/** Asks the running nodes that hold shards. An economy of one log copies no slots. */
+async function shardAuditsOf(
+  { folder, topology }: World,
+  statuses: ReadonlyMap<string, NodeStatus | undefined>,
+): Promise<ReadonlyMap<string, NodeAudit | undefined>> {
+  const shards = new Set(shardsOf(topology).map(({ name }) => name));
+  if (shards.size < 2) return new Map();
+  const nodes = topology.nodes.filter(({ name }) => statuses.get(name)?.groups.some(({ group }) => shards.has(group)));
+  const audits = await Promise.all(nodes.map((node) => readNodePage(folder, node, '/v1/audit', AUDIT_MS_MAX)));
+  return new Map(nodes.map(({ name }, place) => [name, audits[place] as NodeAudit | undefined]));
+}
+
 /** Returns the time of the oldest state on a node's disk. A silent node may have state of any age. */
 function oldestOf(status: NodeStatus | undefined): number {
   if (status === undefined) return 0;
@@ -218,13 +239,24 @@ export function shownErasures(
   { erasures, logs }: Erasures,
   { topology }: Pick<World, 'topology'>,
   oldest: ReadonlyMap<string, number>,
+  audits: readonly GroupAudit[],
 ): readonly ShownErasure[] {
+  const copiedMs = new Map(
+    mostAdvancedCopies(audits).map(({ group, facts }) => [
+      group,
+      readFact(HOMES_AUDIT.shape.value, facts[HOMES_AUDIT.name])?.copiedMs,
+    ]),
+  );
   const names = [...topology.groups, ...topology.regions];
   return erasures.map((erasure) => {
     const { number, dueAtMs } = erasure;
     if (number === 0) return { ...erasure, state: 'waiting', left: [] };
     const behind = names
-      .filter(({ number: log }) => (logs.find((each) => each.log === log)?.upTo ?? 0) < number)
+      .filter(({ number: log, name }) => {
+        const { upTo = 0, atMs = 0 } = logs.find((each) => each.log === log) ?? {};
+        // Any older copy of a slot may hold the player's texts. `atMs` may be the time of a much later erasure.
+        return upTo < number || (copiedMs.get(name) ?? Infinity) <= Math.min(atMs, dueAtMs + DAY_MS);
+      })
       .map(({ name }) => name);
     if (behind.length > 0) return { ...erasure, state: 'erasing', left: behind };
     // Answers to the player's last calls are remembered for a day.

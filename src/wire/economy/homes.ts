@@ -4,7 +4,7 @@
 import { ByteReader, ByteWriter, startsWith } from '../../base/bytes.ts';
 import { shape } from '../calls/call-shape.ts';
 import { EVENT_BYTES_MAX, EVENT_NAME_MAX, type EventShape } from '../events/events.ts';
-import { boolean, type Infer, integer, list, nothing, object, octets, text } from '../schema.ts';
+import { boolean, type Infer, integer, list, nothing, nullable, object, octets, text } from '../schema.ts';
 import { SHARDS_MAX } from './journeys.ts';
 
 export const HOMES = '$homes';
@@ -69,6 +69,8 @@ const audit = object({
   repaired: list(count, MANY),
   /** Counts the lost deals whose players no shard remembers. It's 0 again a week later. */
   unnamed: count,
+  /** The shard made its oldest copy of an absent slot at this time. Later erasures don't reach that copy. */
+  copiedMs: nullable(count),
 });
 export type HomesAudit = Infer<typeof audit>;
 export const HOMES_AUDIT = { name: `${HOMES}.audit`, shape: shape(nothing, audit, ['unknown-call']) };

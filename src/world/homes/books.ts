@@ -7,6 +7,7 @@ import { HOMES_FACT, type HomesAudit } from '../../wire/economy/homes.ts';
 import type { HomeTraffic } from './home-hooks.ts';
 import type { Shard } from './shard.ts';
 import { playersOf, REPAIRS_MAX } from './doubts.ts';
+import { oldestCopyMs } from './moved-slots.ts';
 
 const REPORTED_MS: number = 7 * 86_400_000;
 
@@ -59,6 +60,7 @@ export function countsOf(shard: Shard, nowMs: number): Omit<HomesAudit, 'standin
     itemsArrived: arrived,
     repaired: [...new Set([...held, ...playersOf([...doubts])])].slice(-REPAIRS_MAX),
     unnamed: nowMs - unnamedMs < REPORTED_MS ? unnamed : 0,
+    copiedMs: oldestCopyMs(shard),
   };
 }
 

@@ -39,6 +39,18 @@ export function reviewCopy(shard: Shard, { player, ticket }: Slot): void {
   state.moved.update(player, { dueMs: nowMs + waitMs });
 }
 
+/** Returns when the shard made its oldest copy of a lent or moved slot, or `null` if it has none. */
+export function oldestCopyMs({ state: { away, moved, loans }, isHub }: Shard): number | null {
+  let oldestMs = Infinity;
+  for (const { sinceMs } of away) oldestMs = Math.min(oldestMs, sinceMs);
+  for (const { player, copy, dueMs } of moved) {
+    // The hub gives no tickets, but it asks for the slot as soon as the copy is due.
+    const madeMs = isHub ? (dueMs ?? loans.get(player)?.sinceMs ?? Infinity) - COPY_MS : serialMs(copy.ticket);
+    oldestMs = Math.min(oldestMs, madeMs);
+  }
+  return oldestMs === Infinity ? null : oldestMs;
+}
+
 /** The hub has lost a player's move to itself. So the slot is lent again, and `losses.ts` asks about it at once. */
 export function undoMoveToHub(shard: Shard, player: number): void {
   const { state, hub, nowMs } = shard;

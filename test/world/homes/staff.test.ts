@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, holdings, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import { shownErasures } from '../../../src/host/staff/erasures.ts';
 import { eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
 import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { FIND_PLAYED, findPlayed } from '../../../src/wire/accounts/played.ts';
@@ -105,6 +106,65 @@ test("a former home's copy brings no erased text back if the hub loses the move"
   homes.pass(1_000);
   assert.deepEqual([shards[1].query(1, 'diary.page').value, homes.goodsOf(1).gold], ['', 9]);
   assert.ok(!shards.some(hasText));
+});
+
+/** Returns the report of `erasures` if all shards have applied an erasure at `atMs`, and no old file is left. */
+function reportOf({ shards }: LinkedHomes, atMs: number) {
+  const erasures = [{ player: 1, askedAtMs: atMs, dueAtMs: atMs, by: 'mara', number: 1 }];
+  const logs = shards.map(({ number }) => ({ log: number, upTo: 1, atMs }));
+  const topology: Loose = { groups: shards.map(({ here }) => here), regions: [] };
+  const audits = shards.map((log) => ({
+    group: log.here.name,
+    applied: log.index,
+    stateHash: 0,
+    facts: { '$homes.audit': log.query(0, '$homes.audit').value },
+  }));
+  return shownErasures({ erasures, logs }, { topology }, new Map(), audits).flatMap(({ state, left }) => [
+    state,
+    ...left,
+  ]);
+}
+
+/** The hub borrows the player's slot for its search, as in every erasure. */
+async function eraseDuringLoan(homes: LinkedHomes) {
+  homes.hub.serve('$homes.gather', { players: [1], forMs: 500 });
+  homes.settle();
+  for (const log of homes.shards) assert.equal(await erase(log), true);
+}
+
+for (const [slot, eraseAll] of Object.entries({ moved: eraseAfterMove, lent: eraseDuringLoan }))
+  test(`an erasure stays unfinished while the hub is away and a home keeps its copy of the ${slot} slot`, async () => {
+    const homes = written();
+    const [hub, home] = homes.shards;
+    await eraseAll(homes);
+    const atMs = hub.timeMs;
+    homes.stopped.add(hub);
+    homes.pass(180_000);
+    assert.ok(hasText(home));
+    assert.deepEqual(reportOf(homes, atMs), ['erasing', home.here.name]);
+    homes.stopped.clear();
+    homes.pass(65_000);
+    assert.ok(!homes.shards.some(hasText));
+    // A later copy has no erased text.
+    hub.serve('$homes.gather', { players: [1], forMs: 500 });
+    homes.settle();
+    assert.deepEqual(reportOf(homes, atMs), ['done']);
+  });
+
+test('an erasure stays unfinished while a new home is away and the hub keeps an older copy of any slot', () => {
+  const homes = written();
+  const [hub, home] = homes.shards;
+  hub.serve('shards.move', { from: 2, upTo: 2, to: home.number });
+  homes.pass(1_000);
+  const atMs = hub.timeMs;
+  homes.stopped.add(home);
+  for (const ms of [1_000, 180_000]) {
+    homes.pass(ms);
+    assert.deepEqual(reportOf(homes, atMs), ['erasing', hub.here.name]);
+  }
+  homes.stopped.clear();
+  homes.pass(5_000);
+  assert.deepEqual(reportOf(homes, atMs), ['done']);
 });
 
 test('a text that waits in a job during an erasure is blanked when the job writes it', async () => {
