@@ -22,9 +22,11 @@ import {
   table,
 } from '../authoring/index.ts';
 import { shape } from '../wire/calls/call-shape.ts';
+import { STORE } from '../wire/calls/levels.ts';
 import { schemaOf } from '../wire/columns.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { LOGS_MAX } from '../wire/topology/topology-calls.ts';
+import { isRevised } from '../world/revision.ts';
 import { charactersOf, refusalOfCharacter } from './account-characters.ts';
 
 const DAY_MS = 86_400_000;
@@ -42,8 +44,10 @@ const player = { player: t.player };
 const erasure = { ...player, askedAtMs: t.int, dueAtMs: t.int, by: t.text(64), number: t.int };
 /** The log has applied all erasures up to the number `upTo`. */
 const progress = { log: t.int(1), upTo: t.int, atMs: t.int };
-/** Each log has one, and so has the store. */
-const STANDINGS_MAX: number = LOGS_MAX + 1;
+/** No log has this number. Its row says that erasures up to `upTo` may have reached some log as late as `atMs`. */
+export const LATE_LOGS: number = STORE + 1;
+/** Each log has one, and so have the store and `LATE_LOGS`. */
+const STANDINGS_MAX: number = LOGS_MAX + 2;
 /** All erasures with numbers above `recent` were due within the last week. */
 const standing = { last: t.int, recent: t.int, logs: t.list(t.object(progress), STANDINGS_MAX) };
 const next = { number: t.int(1), ...player };
@@ -143,7 +147,10 @@ const calls = office
   .commandsBy('service', {
     erased: call(
       { takes: { log: progress.log, upTo: progress.upTo }, returns: { upTo: t.int } },
-      ({ logs, now }, { log, upTo }) => logs.put({ log, upTo, atMs: now }),
+      (state, { log, upTo }) => {
+        if (isRevised(state.here)) noteIfLate(state, log, upTo);
+        return state.logs.put({ log, upTo, atMs: state.now });
+      },
     ),
   })
   .at('erasures.beginsAtMs', ({ erasures }, { player }) => {
@@ -170,6 +177,13 @@ function cancel({ erasures, tell, here }: Office, player: number) {
     erasures.delete(each);
     tell(each, 'changed', { dueAtMs: null });
   }
+}
+
+/** The next erasure overwrites a log's own time. A new log counts as late, because it looks like one that was down. */
+function noteIfLate({ erasures, logs, now }: Office, log: number, upTo: number): void {
+  const [first] = erasures.range('number', { from: (logs.get(log)?.upTo ?? 0) + 1, max: 1 });
+  if (first === undefined || now < first.dueAtMs + DAY_MS) return;
+  logs.put({ log: LATE_LOGS, upTo: Math.max(upTo, logs.get(LATE_LOGS)?.upTo ?? 0), atMs: now });
 }
 
 /** The erasures of one account may begin in two entries. Nothing may stop the rest in between. */

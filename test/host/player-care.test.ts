@@ -8,6 +8,7 @@ import { guestCommand } from '../../src/cli/guest-command.ts';
 import { totalsOf } from '../../src/host/staff/call-totals.ts';
 import { shownErasures } from '../../src/host/staff/erasures.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
+import { STORE } from '../../src/wire/calls/levels.ts';
 import { blankedRecord, STAFF_CALLS } from '../../src/wire/staff/staff-records.ts';
 import { findFeature } from '../../src/presets/registry.ts';
 import { RESET_RESTRICTION_MS } from '../../src/system/proofs.ts';
@@ -79,7 +80,11 @@ test('by default a gift lasts 30 days, an erasure waits 3, and a removed guest w
 test("`erasures` names the logs, and then the nodes, that haven't finished", () => {
   const topology = seedTopology({ world: 'seed' });
   const erasures = [{ player: 1, askedAtMs: 0, dueAtMs: DAY_MS, by: 'mara', number: 1 }];
-  const logs = [...topology.groups, ...topology.regions].map(({ number }) => ({ log: number, upTo: 1, atMs: DAY_MS }));
+  const logs = [...topology.groups, ...topology.regions, { number: STORE }].map(({ number }) => ({
+    log: number,
+    upTo: 1,
+    atMs: DAY_MS,
+  }));
   const shown = (finished: typeof logs, oldestMs: number) =>
     shownErasures({ erasures, logs: finished }, { topology }, new Map([['eu', oldestMs]]), []).map(
       ({ state, left }) => [state, ...left],

@@ -1,12 +1,17 @@
 // Erasures in the log that keeps them: each waits, can be cancelled, and then has its turn.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { shownErasures } from '../../src/host/staff/erasures.ts';
+import { logsOf } from '../../src/services/changes/unfinished-changes.ts';
+import { seedTopology } from '../../src/services/topology/topology.ts';
+import { STORE } from '../../src/wire/calls/levels.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
-import { erasures } from '../../src/system/erasures.ts';
+import { erasures, LATE_LOGS } from '../../src/system/erasures.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
+import { unrevisedMachine } from '../support/unrevised-machine.ts';
 
 const DAY_MS = 86_400_000;
 const groups: AskedGroup[] = [];
@@ -65,7 +70,7 @@ test('logs take erasures in the order in which these were due', () => {
   };
   assert.deepEqual(
     [standing.last, standing.recent, standing.logs.map(({ log, upTo }) => [log, upTo])],
-    [2, 1, [[2, 2]]],
+    [2, 1, [2, LATE_LOGS].map((log) => [log, 2])],
   );
   const { erasures: listed } = valueOf(group.query(0, 'erasures.list', { before: null })) as {
     erasures: { player: number }[];
@@ -84,6 +89,49 @@ test('a world that went back to a backup is told whom it had erased', () => {
   group.timeMs += 1_000;
   group.ask(4, 'erasures.ask');
   assert.deepEqual(valueOf(group.query(0, 'erasures.after', { after: 2 })), { number: 3, player: 3 });
+});
+
+const topology = seedTopology({ world: 'seed' });
+const LOGS = [...logsOf(topology).map(({ number }) => number), STORE];
+
+/** Erases one player on each of ten days. The store misses the days in `missed`. */
+function eraseDaily(group: AskedGroup, missed: readonly number[]) {
+  for (let day = 1; day <= 10; day++) {
+    group.timeMs += DAY_MS;
+    group.serve('erasures.erase', { player: day, by: 'mara', days: 0 });
+    for (const log of LOGS)
+      if (log !== STORE || !missed.includes(day)) group.serve('erasures.erased', { log, upTo: day });
+  }
+  group.restart();
+  return valueOf(group.query(0, 'erasures.list', { before: null })) as Parameters<typeof shownErasures>[0];
+}
+
+/** Returns the state of the third day's erasure, if the oldest file is from `oldestDay`. */
+function thirdAfter(missed: readonly number[], oldestDay: number) {
+  const group = open(accounts, erasures);
+  const oldest = new Map([['eu', group.timeMs + (oldestDay + 0.5) * DAY_MS]]);
+  return shownErasures(eraseDaily(group, missed), { topology }, oldest, []).find(({ number }) => number === 3)?.state;
+}
+
+test('an erasure is done although others follow every day', () => {
+  assert.deepEqual([thirdAfter([], 3), thirdAfter([], 4)], ['in old files', 'done']);
+});
+
+test('an erasure that a log applied days late is done only once the files of those days are gone', () => {
+  for (const missed of [
+    [3, 4, 5],
+    [1, 2, 3, 4, 5],
+  ])
+    assert.deepEqual([thirdAfter(missed, 5), thirdAfter(missed, 7)], ['in old files', 'done']);
+});
+
+test('an erasure is unfinished until the CRDT store has applied it', () => {
+  assert.equal(thirdAfter([3, 4, 5, 6, 7, 8, 9, 10], 9), 'erasing');
+});
+
+test('a log records no late erasure before its revision', () => {
+  const group = new AskedGroup([accounts, erasures] as readonly Feature[], undefined, unrevisedMachine);
+  assert.equal(eraseDaily(group, [3, 4, 5]).logs.length, LOGS.length);
 });
 
 test('each refusal that is declared was answered above, and no other', () => {

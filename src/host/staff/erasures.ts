@@ -2,12 +2,14 @@
 //
 // Once an erasure is due, logs blank the rows within a minute. The nodes' files keep the old data for some days. Each
 // node reports the age of its oldest file.
-import { shardsOf } from '../../services/topology/shards.ts';
+import { shardsOf, wantsHomes } from '../../services/topology/homes.ts';
+import { STORE_NAME } from '../../services/topology/store-plan.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
 import type { GroupAudit, NodeAudit, NodeStatus } from '../../wire/status/status.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { ERASURES_OF } from '../../wire/personal.ts';
-import { LISTED_MAX, REPEATED_MAX } from '../../system/erasures.ts';
+import { LATE_LOGS, LISTED_MAX, REPEATED_MAX } from '../../system/erasures.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
 import { callAsOperator, callOrReport, worldIn } from './calls.ts';
 import { dateOf, dueOf, ERASE, scheduledErasure, unconfirmedErasure } from './earlier-erasure.ts';
@@ -216,13 +218,13 @@ async function statusesOf({ folder, topology }: World): Promise<ReadonlyMap<stri
   return new Map(topology.nodes.map(({ name }, place) => [name, statuses[place]]));
 }
 
-/** Asks the running nodes that hold shards. An economy of one log copies no slots. */
+/** Asks the running nodes that hold shards. Only homes copy slots, and supervisors from before homes relay no audit. */
 async function shardAuditsOf(
   { folder, topology }: World,
   statuses: ReadonlyMap<string, NodeStatus | undefined>,
 ): Promise<ReadonlyMap<string, NodeAudit | undefined>> {
+  if (!wantsHomes(topology)) return new Map();
   const shards = new Set(shardsOf(topology).map(({ name }) => name));
-  if (shards.size < 2) return new Map();
   const nodes = topology.nodes.filter(({ name }) => statuses.get(name)?.groups.some(({ group }) => shards.has(group)));
   const audits = await Promise.all(nodes.map((node) => readNodePage(folder, node, '/v1/audit', AUDIT_MS_MAX)));
   return new Map(nodes.map(({ name }, place) => [name, audits[place] as NodeAudit | undefined]));
@@ -247,20 +249,22 @@ export function shownErasures(
       readFact(HOMES_AUDIT.shape.value, facts[HOMES_AUDIT.name])?.copiedMs,
     ]),
   );
-  const names = [...topology.groups, ...topology.regions];
+  const names = [...topology.groups, ...topology.regions, { number: STORE, name: STORE_NAME }];
+  const late = logs.find(({ log }) => log === LATE_LOGS);
   return erasures.map((erasure) => {
     const { number, dueAtMs } = erasure;
     if (number === 0) return { ...erasure, state: 'waiting', left: [] };
+    // Answers to the player's last calls are remembered for a day.
+    const goneMs = (late !== undefined && number <= late.upTo ? late.atMs : dueAtMs) + DAY_MS;
     const behind = names
       .filter(({ number: log, name }) => {
         const { upTo = 0, atMs = 0 } = logs.find((each) => each.log === log) ?? {};
         // Any older copy of a slot may hold the player's texts. `atMs` may be the time of a much later erasure.
-        return upTo < number || (copiedMs.get(name) ?? Infinity) <= Math.min(atMs, dueAtMs + DAY_MS);
+        return upTo < number || (copiedMs.get(name) ?? Infinity) <= Math.min(atMs, goneMs);
       })
       .map(({ name }) => name);
     if (behind.length > 0) return { ...erasure, state: 'erasing', left: behind };
-    // Answers to the player's last calls are remembered for a day.
-    const old = [...oldest].flatMap(([node, ms]) => (ms < dueAtMs + DAY_MS ? [node] : []));
+    const old = [...oldest].flatMap(([node, ms]) => (ms < goneMs ? [node] : []));
     return { ...erasure, state: old.length > 0 ? 'in old files' : 'done', left: old };
   });
 }

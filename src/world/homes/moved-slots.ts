@@ -42,11 +42,12 @@ export function reviewCopy(shard: Shard, { player, ticket }: Slot): void {
 /** Returns when the shard made its oldest copy of a lent or moved slot, or `null` if it has none. */
 export function oldestCopyMs({ state: { away, moved, loans }, isHub }: Shard): number | null {
   let oldestMs = Infinity;
-  for (const { sinceMs } of away) oldestMs = Math.min(oldestMs, sinceMs);
+  for (const { copy } of away) oldestMs = Math.min(oldestMs, serialMs(copy.ticket));
   for (const { player, copy, dueMs } of moved) {
-    // The hub gives no tickets, but it asks for the slot as soon as the copy is due.
-    const madeMs = isHub ? (dueMs ?? loans.get(player)?.sinceMs ?? Infinity) - COPY_MS : serialMs(copy.ticket);
-    oldestMs = Math.min(oldestMs, madeMs);
+    // The hub gives no tickets, and an outage moves a loan's time. So a copy in its last loan may have any age.
+    if (!isHub) oldestMs = Math.min(oldestMs, serialMs(copy.ticket));
+    else if (dueMs !== null) oldestMs = Math.min(oldestMs, dueMs - COPY_MS);
+    else if (loans.has(player)) return 0;
   }
   return oldestMs === Infinity ? null : oldestMs;
 }

@@ -1,6 +1,9 @@
 // A supervisor answers the questions of an operator's own computer.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
 import { makeFolder } from '../../../src/adapters/node/files/process-files.ts';
@@ -24,6 +27,22 @@ test("a supervisor signs a person's key with the world's key", async (t) => {
   assert.ok(answer?.kind === 'relayed');
   const { text } = answer.value as { readonly text: string };
   assert.equal(readCallerKey(openSecrets(loadWorldKey(`${world.folder}/world.key`)), text)?.name, 'mara');
+});
+
+test("a supervisor reads a node's audit without a key, and never asks for a new count", async (t) => {
+  const server = createServer(({ url, headers }, response) =>
+    response.end(JSON.stringify({ url, key: headers.authorization })),
+  );
+  t.after(() => server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const httpPort = (server.address() as AddressInfo).port;
+  const { topology, ...rest } = worldOf(t);
+  const nodes = topology.nodes.map((node) => ({ ...node, host: '127.0.0.1', httpPort }));
+  const world = { ...rest, topology: { ...topology, nodes } };
+  const read = (path: string) =>
+    answerRelayed(world, { kind: 'relay-page', node: nodes[0]?.name, path, answerMs: 20_000 }, systemClock);
+  assert.deepEqual(await read('/v1/audit'), { kind: 'relayed', value: { url: '/v1/audit' } });
+  assert.equal((await read('/v1/audit?fresh'))?.kind, 'refused');
 });
 
 test('an ill-formed question gets a sentence, and one of another kind is left to others', async (t) => {

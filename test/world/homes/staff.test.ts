@@ -7,7 +7,9 @@ import { shownErasures } from '../../../src/host/staff/erasures.ts';
 import { eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
 import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { FIND_PLAYED, findPlayed } from '../../../src/wire/accounts/played.ts';
+import { TELL_VISITS } from '../../../src/wire/accounts/visit-calls.ts';
 import { decodeReply, serviceRequest, serviceValue } from '../../../src/wire/calls/command.ts';
+import { STORE } from '../../../src/wire/calls/levels.ts';
 import { RELEASE_GOODS, releaseGoods } from '../../../src/wire/economy/held-goods.ts';
 import { EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal } from '../../../src/wire/personal.ts';
 import { LinkedHomes, type Loose, type WatchedLog } from '../../support/linked-homes.ts';
@@ -111,7 +113,7 @@ test("a former home's copy brings no erased text back if the hub loses the move"
 /** Returns the report of `erasures` if all shards have applied an erasure at `atMs`, and no old file is left. */
 function reportOf({ shards }: LinkedHomes, atMs: number) {
   const erasures = [{ player: 1, askedAtMs: atMs, dueAtMs: atMs, by: 'mara', number: 1 }];
-  const logs = shards.map(({ number }) => ({ log: number, upTo: 1, atMs }));
+  const logs = [...shards, { number: STORE }].map(({ number }) => ({ log: number, upTo: 1, atMs }));
   const topology: Loose = { groups: shards.map(({ here }) => here), regions: [] };
   const audits = shards.map((log) => ({
     group: log.here.name,
@@ -165,6 +167,35 @@ test('an erasure stays unfinished while a new home is away and the hub keeps an 
   homes.stopped.clear();
   homes.pass(5_000);
   assert.deepEqual(reportOf(homes, atMs), ['done']);
+});
+
+test("a home's own outage doesn't make its copy of a visiting slot look newer than an erasure", () => {
+  const share = ({ holdings: goods, player }: Loose) => [player, 2].forEach((each) => goods.earn(each, 1));
+  const club = feature('linearizable', { holdings }).commands({ share }).joined(share);
+  const homes = new LinkedHomes(world({ club }, options));
+  const [, home, host] = homes.shards;
+  for (const player of [1, 2, 3]) homes.enter(player);
+  homes.play(1, 'club.share');
+  homes.stopped.add(host);
+  home.serve(TELL_VISITS, { node: 1, run: 1, number: 1, changes: [{ player: 1, isHere: true }] });
+  homes.settle();
+  homes.ask(1, 'club.share');
+  const atMs = home.timeMs;
+  homes.wait(20_000);
+  homes.pass(1_000);
+  assert.deepEqual(reportOf(homes, atMs), ['erasing', home.here.name]);
+});
+
+test("the hub's own outage doesn't make its copy of a moved slot look newer than an erasure", () => {
+  const homes = written();
+  const [hub, home] = homes.shards;
+  hub.serve('shards.move', { from: 2, upTo: 2, to: home.number });
+  homes.pass(1_000);
+  const atMs = hub.timeMs;
+  homes.stopped.add(home);
+  homes.wait(180_000);
+  homes.pass(1_000);
+  assert.deepEqual(reportOf(homes, atMs), ['erasing', hub.here.name]);
 });
 
 test('a text that waits in a job during an erasure is blanked when the job writes it', async () => {
