@@ -56,6 +56,7 @@ import { type SeenSpace, Turns } from './space/turns.ts';
 import { holdersOf, wasChanged } from './topology/growth.ts';
 import { surroundingsOf } from './topology/surroundings.ts';
 import { type RegionPlan, regionNodesOf, type Topology } from './topology/topology.ts';
+import { RewindNotes } from './events/rewind-notes.ts';
 import { RouteLessons } from './events/route-lessons.ts';
 import { isWorldRevised } from './releases.ts';
 
@@ -105,7 +106,7 @@ export class RegionCopies {
   readonly #moves = new Map<number, RecentMoves>();
   readonly #moveArrivals = new Map<number, MoveArrivals>();
   /** Each new primary of a log does this work. */
-  readonly #upkeep = new Map<number, readonly (LostAnswers | RouteLessons)[]>();
+  readonly #upkeep = new Map<number, readonly (LostAnswers | RouteLessons | RewindNotes)[]>();
   readonly #machines = new Map<number, VersionedMachine>();
   readonly #dispatcher: Dispatcher;
   readonly #asked: GroupRequestServer;
@@ -334,7 +335,7 @@ export class RegionCopies {
     const { number, name, copies } = plan;
     const opening = this.#openings.get(number) ?? new Opening();
     this.#openings.set(number, opening);
-    const rules = openRules(setting, plan, opening);
+    const rules = Object.assign(openRules(setting, plan, opening), { forcedMs: (): number => notes.forcedMs });
     const write = this.#auditLogs.get(name) ?? ports.openBooks?.(name, () => isWorldRevised(setting));
     this.#auditLogs.set(name, write);
     const storage = ports.openCopy(name);
@@ -381,8 +382,9 @@ export class RegionCopies {
     isOpen = true;
     setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
     opening.atClose(this.auditor.add(() => set, versionedMachine.parts));
+    const notes = new RewindNotes(setting, set, versionedMachine);
     const upkeep = [new LostAnswers(setting, set, versionedMachine), new RouteLessons(setting, set, versionedMachine)];
-    this.#upkeep.set(number, upkeep);
+    this.#upkeep.set(number, [...upkeep, notes]);
     this.#showSpace(plan, set, versionedMachine, clock);
     return set;
   }

@@ -8,6 +8,7 @@
 // 5. A call that waits for a second person ends if somebody declines it, or its author loses their key.
 // 6. The log remembers a call's key for 90 days. A call deleted earlier leaves a receipt (`staff-receipts.ts`).
 // 7. If another log did a call before an accepted loss, a repeat says so. That log may have lost the call.
+//    Other repeats name the log and the time, so that the gateway can ask whether a region went back since.
 // Guarantee: linearizable, in the log of `accounts`.
 import {
   call,
@@ -22,7 +23,7 @@ import {
 } from '../authoring/index.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { noteLimit, textWithin } from '../base/reached-limits.ts';
-import { SERVICE_OUTSTANDING_MAX, SERVICE_SESSIONS } from '../wire/calls/command.ts';
+import { SERVICE_OUTSTANDING_MAX } from '../wire/calls/command.ts';
 import { REASON_MAX, STEPS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
 import {
   ADD_CALLER,
@@ -30,6 +31,7 @@ import {
   BEFORE_LOSS,
   confirmCall,
   DECLINED,
+  DONE_IN,
   heldCall,
   mayAsk,
   outcomeOfCall,
@@ -39,6 +41,7 @@ import {
   STAFF_BYTES_MAX,
   staffColumns,
   staffName,
+  staffSessionOf,
   staffSteps,
   type WantedCall,
 } from '../wire/staff/staff-calls.ts';
@@ -93,8 +96,8 @@ export const RESERVE_SHARE = 1_000;
 /** The log tries to delete this many old calls before it counts as full. A few may have no room for receipts. */
 const FORGET_TRIES_MAX = 16;
 const WAITING_SHOWN_MAX = 100;
-/** No log reaches this length. Sagas in the same log use the sessions above the staff session. */
-const LOG_PLACES: number = 2 ** 40;
+/** If a call takes longer, its 90 days begin with its answer. Its region may have gone back while it waited. */
+const PROMPT_MS = 1_000;
 const NOTHING: Uint8Array = new Uint8Array(0);
 const { question, wanted, outcome, number, confirmation } = staffColumns;
 const { args: _args, keyNumber: _keyNumber, ...kept } = wanted;
@@ -208,8 +211,14 @@ function recording(room: Room) {
 
 /** Returns the outcome for a repeat. This log's own calls are certain, because it loses their answers first. */
 function repeated(state: Office, first: Remembered): Remembered {
-  const mayBeLost = first.state === 'done' && first.log !== state.here.number && predatesLoss(state, first);
-  return mayBeLost ? { ...first, reason: BEFORE_LOSS } : first;
+  if (first.state !== 'done' || first.log === state.here.number || !isRevised(state.here)) return first;
+  if (predatesLoss(state, first)) return { ...first, reason: BEFORE_LOSS };
+  return { ...first, reason: `${DONE_IN} ${first.log} ${first.forgottenAtMs - REMEMBERED_MS}` };
+}
+
+/** Returns whether an answer is late, but still within the call's 90 days. */
+function hasWaited({ now, here }: Office, { atMs }: { readonly atMs: number }): boolean {
+  return now > atMs + PROMPT_MS && now < atMs + REMEMBERED_MS && isRevised(here);
 }
 
 /** Returns whether a call's 90 days began before an accepted loss. */
@@ -272,12 +281,13 @@ const common = office
         // If a log no longer has its answer, the call succeeded. A log can always report a rejection.
         const recorded = all.get(asked.staffCall);
         if (recorded === undefined) continue;
+        const isLate = reason !== 'already-answered' && hasWaited(state, recorded);
         all.update(asked.staffCall, {
           state: said === 'refused' ? 'refused' : 'done',
           value,
           reason: textWithin(reason, REASON_MAX, 'stored-reason'),
-          // The survivors gave this answer, so the loss casts no doubt on it.
-          ...(predatesLoss(state, recorded) && { forgottenAtMs: now + REMEMBERED_MS }),
+          // The survivors gave this answer, so an earlier loss casts no doubt on it.
+          ...((isLate || predatesLoss(state, recorded)) && { forgottenAtMs: now + REMEMBERED_MS }),
         });
         if (said === 'refused') refundDailyLimit({ spent }, recorded);
       }
@@ -367,7 +377,7 @@ type Recorded = ReturnType<Office['calls']['insert']>;
 /** Queues the call with a unique number, which lets its log run it only once. */
 function ask(state: Office, { staffCall, log }: Recorded, args: Uint8Array): Recorded {
   const { calls: all, pending, numbers, rewinds, here } = state;
-  const session = SERVICE_SESSIONS + here.number * LOG_PLACES;
+  const session = staffSessionOf(here.number);
   const last = Math.max(numbers.get(session)?.last ?? 0, rewinds.numbersUsed()) + 1;
   numbers.put({ session, last });
   pending.insert({ staffCall, args, log, number: last });

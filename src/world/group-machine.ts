@@ -191,7 +191,7 @@ interface FeatureMachineOptions {
   readonly here: Surroundings;
   readonly failed: (fault: Fault) => void;
   readonly auditLog: (line: AuditLine) => void;
-  readonly sessions: () => OwnSessions;
+  readonly sessions: () => SessionMachine;
 }
 
 class FeatureMachine implements StateMachine {
@@ -273,7 +273,7 @@ class FeatureMachine implements StateMachine {
     });
     this.moves = this.#work.moves.last;
     const [parts, scopes] = [() => this.#parts, () => this.#scopes];
-    this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed });
+    this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed, sessions });
     this.#rules = withZonesFounded(withSessionRule(this.#work.taking(rules)), here);
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = RunningFeatures.founded(this.#rules, here.number);

@@ -214,7 +214,7 @@ test(
     const restored = await asked(machines, 'restore', 'west', '--to', String(place), '--force');
     assert.equal(restored.code, 0, restored.err);
     assert.match(restored.out, new RegExp(`^Restored west to entry ${place} `));
-    assert.match(restored.out, /Staff calls that the region loses still count as done/);
+    assert.match(restored.out, /Repeats of earlier staff calls to the region get `mayBeLost`/);
     await until(first, isWhole);
     await trade(machines, first)();
   },

@@ -105,7 +105,7 @@ test('a call is asked of its log until that has answered, and a repeat gets the 
 test('a repeat doubts only a call that another log did before an accepted loss', () => {
   const { group, valueOf, steps } = open({ ...NOWHERE, number: 1 });
   const calls = [wanted, { ...wanted, key: 'own', log: 1 }, { ...wanted, key: 'answered later' }];
-  const reasons = () => calls.map((each) => valueOf(group.serve('staff.record', each))['reason']);
+  const reasons = () => calls.map((each) => String(valueOf(group.serve('staff.record', each))['reason']).split(' ')[0]);
   const goBack = (rewind: string): void => {
     group.timeMs += 1_000;
     valueOf(group.serve('accounts.jumpNumbers', { rewind }));
@@ -113,11 +113,24 @@ test('a repeat doubts only a call that another log did before an accepted loss',
   reasons();
   for (const { ticket } of steps().slice(0, 2)) group.serve('staff.answer', done(ticket));
   goBack('backup-1');
-  assert.deepEqual(reasons(), ['', '', '']);
+  assert.deepEqual(reasons(), ['done-in', '', '']);
   goBack('loss-2');
   for (const { ticket } of steps()) group.serve('staff.answer', done(ticket));
   goBack('backup-3');
-  assert.deepEqual(reasons(), ['before-loss', '', '']);
+  assert.deepEqual(reasons(), ['before-loss', '', 'done-in']);
+});
+
+test('a repeat names the time of a late answer, unless the log had given that answer before', () => {
+  const { group, valueOf, steps } = open({ ...NOWHERE, number: 1 });
+  const record = (key: string) => String(valueOf(group.serve('staff.record', { ...wanted, key }))['reason']);
+  for (const key of ['new', 'old']) record(key);
+  const lateMs = (group.timeMs += 60_000);
+  const [first = 0, ticket] = steps().map((step) => step.ticket);
+  group.serve('staff.answer', done(first));
+  const answers = [{ ticket, outcome: 'failed', value: new Uint8Array(0), reason: 'already-answered' }];
+  valueOf(group.serve('staff.answer', { answers }));
+  assert.ok(Number(record('new').split(' ')[2]) >= lateMs);
+  assert.ok(Number(record('old').split(' ')[2]) < lateMs);
 });
 
 test('what needs a second person is asked once that person confirms it', () => {

@@ -4,6 +4,7 @@
 // 1. Rows that record an exchange get their newest state: `tied-rows.ts` finds a studio's, and stock features name theirs.
 // 2. Events that were on their way keep their numbers, and the log remembers what it has taken. So each arrives once.
 // 3. No row number is given out again, and a repeated command gets its first answer.
+import { withoutStaffValues } from '../../world/region-rewinds.ts';
 import { isEqual } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { AppliedEntry } from '../../protocols/state-machine.ts';
@@ -220,7 +221,7 @@ function keepEvents(
 function keepAnswers(restored: VersionedMachine, newest: VersionedMachine, isKept: (origin: number) => boolean): void {
   // A reply has replaced the first answer of a command that asked another log.
   restored.machine.forgetAll();
-  for (const session of newest.machine.all()) restored.machine.learn(session);
+  for (const session of newest.machine.all()) restored.machine.learn(withoutStaffValues(session));
   const [old, now] = [restored, newest].map((each) => zoneStateIn({ all: each.parts() }));
   if (now === undefined) return;
   if (old === undefined) shareAnswers(now, restored.machine);

@@ -19,8 +19,8 @@ export interface Risks {
 }
 
 /** The log of staff calls doesn't go back with a region. */
-export const STAFF_CALLS_STAY_DONE =
-  'Staff calls that the region loses still count as done. To make one again, use a new --id or Idempotency-Key.';
+export const STAFF_CALLS_IN_DOUBT =
+  'Repeats of earlier staff calls to the region get `mayBeLost`. If a change is missing, use a new --id or Idempotency-Key.';
 
 export function missingEntries(from: number, to: number): RestoreRisk {
   return { kind: 'missing-entries', from, to, text: `The copies that the restore reads lack ${entries(from, to)}.` };

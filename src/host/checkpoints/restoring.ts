@@ -8,6 +8,7 @@
 // would continue from the same log position. So all new folders are first written as drafts. Then all are renamed to
 // `RESTORED`, which blocks the copies beside them. Then each replaces its copy in turn. After an interruption, the
 // folders show the progress: while a draft exists, no copy has been replaced.
+import { systemClock } from '../../adapters/node/clock.ts';
 import { claimDataFolder } from '../../adapters/node/files/data-folder.ts';
 import { lookInto, openFolder, putInPlace, setAside } from '../../adapters/node/files/disk.ts';
 import { type LastRestore, readLastRestore, writeLastRestore } from '../../adapters/node/files/last-restore.ts';
@@ -36,6 +37,7 @@ import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topolog
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import { includesStock, traitsOf } from '../../world/stock-mark.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
+import { noteWentBack } from '../../world/region-rewinds.ts';
 import { settlingCalls, type WaitingJobs } from '../../world/settling-calls.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { codeOf } from '../code/remembered-code.ts';
@@ -180,7 +182,7 @@ export function restoreRegion(
       claims.push(claimDataFolder({ folder: data, world: topology.world, node: id }));
     }
     settle(copies, plan.name);
-    const found = findIn(world, region, wanted);
+    const found = findIn(world, region, wanted, systemClock.wallMs());
     if (found.kind === 'refused') return found;
     const sentence = refusalFor(found, wanted.acceptLoss);
     if (sentence !== undefined) return { kind: 'refused', sentence, risks: found.risks };
@@ -260,7 +262,8 @@ function playedOn(region: string, { goesOnAt }: LastRestore): Refusal {
   return { kind: 'refused', sentence, isBinding: true };
 }
 
-function findIn(world: World, region: string, wanted: RestoreOptions): Planned {
+/** `nowMs` is the time of the restore. A mere look needs none. */
+function findIn(world: World, region: string, wanted: RestoreOptions, nowMs = 0): Planned {
   const { code, beyond } = wanted;
   const topology = withZoneFeatures(world.topology, code.features);
   const plan = regionIn({ topology }, region);
@@ -282,7 +285,10 @@ function findIn(world: World, region: string, wanted: RestoreOptions): Planned {
     target,
     beyond,
     machine: restored.machine,
-    amend: (places) => void (amended = amend({ name, copies, create, restored }, places, wanted)),
+    amend(places) {
+      amended = amend({ name, copies, create, restored }, places, wanted);
+      noteWentBack(restored.machine, Math.max(nowMs, places.end.timeMs + 1));
+    },
     afterwards: [
       ...settlingCalls(featuresNamed(plan.features, code.features)).map((call) => serviceCommand(call, null)),
       ...(plan.features.includes(REPLIES) ? [serviceCommand(regionRestored, null)] : []),

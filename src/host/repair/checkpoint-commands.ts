@@ -29,7 +29,7 @@ import {
   type RestoreRisk,
   riskLines,
   type Risks,
-  STAFF_CALLS_STAY_DONE,
+  STAFF_CALLS_IN_DOUBT,
 } from '../checkpoints/restore-risks.ts';
 import { toType, unknownName } from '../refusals.ts';
 import { pauseUntil } from '../waits.ts';
@@ -146,7 +146,7 @@ function reportRestored(
       ? []
       : ['Goods may be doubled or lost. Check players with `bluemarble audit player NUMBER`.']),
     ...(oneSided === '' ? [] : [`Other logs keep these later events of stock features: ${oneSided}.`]),
-    STAFF_CALLS_STAY_DONE,
+    STAFF_CALLS_IN_DOUBT,
     ...jobLines(jobs),
     ...(requests && risks.length > 0
       ? [`Open requests at that point: ${requests}. If one was answered since, .replied won't run for it.`]

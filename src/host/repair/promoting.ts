@@ -9,7 +9,7 @@ import { SAGA_KEYS_REPEAT, rewindByLoss } from '../../services/topology/rewind.t
 import { worldGroupOf, placementGroupOf } from '../../services/topology/sites.ts';
 import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import { isStatusTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
-import { STAFF_CALLS_STAY_DONE } from '../checkpoints/restore-risks.ts';
+import { STAFF_CALLS_IN_DOUBT } from '../checkpoints/restore-risks.ts';
 import { type StrandedGroup, groupsWithoutMajority, withoutLostIn } from '../status/awaited-members.ts';
 import { type ChangeableWorld, type ChangeResult, pollUntil } from './changeable-world.ts';
 import { forgottenMoves } from './forgotten-moves.ts';
@@ -45,7 +45,7 @@ const ONE_SIDED =
 /** The economy can't tell a lost job from one that its player hasn't collected yet. */
 const OF_A_REGION =
   "A lost crafting job doesn't return its rare item, so your staff must replace that. " +
-  `${STAFF_CALLS_STAY_DONE} ${ONE_SIDED}`;
+  `${STAFF_CALLS_IN_DOUBT} ${ONE_SIDED}`;
 
 /** Returns the warning for a loss in these groups. */
 function lossWarning(topology: Topology, concerned: readonly StrandedGroup[]): string {

@@ -1,6 +1,6 @@
 // Runs a sequence of commands on a region's primary, once it has caught up.
 //
-// `lost-answers.ts` and `route-lessons.ts` write their work as generators. It has no timer while it has no work.
+// Its users, such as `lost-answers.ts`, write their work as generators. It has no timer while it has no work.
 import type { Clock } from '../../runtime/ports.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -36,12 +36,16 @@ export class PrimarySteps {
     this.#cancel();
   }
 
-  /** A lone copy commits nothing for a long time. With the level `quorum`, each timeout would add another entry. */
   *commit<Args, Value>(call: ServiceCall<Args, Value>, args: Args): Steps<Value | undefined> {
+    return serviceValue(call, yield* this.commitBytes(serviceCommand(call, args)));
+  }
+
+  /** A lone copy commits nothing for a long time. With the level `quorum`, each timeout would add another entry. */
+  *commitBytes(command: Uint8Array): Steps<Uint8Array> {
     for (;;) {
       const replies: (Uint8Array | undefined)[] = [];
       this.#set.propose(
-        serviceCommand(call, args),
+        command,
         (answer) => replies.push(answer.kind === 'answered' ? answer.reply : undefined),
         'one',
       );
@@ -50,7 +54,7 @@ export class PrimarySteps {
       const [reply] = replies;
       if (reply === undefined) continue;
       while (this.#set.standing.committed < decodeReply(reply).order) yield;
-      return serviceValue(call, reply);
+      return reply;
     }
   }
 }

@@ -5,12 +5,14 @@
 import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
+import { serviceQuery } from '../../wire/calls/command.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { decodeWith, type Schema } from '../../wire/schema.ts';
 import {
   BEFORE_LOSS,
   type CallerOf,
   confirmCall,
+  DONE_IN,
   heldCall,
   mayAsk,
   outcomeOfCall,
@@ -21,9 +23,11 @@ import {
   type StaffOutcome,
   staffSteps,
   type WantedCall,
+  WENT_BACK,
 } from '../../wire/staff/staff-calls.ts';
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
+import type { RegionPlan } from '../topology/topology.ts';
 import { rowCallNamed } from './row-calls.ts';
 
 /** Most calls are done by then. */
@@ -32,7 +36,8 @@ const LOOK_MS_MAX = 250;
 const DECIDED_MS_MAX = 8_000;
 
 export interface StaffCallsOptions {
-  readonly calls: Pick<GroupCalls, 'find' | 'isInForce'>;
+  readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'ask'>;
+  readonly regions: readonly RegionPlan[];
   readonly clock: Clock;
   /** Keeps calls back until the log knows of a restore or a loss. */
   readonly guard: Pick<RewindGuard, 'serve'>;
@@ -80,7 +85,7 @@ export class StaffCalls {
   }
 
   async make(wanted: WantedCall): Promise<StaffAnswer> {
-    return this.#outcomeOf(await this.#ask('record', recordCall, wanted));
+    return this.#outcomeOf(() => this.#ask('record', recordCall, wanted));
   }
 
   mayAsk(question: ReturnType<typeof mayAsk.args.decode>): Promise<Outcome<null>> {
@@ -101,7 +106,7 @@ export class StaffCalls {
 
   /** By another person than the one who wants it. */
   async confirm(staffCall: number, { by, keyNumber }: Pick<CallerOf, 'by' | 'keyNumber'>): Promise<StaffAnswer> {
-    return this.#outcomeOf(await this.#ask('confirm', confirmCall, { staffCall, by, keyNumber }));
+    return this.#outcomeOf(() => this.#ask('confirm', confirmCall, { staffCall, by, keyNumber }));
   }
 
   /** Adds `args` to each call of the list that `staff.waiting` returned, unless the log can't return them. */
@@ -119,7 +124,8 @@ export class StaffCalls {
     return this.#o.calls.find(call) ?? rowCallNamed(call);
   }
 
-  async #outcomeOf(recorded: Outcome<StaffOutcome>): Promise<StaffAnswer> {
+  async #outcomeOf(record: () => Promise<Outcome<StaffOutcome>>): Promise<StaffAnswer> {
+    const recorded = await record();
     if (recorded.kind !== 'done') return recorded;
     let latest = recorded.value;
     const { staffCall } = latest;
@@ -132,7 +138,29 @@ export class StaffCalls {
       // The call was recorded, so its log may have made it.
       else if (seen.kind === 'rejected') return { kind: 'uncertain', staffCall };
     }
-    return { ...this.#answerIn(latest), staffCall };
+    // The log did this call earlier, perhaps before a restore. So the call counts as a repeat.
+    if (latest.state === 'done' && latest.reason === 'already-answered') {
+      const repeat = await record();
+      if (repeat.kind !== 'done') return { kind: 'uncertain', staffCall };
+      latest = repeat.value;
+    }
+    const doubt = latest.state === 'done' && latest.reason.startsWith(DONE_IN) ? await this.#doubt(latest) : undefined;
+    return { ...(doubt ?? this.#answerIn(latest)), staffCall };
+  }
+
+  /** Returns the answer to a repeat, if its region or zone may have gone back since the call. */
+  async #doubt({ reason }: StaffOutcome): Promise<StaffAnswer | undefined> {
+    const { calls, regions } = this.#o;
+    const [, log = 0, doneMs = 0] = reason.split(' ').map(Number);
+    const ofStaff = calls.find(`${STAFF}.outcome`);
+    if (ofStaff === undefined || !regions.some(({ number }) => number === log)) return undefined;
+    const body = serviceQuery(WENT_BACK, null);
+    const call = { ...ofStaff, name: WENT_BACK.name };
+    const wentBack = await new Promise<Outcome<number>>((settle) =>
+      calls.ask({ call, value: WENT_BACK.shape.value, body, log, bound: { kind: 'primary' }, settle }),
+    );
+    if (wentBack.kind !== 'done') return { kind: 'uncertain' };
+    return wentBack.value > doneMs ? { kind: 'uncertain', mayBeLost: true } : undefined;
   }
 
   #answerIn({ state, reason, value, call }: StaffOutcome): StaffAnswer {

@@ -43,7 +43,7 @@ export type StaffAnswer = (Outcome<unknown> | { readonly kind: 'waiting' }) & {
   readonly staffCall?: number;
   /** Says why the value may lack rows. */
   readonly incomplete?: string;
-  /** The call is `uncertain` for good: it was done, but an accepted loss may have undone it. */
+  /** The call is `uncertain` for good: it was done, but a restore or an accepted loss may have undone it. */
   readonly mayBeLost?: boolean;
 };
 

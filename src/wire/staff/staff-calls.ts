@@ -3,9 +3,9 @@
 // Gateways record each call before they make it, and read its outcome there. `system/staff.ts` keeps the records.
 import { type Column, column, type ObjectOf, schemaOf, t } from '../columns.ts';
 import { type Shape, shape } from '../calls/call-shape.ts';
-import { COMMAND_BYTES_MAX } from '../calls/command.ts';
+import { COMMAND_BYTES_MAX, SERVICE_SESSIONS, type ServiceCall } from '../calls/command.ts';
 import { answersUpTo, REASON_MAX, type StepAnswer, type StepToDo, stepsUpTo } from '../calls/saga-calls.ts';
-import { nothing, octets } from '../schema.ts';
+import { integer, nothing, octets } from '../schema.ts';
 
 export const STAFF = 'staff';
 /** Makes the key of a program known. */
@@ -20,6 +20,10 @@ export const AUTHOR_REMOVED = 'author-removed';
 export const REFUSED_BEFORE = 'refused-before';
 /** The reason in a repeat's outcome, if another log did the call before an accepted loss. No record stores it. */
 export const BEFORE_LOSS = 'before-loss';
+/** Any other repeat of a call that another log did has the reason `done-in <log> <Unix ms>`. No record stores it. */
+export const DONE_IN = 'done-in';
+/** No log reaches this length. Sagas in the same log use the sessions above the staff session. */
+const LOG_PLACES: number = 2 ** 40;
 /** Each may do what those before it may. */
 export const staffRoles = ['support', 'moderator', 'lead', 'operator'] as const;
 export type StaffRole = (typeof staffRoles)[number];
@@ -148,3 +152,18 @@ export const ownedByStaff: Shape<Pick<WantedCall, 'players'>, Pick<WantedCall, '
 /** As sagas have it, for larger calls. */
 export const staffSteps: Shape<{ readonly after: number }, readonly StepToDo[]> = stepsUpTo(STAFF_BYTES_MAX);
 export const staffAnswers: Shape<readonly StepAnswer[], null> = answersUpTo(STAFF_BYTES_MAX);
+
+/** Asks a region or zone when it last went back (Unix ms). The answer is 0 if it never has. */
+export const WENT_BACK: ServiceCall<null, number> = {
+  name: '$went-back',
+  shape: shape(nothing, integer(0, Number.MAX_SAFE_INTEGER), []),
+};
+
+/** Returns the session in which this log sends staff calls. */
+export function staffSessionOf(log: number): number {
+  return SERVICE_SESSIONS + log * LOG_PLACES;
+}
+
+export function isStaffSession(session: number): boolean {
+  return session >= SERVICE_SESSIONS && session % LOG_PLACES === 0;
+}

@@ -292,7 +292,7 @@ function helpFor(outcome: StaffAnswer): string | undefined {
       return 'This request changed nothing, but an earlier try may have. Repeat the request with the same Idempotency-Key.';
     case 'uncertain':
       if (outcome.mayBeLost)
-        return "It was done, but an accepted loss may have undone it. Repeats get this same answer. Have staff check the player's data. If the change is missing, send it with a new Idempotency-Key.";
+        return "It was done, but a restore or an accepted loss may have undone it. Repeats get this same answer. Have staff check the player's data. If the change is missing, send it with a new Idempotency-Key.";
       return 'It may have been done. Repeat the request with the same Idempotency-Key to learn the outcome: it is done once at most.';
   }
 }
