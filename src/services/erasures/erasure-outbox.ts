@@ -143,10 +143,12 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
   }
 
   /** Returns how far the log is then; `undefined` where it doesn't answer, or has more. */
-  async #bringUp({ to, from, last }: Erasing): Promise<number | undefined> {
+  async #bringUp({ to, upTo: recorded, from, last }: Erasing): Promise<number | undefined> {
     const ask = this.#asking(to);
     const isRegion = this.#o.regions.includes(to);
     const known = isRegion ? await this.#upToOf(ask) : from;
+    // The region went back. Record that first, so that `erasures` also waits for its restored files.
+    if (isRegion && known !== undefined && known < recorded) return known;
     let upTo = known && Math.min(known, from);
     for (;;) {
       if (upTo === undefined) return undefined;

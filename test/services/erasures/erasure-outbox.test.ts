@@ -9,7 +9,7 @@ import type { Feature } from '../../../src/world/feature.ts';
 import { accounts } from '../../../src/system/accounts.ts';
 import { chat } from '../../../src/stock/chat.ts';
 import { erased } from '../../../src/system/erased.ts';
-import { erasures } from '../../../src/system/erasures.ts';
+import { erasures, LATE_LOGS } from '../../../src/system/erasures.ts';
 import { friends } from '../../../src/stock/friends.ts';
 import { moderation } from '../../../src/system/moderation.ts';
 import { names } from '../../../src/system/names.ts';
@@ -187,8 +187,11 @@ test('a region that an operator restored to an earlier state repeats what it has
   world.eu.restore(before);
   assert.deepEqual(world.said(), ['hello']);
   world.nowMs += 60_000;
-  assert.deepEqual(await world.round(), [EU]);
+  const lateMs = (world.auth.timeMs += 2 * 86_400_000);
+  assert.deepEqual([await world.round(), await world.round(), await world.round()], [[EU], [EU], []]);
   assert.deepEqual(world.said(), ['-']);
+  const { logs } = world.auth.query(0, 'erasures.standing', {}).value;
+  assert.ok(logs.some(({ log, atMs }) => log === LATE_LOGS && atMs >= lateMs));
 });
 
 test('erasures of the last week are repeated, for nodes and copies that have not heard of them', async () => {
