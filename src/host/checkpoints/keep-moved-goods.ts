@@ -4,7 +4,6 @@
 // 1. Rows that record an exchange get their newest state: `tied-rows.ts` finds a studio's, and stock features name theirs.
 // 2. Events that were on their way keep their numbers, and the log remembers what it has taken. So each arrives once.
 // 3. No row number is given out again, and a repeated command gets its first answer.
-import { withoutStaffValues } from '../../world/region-rewinds.ts';
 import { isEqual } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { AppliedEntry } from '../../protocols/state-machine.ts';
@@ -36,6 +35,7 @@ import {
 } from './restore-risks.ts';
 import { tiedTablesOf } from './tied-rows.ts';
 import { savedWhole } from '../../world/hand-written-bytes.ts';
+import { withoutStaffValues } from '../../world/region-rewinds.ts';
 
 /** Counts by table the rows that didn't go back. A row that stays deleted counts, too. */
 export type KeptRows = Readonly<Record<string, number>>;
