@@ -190,8 +190,10 @@ test('a region that an operator restored to an earlier state repeats what it has
   const lateMs = (world.auth.timeMs += 2 * 86_400_000);
   assert.deepEqual([await world.round(), await world.round(), await world.round()], [[EU], [EU], []]);
   assert.deepEqual(world.said(), ['-']);
-  const { logs } = world.auth.query(0, 'erasures.standing', {}).value;
-  assert.ok(logs.some(({ log, atMs }) => log === LATE_LOGS && atMs >= lateMs));
+  const { value } = world.auth.query(0, 'erasures.standing', {}) as {
+    value: { logs: { log: number; atMs: number }[] };
+  };
+  assert.ok(value.logs.some(({ log, atMs }) => log === LATE_LOGS && atMs >= lateMs));
 });
 
 test('erasures of the last week are repeated, for nodes and copies that have not heard of them', async () => {
