@@ -439,7 +439,7 @@ export function sentenceOf(call: string, id: string, outcome: Exclude<StaffAnswe
       return `${call} has not happened in this try: no node of the world could decide it. An earlier try may have succeeded. \`bluemarble status\` says what is wrong.${gatewayHint()}`;
     case 'uncertain':
       if (outcome.mayBeLost)
-        return `${call} was done, but a restore or an accepted loss may have undone it. Check with \`bluemarble who\`, \`gift\` or \`undo\`. If the change is missing, ask again with a new ID.`;
+        return `${call} was done, but a restore or an accepted loss may have undone it. Check with \`bluemarble who\`, \`rows find\`, \`gift\` or \`undo\`. If the change is missing, ask again with a new ID.`;
       return `${call} may have happened. Repeat it with --id ${id} to learn the answer: it is done once at most.`;
   }
 }
