@@ -1,6 +1,6 @@
 // Records how many of the world's erasures a region has applied.
 //
-// `services/erasures` reads and writes it. The number is part of the region's state. If an operator restores the
+// `services/erasures` writes it, and `bluemarble erasures` reads it too. If an operator restores the
 // region, the number goes back too, and later erasures run again. Guarantee: regional.
 import { call, feature, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import { shape } from '../wire/calls/call-shape.ts';
@@ -8,10 +8,13 @@ import { schemaOf } from '../wire/columns.ts';
 
 const upTo = { upTo: t.int };
 export const erasedUpTo = shape(schemaOf({}), schemaOf(upTo), []);
+export const noteErased = shape(schemaOf(upTo), schemaOf(upTo), []);
 
 const calls = feature('regional', { last: table({ row: t.int.default(0).key, ...upTo }) })
   .commandsBy('service', { note: call({ takes: upTo, returns: upTo }, ({ last }, { upTo }) => last.put({ upTo })) })
-  .queriesBy('service', { upTo: call({ takes: {}, returns: upTo }, ({ last }) => ({ upTo: last.get(0)?.upTo ?? 0 })) });
+  .queriesBy('operator', {
+    upTo: call({ takes: {}, returns: upTo }, ({ last }) => ({ upTo: last.get(0)?.upTo ?? 0 })),
+  });
 
 export const erased: StockFeature<typeof calls> = {
   ...stockFeature('erased', calls),

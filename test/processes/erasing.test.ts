@@ -6,6 +6,7 @@ import test from 'node:test';
 import type { PersonalRow } from '../../src/wire/personal.ts';
 import { mail } from '../../src/stock/mail.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
+import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
@@ -51,6 +52,7 @@ test('a player gets all data, and is forgotten in every log, whoever dies meanwh
   );
   assert.ok(JSON.stringify(all.history).includes('mail.send'));
 
+  const beforeErasure = new Date().toISOString();
   const asked = JSON.parse(
     (await bluemarble('erase', 'Zanzibar', '--in', '0', '--why', 'asked on Monday', '--json')).out,
   ) as { readonly kind: string; readonly staffCall: number };
@@ -70,10 +72,11 @@ test('a player gets all data, and is forgotten in every log, whoever dies meanwh
   });
   await until(world, allUp);
 
-  await waitUntil('every log has forgotten the player', async () => {
+  const isErased = async (): Promise<boolean> => {
     const { code, out } = await bluemarble('erasures', '--json');
     return code === 0 && (JSON.parse(out) as readonly { readonly state: string }[])[0]?.state === 'in old files';
-  });
+  };
+  await waitUntil('every log has forgotten the player', isErased);
   const list = join(world.folder, '..', 'erased.json');
   writeFileSync(list, (await bluemarble('erasures', '--json')).out);
   assert.match(
@@ -90,4 +93,17 @@ test('a player gets all data, and is forgotten in every log, whoever dies meanwh
     ['-'],
   );
   assert.equal(valueOf(await bob.call('holdings.mine', null)).gold, 1_000);
+
+  await t.test(
+    'a restore brings the text back, and `erasures` says so until it is gone',
+    { skip: untilNight },
+    async () => {
+      const restored = await bluemarble('restore', 'east', '--to', beforeErasure, '--force');
+      assert.equal(restored.code, 0, restored.err);
+      await until(world, allUp);
+      await waitUntil('the region has forgotten the player again', isErased);
+      assert.match((await bluemarble('call', 'erased.upTo', '{}', '--region', 'east')).out, /"upTo": ?1/);
+      assert.doesNotMatch(JSON.stringify((await exported(String(all.player))).rows), /the parrot is mine/);
+    },
+  );
 });

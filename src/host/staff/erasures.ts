@@ -145,9 +145,15 @@ interface ListedErasure {
   readonly number: number;
 }
 
+interface Progress {
+  readonly log: number;
+  readonly upTo: number;
+  readonly atMs: number;
+}
+
 interface Erasures {
   readonly erasures: readonly ListedErasure[];
-  readonly logs: readonly { readonly log: number; readonly upTo: number; readonly atMs: number }[];
+  readonly logs: readonly Progress[];
 }
 
 export interface ShownErasure extends ListedErasure {
@@ -173,6 +179,7 @@ export async function listErasures({ folder, isJson }: AskOptions, ports: Comman
     before = before === null ? Number.MAX_SAFE_INTEGER : (page.erasures.at(-1)?.number ?? 0);
   }
   const statuses = await statusesOf(world);
+  logs = await Promise.all(logs.map((recorded) => currentProgress(world, recorded, ports)));
   const oldest = new Map([...statuses].map(([node, status]) => [node, oldestOf(status)]));
   const audits = await shardAuditsOf(world, statuses);
   // A node that sends no audit may have copies of any age.
@@ -193,6 +200,16 @@ export async function listErasures({ folder, isJson }: AskOptions, ports: Comman
     terminal.note(`This lists only ${LISTED_MAX} waiting erasures. \`bluemarble who\` shows that of any player.\n`);
   if (!isJson && erasures.length >= LISTED_MAX) terminal.note('To list all erasures that have begun, add --json.\n');
   return 0;
+}
+
+/** A restore takes a region's erasures back, and the record follows up to a minute later. So this asks the region. */
+async function currentProgress(world: World, recorded: Progress, { clock }: CommandPorts): Promise<Progress> {
+  const region = world.topology.regions.find(({ number }) => number === recorded.log)?.name;
+  if (region === undefined) return recorded;
+  const found = await callAsOperator(world, { call: 'erased.upTo', args: '{}', region }, clock);
+  // An older gateway refuses the question. A silent region may have gone back.
+  if (found.kind !== 'done') return found.kind === 'rejected' ? recorded : { ...recorded, upTo: 0 };
+  return { ...recorded, upTo: Math.min(recorded.upTo, (found.value as Pick<Progress, 'upTo'>).upTo) };
 }
 
 /** Returns a line for each node that says why it can't erase. */
@@ -274,7 +291,7 @@ function lineFor({ player, state, left, by, dueAtMs }: ShownErasure): string {
   const who = by === '' ? 'asked by the player' : `asked by ${by}`;
   if (state === 'waiting') return `player ${player}  waits until ${date}, ${who}`;
   if (state === 'erasing')
-    return `player ${player}  is being erased; these logs still have something: ${left.join(', ')}`;
+    return `player ${player}  is being erased; these logs may still have something: ${left.join(', ')}`;
   if (state === 'done') return `player ${player}  erased ${date}, ${who}`;
   return `player ${player}  erased ${date}; files from before go within 4 days at ${left.join(', ')}`;
 }

@@ -17,7 +17,7 @@ import {
 import { STORE } from '../../wire/calls/levels.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { ERASE_PLAYER, erasePlayer, FIND_PERSONAL, findPersonal } from '../../wire/personal.ts';
-import { erased, erasedUpTo } from '../../system/erased.ts';
+import { erased, erasedUpTo, noteErased } from '../../system/erased.ts';
 import { erasureAfter, erasures, erasuresStanding, logErased } from '../../system/erasures.ts';
 import { moderation } from '../../system/moderation.ts';
 import { forgetIdentities, proofs, proofsOf } from '../../system/proofs.ts';
@@ -34,10 +34,10 @@ const STANDING = { name: `${erasures.name}.standing`, shape: erasuresStanding };
 const AFTER = { name: `${erasures.name}.after`, shape: erasureAfter };
 const DONE = { name: `${erasures.name}.erased`, shape: logErased };
 const UP_TO = { name: `${erased.name}.upTo`, shape: erasedUpTo };
-const NOTE = { name: `${erased.name}.note`, shape: erasedUpTo };
+const NOTE = { name: `${erased.name}.note`, shape: noteErased };
 const FORGET = { name: `${proofs.name}.forgetIdentities`, shape: forgetIdentities };
 const PROOFS = { name: `${proofs.name}.of`, shape: proofsOf };
-/** So often a region is asked whether it went back. */
+/** This often, the leader asks a region whether it went back, and repeats the last week's erasures there. */
 const LOOK_MS = 60_000;
 /** So often erasures of the last week are repeated: in features without one order, and in logs. */
 const STORE_AGAIN_MS = 3_600_000;
@@ -111,7 +111,7 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
         repeatedAtMs: isRepeated || upTo < last ? nowMs : looked.repeatedAtMs,
         isBusy: true,
       });
-      return [{ to, upTo, from: isRepeated ? standing.recent : upTo, last }];
+      return [{ to, upTo, from: isRepeated || isLookedAt ? Math.min(standing.recent, upTo) : upTo, last }];
     });
   }
 
@@ -124,8 +124,10 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
     });
   }
 
+  /** A silent region may be in a restore, so the next look doesn't wait for its minute. */
   failed({ to }: Erasing): void {
-    this.#free(to);
+    const looked = this.#looked.get(to);
+    if (looked !== undefined) this.#looked.set(to, { ...looked, atMs: -Infinity, isBusy: false });
   }
 
   record(all: readonly Through[]): readonly Recording<Through>[] {
@@ -147,11 +149,11 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
     const ask = this.#asking(to);
     const isRegion = this.#o.regions.includes(to);
     const known = isRegion ? await this.#upToOf(ask) : from;
+    if (known === undefined) return undefined;
     // The region went back. Record that first, so that `erasures` also waits for its restored files.
-    if (isRegion && known !== undefined && known < recorded) return known;
-    let upTo = known && Math.min(known, from);
+    if (isRegion && known < recorded) return known;
+    let upTo = from;
     for (;;) {
-      if (upTo === undefined) return undefined;
       const next = serviceValue(AFTER, this.log.read(serviceQuery(AFTER, { after: upTo }))) ?? null;
       if (next === null || next.number > last) return upTo;
       if (this.#isRestoring(to)) return undefined;
@@ -163,7 +165,8 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
           : await eraseInLog(next.player, ask, this.#o.features());
       if (!isDone) return undefined;
       upTo = next.number;
-      if (isRegion && (await ask('command', serviceCommand(NOTE, { upTo }))) === undefined) return undefined;
+      if (isRegion && upTo > known && (await ask('command', serviceCommand(NOTE, { upTo }))) === undefined)
+        return undefined;
     }
   }
 

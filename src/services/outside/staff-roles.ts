@@ -30,7 +30,7 @@ export const staffRights: readonly StaffRight[] = [
   {
     role: 'support',
     does: 'list gifts, their receivers, and erasures',
-    calls: 'gifts.sent gifts.receivers erasures.list',
+    calls: 'gifts.sent gifts.receivers erasures.list erased.upTo',
   },
   {
     role: 'support',

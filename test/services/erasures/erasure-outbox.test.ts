@@ -187,6 +187,9 @@ test('a region that an operator restored to an earlier state repeats what it has
   world.eu.restore(before);
   assert.deepEqual(world.said(), ['hello']);
   world.nowMs += 60_000;
+  world.away = [EU];
+  assert.deepEqual(await world.round(), []);
+  world.away = [];
   const lateMs = (world.auth.timeMs += 2 * 86_400_000);
   assert.deepEqual([await world.round(), await world.round(), await world.round()], [[EU], [EU], []]);
   assert.deepEqual(world.said(), ['-']);
@@ -209,5 +212,7 @@ test('erasures of the last week are repeated, for nodes and copies that have not
   assert.deepEqual(await world.round(), []);
   world.auth.timeMs += 8 * 86_400_000;
   world.nowMs += 43_200_000;
+  world.asked = 0;
   assert.deepEqual(await world.round(), [EU]);
+  assert.deepEqual([await world.round(), world.asked], [[], 1], 'the region is only asked how far it is');
 });
