@@ -4,7 +4,7 @@ import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { planChange, type FormerWorld } from '../../src/host/code/world-change.ts';
 import { stockFeatures, worldFeatures } from '../../src/presets/registry.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
-import type { AppliedEntry, StateMachine } from '../../src/protocols/state-machine.ts';
+import type { AppliedEntry } from '../../src/protocols/state-machine.ts';
 import { logRules, type WorldCode } from '../../src/services/topology/log-rules.ts';
 import { SavedCode } from '../../src/services/topology/saved-code.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
@@ -39,7 +39,7 @@ export class StoredWorld {
     this.stored = this.#keep(own, topology);
     this.#code = this.#start();
     const logOf = (number: number): RecordedLog =>
-      new RecordedLog([...stockFeatures, ...own], undefined, () => this.#open(number));
+      new RecordedLog([...stockFeatures, ...own], undefined, () => this.#open(number).machine);
     this.#logs = new Map([...logFeaturesOf(topology).keys()].map((number) => [number, logOf(number)]));
     this.links = new LogLinks(this.#logs);
     assert.deepEqual(this.#changeRules(), []);
@@ -51,6 +51,13 @@ export class StoredWorld {
 
   log(number: number): AskedGroup {
     return this.links.log(number);
+  }
+
+  /** Returns a copy of the states of a log's features. */
+  partsOf(number: number) {
+    const copy = this.#open(number);
+    copy.machine.restore(this.log(number).machine.snapshot());
+    return copy.parts();
   }
 
   entriesOf(number: number): readonly AppliedEntry[] {
@@ -74,7 +81,7 @@ export class StoredWorld {
   restart(): void {
     this.#code = this.#start();
     for (const [number, log] of this.#logs) {
-      const [snapshot, replayed] = [log.machine.snapshot(), this.#open(number)];
+      const [snapshot, replayed] = [log.machine.snapshot(), this.#open(number).machine];
       for (const entry of log.entries) replayed.apply(entry);
       assert.deepEqual(replayed.snapshot(), snapshot, `log ${number} replays as it was decided`);
       log.restart();
@@ -95,11 +102,11 @@ export class StoredWorld {
     return { features: this.#saved.featuresOf(studio.digest), studio };
   }
 
-  #open(number: number): StateMachine {
+  #open(number: number) {
     const { topology } = this.stored;
     const plan = [...topology.groups, ...topology.regions].find((each) => each.number === number) ?? assert.fail();
     const failed = ({ cause }: { readonly cause: unknown }): never => assert.fail(String(cause));
-    return createVersionedMachine(logRules(plan, this.#code), surroundingsOf(topology, number), failed).machine;
+    return createVersionedMachine(logRules(plan, this.#code), surroundingsOf(topology, number), failed);
   }
 
   #changeRules(): readonly string[] {

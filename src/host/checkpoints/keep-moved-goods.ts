@@ -20,6 +20,7 @@ import { shareAnswers } from '../../world/zones/answers.ts';
 import { continueZone } from '../../world/zones/restored-zone.ts';
 import { zoneStateIn } from '../../world/zones/zoned-rule-changes.ts';
 import { eventStateIn } from '../../world/events.ts';
+import { keepVisits } from './kept-visits.ts';
 import { nameOfEvent } from './later-exchanges.ts';
 import type { Replayed } from './later-history.ts';
 import { plotsIn } from './later-plots.ts';
@@ -78,6 +79,7 @@ export function keepMovedGoods(
     if (typeof outcome === 'string') risks.push(unkeptTable(name, outcome));
     else if (outcome > 0) kept[name] = outcome;
   }
+  if (exchanges.hasOwn) keepVisits(restored.parts(), newest.parts(), rows.stayingVisitors());
   continueNumbers(restored.parts(), newest.parts());
   // Without an exchange, the log's events to itself go back, and so do its retries of skipped events.
   const isKept = (origin: number): boolean => exchanges.hasOwn || origin !== options.log;

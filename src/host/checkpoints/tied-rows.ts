@@ -5,11 +5,13 @@
 // Invariant: a restore keeps all writes of an entry, or none. So goods that a rule has moved between rows exist once.
 import { REPLIES } from '../../wire/events/requests.ts';
 import { PLOTS } from '../../world/maps/terrain.ts';
+import { visitorsIn } from '../../world/region-visits.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
+import { visitedFeatures } from './kept-visits.ts';
 import { LaterPlots } from './later-plots.ts';
 import type { MovedPaths } from './later-renames.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
@@ -40,6 +42,7 @@ export class TiedRows {
   readonly #followed = new WeakMap<RunningFeature, unknown>();
   /** Lists by plot the entries that have written a row on it. */
   readonly #byPlot = new Map<number, Set<Tie>>();
+  readonly #visitors = new Map<number, Tie>();
   #plots: LaterPlots | undefined;
   #entry: Tie | undefined;
 
@@ -49,7 +52,9 @@ export class TiedRows {
     this.#entry = undefined;
     if (moved !== undefined) this.#rename(moved);
     (this.#plots ??= new LaterPlots(parts)).follow(parts);
-    for (const part of parts) if (this.#followed.get(part) !== part.state) this.#follow(part);
+    const changed = parts.filter((part) => this.#followed.get(part) !== part.state);
+    for (const part of changed) this.#follow(part);
+    if (changed.length > 0 && visitedFeatures(parts).length > 0) this.#followVisits(parts);
   }
 
   /** Returns the keys of the rows that stay, by their table's newest name. */
@@ -59,6 +64,19 @@ export class TiedRows {
       return [table, new Set([...rows].filter(([, tie]) => rootOf(tie).stays).map(([key]) => key))] as const;
     });
     return new Map(keys.filter(([, { size }]) => size > 0));
+  }
+
+  /** Returns the players whose runs of `joined` and `left` stay. Call it after `staying`. */
+  stayingVisitors(): readonly number[] {
+    return [...this.#visitors].flatMap(([player, tie]) => (rootOf(tie).stays ? player : []));
+  }
+
+  #followVisits(parts: readonly RunningFeature[]): void {
+    const visitors = visitorsIn(parts);
+    if (visitors === undefined) return;
+    visitors.undoLog.onKeptRow = (row, name) => {
+      if (name === visitors.players.name) this.#tie(this.#visitors, Number(row['player']));
+    };
   }
 
   #follow(part: RunningFeature): void {
