@@ -1,7 +1,7 @@
 // Keeps the time at which a region or zone last went back, by a restore or a forced promotion.
 //
 // A gateway asks for it before it answers a repeated staff call (`services/outside/staff-calls.ts`).
-// The time is the `answeredBelow` of a reserved session. So it only grows, and earlier releases save and replay it too.
+// The time is the `answeredBelow` of a reserved session. So it only grows, and 0.2.0 saves and replays it too.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { readSession, saveSession, SessionTable } from '../protocols/session-table.ts';
 import type { SessionMachine } from '../protocols/sessions.ts';
