@@ -35,8 +35,8 @@ const LONGEST: readonly string[] = ['world-life', 'sim', 'machines', 'chaos', 'u
 const FILES_AT_ONCE = 3;
 /** The nightly worlds of these files fill two cores. Beside others, they crawl and miss the client's deadlines. */
 const ALONE_AT_NIGHT: readonly string[] = ['chaos', 'invited-machines'].map((name) => `${PROCESSES}${name}.test.ts`);
-/** Ends a file that hangs. Many pure tests run as one file, which takes 20 minutes on a slow and busy machine. */
-const FILE_MS_MAX: number = 60 * 60_000;
+/** Ends a file that hangs. At night, one file of many pure tests can take an hour on a busy machine. */
+const FILE_MS_MAX: number = 85 * 60_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 interface Wanted {
