@@ -1,7 +1,7 @@
 // Runs the steps that haven't passed yet. A failure doesn't end the run, so one run finds all failures.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { chmodSync, closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { endLeft } from '../end-left.ts';
@@ -45,6 +45,8 @@ async function failureOf(step: Step, log: string, o: RunOptions): Promise<string
   const [program, ...words] = step.command;
   // Worlds make sockets below this folder, and a socket's path must be short.
   const home = mkdtempSync(join(tmpdir(), 'bm'));
+  // If root runs the tests, PostgreSQL runs as another user, who must reach its folder.
+  chmodSync(home, 0o711);
   const output = openSync(log, 'w');
   const late = AbortSignal.timeout(o.stepMsMax);
   const child = spawn(program, words, {
