@@ -38,10 +38,8 @@ test(
     await until(world, allUp);
     const bluemarble = (...words: string[]): Promise<Ran> => runCommand([...words, '--data', world.folder]);
     const ports = GATEWAYS.map((node) => basePort + node);
-    const [ann, bob] = await Promise.all(
-      ['ann', 'bob'].map((name) => player(t, { name, ports, calls: playerCalls([gifts]) })),
-    );
-    const clients = [ann, bob] as readonly [Client, Client];
+    const register = (name: string) => player(t, { name, ports, calls: playerCalls([gifts]) });
+    const clients = [await register('ann'), await register('bob')] as const;
     for (const client of clients) valueOf(await client.ask('holdings.open'));
 
     const file = join(world.folder, '..', 'winners.csv');
@@ -95,7 +93,7 @@ test(
     const began = await bluemarble(...toAll);
     assert.match(began.err, /for 2 players \(everybody\):[^]*log-in ann/);
     const [, allGift, allCall] = /^Gift (\d+)[^]*confirm (\d+)/.exec(began.out) ?? [];
-    const cyd = await player(t, { name: 'cyd', ports, calls: playerCalls([gifts]) });
+    const cyd = await register('cyd');
     // As after a kill: the same command goes on with the same gift, though somebody has registered.
     assert.match(
       (await bluemarble(...toAll)).out,
