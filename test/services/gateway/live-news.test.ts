@@ -186,6 +186,12 @@ test('a watch equals its query through zones, shards and failovers, and a move r
       }
       await game.merge(zone);
       await play(1_000);
+      // The same check fails for watches that stand still.
+      for (const each of shown) {
+        const last = each.me();
+        each.me = () => last;
+      }
+      await assert.rejects(play(1_000), assert.AssertionError);
     });
   }
 });
