@@ -38,6 +38,8 @@ export const REPEATED_MAX = 1_000;
 /** Erasures repeat in the CRDT store for this long, because an isolated replica may still bring data back. */
 const RECENT_MS: number = 7 * DAY_MS;
 const RECENT_MAX = 10_000;
+/** `bluemarble erasures` waits a day for every erasure, which covers shorter delays. */
+const LATE_MS: number = DAY_MS / 2;
 
 const player = { player: t.player };
 /** `number` is 0 while the erasure can be cancelled. */
@@ -181,9 +183,22 @@ function cancel({ erasures, tell, here }: Office, player: number) {
 
 /** The next erasure overwrites a log's own time. A new log counts as late, because it looks like one that was down. */
 function noteIfLate({ erasures, logs, now }: Office, log: number, upTo: number): void {
+  const late = logs.get(LATE_LOGS) ?? logs.put(latenessOf(logs.all(undefined, STANDINGS_MAX)));
   const [first] = erasures.range('number', { from: (logs.get(log)?.upTo ?? 0) + 1, max: 1 });
-  if (first === undefined || now < first.dueAtMs + DAY_MS) return;
-  logs.put({ log: LATE_LOGS, upTo: Math.max(upTo, logs.get(LATE_LOGS)?.upTo ?? 0), atMs: now });
+  if (first === undefined || now < first.dueAtMs + LATE_MS) return;
+  logs.put({ log: LATE_LOGS, upTo: Math.max(upTo, late.upTo), atMs: now });
+}
+
+export interface Progress {
+  readonly log: number;
+  readonly upTo: number;
+  readonly atMs: number;
+}
+
+/** Returns the row of `LATE_LOGS`. 0.2.0 kept none, so each of its erasures may be as late as its last one. */
+export function latenessOf(logs: readonly Progress[]): Progress {
+  const highest = (column: keyof Progress): number => Math.max(0, ...logs.map((each) => each[column]));
+  return logs.find(({ log }) => log === LATE_LOGS) ?? { log: LATE_LOGS, upTo: highest('upTo'), atMs: highest('atMs') };
 }
 
 /** The erasures of one account may begin in two entries. Nothing may stop the rest in between. */

@@ -6,6 +6,7 @@ import { logsOf } from '../../src/services/changes/unfinished-changes.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { STORE } from '../../src/wire/calls/levels.ts';
 import type { Feature } from '../../src/world/feature.ts';
+import { REVISE } from '../../src/world/revision.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { erasures, LATE_LOGS } from '../../src/system/erasures.ts';
 import { answersOf } from '../support/asked-copies.ts';
@@ -95,8 +96,8 @@ const topology = seedTopology({ world: 'seed' });
 const LOGS = [...logsOf(topology).map(({ number }) => number), STORE];
 
 /** Erases one player on each of ten days. The store misses the days in `missed`. */
-function eraseDaily(group: AskedGroup, missed: readonly number[]) {
-  for (let day = 1; day <= 10; day++) {
+function eraseDaily(group: AskedGroup, missed: readonly number[], daysBefore = 0) {
+  for (let day = daysBefore + 1; day <= daysBefore + 10; day++) {
     group.timeMs += DAY_MS;
     group.serve('erasures.erase', { player: day, by: 'mara', days: 0 });
     for (const log of LOGS)
@@ -132,6 +133,19 @@ test('an erasure is unfinished until the CRDT store has applied it', () => {
 test('a log records no late erasure before its revision', () => {
   const group = new AskedGroup([accounts, erasures] as readonly Feature[], undefined, unrevisedMachine);
   assert.equal(eraseDaily(group, [3, 4, 5]).logs.length, LOGS.length);
+});
+
+test('an erasure that was late before the upgrade waits for the files of that time', () => {
+  const group = new AskedGroup([accounts, erasures] as readonly Feature[], undefined, unrevisedMachine);
+  const startMs = group.timeMs;
+  const third = (listed: ReturnType<typeof eraseDaily>) =>
+    [5, 12].map((day) => {
+      const oldest = new Map([['eu', startMs + day * DAY_MS]]);
+      return shownErasures(listed, { topology }, oldest, []).find(({ number }) => number === 3)?.state;
+    });
+  assert.deepEqual(third(eraseDaily(group, [3, 4, 5])), ['in old files', 'done']);
+  group.apply(REVISE);
+  assert.deepEqual(third(eraseDaily(group, [], 10)), ['in old files', 'done']);
 });
 
 test('each refusal that is declared was answered above, and no other', () => {

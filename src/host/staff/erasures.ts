@@ -9,7 +9,7 @@ import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
 import type { GroupAudit, NodeAudit, NodeStatus } from '../../wire/status/status.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { ERASURES_OF } from '../../wire/personal.ts';
-import { LATE_LOGS, LISTED_MAX, REPEATED_MAX } from '../../system/erasures.ts';
+import { latenessOf, LISTED_MAX, type Progress, REPEATED_MAX } from '../../system/erasures.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
 import { callAsOperator, callOrReport, worldIn } from './calls.ts';
 import { dateOf, dueOf, ERASE, scheduledErasure, unconfirmedErasure } from './earlier-erasure.ts';
@@ -145,12 +145,6 @@ interface ListedErasure {
   readonly number: number;
 }
 
-interface Progress {
-  readonly log: number;
-  readonly upTo: number;
-  readonly atMs: number;
-}
-
 interface Erasures {
   readonly erasures: readonly ListedErasure[];
   readonly logs: readonly Progress[];
@@ -260,24 +254,25 @@ export function shownErasures(
   oldest: ReadonlyMap<string, number>,
   audits: readonly GroupAudit[],
 ): readonly ShownErasure[] {
-  const copiedMs = new Map(
+  const shards = new Map(
     mostAdvancedCopies(audits).map(({ group, facts }) => [
       group,
-      readFact(HOMES_AUDIT.shape.value, facts[HOMES_AUDIT.name])?.copiedMs,
+      readFact(HOMES_AUDIT.shape.value, facts[HOMES_AUDIT.name]),
     ]),
   );
   const names = [...topology.groups, ...topology.regions, { number: STORE, name: STORE_NAME }];
-  const late = logs.find(({ log }) => log === LATE_LOGS);
+  const late = latenessOf(logs);
+  const oldCopyMs = Math.max(0, ...[...shards.values()].map((shard) => shard?.oldCopyMs ?? 0));
   return erasures.map((erasure) => {
     const { number, dueAtMs } = erasure;
     if (number === 0) return { ...erasure, state: 'waiting', left: [] };
     // Answers to the player's last calls are remembered for a day.
-    const goneMs = (late !== undefined && number <= late.upTo ? late.atMs : dueAtMs) + DAY_MS;
+    const goneMs = Math.max(dueAtMs, number <= late.upTo ? late.atMs : 0, oldCopyMs) + DAY_MS;
     const behind = names
       .filter(({ number: log, name }) => {
         const { upTo = 0, atMs = 0 } = logs.find((each) => each.log === log) ?? {};
         // Any older copy of a slot may hold the player's texts. `atMs` may be the time of a much later erasure.
-        return upTo < number || (copiedMs.get(name) ?? Infinity) <= Math.min(atMs, goneMs);
+        return upTo < number || (shards.get(name)?.copiedMs ?? Infinity) <= Math.min(atMs, goneMs);
       })
       .map(({ name }) => name);
     if (behind.length > 0) return { ...erasure, state: 'erasing', left: behind };

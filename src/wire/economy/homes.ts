@@ -71,6 +71,8 @@ const audit = object({
   unnamed: count,
   /** The shard made its oldest copy of an absent slot at this time. Later erasures don't reach that copy. */
   copiedMs: nullable(count),
+  /** At this time, the shard still had a copy that was hours old. Its files of that time have it too. */
+  oldCopyMs: count,
 });
 export type HomesAudit = Infer<typeof audit>;
 export const HOMES_AUDIT = { name: `${HOMES}.audit`, shape: shape(nothing, audit, ['unknown-call']) };

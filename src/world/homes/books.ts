@@ -51,7 +51,7 @@ export function trafficOf({ state, shards }: Shard, nowMs: number): HomeTraffic 
 export function countsOf(shard: Shard, nowMs: number): Omit<HomesAudit, 'standing'> {
   const { made, arrived } = shard.ledger.slots.counts.get();
   const { repaired, doubts, loss } = shard.state;
-  const { unnamed, unnamedMs } = loss.get();
+  const { unnamed, unnamedMs, oldCopyMs } = loss.get();
   const held = [...repaired].filter(({ atMs }) => nowMs - atMs < REPORTED_MS).map(({ player }) => player);
   return {
     log: shard.number,
@@ -61,6 +61,7 @@ export function countsOf(shard: Shard, nowMs: number): Omit<HomesAudit, 'standin
     repaired: [...new Set([...held, ...playersOf([...doubts])])].slice(-REPAIRS_MAX),
     unnamed: nowMs - unnamedMs < REPORTED_MS ? unnamed : 0,
     copiedMs: oldestCopyMs(shard),
+    oldCopyMs,
   };
 }
 

@@ -72,6 +72,8 @@ const lossColumns = {
   /** Counts the lost deals that have raised no doubt, and has the time of the last one. */
   unnamed: count,
   unnamedMs: count,
+  /** The log last had an old copy of a slot at this time (`moved-slots.ts`). */
+  oldCopyMs: count,
 };
 
 const doubtColumns = { id: count, atMs: count, player: count, partners: list(count, MANY), what: name };
@@ -226,7 +228,7 @@ function create() {
   const switching = new SingleRow({ name: 'switching', columns: switchColumns, first: unpaused }, undoLog);
   const unswept = { layout: 0, isOfAll: false, drains: [], passed: 0, highest: 0, batch: [], dueMs: null };
   const sweep = new SingleRow({ name: 'sweep', columns: sweepColumns, first: unswept }, undoLog);
-  const lossless = { atMs: 0, awaited: [], pauseEndMs: 0, unnamed: 0, unnamedMs: 0 };
+  const lossless = { atMs: 0, awaited: [], pauseEndMs: 0, unnamed: 0, unnamedMs: 0, oldCopyMs: 0 };
   const loss = new SingleRow({ name: 'loss', columns: lossColumns, first: lossless }, undoLog);
   const named = { ...slotTables(undoLog), ...workTables(undoLog), ...dealTables(undoLog) };
   const tables = Object.values(named) as readonly unknown[] as readonly Table[];

@@ -10,6 +10,7 @@ import { isCall, JOBS_MAX, type Outcome, UNDONE } from './jobs.ts';
 import { post } from './letters.ts';
 import { newJob, park, wakeAll } from './lines.ts';
 import { followMove, forgetResident, noteWanted, postSlot, receive } from './loans.ts';
+import { noteOldCopy, OLD_COPY_MS } from './moved-slots.ts';
 import type { Shard } from './shard.ts';
 import { countTaken, putSlot, takeSlot } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
@@ -29,7 +30,7 @@ export function readLetters(shard: Shard): void {
     readNext(shard, peer);
 }
 
-function readNext(shard: Shard, { log, rules, pingedMs }: Peer): void {
+function readNext(shard: Shard, { log, rules, heardMs, pingedMs }: Peer): void {
   const { nowMs, state } = shard;
   const next = firstIn(state.letters, log);
   if (next === undefined || (next.rules !== shard.rules && rules !== shard.rules))
@@ -39,6 +40,7 @@ function readNext(shard: Shard, { log, rules, pingedMs }: Peer): void {
   const letter = decodeLetter(next.bytes);
   if (!bookArrival(shard, letter)) return void (shard.effort = Infinity);
   state.letters.delete(next.place);
+  if (nowMs - heardMs >= OLD_COPY_MS) noteOldCopy(shard);
   state.peers.update(log, { heardMs: nowMs, pingedMs: null });
   if (pingedMs !== null) wakeAll(shard, 'awaitedLog', log);
   read(shard, log, letter);

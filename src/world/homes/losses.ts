@@ -7,6 +7,7 @@ import { noteRepair } from './doubts.ts';
 import { isSilent, post, SEARCH_MS } from './letters.ts';
 import { park } from './lines.ts';
 import { OVERDUE_MS } from './loans.ts';
+import { noteOldCopy } from './moved-slots.ts';
 import type { Shard } from './shard.ts';
 
 /** One search names this many slots and jobs. The next one names the rest. */
@@ -18,6 +19,8 @@ export function searchOverdue(shard: Shard): void {
   const { nowMs, state, events } = shard;
   const { head, away, jobs, loans, peers, unfit } = state;
   if ((head.get().searchMs ?? Infinity) > nowMs) return;
+  // A slot whose rows don't fit stays away although all shards answer.
+  if (!shard.isHub && away.size > 0) noteOldCopy(shard);
   const beforeMs = nowMs - OVERDUE_MS;
   const overdue = <Row extends { readonly sinceMs: number }>(rows: Iterable<Row>, matches: (row: Row) => boolean) =>
     [...rows].filter((row) => row.sinceMs < beforeMs && matches(row)).slice(0, SEARCHED_MAX);

@@ -13,6 +13,8 @@ import { reach } from './letters.ts';
 const COPY_MS = 60_000;
 /** A home looks for the hub's answer this soon, because its copy may hold an erased player's texts. */
 const ANSWER_MS = 2_000;
+/** `bluemarble erasures` waits a day longer than it must, which covers all younger copies. */
+export const OLD_COPY_MS: number = 6 * 3_600_000;
 
 /** Notes a slot that leaves the hub. A copy without a time has had its last loan. */
 export function noteDeparture({ state: { moved, unopened }, nowMs }: Shard, copy: Slot): void {
@@ -50,6 +52,12 @@ export function oldestCopyMs({ state: { away, moved, loans }, isHub }: Shard): n
     else if (loans.has(player)) return 0;
   }
   return oldestMs === Infinity ? null : oldestMs;
+}
+
+/** Records that today's files have an old copy, which may hold the texts of a player who was erased since. */
+export function noteOldCopy(shard: Shard): void {
+  const { state, nowMs } = shard;
+  if (nowMs - (oldestCopyMs(shard) ?? nowMs) >= OLD_COPY_MS) state.loss.update({ oldCopyMs: nowMs });
 }
 
 /** The hub has lost a player's move to itself. So the slot is lent again, and `losses.ts` asks about it at once. */

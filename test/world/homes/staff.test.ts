@@ -110,8 +110,8 @@ test("a former home's copy brings no erased text back if the hub loses the move"
   assert.ok(!shards.some(hasText));
 });
 
-/** Returns the report of `erasures` if all shards have applied an erasure at `atMs`, and no old file is left. */
-function reportOf({ shards }: LinkedHomes, atMs: number) {
+/** Returns the report of `erasures` if all shards have applied an erasure at `atMs`. No file is older than `oldestMs`. */
+function reportOf({ shards }: LinkedHomes, atMs: number, oldestMs = Infinity) {
   const erasures = [{ player: 1, askedAtMs: atMs, dueAtMs: atMs, by: 'mara', number: 1 }];
   const logs = [...shards, { number: STORE }].map(({ number }) => ({ log: number, upTo: 1, atMs }));
   const topology: Loose = { groups: shards.map(({ here }) => here), regions: [] };
@@ -121,10 +121,9 @@ function reportOf({ shards }: LinkedHomes, atMs: number) {
     stateHash: 0,
     facts: { '$homes.audit': log.query(0, '$homes.audit').value },
   }));
-  return shownErasures({ erasures, logs }, { topology }, new Map(), audits).flatMap(({ state, left }) => [
-    state,
-    ...left,
-  ]);
+  return shownErasures({ erasures, logs }, { topology }, new Map([['eu', oldestMs]]), audits).flatMap(
+    ({ state, left }) => [state, ...left],
+  );
 }
 
 /** The hub borrows the player's slot for its search, as in every erasure. */
@@ -151,6 +150,24 @@ for (const [slot, eraseAll] of Object.entries({ moved: eraseAfterMove, lent: era
     hub.serve('$homes.gather', { players: [1], forMs: 500 });
     homes.settle();
     assert.deepEqual(reportOf(homes, atMs), ['done']);
+  });
+
+for (const [slot, eraseAll] of Object.entries({ moved: eraseAfterMove, lent: eraseDuringLoan }))
+  test(`after a long outage, an erasure waits for the files that have the copy of the ${slot} slot`, async () => {
+    const dayMs = 86_400_000;
+    const reportsAfter = async (outageMs: number) => {
+      const homes = written();
+      await eraseAll(homes);
+      const atMs = homes.hub.timeMs;
+      homes.stopped.add(homes.hub);
+      homes.wait(outageMs);
+      homes.pass(1_000);
+      homes.stopped.clear();
+      homes.pass(65_000);
+      return [2, 5].map((days) => reportOf(homes, atMs, atMs + days * dayMs)[0]);
+    };
+    assert.deepEqual(await reportsAfter(3 * dayMs), ['in old files', 'done']);
+    assert.deepEqual(await reportsAfter(3_600_000), ['done', 'done']);
   });
 
 test('an erasure stays unfinished while a new home is away and the hub keeps an older copy of any slot', () => {
