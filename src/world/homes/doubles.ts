@@ -3,6 +3,7 @@
 // `loans.ts` asks before it takes a slot. `status` names each player whose slot was repaired.
 import type { Slot } from '../../wire/economy/home-letters.ts';
 import { post } from './letters.ts';
+import { serialMs } from '../serials.ts';
 import type { Shard } from './shard.ts';
 import { takeSlot } from './slots.ts';
 import { noteRepair } from './doubts.ts';
@@ -38,7 +39,8 @@ function admitsToHub(shard: Shard, origin: number, slot: Slot): boolean {
     return true;
   }
   // If the hub has lost a move, this is the only copy. The hub keeps it until it has asked the home that it knows.
-  if (!shard.has(player) && slot.goods.isOpen) state.moved.put({ player, copy: slot, dueMs: shard.nowMs });
+  if (!shard.has(player) && slot.goods.isOpen)
+    state.moved.put({ player, copy: slot, madeMs: serialMs(ticket), dueMs: shard.nowMs });
   if (home !== origin) post(shard, origin, { kind: 'moved', body: { player, log: home, deal: null } });
   else state.loans.update(player, { ticket });
   return false;

@@ -139,7 +139,7 @@ const loanColumns = {
 };
 
 const awayColumns = { player: count, log: count, sinceMs: count, copy: ownSlot };
-const movedColumns = { player: count, copy: ownSlot, dueMs };
+const movedColumns = { player: count, copy: ownSlot, madeMs: count, dueMs };
 
 function slotTables(undoLog: UndoLog) {
   return {

@@ -21,7 +21,7 @@ export function noteDeparture({ state: { moved, unopened }, nowMs }: Shard, copy
   const { player, ticket, goods } = copy;
   const isForNewHome = ticket === 0;
   const dueMs = isForNewHome ? nowMs + COPY_MS : (moved.get(player)?.dueMs ?? null);
-  if (goods.isOpen && dueMs !== null) moved.put({ player, copy, dueMs });
+  if (goods.isOpen && dueMs !== null) moved.put({ player, copy, madeMs: nowMs, dueMs });
   else moved.delete(player);
   if (!goods.isOpen) unopened.put({ player });
 }
@@ -30,7 +30,7 @@ export function noteDeparture({ state: { moved, unopened }, nowMs }: Shard, copy
 export function keepIfInHub({ state: { away, moved }, hub, nowMs }: Shard, player: number, home: number): void {
   const copy = home === hub ? away.get(player)?.copy : undefined;
   if (copy === undefined) moved.delete(player);
-  else moved.put({ player, copy, dueMs: nowMs + COPY_MS });
+  else moved.put({ player, copy, madeMs: serialMs(copy.ticket), dueMs: nowMs + COPY_MS });
 }
 
 /** A home drops its copy only once the hub has outlived the move, however long an outage takes. */
@@ -42,15 +42,10 @@ export function reviewCopy(shard: Shard, { player, ticket }: Slot): void {
 }
 
 /** Returns when the shard made its oldest copy of a lent or moved slot, or `null` if it has none. */
-export function oldestCopyMs({ state: { away, moved, loans }, isHub }: Shard): number | null {
+export function oldestCopyMs({ state: { away, moved } }: Shard): number | null {
   let oldestMs = Infinity;
   for (const { copy } of away) oldestMs = Math.min(oldestMs, serialMs(copy.ticket));
-  for (const { player, copy, dueMs } of moved) {
-    // The hub gives no tickets, and an outage moves a loan's time. So a copy in its last loan may have any age.
-    if (!isHub) oldestMs = Math.min(oldestMs, serialMs(copy.ticket));
-    else if (dueMs !== null) oldestMs = Math.min(oldestMs, dueMs - COPY_MS);
-    else if (loans.has(player)) return 0;
-  }
+  for (const { madeMs } of moved) oldestMs = Math.min(oldestMs, madeMs);
   return oldestMs === Infinity ? null : oldestMs;
 }
 

@@ -110,6 +110,8 @@ test("a former home's copy brings no erased text back if the hub loses the move"
   assert.ok(!shards.some(hasText));
 });
 
+const DAY_MS = 86_400_000;
+
 /** Returns the report of `erasures` if all shards have applied an erasure at `atMs`. No file is older than `oldestMs`. */
 function reportOf({ shards }: LinkedHomes, atMs: number, oldestMs = Infinity) {
   const erasures = [{ player: 1, askedAtMs: atMs, dueAtMs: atMs, by: 'mara', number: 1 }];
@@ -154,7 +156,6 @@ for (const [slot, eraseAll] of Object.entries({ moved: eraseAfterMove, lent: era
 
 for (const [slot, eraseAll] of Object.entries({ moved: eraseAfterMove, lent: eraseDuringLoan }))
   test(`after a long outage, an erasure waits for the files that have the copy of the ${slot} slot`, async () => {
-    const dayMs = 86_400_000;
     const reportsAfter = async (outageMs: number) => {
       const homes = written();
       await eraseAll(homes);
@@ -164,11 +165,22 @@ for (const [slot, eraseAll] of Object.entries({ moved: eraseAfterMove, lent: era
       homes.pass(1_000);
       homes.stopped.clear();
       homes.pass(65_000);
-      return [2, 5].map((days) => reportOf(homes, atMs, atMs + days * dayMs)[0]);
+      return [2, 5].map((days) => reportOf(homes, atMs, atMs + days * DAY_MS)[0]);
     };
-    assert.deepEqual(await reportsAfter(3 * dayMs), ['in old files', 'done']);
+    assert.deepEqual(await reportsAfter(3 * DAY_MS), ['in old files', 'done']);
     assert.deepEqual(await reportsAfter(3_600_000), ['done', 'done']);
   });
+
+test('a move to a home that was idle for days delays no erasure', () => {
+  const homes = written();
+  const [hub, home] = homes.shards;
+  homes.pass(65_000);
+  const atMs = hub.timeMs;
+  homes.wait(3 * DAY_MS);
+  hub.serve('shards.move', { from: 2, upTo: 2, to: home.number });
+  homes.pass(65_000);
+  assert.deepEqual(reportOf(homes, atMs, atMs + 2 * DAY_MS), ['done']);
+});
 
 test('an erasure stays unfinished while a new home is away and the hub keeps an older copy of any slot', () => {
   const homes = written();
