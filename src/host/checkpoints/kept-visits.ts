@@ -2,9 +2,18 @@
 //
 // `tied-rows.ts` ties all visits of a player together. If their rows stay, the log must remember that these rules ran.
 import { JOINED, LEFT } from '../../wire/accounts/visit-calls.ts';
+import { MIRRORS } from '../../wire/events/mirrors.ts';
 import { visitorsIn } from '../../world/region-visits.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
+import type { Table } from '../../world/tables/table.ts';
+import type { UndoLog } from '../../world/tables/undo-log.ts';
+
+/** The state of a region's mirrors has one row for each player. */
+interface Copies {
+  readonly players: Table;
+  readonly undoLog: UndoLog;
+}
 
 /** Returns the names of the studio's features that have `joined` or `left`, with their former names. */
 export function visitedFeatures(parts: readonly RunningFeature[]): readonly string[] {
@@ -13,7 +22,7 @@ export function visitedFeatures(parts: readonly RunningFeature[]): readonly stri
     .flatMap(({ name, formerly }) => [name, formerly ?? name]);
 }
 
-/** Other features, such as mirrors, have gone back. So they keep their restored view of each player. */
+/** Stock features have gone back. So they keep their restored view of each player. */
 export function keepVisits(
   restored: readonly RunningFeature[],
   newest: readonly RunningFeature[],
@@ -34,5 +43,18 @@ export function keepVisits(
     // The restore may drop the event that tells the economy of this visit.
     old.unsent.put({ player, atMs: 0 });
     old.undoLog.commit();
+    if (after !== undefined) keepMirrors(copiesIn(restored), copiesIn(newest), player);
   }
+}
+
+/** `left` doesn't wait for mirrors, and runs soon if the player doesn't come back. */
+function keepMirrors(old: Copies | undefined, now: Copies | undefined, player: number): void {
+  const row = now?.players.get(player);
+  if (old === undefined || row === undefined) return;
+  old.players.put(row);
+  old.undoLog.commit();
+}
+
+function copiesIn(parts: readonly RunningFeature[]): Copies | undefined {
+  return parts.find(({ feature }) => feature.name === MIRRORS)?.state as Copies | undefined;
 }

@@ -74,8 +74,12 @@ export class TiedRows {
   #followVisits(parts: readonly RunningFeature[]): void {
     const visitors = visitorsIn(parts);
     if (visitors === undefined) return;
-    visitors.undoLog.onKeptRow = (row, name) => {
-      if (name === visitors.players.name) this.#tie(this.#visitors, Number(row['player']));
+    visitors.undoLog.onKeptChange = (table, slot, before) => {
+      if (table.name !== visitors.players.name) return;
+      const { player, told } = table.rowIn(slot) as AnyRow;
+      // A short absence runs no rule. It would tie all players of a gateway that was away.
+      if (before === undefined || String((before as AnyRow)['told']) !== String(told))
+        this.#tie(this.#visitors, Number(player));
     };
   }
 
