@@ -126,7 +126,9 @@ test('a hanging query of the CRDT store stops one node, and needs no operator', 
   assert.equal(await first, 'faulty-call');
   await until(world, (view) => troublesOf(view).some((text) => /notes\.find \(a query of store.* hung/.test(text)));
   await untilWhole(world);
-  assert.deepEqual([await ann('notes.find'), await ann('shared.say')], [true, 1]);
+  // The query hung for two players, so a node may still reject it for all.
+  await waitUntil('other players can run the query', async () => (await ann('notes.find')) === true);
+  assert.deepEqual([await bob('notes.find', POISON), await ann('shared.say')], ['faulty-call', 1]);
   await end(world, 'SIGTERM');
 });
 
