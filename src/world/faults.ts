@@ -59,6 +59,10 @@ export class Faults {
     this.#idleUntilMs.set(skipKey(rule), Number.MAX_SAFE_INTEGER);
   }
 
+  isOff(rule: string): boolean {
+    return this.#idleUntilMs.has(skipKey(rule));
+  }
+
   turnAllOn(): void {
     for (const key of this.#idleUntilMs.keys()) if (key.startsWith(SKIPPED)) this.#idleUntilMs.delete(key);
   }

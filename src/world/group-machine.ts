@@ -79,7 +79,7 @@ import { withGuard } from './zones/zone-guard.ts';
 import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
 import { checkZonedChange, type OwnSessions, prepareZones } from './zones/zoned-rule-changes.ts';
 import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
-import { SkippedRules } from './skipped-rules.ts';
+import { SkippedRules, skipsIn, TURN_OFF, turnOff } from './skipped-rules.ts';
 import { HomeHolder } from './homes/home-holder.ts';
 import { withHomeHooks } from './homes/home-hooks.ts';
 import { checkHomesChange, homesOpening, lossOpening } from './homes/home-rules.ts';
@@ -117,6 +117,8 @@ export interface VersionedMachine {
   parts(): readonly RunningFeature[];
   /** What each feature that is awake would be saved as, by name. */
   states(): ReadonlyMap<string, Uint8Array>;
+  /** Yields the commands that turn hanging rules off. A caller that adds entries must first apply each, in turn. */
+  turnOffCommands(): Iterable<Uint8Array>;
   /** All things that features tell an archive of, as they are now. */
   facts(): readonly Fact[];
   /** What its rules see and show of space. */
@@ -179,6 +181,9 @@ export function createVersionedMachine(
     revision: () => inner.revision,
     parts: () => inner.parts,
     states: () => inner.states,
+    *turnOffCommands() {
+      for (let command = inner.turnOffCommand; command !== undefined; command = inner.turnOffCommand) yield command;
+    },
     facts: () => inner.allFacts(),
     space: inner.space,
     moves: inner.moves,
@@ -322,6 +327,11 @@ class FeatureMachine implements StateMachine {
     return this.#revision;
   }
 
+  /** Any entry may run the rule that hangs. So the log takes no other command, and no time, before this one. */
+  get turnOffCommand(): Uint8Array | undefined {
+    return this.#skipped?.turnOffCommand(this.#parts.all, this.#faults);
+  }
+
   get #isRevisionDue(): boolean {
     return this.#revision < REVISION && this.#rules.mayRevise?.() === true;
   }
@@ -372,6 +382,8 @@ class FeatureMachine implements StateMachine {
   }
 
   opening(): Uint8Array | undefined {
+    const ofSkips = this.turnOffCommand;
+    if (ofSkips !== undefined) return ofSkips;
     if (this.#isRevisionDue) return REVISE;
     const ofLoss = this.#lossOpening;
     if (ofLoss !== undefined) return ofLoss;
@@ -395,7 +407,8 @@ class FeatureMachine implements StateMachine {
    * as long as machines are upgraded, or rows did not fit, what both rules understand is decided by those in force.
    */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
-    if (kind === 'command' && (this.#isRevisionDue || this.#lossOpening !== undefined)) return true;
+    if (kind === 'command' && (this.#isRevisionDue || (this.turnOffCommand ?? this.#lossOpening) !== undefined))
+      return true;
     if (this.#awaitsHomes) return true;
     if (kind === 'command' && this.#waitsForSwitch(request)) return true;
     const wanted = this.#wanted;
@@ -461,6 +474,7 @@ class FeatureMachine implements StateMachine {
     this.#faults.expire(timeMs);
     if (timeMs >= this.moves.expiresAtMs) this.moves.expire(timeMs);
     const command = this.#commandIn(bytes);
+    if (command?.call === TURN_OFF) return { reply: this.#turnOff(command, index), notices: NO_NOTICES };
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
     const recovery = this.#revision < REVISION && isEqual(bytes, REVISE) ? strandedGoodsIn(this.#parts.all) : undefined;
     // The recovery needs the corrections in this very entry.
@@ -507,7 +521,7 @@ class FeatureMachine implements StateMachine {
   }
 
   dueMs(lastMs: number): number | undefined {
-    return this.#reads.dueMs(lastMs);
+    return this.turnOffCommand === undefined ? this.#reads.dueMs(lastMs) : undefined;
   }
 
   query(request: Uint8Array, index: number, timeMs: number): Uint8Array {
@@ -600,6 +614,15 @@ class FeatureMachine implements StateMachine {
     if (command.call === REWOUND && this.#rewinds.atMs > 0) return valueReply(nothing, done(null), order);
     const isChange = command.call === RULES_CHANGE || command.call === RULES_JOIN;
     return isChange ? this.#change(command, order) : refusal('unknown-call', order);
+  }
+
+  /** No timer runs in this entry, because it may precede the record of a rewind. */
+  #turnOff(command: CommandEnvelope, order: number): Uint8Array {
+    const skips = skipsIn(command);
+    if (skips === undefined) return refusal('not-allowed', order);
+    turnOff(skips, this.#parts.all, this.#faults);
+    this.#skipped?.noteSent(skips);
+    return valueReply(nothing, done(null), order);
   }
 
   #takeArrivals(command: CommandEnvelope, order: number): Uint8Array {

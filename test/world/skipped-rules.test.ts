@@ -5,10 +5,20 @@ import { feature, holdings, t, table, takes, world } from '../../src/index.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import type { Skip } from '../../src/wire/status/hangs.ts';
 import { nothing } from '../../src/wire/schema.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import {
+  changeRules,
+  type FeatureRegistry,
+  onlyThese,
+  RULES_CHANGE,
+  versionOfFeature,
+} from '../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedCopies } from '../support/asked-copies.ts';
 import { AskedGroup, START_MS } from '../support/asked-group.ts';
+import { valueIn } from '../support/idle-world.ts';
+import { tryLog } from '../../src/host/code/log-trial.ts';
+import { AddedEntries } from '../../src/services/restore/past-log.ts';
+import { decodeCommand, decodeReply, serviceCommand } from '../../src/wire/calls/command.ts';
 import { countStep, REDUCED_STEPS_MAX } from '../../src/base/step-budget.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
@@ -54,6 +64,121 @@ test('a rule that is turned off stays off in a copy that begins with a later sna
   assert.deepEqual(ask(group, 'melt', 'melt', 'forge'), [1, 'faulty-call', 11]);
   later.machine.restore(group.machine.snapshot());
   assert.deepEqual([later.ask(8, 'smith.melt').kind, later.ask(8, 'smith.forge').kind], ['rejected', 'done']);
+});
+
+/** Its timer counts each run that wasn't skipped. */
+const clock = feature('regional', { bells: table({ id: t.id, ringsAt: t.time.optional, rung: t.int }) })
+  .commands({ wind: ({ bells, now }) => bells.insert({ ringsAt: now + 1, rung: 0 }).id })
+  .queries({ rung: ({ bells }) => bells.get(1)?.rung ?? 0 })
+  .at('bells.ringsAt', ({ bells }, { id, rung }) => void bells.update(id, { ringsAt: null, rung: rung + 1 }));
+const clocks = world({ clock }).filter(({ name }) => name === 'clock');
+const versionsBy = (code: string) => clocks.map((each) => versionOfFeature(each, code));
+const LOST: Skip = { ...RUN, index: 9, rule: 'clock.bells.ringsAt', player: 0, isOff: true, code: 'faulty' };
+
+/** Returns a log that has restarted with a skip whose entry is lost. Its timer is due. */
+function afterLostEntry(firstCode = 'faulty') {
+  let [skips, wanted] = [[] as Skip[], versionsBy('faulty')];
+  const rules = (): FeatureRegistry => ({
+    ...onlyThese(clocks),
+    founding: versionsBy(firstCode),
+    wanted,
+    skips: () => skips,
+  });
+  const log = new AskedGroup(clocks, HERE, () => createVersionedMachine(rules(), HERE).machine);
+  log.ask(7, 'clock.wind');
+  skips = [LOST];
+  log.restart();
+  log.timeMs += 1_000;
+  const want = (code: string): void => {
+    wanted = versionsBy(code);
+    log.restart();
+  };
+  const open = (): unknown => log.apply(log.machine.opening?.() ?? assert.fail('the log wants no entry'));
+  const rungLater = (): unknown => {
+    log.timeMs += 3_600_000;
+    log.ask(7, 'clock.wind');
+    return valueIn(log.query(7, 'clock.rung'));
+  };
+  return { log, rules, want, open, rungLater };
+}
+
+test('a rule goes off although its skipped entry is lost, and no other entry comes first', () => {
+  const { log, open, rungLater } = afterLostEntry();
+  const waits = () => [
+    log.machine.isForeign?.(new Uint8Array(), 'command'),
+    log.machine.dueMs?.(START_MS) === undefined,
+  ];
+  assert.deepEqual(waits(), [true, true]);
+  open();
+  assert.deepEqual(waits(), [false, false]);
+  log.restart();
+  assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 0]);
+});
+
+test('such a rule runs again after a publish, although a slow leader turns it off once more', () => {
+  const { log, want, open, rungLater } = afterLostEntry();
+  const outdated = log.machine.opening?.() ?? assert.fail();
+  want('corrected');
+  for (let entry = 0; entry < 2; entry++) open();
+  log.apply(outdated);
+  assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
+});
+
+test('such a rule stays on if a later publish brings its code back', () => {
+  const { log, want, open, rungLater } = afterLostEntry();
+  open();
+  log.index = LOST.index;
+  for (const code of ['corrected', 'faulty']) {
+    want(code);
+    open();
+  }
+  assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
+});
+
+test("a leader turns the rule off although its replay hasn't reached the code that hung", () => {
+  const { log, rungLater } = afterLostEntry('earlier');
+  const appended = log.machine.opening?.() ?? assert.fail();
+  log.timeMs = START_MS;
+  log.apply(serviceCommand({ name: RULES_CHANGE, shape: changeRules }, versionsBy('faulty')));
+  log.apply(appended);
+  assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 0]);
+});
+
+test('a log that went back to earlier code keeps the rule on, after one entry that runs no timer', () => {
+  const { log, want, open, rungLater } = afterLostEntry('earlier');
+  want('earlier');
+  const before = log.machine.snapshot();
+  open();
+  assert.deepEqual(log.machine.snapshot(), before);
+  assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
+});
+
+test("a restore's own commands follow the entry that turns the rule off", () => {
+  const { log, rules } = afterLostEntry();
+  const machine = createVersionedMachine(rules(), HERE);
+  machine.machine.restore(log.machine.snapshot());
+  const added = new AddedEntries({ machine, end: { index: log.index, term: 1, timeMs: START_MS } } as never);
+  added.add(clocks[0] ?? assert.fail(), 'wind', null as never, log.timeMs);
+  log.restart();
+  for (const { data } of added.entries) log.apply(data);
+  assert.deepEqual([added.entries.length, valueIn(log.query(7, 'clock.rung'))], [2, 0]);
+});
+
+test('a player turns no rule off', () => {
+  const { log, rungLater } = afterLostEntry();
+  const { call, args } = decodeCommand(log.machine.opening?.() ?? assert.fail());
+  assert.equal(decodeReply(log.apply(log.command(7, call, args))).kind, 'rejected');
+  assert.equal(rungLater(), 1);
+});
+
+test('the trial of a publish turns such a rule off, and then tries the change', () => {
+  const { log, rules, want } = afterLostEntry();
+  want('corrected');
+  const snapshot = { index: log.index, term: 1, timeMs: log.timeMs, state: log.machine.snapshot() };
+  const stored = { snapshot, entries: [] } as never;
+  const trial = tryLog({ isRegion: false, stored, here: HERE, clock: { monotonicMs: () => 0 }, rules, at() {} });
+  const [{ name, before, after } = assert.fail('nothing changed')] = trial?.features ?? [];
+  assert.deepEqual([name, after], ['clock', before]);
 });
 
 /** Returns a function that says what a watchdog would note at that moment. */

@@ -4,7 +4,7 @@
 // log entry, so copies will get the same result. It writes nothing. Copies must reach the same state, and load it at
 // their next start. So the trial applies the change twice, then saves and reloads the state.
 import { atOnce, unlessUnsaved } from '../../base/slices.ts';
-import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
+import { endOfState, type LogPlace, type StoredState } from '../../runtime/stored-log.ts';
 import { factsOf } from '../../services/audit-facts.ts';
 import { heldByRemoved } from '../../services/held-goods-fact.ts';
 import { replay } from '../../services/restore/past-log.ts';
@@ -76,7 +76,7 @@ export class ChangeRefused extends Error {}
 
 /** Returns `undefined` if the log has the new rules already. Throws `ChangeRefused`, or what a feature throws. */
 export function tryLog(log: LogToTry): LogTrial | undefined {
-  const { stored, here, clock } = log;
+  const { here, clock } = log;
   let refusal: string | undefined;
   const book = log.rules((sentence) => (refusal = sentence));
   const heard: LostValues[] = [];
@@ -90,10 +90,9 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
     },
   };
   const first = createVersionedMachine(rules, here);
-  replay(first, log);
+  const end = replayForChange(first, log);
   const command = first.machine.opening?.();
   if (command === undefined) return undefined;
-  const end = stored === undefined ? { index: 0, timeMs: 0 } : endOfState(stored);
   // Leaders raise their logs' revision before they change the rules.
   first.machine.apply({ index: end.index + 1, timeMs: end.timeMs, command: REVISE });
   const change = ({ machine }: VersionedMachine): void => {
@@ -116,7 +115,7 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const waitMs = clock.monotonicMs() - beganMs;
   const states = first.states();
   const second = createVersionedMachine(rules, here);
-  if (former === undefined) replay(second, log);
+  if (former === undefined) replayForChange(second, log);
   else second.machine.restore(former);
   change(second);
   const varies = 'returns a different state each time. It must not use the time, random numbers or outside variables';
@@ -133,6 +132,14 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
     features: changed(before, keptIn(first, rules, end.timeMs)),
     ...(log.previousRules && { rollback: tryRollback(log.previousRules, here, { saved, ...end }) }),
   };
+}
+
+/** Returns the last stored entry. Like a leader, the trial first turns off the rules that would hang. */
+function replayForChange(versioned: VersionedMachine, log: LogToTry): Pick<LogPlace, 'index' | 'timeMs'> {
+  replay(versioned, log);
+  const { index, timeMs } = log.stored === undefined ? { index: 0, timeMs: 0 } : endOfState(log.stored);
+  for (const command of versioned.turnOffCommands()) versioned.machine.apply({ index, timeMs, command });
+  return { index, timeMs };
 }
 
 function finishChores(machine: VersionedMachine): void {

@@ -55,7 +55,7 @@ export class SkipDesk {
     if (!isUnlogged || hang.forMs < QUERY_MS_MAX || here.all.length >= AUTOMATIC_SKIPS_MAX) return;
     await this.#lock.during('a skip', async () => {
       const code = world().own?.digest ?? '';
-      const earlier = here.all.filter((skip) => skip.rule === hang.rule && skip.code === code);
+      const earlier = here.all.filter((skip) => skip.index === 0 && skip.rule === hang.rule && skip.code === code);
       const skips = missingSkips(here.all, [skipOf(hang, earlier.length >= HUNG_PLAYERS_MAX, code)]);
       for (const skip of skips) {
         const answer = await this.answer({ kind: 'skip-step', step: 'store', skips: [skip] });

@@ -82,7 +82,7 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
 export function skipOf(hang: Hang, untilPublish: boolean, code: string): Skip {
   const { log, index, term, timeMs, rule, player, event, isRecurring } = hang;
   const isOff = untilPublish || isRecurring || (index === 0 && player === 0 && event === 0);
-  return { log, index, term, timeMs, rule, player, event, isOff, code: index === 0 ? code : '' };
+  return { log, index, term, timeMs, rule, player, event, isOff, code: index === 0 || isOff ? code : '' };
 }
 
 function withoutNewSkip({ hangs, here }: HangingWorld, rule: string): SkipAnswer {

@@ -70,13 +70,20 @@ export class AddedEntries {
     args: object,
     timeMs: number,
   ): string | undefined {
-    const [{ machine, end }, schema] = [this.#log, commands[call]?.args];
+    const schema = commands[call]?.args;
     invariant(schema !== undefined, `${name} has the command ${call}`);
     const command = encodeCommand({ ...OF_A_SERVICE, call: `${name}.${call}`, args: encodeWith(schema, args) });
+    for (const first of this.#log.machine.turnOffCommands()) this.#append(first, timeMs);
+    const reply = decodeReply(this.#append(command, timeMs));
+    return reply.kind === 'rejected' ? reply.reason : undefined;
+  }
+
+  /** Returns the reply. */
+  #append(command: Uint8Array, timeMs: number): Uint8Array {
+    const { machine, end } = this.#log;
     const place = { index: end.index + this.entries.length + 1, term: end.term, timeMs };
     this.entries.push({ ...place, kind: 'command', data: command });
-    const reply = decodeReply(machine.machine.apply({ ...place, command }).reply);
-    return reply.kind === 'rejected' ? reply.reason : undefined;
+    return machine.machine.apply({ ...place, command }).reply;
   }
 }
 

@@ -29,7 +29,7 @@ export interface Hang extends RuleRun {
 export interface Skip extends RuleRun {
   /** The rule also fails in all later runs, until the world gets other code. */
   readonly isOff: boolean;
-  /** The digest of the code in which reads are skipped. It's empty for an entry. */
+  /** The digest of the code in which reads are skipped, or the rule is off. It's empty for a single entry. */
   readonly code: string;
 }
 
