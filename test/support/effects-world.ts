@@ -26,8 +26,8 @@ export const rogue = feature('regional', { misbehave, unset, ends: table({ way: 
     run: takes({ way }, (context, input) => context.misbehave.start(input)),
     stick: (context) => context.unset.start({}),
   })
-  .finished('misbehave', ({ ends }, { kind }, input) => ends.insert({ ...input, kind }))
-  .finished('unset', ({ ends }, { kind }) => ends.insert({ way: 'unset', kind }))
+  .finished('misbehave', ({ ends }, { kind }, input) => ends.put({ ...input, kind }))
+  .finished('unset', ({ ends }, { kind }) => ends.put({ way: 'unset', kind }))
   .queries({ kinds: ({ ends }) => ends.all().map(({ kind }) => kind) });
 
 export default world({ shop, rogue }, { stock: [], topology: 'small', divisible: false });
