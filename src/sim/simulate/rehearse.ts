@@ -138,8 +138,7 @@ class Run implements Rehearsed {
 
   failed(at: string, cause: unknown): void {
     const error = this.#game.explain(cause instanceof Error ? cause : new Error(String(cause)));
-    const [first = ''] = error.message.split('\n', 1);
-    const name = `${at}: ${first.replaceAll(/\d+/g, '#')}`;
+    const name = `${at}: ${faultName(error.message)}`;
     if (!this.faults.has(name)) this.faults.set(name, error);
   }
 
@@ -229,6 +228,12 @@ class Run implements Rehearsed {
     const { before, after = before } = this.#o;
     return [...before.features, ...after.features].some(({ name }) => name === feature);
   }
+}
+
+/** Leaves out numbers and a row's key, because each run may meet the same fault at another row. */
+export function faultName(message: string): string {
+  const [first = ''] = message.split('\n', 1);
+  return first.replaceAll(/\d+|(?<= row )".*"/g, '#');
 }
 
 /** One player stands in each of the first zones. The others are spread over the regions. */

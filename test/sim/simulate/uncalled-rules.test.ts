@@ -3,12 +3,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { remembered, todaysStock } from '../../../src/host/code/kept-code.ts';
 import { planChange } from '../../../src/host/code/world-change.ts';
-import { feature, t, table, world } from '../../../src/index.ts';
+import { feature, t, table, takes, world } from '../../../src/index.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { logFeaturesOf, seedTopology } from '../../../src/services/topology/topology.ts';
 import { simulate } from '../../../src/sim/simulate/index.ts';
-import { rehearse } from '../../../src/sim/simulate/rehearse.ts';
+import { faultName, rehearse } from '../../../src/sim/simulate/rehearse.ts';
 import { drawnCalls } from '../../../src/world/drawn-calls.ts';
+import type { Loose } from '../../support/linked-homes.ts';
 
 const fail = (text: string) => (): never => {
   throw new Error(text);
@@ -58,4 +59,26 @@ test("old faults don't hide a timer's new fault from the trial before a publish"
     alive() {},
   });
   assert.deepEqual([...faults.keys()].toSorted(), ['the world: burnt', 'the world: dropped', 'the world: no apron']);
+});
+
+test('the trial takes one fault at two rows for the same, but not in two tables', async () => {
+  const name = t.text(9).key;
+  const pantry = feature('linearizable', { pies: table({ name }), tarts: table({ name, by: name }) }).commands({
+    addPie: takes({ name: t.text(9) }, ({ pies }, row) => [pies.insert(row), pies.insert(row)]),
+    addTart: takes({ name: t.text(9), by: t.text(9) }, ({ tarts }, row) => [tarts.insert(row), tarts.insert(row)]),
+  });
+  const faultOf = (call: (me: Loose) => Promise<unknown>): Promise<string> =>
+    simulate(world({ pantry }, { stock: [] }), {}, async (game) => call((await game.player('ann')).pantry)).then(
+      () => assert.fail('the rule has not thrown'),
+      ({ message }) => faultName(message),
+    );
+  const names = new Set<string>();
+  for (const fruit of ['apple', 'plum']) {
+    names.add(await faultOf((me) => me.addPie({ name: fruit })));
+    names.add(await faultOf((me) => me.addTart({ name: fruit, by: fruit })));
+  }
+  assert.deepEqual(
+    [...names].map((each) => /\w+ has a row # already/.exec(each)?.[0]),
+    ['pies has a row # already', 'tarts has a row # already'],
+  );
 });
