@@ -57,6 +57,7 @@ let answer = '';
 let chosen = 0;
 /** Whom support looks at: any name of a player. */
 let supported = '';
+let searches = 0;
 let isShowing = false;
 /** The nodes that the world had when this page was loaded. */
 let firstNodes: WorldFacts['nodes'] | undefined;
@@ -290,7 +291,7 @@ function find(whom: string): void {
   const name = whom.trim();
   // Without a name there are the reports.
   if (operator.mayOrder && (name !== '' || tab === 'Support')) {
-    [supported, tab] = [name, 'Support'];
+    [supported, searches, tab] = [name, searches + 1, 'Support'];
     show();
   }
   const number = Number(name.replace(/^player\s+/i, ''));
@@ -343,6 +344,7 @@ function supportShown(): SupportProps {
   return {
     mayLook: operator.mayOrder,
     whom: supported,
+    searches,
     hasReports: hasStock('reports'),
     ask: askSupport,
     onFind: find,

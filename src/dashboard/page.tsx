@@ -66,7 +66,7 @@ export function Page(props: PageProps): JSX.Element {
           {tab === 'Health' && <Health model={model} drills={drills} growth={props.growth} />}
           {tab === 'Numbers' && <Work model={model} />}
           {tab === 'Features' && <Features {...props.features} />}
-          {tab === 'Support' && <Support key={props.support.whom} {...props.support} />}
+          {tab === 'Support' && <Support key={props.support.searches} {...props.support} />}
           {tab === 'Play' && <Play {...play} />}
         </div>
       </aside>

@@ -28,6 +28,8 @@ export interface SupportProps {
   readonly mayLook: boolean;
   /** Any name of a player; empty before somebody was looked for. */
   readonly whom: string;
+  /** Counts the searches, so that a repeated one asks the world again. */
+  readonly searches: number;
   /** Whether the world has the stock feature `reports`. */
   readonly hasReports: boolean;
   readonly ask: Asking;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { untilNight } from '../support/nightly.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
-import { addressOf } from '../support/page-player.ts';
+import { addressOf, insist } from '../support/page-player.ts';
 import { player, valueOf } from '../support/players.ts';
 import { allUp, until, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
@@ -37,10 +37,15 @@ test(
 
     const { page, errors } = await openWindow(await openBrowser(t), await addressOf(world));
     await page.getByText('All 6 nodes are up').waitFor();
-    await page.getByRole('searchbox', { name: 'Find a player' }).fill('ada');
-    await page.keyboard.press('Enter');
+    const search = page.getByRole('searchbox', { name: 'Find a player' });
+    await search.fill('ada');
+    // The first search gets no answer, so only a repeated one can find the player.
+    await page.route('**/v1/operate', (route) => route.fulfill({ json: {} }));
+    await search.press('Enter');
+    await page.getByText("The world doesn't answer, so nobody was looked up.").waitFor();
+    await page.unroute('**/v1/operate');
     const panel = page.getByRole('region', { name: /^Player/ });
-    await panel.getByText('log-in ann').waitFor();
+    await insist(() => search.press('Enter'), panel.getByText('log-in ann'));
     await panel.getByText('letters').click();
     await panel.getByText('<img src=x onerror=alert(1)>').waitFor();
     const holdings = panel.locator('details').filter({ hasText: 'holdings' });
