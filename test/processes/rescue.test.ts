@@ -1,9 +1,8 @@
 // Two of three machines are lost for good: the third goes on at an operator's word, and nobody hears the lost ones again.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import test from 'node:test';
+import { findWorld } from '../../src/host/world-folder.ts';
 import { furnish, type Machines, whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { allUp, ask, end, order, until, up, type Up, upSmall } from '../support/real-world.ts';
@@ -108,8 +107,8 @@ test(
     await order(world, { kind: 'kill', nodes: ['global-1', 'global-3'] });
     await until(world, ({ groups }) => groups.every(({ leader }) => leader === undefined));
     void ask(world, { kind: 'promote', region: 'economy', node: SURVIVOR, acceptLoss: true });
-    const topology = join(world.folder, 'topology.json');
-    await waitUntil('the loss is written down', () => 'lost' in JSON.parse(readFileSync(topology, 'utf8')));
+    // `topology.json` changes earlier, and a start takes that half of the change back.
+    await waitUntil('the loss is written down', () => findWorld(world.folder)?.topology.lost?.length === 2);
     world.process.kill('SIGKILL');
     await once(world.process, 'exit');
     const again = up(t, world.folder);

@@ -111,12 +111,13 @@ export async function order(
   question: Question,
   isSo: (view: WorldView) => boolean = () => false,
 ): Promise<void> {
+  let answer: Answer | undefined;
   await waitUntil(`this is done: ${JSON.stringify(question)}`, async () => {
-    const answer = await ask(world, question);
+    answer = await ask(world, question);
     if (answer?.kind === 'acted' || answer?.kind === 'network') return true;
     const shown = await ask(world, { kind: 'status' });
     return shown?.kind === 'status' && isSo(shown.view);
-  });
+  }).catch((cause: unknown) => assert.fail(`${String(cause)}\n${JSON.stringify(answer)}`));
 }
 
 /** Has a copy lead a region, without any loss. */
