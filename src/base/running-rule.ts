@@ -15,13 +15,25 @@ export const MARK = {
   rule: 6,
   player: 7,
   event: 8,
-  slowRun: 9,
+  sender: 9,
+  number: 10,
+  code: 11,
+  slowRun: 12,
 } as const;
-export const MARK_COUNT = 10;
+export const MARK_COUNT = 13;
 /** Stands for the player while a feature's due work runs. */
 export const NO_CALLER = -1;
 /** Begins the key of a skipped rule. No feature's name does. */
 export const SKIPPED = '!';
+/** A log that sends an event has this plus its own number as `sender`. No session's number is that high. */
+export const LOG_SENDERS: number = 2 ** 52;
+
+/** Names a call or an event in every entry that carries it. A retry has the same name. */
+export interface Message {
+  /** The call's session, or the event's log. It's 0 if the entry carries no such message. */
+  readonly sender: number;
+  readonly number: number;
+}
 
 export interface RuleWatcher {
   readonly marks: Float64Array;
@@ -41,17 +53,41 @@ export let runDepth = 0;
 let isEntry = false;
 let caller = 0;
 let eventPlace = 0;
+let sender = 0;
+let sentNumber = 0;
+let markedCode = '';
 let skippedInEntry = NONE;
 let skippedInReads = NONE;
 
 export function watchRules(given: RuleWatcher): void {
   watcher = given;
   ({ marks } = given);
+  markedCode = '';
 }
 
 /** Returns the key of a skipped rule. `only` limits it to one event, or to one player's calls outside entries. */
 export function skipKey(rule: string, only?: number): string {
   return only === undefined ? SKIPPED + rule : `${SKIPPED}${rule} #${only}`;
+}
+
+/** Returns the key of a rule that is skipped for one message. */
+export function messageKey(rule: string, message: Message): string {
+  return `${SKIPPED}${rule} @${message.sender}/${message.number}`;
+}
+
+/** The entry under way works on this message next. */
+export function enterMessage(from: number, number: number): void {
+  sender = from;
+  sentNumber = number;
+  marks[MARK.sender] = from;
+  marks[MARK.number] = number;
+}
+
+/** The log of the next entry has the studio's code with this digest. */
+export function markCode(digest: string): void {
+  if (digest === markedCode || digest === '' || watcher === undefined) return;
+  markedCode = digest;
+  marks[MARK.code] = watcher.numberOf(digest);
 }
 
 /** These rules throw in the entry under way. */
@@ -70,6 +106,7 @@ export function beginRun(log: number, index: number, term: number, timeMs: numbe
   isEntry = index > 0;
   skippedInEntry = NONE;
   enterCall('', 0, 0);
+  enterMessage(0, 0);
   marks[MARK.log] = log;
   marks[MARK.index] = index;
   marks[MARK.term] = term;
@@ -134,6 +171,7 @@ export function enterRule(name: string): void {
   if (skipped.size === 0) return;
   if (skipped.has(skipKey(name)))
     throw new SkippedRuleError(`${name} hung, so the world turned it off until the next publish`);
-  if (skipped.has(skipKey(name, isEntry ? eventPlace : eventPlace || caller)))
+  const only = isEntry ? eventPlace : eventPlace || caller;
+  if (skipped.has(skipKey(name, only)) || skipped.has(messageKey(name, { sender, number: sentNumber })))
     throw new SkippedRuleError(`${name} hung, so the world skipped it`);
 }

@@ -38,7 +38,7 @@ import { ReducingLimits } from './step-limits.ts';
 import { welcomeOwner } from './visit-handler.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 import type { ZoneLog } from './zones/zone-log.ts';
-import { enterCall, NO_CALLER, skipInEntry } from '../base/running-rule.ts';
+import { enterCall, enterMessage, NO_CALLER, skipInEntry } from '../base/running-rule.ts';
 import { failedCall, noteCall, type RuleCall } from '../base/rule-call.ts';
 import { keepOutputOfCall, outputMark, undoOutput } from '../base/rule-output.ts';
 import type { CallPlace } from '../wire/status/call-place.ts';
@@ -316,6 +316,7 @@ export class EntryWork {
   #begin(step: Step): void {
     this.#step = step;
     skipInEntry(step.idle);
+    enterMessage(step.command?.session ?? 0, step.command?.number ?? 0);
     this.#limits.begin(step.reduced, this.#isAgain ? undefined : this.#o.faults, step.timeMs);
     this.#blame.begin();
     this.#eventsTaken = 0;

@@ -12,6 +12,7 @@
 // 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
 // 7. In a log with zones, a handler may be undone. `zones/waiting-events.ts` then sends the event on, or runs it later.
 // 8. So may a handler in a shard with homes (`homes/jobs.ts`). Letters between shards wait only until homes are on.
+import { enterMessage, LOG_SENDERS } from '../base/running-rule.ts';
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import {
   addressedEvent,
@@ -240,6 +241,7 @@ function takeAll(
     if (zones === undefined ? isLetterPiece(body) : !zones.takesFrom(origin)) break;
     if (!isRevised(taking.here) && isWidePiece(nameOf(body))) break;
     state.cursors.put({ origin, upTo: number });
+    enterMessage(LOG_SENDERS + origin, number);
     takeOrKeep(takers, state, body, taking);
   }
   return done({ upTo: cursorOf(state, origin) });

@@ -6,7 +6,7 @@
 // Bounded: who is as good as forgotten goes, and beyond a number the oldest.
 import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { earlyMs, type Pace, paidAfter } from '../base/pace.ts';
-import { skipKey, SKIPPED } from '../base/running-rule.ts';
+import { SKIPPED } from '../base/running-rule.ts';
 
 /** How often a call of a player's may fail before it is refused without being run. */
 export const FAULT_PACE: Pace = { everyMs: 10_000, burst: 3 };
@@ -54,13 +54,13 @@ export class Faults {
     this.#idleUntilMs.set(feature, nowMs + ADVANCE_AGAIN_MS);
   }
 
-  /** The rule throws instead of running, until `turnAllOn`. */
-  turnOff(rule: string): void {
-    this.#idleUntilMs.set(skipKey(rule), Number.MAX_SAFE_INTEGER);
+  /** The rule with this key throws instead of running, until `turnAllOn`. See `skipKey` and `messageKey`. */
+  turnOff(key: string): void {
+    this.#idleUntilMs.set(key, Number.MAX_SAFE_INTEGER);
   }
 
-  isOff(rule: string): boolean {
-    return this.#idleUntilMs.has(skipKey(rule));
+  isOff(key: string): boolean {
+    return this.#idleUntilMs.has(key);
   }
 
   turnAllOn(): void {

@@ -246,3 +246,12 @@ export interface KnownRewind {
   readonly atMs: number;
   readonly isLoss: boolean;
 }
+
+export function isStudiosCode({ code, isAsleep }: FeatureVersion): boolean {
+  return code !== '' && !isAsleep;
+}
+
+/** Returns the digest of the studio's code that decides by these versions. It's empty if none does. */
+export function studioCodeOf(versions: FeatureVersions): string {
+  return versions.find(isStudiosCode)?.code ?? '';
+}

@@ -45,8 +45,10 @@ import {
   isAskedAlike,
   isRuledAlike,
   isSameRule,
+  isStudiosCode,
   onlyThese,
   RULES_CHANGE,
+  studioCodeOf,
   wantedOf,
 } from './feature-versions.ts';
 import { isOwnFeature } from './stock-mark.ts';
@@ -78,8 +80,8 @@ import { limitsBy, withLogRules, withSessionRule, withWideLimits } from './sessi
 import { withGuard } from './zones/zone-guard.ts';
 import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
 import { checkZonedChange, type OwnSessions, prepareZones } from './zones/zoned-rule-changes.ts';
-import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
-import { SkippedRules, skipsIn, TURN_OFF, turnOff } from './skipped-rules.ts';
+import { beginRun, endRun, enterCall, markCode } from '../base/running-rule.ts';
+import { SkippedRules, skipsIn, TURN_OFF } from './skipped-rules.ts';
 import { HomeHolder } from './homes/home-holder.ts';
 import { withHomeHooks } from './homes/home-hooks.ts';
 import { checkHomesChange, homesOpening, lossOpening } from './homes/home-rules.ts';
@@ -182,7 +184,7 @@ export function createVersionedMachine(
     parts: () => inner.parts,
     states: () => inner.states,
     *turnOffCommands() {
-      for (let command = inner.turnOffCommand; command !== undefined; command = inner.turnOffCommand) yield command;
+      for (let command = inner.nextTurnOff; command !== undefined; command = inner.nextTurnOff) yield command;
     },
     facts: () => inner.allFacts(),
     space: inner.space,
@@ -211,7 +213,7 @@ class FeatureMachine implements StateMachine {
   readonly #homes = new HomeHolder();
   readonly #work: EntryWork;
   readonly #reads: FeatureReads;
-  readonly #skipped: SkippedRules | undefined;
+  readonly #skipped: SkippedRules;
   #parts: RunningFeatures;
   #scopes: LogScopes;
   #faults = new Faults();
@@ -222,6 +224,8 @@ class FeatureMachine implements StateMachine {
   /** The higher of the two. */
   #revision: number;
   readonly #offer: SecretOffer;
+  /** The digest of the studio's code that decides here. It's empty if none does. */
+  #code = '';
   /** All that its studio has by the code that decides here; `undefined` where no feature of a studio's does. */
   #own: readonly Feature[] | undefined;
   /** Whether any feature does. */
@@ -248,8 +252,7 @@ class FeatureMachine implements StateMachine {
   constructor({ rules, here, failed, auditLog, sessions }: FeatureMachineOptions) {
     this.#sessions = sessions;
     this.#failed = failed;
-    const skips = rules.skips?.() ?? [];
-    this.#skipped = skips.length === 0 ? undefined : new SkippedRules(skips);
+    this.#skipped = new SkippedRules(rules.skips?.() ?? [], () => this.#faults);
     this.#auditLog = auditLog;
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
@@ -328,12 +331,14 @@ class FeatureMachine implements StateMachine {
   }
 
   /** Any entry may run the rule that hangs. So the log takes no other command, and no time, before this one. */
-  get turnOffCommand(): Uint8Array | undefined {
-    return this.#skipped?.turnOffCommand(this.#parts.all, this.#faults);
+  get nextTurnOff(): Uint8Array | undefined {
+    return this.#skipped.dueCommand();
   }
 
-  get #isRevisionDue(): boolean {
-    return this.#revision < REVISION && this.#rules.mayRevise?.() === true;
+  /** The entry that must come before any other command, if there is one. */
+  get #firstEntry(): Uint8Array | undefined {
+    const isRevisionDue = this.#revision < REVISION && this.#rules.mayRevise?.() === true;
+    return this.nextTurnOff ?? (isRevisionDue ? REVISE : this.#lossOpening);
   }
 
   /** The log's own state chooses a home's features, because a node's topology may be outdated. */
@@ -382,11 +387,8 @@ class FeatureMachine implements StateMachine {
   }
 
   opening(): Uint8Array | undefined {
-    const ofSkips = this.turnOffCommand;
-    if (ofSkips !== undefined) return ofSkips;
-    if (this.#isRevisionDue) return REVISE;
-    const ofLoss = this.#lossOpening;
-    if (ofLoss !== undefined) return ofLoss;
+    const first = this.#firstEntry;
+    if (first !== undefined) return first;
     const nearby = this.#nearbyHomes;
     const ofHomes = nearby && homesOpening(this.#here, this.#homes.part, nearby);
     const ofRules = this.changeTo(this.#wanted);
@@ -407,8 +409,7 @@ class FeatureMachine implements StateMachine {
    * as long as machines are upgraded, or rows did not fit, what both rules understand is decided by those in force.
    */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
-    if (kind === 'command' && (this.#isRevisionDue || (this.turnOffCommand ?? this.#lossOpening) !== undefined))
-      return true;
+    if (kind === 'command' && this.#firstEntry !== undefined) return true;
     if (this.#awaitsHomes) return true;
     if (kind === 'command' && this.#waitsForSwitch(request)) return true;
     const wanted = this.#wanted;
@@ -453,6 +454,7 @@ class FeatureMachine implements StateMachine {
   }
 
   apply(entry: AppliedEntry): Applied {
+    markCode(this.#code);
     beginRun(this.#here.number, entry.index, entry.term ?? 0, entry.timeMs);
     try {
       const hadHomes = this.#homes.hooks !== undefined;
@@ -492,7 +494,7 @@ class FeatureMachine implements StateMachine {
       asked,
       edits: undefined,
       isFaulty: command !== undefined && this.#faults.isTooOften(command, timeMs),
-      idle: this.#skipped?.idleAt(index, timeMs, this.#faults) ?? this.#faults.idle,
+      idle: this.#skipped.idleAt(index, timeMs),
       reduced: this.#revision > 0 ? this.#faults.reducedRules(timeMs) : undefined,
       rewoundMs: this.#rewinds.atMs,
       secret: this.#secret?.bytes,
@@ -521,7 +523,7 @@ class FeatureMachine implements StateMachine {
   }
 
   dueMs(lastMs: number): number | undefined {
-    return this.turnOffCommand === undefined ? this.#reads.dueMs(lastMs) : undefined;
+    return this.nextTurnOff === undefined ? this.#reads.dueMs(lastMs) : undefined;
   }
 
   query(request: Uint8Array, index: number, timeMs: number): Uint8Array {
@@ -620,8 +622,7 @@ class FeatureMachine implements StateMachine {
   #turnOff(command: CommandEnvelope, order: number): Uint8Array {
     const skips = skipsIn(command);
     if (skips === undefined) return refusal('not-allowed', order);
-    turnOff(skips, this.#parts.all, this.#faults);
-    this.#skipped?.noteSent(skips);
+    this.#skipped.turnOff(skips);
     return valueReply(nothing, done(null), order);
   }
 
@@ -684,11 +685,8 @@ class FeatureMachine implements StateMachine {
       const isSummed = this.#homes.hooks !== undefined && feature.name === HOLDINGS;
       if (!isKnown && !isSummed) noteAllFacts({ feature, state }, this.#factsFailed);
     }
-    const isNewCode = to.some(
-      ({ code, isAsleep }) =>
-        !isAsleep && code !== '' && before.featureVersions.every((known) => known.isAsleep || known.code !== code),
-    );
-    if (isNewCode) this.#faults.turnAllOn();
+    const formerCodes = before.featureVersions.filter(isStudiosCode).map(({ code }) => code);
+    if (to.some((each) => isStudiosCode(each) && !formerCodes.includes(each.code))) this.#faults.turnAllOn();
     this.#rules.changed?.(order);
     this.#settle();
     const all = this.space.shown();
@@ -736,12 +734,12 @@ class FeatureMachine implements StateMachine {
     followHubMark(this.#here, this.features);
     this.#zones.settle(this.#here, this.#parts, this.#work.means);
     this.#homes.settle(this.#here, this.#parts.all, this.#work.homeMeans);
-    const code = this.featureVersions.find(
-      (featureVersion) => featureVersion.code !== '' && !featureVersion.isAsleep,
-    )?.code;
-    this.#own = code === undefined ? undefined : this.#rules.allBy?.(code);
+    this.#code = studioCodeOf(this.featureVersions);
+    this.#own = this.#code === '' ? undefined : this.#rules.allBy?.(this.#code);
     for (const { state } of this.#parts.all) if (state instanceof SagaStates) state.knows(this.#rules);
     this.#wanted = this.#unlessInForce(this.#goal.wanted);
+    const since = this.#parts.all.find(({ featureVersion }) => isStudiosCode(featureVersion))?.since ?? 0;
+    this.#skipped.settle({ code: this.#code, since, wanted: studioCodeOf(this.#wanted ?? this.featureVersions) });
     this.#rules.settled?.(this.#wanted === undefined);
   }
 

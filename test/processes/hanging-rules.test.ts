@@ -91,12 +91,10 @@ test("a region's command, a timer, a handler and a query that hang are skipped",
   const said = ann('local.say', POISON);
   await named(world, /local\.say \(entry \d+ of west, player/);
   const { skips } = JSON.parse(await run(world, ['skip', 'local.say', '--json']));
+  // The primary hangs, and its successor may hang in the client's retry. No retry may hang after the skip.
+  assert.ok(skips.length <= 2, JSON.stringify(skips));
   assert.equal(await said, 'faulty-call');
-  // A failover may lose the skipped entry, and the client's retry hangs again. Only a fourth hang turns the rule off.
-  const isOff = skips.some((skip: { isOff: boolean }) => skip.isOff);
-  t.diagnostic(`skipped entries: ${skips.length}`);
-  assert.ok(!isOff || skips.length >= 4, JSON.stringify(skips));
-  assert.equal(await ann('local.say'), isOff ? 'faulty-call' : 1);
+  assert.equal(await ann('local.say'), 1);
 
   await ann('shared.later', POISON);
   await named(world, /shared\.alarms\.at \(entry/);

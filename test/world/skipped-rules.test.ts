@@ -19,10 +19,12 @@ import { valueIn } from '../support/idle-world.ts';
 import { tryLog } from '../../src/host/code/log-trial.ts';
 import { AddedEntries } from '../../src/services/restore/past-log.ts';
 import { decodeCommand, decodeReply, serviceCommand } from '../../src/wire/calls/command.ts';
+import { deliverEvents, encodeEvent } from '../../src/wire/events/events.ts';
 import { countStep, REDUCED_STEPS_MAX } from '../../src/base/step-budget.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
-const RUN = { log: 2, index: 2, term: 1, timeMs: START_MS, rule: 'smith.melt', player: 7, event: 0 };
+const ENTRY = { log: 2, index: 2, term: 1, timeMs: START_MS, sender: 0, number: 0 };
+const RUN = { ...ENTRY, rule: 'smith.melt', player: 7, event: 0 };
 const SKIP: Skip = { ...RUN, isOff: false, code: '' };
 
 const smith = feature('linearizable', { bars: table({ player: t.player.key, count: t.counter }) }).commands({
@@ -124,16 +126,32 @@ test('such a rule runs again after a publish, although a slow leader turns it of
   assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
 });
 
-test('such a rule stays on if a later publish brings its code back', () => {
+test('such a rule goes off again if a later publish brings its code back, by an entry with other bytes', () => {
   const { log, want, open, rungLater } = afterLostEntry();
+  const first = log.machine.opening?.();
   open();
   log.index = LOST.index;
   for (const code of ['corrected', 'faulty']) {
     want(code);
     open();
   }
-  assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
+  assert.notDeepEqual(log.machine.opening?.(), first);
+  open();
+  assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 0]);
 });
+
+for (const [code, rung] of [
+  ['faulty', 0],
+  ['corrected', 1],
+] as const) {
+  test(`a log that went back to earlier code runs no such timer on its way to the ${code} code`, () => {
+    const { log, want, open, rungLater } = afterLostEntry('earlier');
+    want(code);
+    while (log.machine.opening?.() !== undefined) open();
+    assert.equal(valueIn(log.query(7, 'clock.rung')), 0);
+    assert.equal(rungLater(), rung);
+  });
+}
 
 test("a leader turns the rule off although its replay hasn't reached the code that hung", () => {
   const { log, rungLater } = afterLostEntry('earlier');
@@ -182,14 +200,66 @@ test('the trial of a publish turns such a rule off, and then tries the change', 
 });
 
 /** Returns a function that says what a watchdog would note at that moment. */
-function watchdog(): () => Pick<Skip, 'rule' | 'player' | 'event'> {
+function watchdog(): () => Omit<Skip, 'isOff'> {
   const [marks, names] = [new Float64Array(MARK_COUNT), ['']];
   watchRules({ marks, numberOf: (name) => names.push(name) - 1, slowRunEnded() {} });
   return () => {
-    const [run, rule = 0, player = 0, id = 0] = [MARK.run, MARK.rule, MARK.player, MARK.event].map((at) => marks[at]);
-    return { rule: run === 0 ? '' : (names[rule] ?? ''), player, event: id };
+    const now = Object.fromEntries(Object.entries(MARK).map(([name, at]) => [name, marks[at] ?? 0]));
+    const { run, rule = 0, code = 0 } = now;
+    return { ...RUN, ...now, rule: run === 0 ? '' : (names[rule] ?? ''), code: names[code] ?? '' };
   };
 }
+
+const called = { name: 'hall.called', args: nothing };
+
+/** Returns a log whose rules note their runs. `loseEntry` skips the latest run, and takes its entry back. */
+function hall() {
+  const look = watchdog();
+  const [runs, skips]: [Skip[], Skip[]] = [[], []];
+  const run = (): void => void runs.push({ ...look(), isOff: false });
+  const rules = feature('regional', { words: table({ id: t.id }) })
+    .commands({ say: run })
+    .onEvent(called, run);
+  const features = world({ hall: rules }).filter(({ name }) => name === 'hall');
+  const versions = features.map((each) => versionOfFeature(each, 'faulty'));
+  const registry = { ...onlyThese(features), founding: versions, wanted: versions, skips: () => skips };
+  const log = new AskedGroup(features, HERE, () => createVersionedMachine(registry, HERE).machine);
+  const before = log.machine.snapshot();
+  const loseEntry = (): void => {
+    skips.push(...runs.splice(0));
+    log.restart();
+    log.machine.restore(before);
+    log.timeMs += 1;
+    log.apply(log.machine.opening?.() ?? assert.fail('the log wants no entry'));
+    log.restart();
+  };
+  return { log, runs, loseEntry };
+}
+
+test("a client's retry doesn't hang again although the skipped entry is lost, and its next call runs", () => {
+  const { log, runs, loseEntry } = hall();
+  const command = log.command(7, 'hall.say', null);
+  log.apply(command);
+  loseEntry();
+  const answer = log.answer('hall.say', log.apply(command));
+  assert.deepEqual([answer.kind === 'rejected' && answer.reason, runs.length], ['faulty-call', 0]);
+  assert.deepEqual([log.ask(7, 'hall.say').kind, runs.length], ['done', 1]);
+});
+
+test("an event that comes again doesn't hang again although the skipped entry is lost, and the next one runs", () => {
+  const { log, runs, loseEntry } = hall();
+  const deliver = (...numbers: number[]): void => {
+    const events = numbers.map((number) => ({ number, body: encodeEvent(called, null) }));
+    log.apply(serviceCommand({ name: 'events.deliver', shape: deliverEvents }, { origin: 3, events }));
+  };
+  deliver(5);
+  loseEntry();
+  deliver(4, 5, 6);
+  assert.deepEqual(
+    runs.map(({ number }) => number),
+    [4, 6],
+  );
+});
 
 test('the watchdog names a schema and a `spends`, wherever they run', async () => {
   const [look, seen] = [watchdog(), new Set<string>()];

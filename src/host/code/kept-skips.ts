@@ -11,8 +11,9 @@ import { orRefuse } from '../refusals.ts';
 export const SKIPS_MAX = 1_000;
 const FILE = /^skip-[0-9a-f]+\.json$/;
 
-export function skipId({ log, index, term, timeMs, rule, player, event, isOff, code }: Skip): string {
-  return digestOf(JSON.stringify([log, index, term, timeMs, rule, player, event, isOff, code])).slice(0, 24);
+export function skipId({ log, index, term, timeMs, sender, number, rule, player, event, isOff, code }: Skip): string {
+  const values = [log, index, term, timeMs, sender, number, rule, player, event, isOff, code];
+  return digestOf(JSON.stringify(values)).slice(0, 24);
 }
 
 /** Returns the skips in the same order on every machine. Throws `StartError` if a file is damaged. */

@@ -78,11 +78,12 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
   return { kind: 'skipped', skips, lines: skips.map((skip) => skippedText(topology, skip)) };
 }
 
-/** `code` is the digest of the studio's code. */
-export function skipOf(hang: Hang, untilPublish: boolean, code: string): Skip {
-  const { log, index, term, timeMs, rule, player, event, isRecurring } = hang;
+/** A read is skipped in the world's code, whose digest is `worldCode`. An entry is skipped in the code of its log. */
+export function skipOf(hang: Hang, untilPublish: boolean, worldCode: string): Skip {
+  const { log, index, term, timeMs, sender, number, rule, player, event, isRecurring } = hang;
   const isOff = untilPublish || isRecurring || (index === 0 && player === 0 && event === 0);
-  return { log, index, term, timeMs, rule, player, event, isOff, code: index === 0 || isOff ? code : '' };
+  const code = index === 0 ? worldCode : hang.code;
+  return { log, index, term, timeMs, sender, number, rule, player, event, isOff, code };
 }
 
 function withoutNewSkip({ hangs, here }: HangingWorld, rule: string): SkipAnswer {
@@ -143,7 +144,7 @@ export function skippedText(topology: Topology, skip: Skip): string {
   if (skip.isOff) return `${skipped} The rule fails every time, until you publish the corrected file.`;
   if (skip.index === 0 && skip.event > 0) return `${skipped} The handler misses this one event for good.`;
   if (skip.index === 0) return `${skipped} The rule fails for this player, until you publish the corrected file.`;
-  return `${skipped} It has changed nothing. It can hang again, until you publish the corrected file.`;
+  return `${skipped} It has changed nothing. Another call or event can hang, until you publish the corrected file.`;
 }
 
 function refused(why: string): SkipAnswer {

@@ -1,10 +1,11 @@
 // Describes a rule that doesn't return, and an operator's decision to skip it.
 //
 // A node's watchdog writes a `Hang`. Supervisors store each `Skip` in the world's folder, and send both to each other.
+import type { Message } from '../../base/running-rule.ts';
 import { boolean, integer, object, type Schema, text } from '../schema.ts';
 
 /** Names one run of a rule. `index` is 0 if the rule runs outside an entry, as a query does. */
-export interface RuleRun {
+export interface RuleRun extends Message {
   /** The log's number, or 0 if it isn't known. */
   readonly log: number;
   readonly index: number;
@@ -16,6 +17,8 @@ export interface RuleRun {
   readonly player: number;
   /** Which of the entry's events the rule handles, from 1. Outside an entry, it's the event's id. It's 0 for any other rule. */
   readonly event: number;
+  /** The digest of the studio's code that ran. During a publish, a log has other code than the world. */
+  readonly code: string;
 }
 
 export interface Hang extends RuleRun {
@@ -29,12 +32,11 @@ export interface Hang extends RuleRun {
 export interface Skip extends RuleRun {
   /** The rule also fails in all later runs, until the world gets other code. */
   readonly isOff: boolean;
-  /** The digest of the code in which reads are skipped, or the rule is off. It's empty for a single entry. */
-  readonly code: string;
 }
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-const run = { log: count, index: count, term: count, timeMs: count, rule: text(1, 512), player: count, event: count };
+const entry = { log: count, index: count, term: count, timeMs: count, sender: count, number: count };
+const run = { ...entry, rule: text(1, 512), player: count, event: count, code: text(0, 64) };
 
 export const hangSchema: Schema<Hang> = object({ ...run, isRecurring: boolean(), forMs: count, hasEnded: boolean() });
-export const skipSchema: Schema<Skip> = object({ ...run, isOff: boolean(), code: text(0, 64) });
+export const skipSchema: Schema<Skip> = object({ ...run, isOff: boolean() });

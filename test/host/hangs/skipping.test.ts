@@ -5,7 +5,7 @@ import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { holderNames } from '../../../src/host/hangs/finished-entries.ts';
 import { MachineSkips, type SkipStep, type SkipStepAnswer } from '../../../src/host/hangs/machine-skips.ts';
 import { NodeSkips } from '../../../src/host/hangs/node-skips.ts';
-import { type HangingWorld, skipRule } from '../../../src/host/hangs/skipping.ts';
+import { type HangingWorld, skipOf, skipRule } from '../../../src/host/hangs/skipping.ts';
 import { COPIES_FOLDER } from '../../../src/runtime/copy-journal.ts';
 import { writeRestored } from '../../../src/runtime/copy-restore.ts';
 import type { Hang } from '../../../src/wire/status/hangs.ts';
@@ -16,7 +16,8 @@ import { SkipDesk } from '../../../src/host/hangs/skip-desk.ts';
 
 const topology = smallTopology({ basePort: 7_400, gateways: 0 });
 const MEMBERS = ['global-1', 'global-2', 'global-3'];
-const RUN = { log: 2, index: 9, term: 1, timeMs: 5, rule: 'smith.melt', player: 7, event: 0 };
+const ENTRY = { log: 2, index: 9, term: 1, timeMs: 5, sender: 4, number: 1 };
+const RUN = { ...ENTRY, rule: 'smith.melt', player: 7, event: 0, code: 'faulty' };
 const HANG: Hang = { ...RUN, isRecurring: false, forMs: 2_000, hasEnded: false };
 
 /** Returns the steps, and then the answer. `global-3` has finished the entry by the step `finishedAt`. */
@@ -41,6 +42,11 @@ async function skipWith(
 
 test('an entry that hangs on several copies gets one skip, after all copies have stopped', async () => {
   assert.equal(await skipWith(MEMBERS, false), 'check,stop,store: 1 skipped');
+});
+
+test("a skip names the code of the entry's log, although the world already wants other code", () => {
+  const codes = [HANG, { ...HANG, index: 0 }].map((hang) => skipOf(hang, true, 'corrected').code);
+  assert.deepEqual(codes, ['faulty', 'corrected']);
 });
 
 test('an entry that a copy has finished is never skipped, even if it finishes in the last moment', async () => {

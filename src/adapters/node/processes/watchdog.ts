@@ -33,12 +33,12 @@ const { marks, names, use, file, advice, MARK, supervisor } = process.getBuiltin
 const never = new Int32Array(new SharedArrayBuffer(4));
 function write(forMs) {
   const now = Object.fromEntries(Object.entries(MARK).map(([name, place]) => [name, marks[place]]));
-  const { log, index, term, timeMs, player, event } = now;
-  const rule = Buffer.from(names.slice(now.rule, names.indexOf(0, now.rule))).toString();
+  const { log, index, term, timeMs, sender, number, player, event } = now;
+  const [rule, code] = [now.rule, now.code].map((at) => Buffer.from(names.slice(at, names.indexOf(0, at))).toString());
   if (advice !== undefined && forMs === ${ANNOUNCE_MS} && rule !== '')
     writeSync(2, rule + " doesn't return. " + advice.replace('${HANGING_RULE}', () => rule) + '\\n');
   const isRecurring = index > 0 && event === 0 && (player === ${NO_CALLER} || now.call !== now.rule);
-  const run = { log, index, term, timeMs, rule, player: Math.max(0, player), event };
+  const run = { log, index, term, timeMs, sender, number, rule, player: Math.max(0, player), event, code };
   writeFileSync(file + '.tmp', JSON.stringify({ ...run, isRecurring, forMs, hasEnded: false }));
   renameSync(file + '.tmp', file);
 }
