@@ -230,10 +230,10 @@ class Run implements Rehearsed {
   }
 }
 
-/** Leaves out numbers and a row's key, because each run may meet the same fault at another row. */
+/** Leaves out numbers and a row's key, even a shortened one. Each run may meet the same fault at another row. */
 export function faultName(message: string): string {
   const [first = ''] = message.split('\n', 1);
-  return first.replaceAll(/\d+|(?<= row )".*"/g, '#');
+  return first.replaceAll(/\d+|(?<= row )"(?:[^"\\]|\\.)*(?:"|\.{3})/g, '#');
 }
 
 /** One player stands in each of the first zones. The others are spread over the regions. */

@@ -82,3 +82,11 @@ test('the trial takes one fault at two rows for the same, but not in two tables'
     ['pies has a row # already', 'tarts has a row # already'],
   );
 });
+
+test("the trial tells two faults apart by the text after a row's key", () => {
+  const endings = ['"a\\"b" lacks "salt"', '"plum" lacks "sugar"', '"a very lo... is burnt'];
+  assert.deepEqual(
+    endings.map((ending) => faultName(`the row ${ending}`)),
+    ['the row # lacks "salt"', 'the row # lacks "sugar"', 'the row # is burnt'],
+  );
+});
