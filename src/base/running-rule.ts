@@ -25,13 +25,14 @@ export const MARK_COUNT = 13;
 export const NO_CALLER = -1;
 /** Begins the key of a skipped rule. No feature's name does. */
 export const SKIPPED = '!';
-/** A log that sends an event has this plus its own number as `sender`. No session's number is that high. */
-export const LOG_SENDERS: number = 2 ** 52;
+/** A log that sends an event has this plus its own number as `sender`. No player's session is that high. */
+export const LOG_SENDERS: number = 2 ** 51;
 
 /** Names a call or an event in every entry that carries it. A retry has the same name. */
 export interface Message {
   /** The call's session, or the event's log. It's 0 if the entry carries no such message. */
   readonly sender: number;
+  /** The call's number in its session, or the event's checksum. */
   readonly number: number;
 }
 

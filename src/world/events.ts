@@ -12,6 +12,7 @@
 // 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
 // 7. In a log with zones, a handler may be undone. `zones/waiting-events.ts` then sends the event on, or runs it later.
 // 8. So may a handler in a shard with homes (`homes/jobs.ts`). Letters between shards wait only until homes are on.
+import { crc32c } from '../base/crc32c.ts';
 import { enterMessage, LOG_SENDERS } from '../base/running-rule.ts';
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import {
@@ -241,7 +242,6 @@ function takeAll(
     if (zones === undefined ? isLetterPiece(body) : !zones.takesFrom(origin)) break;
     if (!isRevised(taking.here) && isWidePiece(nameOf(body))) break;
     state.cursors.put({ origin, upTo: number });
-    enterMessage(LOG_SENDERS + origin, number);
     takeOrKeep(takers, state, body, taking);
   }
   return done({ upTo: cursorOf(state, origin) });
@@ -330,6 +330,8 @@ function takeHere(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFa
   const { event } = bound.taker;
   const read = readEvent(body, () => (isRevised(context.here) ? wideFormOf(event) : event));
   if (read.kind === 'read') {
+    // An event that waits in a zone or goes on to another has no number any more. So its bytes name it.
+    enterMessage(LOG_SENDERS + context.origin, crc32c(body));
     const outcome: unknown = bound.taker.take(bound.state(), read.args, context);
     return outcome === 'threw' || outcome === 'stock-threw' ? outcome : undefined;
   }

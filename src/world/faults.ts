@@ -54,9 +54,13 @@ export class Faults {
     this.#idleUntilMs.set(feature, nowMs + ADVANCE_AGAIN_MS);
   }
 
-  /** The rule with this key throws instead of running, until `turnAllOn`. See `skipKey` and `messageKey`. */
+  /** The rule with this key throws instead of running, until it's turned on. See `skipKey` and `messageKey`. */
   turnOff(key: string): void {
     this.#idleUntilMs.set(key, Number.MAX_SAFE_INTEGER);
+  }
+
+  turnOn(key: string): void {
+    this.#idleUntilMs.delete(key);
   }
 
   isOff(key: string): boolean {

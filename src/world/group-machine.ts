@@ -81,7 +81,7 @@ import { withGuard } from './zones/zone-guard.ts';
 import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
 import { checkZonedChange, type OwnSessions, prepareZones } from './zones/zoned-rule-changes.ts';
 import { beginRun, endRun, enterCall, markCode } from '../base/running-rule.ts';
-import { SkippedRules, skipsIn, TURN_OFF } from './skipped-rules.ts';
+import { SkippedRules, TOGGLE_RULES } from './skipped-rules.ts';
 import { HomeHolder } from './homes/home-holder.ts';
 import { withHomeHooks } from './homes/home-hooks.ts';
 import { checkHomesChange, homesOpening, lossOpening } from './homes/home-rules.ts';
@@ -119,8 +119,8 @@ export interface VersionedMachine {
   parts(): readonly RunningFeature[];
   /** What each feature that is awake would be saved as, by name. */
   states(): ReadonlyMap<string, Uint8Array>;
-  /** Yields the commands that turn hanging rules off. A caller that adds entries must first apply each, in turn. */
-  turnOffCommands(): Iterable<Uint8Array>;
+  /** Yields the commands that turn hanging rules off, or on again. A caller that adds entries must first apply each, in turn. */
+  toggleCommands(): Iterable<Uint8Array>;
   /** All things that features tell an archive of, as they are now. */
   facts(): readonly Fact[];
   /** What its rules see and show of space. */
@@ -183,8 +183,8 @@ export function createVersionedMachine(
     revision: () => inner.revision,
     parts: () => inner.parts,
     states: () => inner.states,
-    *turnOffCommands() {
-      for (let command = inner.nextTurnOff; command !== undefined; command = inner.nextTurnOff) yield command;
+    *toggleCommands() {
+      for (let command = inner.dueToggle; command !== undefined; command = inner.dueToggle) yield command;
     },
     facts: () => inner.allFacts(),
     space: inner.space,
@@ -331,14 +331,14 @@ class FeatureMachine implements StateMachine {
   }
 
   /** Any entry may run the rule that hangs. So the log takes no other command, and no time, before this one. */
-  get nextTurnOff(): Uint8Array | undefined {
+  get dueToggle(): Uint8Array | undefined {
     return this.#skipped.dueCommand();
   }
 
   /** The entry that must come before any other command, if there is one. */
   get #firstEntry(): Uint8Array | undefined {
     const isRevisionDue = this.#revision < REVISION && this.#rules.mayRevise?.() === true;
-    return this.nextTurnOff ?? (isRevisionDue ? REVISE : this.#lossOpening);
+    return this.dueToggle ?? (isRevisionDue ? REVISE : this.#lossOpening);
   }
 
   /** The log's own state chooses a home's features, because a node's topology may be outdated. */
@@ -476,7 +476,7 @@ class FeatureMachine implements StateMachine {
     this.#faults.expire(timeMs);
     if (timeMs >= this.moves.expiresAtMs) this.moves.expire(timeMs);
     const command = this.#commandIn(bytes);
-    if (command?.call === TURN_OFF) return { reply: this.#turnOff(command, index), notices: NO_NOTICES };
+    if (command?.call === TOGGLE_RULES) return { reply: this.#toggleRules(command, index), notices: NO_NOTICES };
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
     const recovery = this.#revision < REVISION && isEqual(bytes, REVISE) ? strandedGoodsIn(this.#parts.all) : undefined;
     // The recovery needs the corrections in this very entry.
@@ -523,7 +523,7 @@ class FeatureMachine implements StateMachine {
   }
 
   dueMs(lastMs: number): number | undefined {
-    return this.nextTurnOff === undefined ? this.#reads.dueMs(lastMs) : undefined;
+    return this.dueToggle === undefined ? this.#reads.dueMs(lastMs) : undefined;
   }
 
   query(request: Uint8Array, index: number, timeMs: number): Uint8Array {
@@ -619,11 +619,8 @@ class FeatureMachine implements StateMachine {
   }
 
   /** No timer runs in this entry, because it may precede the record of a rewind. */
-  #turnOff(command: CommandEnvelope, order: number): Uint8Array {
-    const skips = skipsIn(command);
-    if (skips === undefined) return refusal('not-allowed', order);
-    this.#skipped.turnOff(skips);
-    return valueReply(nothing, done(null), order);
+  #toggleRules(command: CommandEnvelope, order: number): Uint8Array {
+    return this.#skipped.apply(command) ? valueReply(nothing, done(null), order) : refusal('not-allowed', order);
   }
 
   #takeArrivals(command: CommandEnvelope, order: number): Uint8Array {

@@ -7,15 +7,18 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { messageKey, skipKey } from '../base/running-rule.ts';
 import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
-import { encodeWith, list } from '../wire/schema.ts';
-import { type Skip, skipSchema } from '../wire/status/hangs.ts';
+import { boolean, encodeWith, type Infer, list, object, text } from '../wire/schema.ts';
+import type { Skip } from '../wire/status/hangs.ts';
 import type { Faults } from './faults.ts';
 import { argsOf, mayCommand } from './replies.ts';
 
-export const TURN_OFF = '$turnOff';
-/** So many skips fit into one command. A further command takes the rest. */
-const TURNED_OFF_MAX = 32;
-const turnedOff = list(skipSchema, TURNED_OFF_MAX);
+export const TOGGLE_RULES = '$toggleRules';
+/** So many fit into one command. A further command takes the rest. */
+const TOGGLES_MAX = 32;
+/** Turns the rule with this key off or on, if the log has this code. */
+const toggle = object({ key: text(1, 600), code: text(1, 64), isOff: boolean() });
+const toggles = list(toggle, TOGGLES_MAX);
+type Toggle = Infer<typeof toggle>;
 
 /** The digests of the studio's code in one log. A digest is empty if the log has no such code. */
 export interface LogCode {
@@ -33,12 +36,14 @@ export class SkippedRules {
   /** Only leaders act on this, so copies may differ in it. */
   readonly #sent = new Set<string>();
   #log: LogCode = { code: '', since: 0, wanted: '' };
-  /** The skips that may concern the log's code. After the corrected publish, there are none. */
-  #current: readonly Skip[] = [];
+  /** Says how each skipped rule should be in the log's code. It's empty in code that came after all hangs. */
+  #goals: readonly Toggle[] = [];
+  /** A leader that still replays its log may not have reached the code that hung. It sends each of these once. */
+  #ahead: readonly Toggle[] = [];
 
   constructor(skips: readonly Skip[], faults: () => Faults) {
     this.#byIndex = Map.groupBy(skips, ({ index }) => index);
-    this.#lasting = skips.filter((skip) => skip.index > 0 && isLasting(skip));
+    this.#lasting = skips.filter((skip) => skip.index > 0 && skip.code !== '' && isLasting(skip));
     this.#faults = faults;
   }
 
@@ -46,11 +51,16 @@ export class SkippedRules {
   settle(log: LogCode): void {
     this.#log = log;
     const { code, since, wanted } = log;
-    this.#current = this.#lasting.flatMap((skip) => {
-      if (code === '' || (skip.code !== code && since >= skip.index)) return [];
-      // A restore may bring back earlier code with the same fault. The change to the wanted code turns its rule on again.
-      return skip.code === code || wanted === code ? [skip] : [skip, { ...skip, code }];
-    });
+    const current = code === '' ? [] : this.#lasting.filter((skip) => skip.code === code || since < skip.index);
+    // A restore may bring back earlier code with the same fault. Its rule is off while the log waits for other code.
+    this.#goals = Array.from(Map.groupBy(current, keyOf), ([key, skips]) => ({
+      key,
+      code,
+      isOff: wanted !== code || skips.some((skip) => skip.code === code),
+    }));
+    this.#ahead = current.flatMap((skip) =>
+      skip.code === code ? [] : { key: keyOf(skip), code: skip.code, isOff: true },
+    );
   }
 
   /** Returns the features and rules that don't run in this entry. Turns a rule off if its skip says so. */
@@ -62,33 +72,31 @@ export class SkippedRules {
     return new Set([...faults.idle, ...skips.map(({ rule, event }) => skipKey(rule, event))]);
   }
 
-  /** Returns the command for the rules that should be off and aren't, or `undefined` if there are none. */
+  /** Returns the command that turns rules off or on. It's `undefined` if all are as they should be. */
   dueCommand(): Uint8Array | undefined {
-    if (this.#current.length === 0) return undefined;
-    const { code, since } = this.#log;
-    // A leader that still replays its log may not have reached the code that hung. So it sends each skip at least once.
-    const due = this.#current.filter(
-      (skip) => !this.#faults().isOff(keyOf(skip)) && (skip.code === code || !this.#sent.has(entryOf(skip))),
-    );
+    if (this.#goals.length === 0) return undefined;
+    const due = [
+      ...this.#goals.filter(({ key, isOff }) => isOff !== this.#faults().isOff(key)),
+      ...this.#ahead.filter((each) => !this.#sent.has(nameOf(each))),
+    ];
     if (due.length === 0) return undefined;
-    const args = encodeWith(turnedOff, due.slice(0, TURNED_OFF_MAX));
-    // A leader appends equal bytes only once a term, and a publish may bring the same code back.
-    return encodeCommand({ ...OF_A_SERVICE, number: since, call: TURN_OFF, args });
+    const args = encodeWith(toggles, due.slice(0, TOGGLES_MAX));
+    // A leader doesn't repeat its last command within a term, but a publish may bring the same code back.
+    return encodeCommand({ ...OF_A_SERVICE, number: this.#log.since, call: TOGGLE_RULES, args });
   }
 
-  /** Applies such a command. It may come after a publish, so a skip counts only if it names the log's code. */
-  turnOff(skips: readonly Skip[]): void {
-    for (const skip of skips) {
-      this.#sent.add(entryOf(skip));
-      if (skip.code === this.#log.code) this.#faults().turnOff(keyOf(skip));
+  /** Applies such a command, which may come after a publish. Returns false if it's invalid. */
+  apply(command: CommandEnvelope): boolean {
+    const asked = argsOf(toggles, command.args);
+    if (asked instanceof InvalidInputError || !mayCommand('service', command)) return false;
+    for (const each of asked) {
+      this.#sent.add(nameOf(each));
+      if (each.code !== this.#log.code) continue;
+      if (each.isOff) this.#faults().turnOff(each.key);
+      else this.#faults().turnOn(each.key);
     }
+    return true;
   }
-}
-
-/** Returns the skips in such a command. It's `undefined` if the command is invalid. */
-export function skipsIn(command: CommandEnvelope): readonly Skip[] | undefined {
-  const skips = argsOf(turnedOff, command.args);
-  return skips instanceof InvalidInputError || !mayCommand('service', command) ? undefined : skips;
 }
 
 /** Returns whether the skip holds beyond its entry, until the next publish. */
@@ -96,10 +104,10 @@ function isLasting({ isOff, sender }: Skip): boolean {
   return isOff || sender > 0;
 }
 
-function entryOf({ rule, timeMs }: Skip): string {
-  return `${timeMs} ${rule}`;
-}
-
 function keyOf(skip: Skip): string {
   return skip.isOff ? skipKey(skip.rule) : messageKey(skip.rule, skip);
+}
+
+function nameOf({ code, key }: Toggle): string {
+  return `${code} ${key}`;
 }

@@ -4,7 +4,7 @@ import { MARK, MARK_COUNT, skipInReads, skipKey, watchRules } from '../../src/ba
 import { feature, holdings, t, table, takes, world } from '../../src/index.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import type { Skip } from '../../src/wire/status/hangs.ts';
-import { nothing } from '../../src/wire/schema.ts';
+import { integer, nothing } from '../../src/wire/schema.ts';
 import {
   changeRules,
   type FeatureRegistry,
@@ -153,6 +153,14 @@ for (const [code, rung] of [
   });
 }
 
+test('a rule of earlier code runs again if the world returns to that code before the log has changed', () => {
+  const { log, want, open, rungLater } = afterLostEntry('earlier');
+  open();
+  want('earlier');
+  open();
+  assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
+});
+
 test("a leader turns the rule off although its replay hasn't reached the code that hung", () => {
   const { log, rungLater } = afterLostEntry('earlier');
   const appended = log.machine.opening?.() ?? assert.fail();
@@ -210,7 +218,7 @@ function watchdog(): () => Omit<Skip, 'isOff'> {
   };
 }
 
-const called = { name: 'hall.called', args: nothing };
+const called = { name: 'hall.called', args: integer(0, 9) };
 
 /** Returns a log whose rules note their runs. `loseEntry` skips the latest run, and takes its entry back. */
 function hall() {
@@ -249,15 +257,15 @@ test("a client's retry doesn't hang again although the skipped entry is lost, an
 test("an event that comes again doesn't hang again although the skipped entry is lost, and the next one runs", () => {
   const { log, runs, loseEntry } = hall();
   const deliver = (...numbers: number[]): void => {
-    const events = numbers.map((number) => ({ number, body: encodeEvent(called, null) }));
+    const events = numbers.map((number) => ({ number, body: encodeEvent(called, number) }));
     log.apply(serviceCommand({ name: 'events.deliver', shape: deliverEvents }, { origin: 3, events }));
   };
   deliver(5);
   loseEntry();
   deliver(4, 5, 6);
   assert.deepEqual(
-    runs.map(({ number }) => number),
-    [4, 6],
+    runs.map(({ event }) => event),
+    [1, 3],
   );
 });
 

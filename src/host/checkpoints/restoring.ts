@@ -287,7 +287,7 @@ function findIn(world: World, region: string, wanted: RestoreOptions, nowMs = 0)
     machine: restored.machine,
     amend(places) {
       const { index, timeMs } = places.reached;
-      for (const command of restored.turnOffCommands()) restored.machine.apply({ index, timeMs, command });
+      for (const command of restored.toggleCommands()) restored.machine.apply({ index, timeMs, command });
       amended = amend({ name, copies, create, restored }, places, wanted);
       noteWentBack(restored.machine, Math.max(nowMs, places.end.timeMs + 1));
     },

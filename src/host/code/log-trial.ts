@@ -138,7 +138,7 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
 function replayForChange(versioned: VersionedMachine, log: LogToTry): Pick<LogPlace, 'index' | 'timeMs'> {
   replay(versioned, log);
   const { index, timeMs } = log.stored === undefined ? { index: 0, timeMs: 0 } : endOfState(log.stored);
-  for (const command of versioned.turnOffCommands()) versioned.machine.apply({ index, timeMs, command });
+  for (const command of versioned.toggleCommands()) versioned.machine.apply({ index, timeMs, command });
   return { index, timeMs };
 }
 

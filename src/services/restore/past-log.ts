@@ -73,7 +73,7 @@ export class AddedEntries {
     const schema = commands[call]?.args;
     invariant(schema !== undefined, `${name} has the command ${call}`);
     const command = encodeCommand({ ...OF_A_SERVICE, call: `${name}.${call}`, args: encodeWith(schema, args) });
-    for (const first of this.#log.machine.turnOffCommands()) this.#append(first, timeMs);
+    for (const first of this.#log.machine.toggleCommands()) this.#append(first, timeMs);
     const reply = decodeReply(this.#append(command, timeMs));
     return reply.kind === 'rejected' ? reply.reason : undefined;
   }

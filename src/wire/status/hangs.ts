@@ -17,7 +17,7 @@ export interface RuleRun extends Message {
   readonly player: number;
   /** Which of the entry's events the rule handles, from 1. Outside an entry, it's the event's id. It's 0 for any other rule. */
   readonly event: number;
-  /** The digest of the studio's code that ran. During a publish, a log has other code than the world. */
+  /** The digest of the studio's code in the entry's log. A read's skip has the world's, which differs during a publish. */
   readonly code: string;
 }
 
