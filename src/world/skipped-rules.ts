@@ -36,7 +36,7 @@ export class SkippedRules {
   /** Only leaders act on this, so copies may differ in it. */
   readonly #sent = new Set<string>();
   #log: LogCode = { code: '', since: 0, wanted: '' };
-  /** Says how each skipped rule should be in the log's code. It's empty in code that came after all hangs. */
+  /** Lists the rules that are off or should be, each as it should be. It's usually empty after the corrected publish. */
   #goals: readonly Toggle[] = [];
   /** A leader that still replays its log may not have reached the code that hung. It sends each of these once. */
   #ahead: readonly Toggle[] = [];
@@ -51,16 +51,16 @@ export class SkippedRules {
   settle(log: LogCode): void {
     this.#log = log;
     const { code, since, wanted } = log;
-    const current = code === '' ? [] : this.#lasting.filter((skip) => skip.code === code || since < skip.index);
+    const lasting = code === '' ? [] : this.#lasting;
     // A restore may bring back earlier code with the same fault. Its rule is off while the log waits for other code.
-    this.#goals = Array.from(Map.groupBy(current, keyOf), ([key, skips]) => ({
-      key,
-      code,
-      isOff: wanted !== code || skips.some((skip) => skip.code === code),
-    }));
-    this.#ahead = current.flatMap((skip) =>
-      skip.code === code ? [] : { key: keyOf(skip), code: skip.code, isOff: true },
-    );
+    const mayHang = (skip: Skip): boolean => skip.code === code || (since < skip.index && wanted !== code);
+    this.#goals = [...Map.groupBy(lasting, keyOf)]
+      .map(([key, skips]) => ({ key, code, isOff: skips.some(mayHang) }))
+      .filter(({ key, isOff }) => isOff || this.#faults().isOff(key));
+    this.#ahead = lasting
+      .filter((skip) => skip.code !== code && since < skip.index)
+      .map((skip) => ({ key: keyOf(skip), code: skip.code, isOff: true }))
+      .filter((each) => !this.#sent.has(nameOf(each)));
   }
 
   /** Returns the features and rules that don't run in this entry. Turns a rule off if its skip says so. */
@@ -74,11 +74,8 @@ export class SkippedRules {
 
   /** Returns the command that turns rules off or on. It's `undefined` if all are as they should be. */
   dueCommand(): Uint8Array | undefined {
-    if (this.#goals.length === 0) return undefined;
-    const due = [
-      ...this.#goals.filter(({ key, isOff }) => isOff !== this.#faults().isOff(key)),
-      ...this.#ahead.filter((each) => !this.#sent.has(nameOf(each))),
-    ];
+    if (this.#goals.length + this.#ahead.length === 0) return undefined;
+    const due = [...this.#goals.filter(({ key, isOff }) => isOff !== this.#faults().isOff(key)), ...this.#ahead];
     if (due.length === 0) return undefined;
     const args = encodeWith(toggles, due.slice(0, TOGGLES_MAX));
     // A leader doesn't repeat its last command within a term, but a publish may bring the same code back.
@@ -95,6 +92,7 @@ export class SkippedRules {
       if (each.isOff) this.#faults().turnOff(each.key);
       else this.#faults().turnOn(each.key);
     }
+    this.settle(this.#log);
     return true;
   }
 }

@@ -161,6 +161,20 @@ test('a rule of earlier code runs again if the world returns to that code before
   assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
 });
 
+test("a slow leader's entry doesn't leave the rule off in earlier code that a publish has brought back", () => {
+  const { log, want, open, rungLater } = afterLostEntry('earlier');
+  const late = log.machine.opening?.() ?? assert.fail();
+  log.timeMs = START_MS;
+  for (const code of ['faulty', 'earlier']) {
+    log.apply(serviceCommand({ name: RULES_CHANGE, shape: changeRules }, versionsBy(code)));
+    log.index += LOST.index;
+  }
+  want('earlier');
+  log.apply(late);
+  open();
+  assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
+});
+
 test("a leader turns the rule off although its replay hasn't reached the code that hung", () => {
   const { log, rungLater } = afterLostEntry('earlier');
   const appended = log.machine.opening?.() ?? assert.fail();
@@ -205,6 +219,17 @@ test('the trial of a publish turns such a rule off, and then tries the change', 
   const trial = tryLog({ isRegion: false, stored, here: HERE, clock: { monotonicMs: () => 0 }, rules, at() {} });
   const [{ name, before, after } = assert.fail('nothing changed')] = trial?.features ?? [];
   assert.deepEqual([name, after], ['clock', before]);
+});
+
+test('the trial of a publish tries the way back too, although a rule must go off first', () => {
+  const { log, rules, want } = afterLostEntry();
+  want('corrected');
+  const snapshot = { index: log.index, term: 1, timeMs: log.timeMs, state: log.machine.snapshot() };
+  const changes: number[] = [];
+  const previousRules = () => ({ ...rules(), wanted: versionsBy('faulty'), changed: () => void changes.push(1) });
+  const stored = { snapshot, entries: [] } as never;
+  tryLog({ isRegion: false, stored, here: HERE, clock: { monotonicMs: () => 0 }, rules, previousRules, at() {} });
+  assert.equal(changes.length, 1);
 });
 
 /** Returns a function that says what a watchdog would note at that moment. */

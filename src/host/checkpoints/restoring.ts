@@ -30,6 +30,7 @@ import type { Clock, ReadDisk } from '../../runtime/ports.ts';
 import type { RegionName } from '../../runtime/stored-log.ts';
 import { serviceCommand, serviceValue } from '../../wire/calls/command.ts';
 import { regionRestored, REPLIES } from '../../wire/events/requests.ts';
+import { applyToggles } from '../../services/restore/past-log.ts';
 import { zonesOf } from '../../services/topology/growth.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
@@ -286,8 +287,7 @@ function findIn(world: World, region: string, wanted: RestoreOptions, nowMs = 0)
     beyond,
     machine: restored.machine,
     amend(places) {
-      const { index, timeMs } = places.reached;
-      for (const command of restored.toggleCommands()) restored.machine.apply({ index, timeMs, command });
+      applyToggles(restored, places.reached);
       amended = amend({ name, copies, create, restored }, places, wanted);
       noteWentBack(restored.machine, Math.max(nowMs, places.end.timeMs + 1));
     },

@@ -7,7 +7,7 @@ import { atOnce, unlessUnsaved } from '../../base/slices.ts';
 import { endOfState, type LogPlace, type StoredState } from '../../runtime/stored-log.ts';
 import { factsOf } from '../../services/audit-facts.ts';
 import { heldByRemoved } from '../../services/held-goods-fact.ts';
-import { replay } from '../../services/restore/past-log.ts';
+import { applyToggles, replay } from '../../services/restore/past-log.ts';
 import type { HeldByFeature } from '../../wire/economy/held-goods.ts';
 import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
@@ -138,7 +138,7 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
 function replayForChange(versioned: VersionedMachine, log: LogToTry): Pick<LogPlace, 'index' | 'timeMs'> {
   replay(versioned, log);
   const { index, timeMs } = log.stored === undefined ? { index: 0, timeMs: 0 } : endOfState(log.stored);
-  for (const command of versioned.toggleCommands()) versioned.machine.apply({ index, timeMs, command });
+  applyToggles(versioned, { index, timeMs });
   return { index, timeMs };
 }
 
@@ -162,11 +162,13 @@ function tryRollback(
 ): Rollback {
   const refusals: string[] = [];
   try {
-    const { machine, parts } = createVersionedMachine(
+    const versioned = createVersionedMachine(
       rules((sentence) => refusals.push(sentence)),
       here,
     );
+    const { machine, parts } = versioned;
     machine.restore(saved);
+    applyToggles(versioned, { index: index + 2, timeMs });
     const [after, command] = [parts(), machine.opening?.()];
     if (command !== undefined) machine.apply({ index: index + 3, timeMs, command });
     return { refusals, obstacles: refusals.length > 0 ? [] : rollbackObstacles(after, parts()) };

@@ -144,7 +144,9 @@ export function skippedText(topology: Topology, skip: Skip): string {
   if (skip.isOff) return `${skipped} The rule fails every time, until you publish the corrected file.`;
   if (skip.index === 0 && skip.event > 0) return `${skipped} The handler misses this one event for good.`;
   if (skip.index === 0) return `${skipped} The rule fails for this player, until you publish the corrected file.`;
-  return `${skipped} It has changed nothing. Another call or event can hang, until you publish the corrected file.`;
+  if (skip.event > 0)
+    return `${skipped} The log keeps this event and all equal ones. Publish the corrected file, and then retry them as \`bluemarble status\` says.`;
+  return `${skipped} It has changed nothing. Another call can hang, until you publish the corrected file.`;
 }
 
 function refused(why: string): SkipAnswer {

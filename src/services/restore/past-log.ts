@@ -87,6 +87,11 @@ export class AddedEntries {
   }
 }
 
+/** Turns off the rules that would hang, as a leader does first. Use it on a machine whose entries nobody stores. */
+export function applyToggles(log: VersionedMachine, { index, timeMs }: Pick<LogPlace, 'index' | 'timeMs'>): void {
+  for (const command of log.toggleCommands()) log.machine.apply({ index, timeMs, command });
+}
+
 export interface LogToReplay {
   readonly stored: StoredState | undefined;
   readonly isRegion: boolean;
