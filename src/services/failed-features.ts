@@ -6,6 +6,7 @@
 // the error's message.
 import { ForeignDataError } from '../base/errors.ts';
 import { failedCall } from '../base/rule-call.ts';
+import { SkippedRuleError } from '../base/running-rule.ts';
 import { HIDDEN_MESSAGE } from '../runtime/troubles.ts';
 import { STORE_NAME } from './topology/store-plan.ts';
 import { type FaultReport, reportOf } from '../world/fault-report.ts';
@@ -53,8 +54,10 @@ export function forgetFailures(troubles: NodeSetting['troubles'], log: string): 
   troubles.endAll((about, text) => about.endsWith(` in ${log}`) && text.startsWith(OF_STUDIO));
 }
 
-function studioTrouble({ at, consequence = 'The call was rolled back' }: Fault, report: FaultReport): string {
-  return `${OF_STUDIO} ${at}: ${report.error}. ${consequence}.${replayAdvice(report)} Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
+function studioTrouble({ at, cause, consequence = 'The call was rolled back' }: Fault, report: FaultReport): string {
+  // A skipped rule has not run, so a replay would show nothing.
+  const replay = cause instanceof SkippedRuleError ? '' : replayAdvice(report);
+  return `${OF_STUDIO} ${at}: ${report.error}. ${consequence}.${replay} Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
 }
 
 function stockTrouble(at: string, report: FaultReport): string {

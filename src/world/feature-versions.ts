@@ -133,7 +133,7 @@ export interface FeatureRegistry {
   changed?(since: number): void;
   /** Hears what a change of rules deletes, even if a later feature then refuses the change. */
   loses?(lost: readonly LostValues[]): void;
-  /** Returns what operators have skipped in this log. A state machine asks once, when it's created. */
+  /** Returns what operators have skipped in this log's family. A skip of its own entry comes only with a restart. */
   skips?(): readonly Skip[] | undefined;
   find(featureVersion: FeatureVersion): Feature | undefined;
   /** All features of a studio's by this code of it, those of other logs, too; absent where the code never changes. */

@@ -252,7 +252,7 @@ class FeatureMachine implements StateMachine {
   constructor({ rules, here, failed, auditLog, sessions }: FeatureMachineOptions) {
     this.#sessions = sessions;
     this.#failed = failed;
-    this.#skipped = new SkippedRules(rules.skips?.() ?? [], () => this.#faults);
+    this.#skipped = new SkippedRules(here.number, rules.skips?.() ?? [], () => this.#faults);
     this.#auditLog = auditLog;
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
@@ -289,6 +289,7 @@ class FeatureMachine implements StateMachine {
     this.#settle();
     let { wanted } = rules;
     rules.watch?.(() => {
+      if (this.#skipped.learn(rules.skips?.() ?? []) && rules.wanted === wanted) return;
       if (this.#isRefused && rules.wanted !== wanted) this.#offers += 1;
       ({ wanted } = rules);
       this.#settle();

@@ -4,6 +4,7 @@
 // copy that begins with a later snapshot decides alike.
 // A region's primary runs an entry before other copies have it, so a skip's entry may be lost. The timer is then still due,
 // and a sender repeats its call or event. So the leader turns the rule off by an entry of its own, before any other.
+// The row that hung may move to another zone or shard, so their leaders do the same.
 import { InvalidInputError } from '../base/errors.ts';
 import { messageKey, skipKey } from '../base/running-rule.ts';
 import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
@@ -30,21 +31,35 @@ export interface LogCode {
 }
 
 export class SkippedRules {
+  readonly #number: number;
   readonly #byIndex: ReadonlyMap<number, readonly Skip[]>;
-  readonly #lasting: readonly Skip[];
   readonly #faults: () => Faults;
   /** Only leaders act on this, so copies may differ in it. */
   readonly #sent = new Set<string>();
+  #lasting: readonly Skip[] = [];
+  #known = 0;
   #log: LogCode = { code: '', since: 0, wanted: '' };
   /** Lists the rules that are off or should be, each as it should be. It's usually empty after the corrected publish. */
   #goals: readonly Toggle[] = [];
   /** A leader that still replays its log may not have reached the code that hung. It sends each of these once. */
   #ahead: readonly Toggle[] = [];
 
-  constructor(skips: readonly Skip[], faults: () => Faults) {
-    this.#byIndex = Map.groupBy(skips, ({ index }) => index);
-    this.#lasting = skips.filter((skip) => skip.index > 0 && skip.code !== '' && isLasting(skip));
+  /** `skips` are those of the log with this number, and of the logs that can send it rows. */
+  constructor(number: number, skips: readonly Skip[], faults: () => Faults) {
+    this.#number = number;
+    const own = skips.filter(({ log }) => log === number);
+    this.#byIndex = Map.groupBy(own, ({ index }) => index);
     this.#faults = faults;
+    this.learn(skips);
+  }
+
+  /** Takes the skips that other logs got while this one ran. Returns false if none is new. */
+  learn(skips: readonly Skip[]): boolean {
+    if (skips.length === this.#known) return false;
+    this.#known = skips.length;
+    this.#lasting = skips.filter((skip) => skip.index > 0 && skip.code !== '' && isLasting(skip));
+    this.settle(this.#log);
+    return true;
   }
 
   /** Call this whenever the log has or wants other code. */
@@ -52,13 +67,14 @@ export class SkippedRules {
     this.#log = log;
     const { code, since, wanted } = log;
     const lasting = code === '' ? [] : this.#lasting;
+    const isLater = (skip: Skip): boolean => skip.log === this.#number && since < skip.index;
     // A restore may bring back earlier code with the same fault. Its rule is off while the log waits for other code.
-    const mayHang = (skip: Skip): boolean => skip.code === code || (since < skip.index && wanted !== code);
+    const mayHang = (skip: Skip): boolean => skip.code === code || (isLater(skip) && wanted !== code);
     this.#goals = [...Map.groupBy(lasting, keyOf)]
       .map(([key, skips]) => ({ key, code, isOff: skips.some(mayHang) }))
       .filter(({ key, isOff }) => isOff || this.#faults().isOff(key));
     this.#ahead = lasting
-      .filter((skip) => skip.code !== code && since < skip.index)
+      .filter((skip) => skip.code !== code && isLater(skip))
       .map((skip) => ({ key: keyOf(skip), code: skip.code, isOff: true }))
       .filter((each) => !this.#sent.has(nameOf(each)));
   }

@@ -6,6 +6,7 @@ import test, { type TestContext } from 'node:test';
 import type bossWorld from '../../examples/boss.ts';
 import { connect } from '../../src/client/index.ts';
 import { troublesOf } from '../../src/wire/status/troubles.ts';
+import type { TroubleView } from '../../src/wire/status/world-view.ts';
 import {
   CORRECTED,
   FAULTY,
@@ -178,7 +179,7 @@ test(
 );
 
 test(
-  "a creature's turn that hangs in a zone is off until the corrected file comes",
+  "a creature's turn that hangs in a zone is off until the corrected file comes, also after a merge",
   { skip: untilNight },
   async (t) => {
     const source = readFileSync(join(import.meta.dirname, '../../examples/boss.ts'), 'utf8');
@@ -198,8 +199,13 @@ test(
     await waitUntil('the fighter sees the boss', () => me.position.things.size > 0);
     const struck = me.raid.strike({ boss }).orThrow();
     await named(world, /raid\.bosses\.turnsAt \(entry \d+ of east-\d+\)/);
-    assert.match(await run(world, ['skip', 'raid.bosses.turnsAt']), /fails every time/);
+    const skipped = await run(world, ['skip', 'raid.bosses.turnsAt']);
+    assert.match(skipped, /fails every time/);
     assert.equal(await struck, 99);
+    await run(world, ['zone', 'merge', /east-\d+/.exec(skipped)?.[0] ?? '']);
+    const isOffInRegion = ({ about, text }: TroubleView) => about.endsWith(' in east') && /turned it off/.test(text);
+    const { troubles } = await until(world, (view) => view.troubles.some(isOffInRegion));
+    assert.doesNotMatch(troubles.find(isOffInRegion)?.text ?? '', /bluemarble replay/);
     writeFileSync(file, source);
     await run(world, ['publish', file, '--no-simulation']);
     await waitUntil('the boss takes turns', async () => ((await me.raid.me().orThrow())?.burns ?? 0) > 0);

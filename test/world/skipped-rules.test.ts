@@ -20,11 +20,13 @@ import { tryLog } from '../../src/host/code/log-trial.ts';
 import { AddedEntries } from '../../src/services/restore/past-log.ts';
 import { decodeCommand, decodeReply, serviceCommand } from '../../src/wire/calls/command.ts';
 import { deliverEvents, encodeEvent } from '../../src/wire/events/events.ts';
+import { LiveFeatures } from '../../src/services/topology/live-features.ts';
+import { logRules } from '../../src/services/topology/log-rules.ts';
 import { countStep, REDUCED_STEPS_MAX } from '../../src/base/step-budget.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
 const ENTRY = { log: 2, index: 2, term: 1, timeMs: START_MS, sender: 0, number: 0 };
-const RUN = { ...ENTRY, rule: 'smith.melt', player: 7, event: 0 };
+const RUN = { ...ENTRY, rule: 'smith.melt', player: 7, event: 0, family: 0 };
 const SKIP: Skip = { ...RUN, isOff: false, code: '' };
 
 const smith = feature('linearizable', { bars: table({ player: t.player.key, count: t.counter }) }).commands({
@@ -202,6 +204,23 @@ test("a restore's own commands follow the entry that turns the rule off", () => 
   log.restart();
   for (const { data } of added.entries) log.apply(data);
   assert.deepEqual([added.entries.length, valueIn(log.query(7, 'clock.rung'))], [2, 0]);
+});
+
+test('a running zone turns a rule off that hung in another zone of its region, but not in another region', () => {
+  const rungAfter = (skip: Skip): unknown => {
+    const live = new LiveFeatures(clocks, 'faulty');
+    const plan = { number: HERE.number, features: ['clock'], copies: [], zoneOf: 5 };
+    const studio = { digest: 'faulty', live, former: () => undefined };
+    const rules = { ...logRules(plan, { features: clocks, studio } as never), founding: versionsBy('faulty') };
+    const log = new AskedGroup(clocks, HERE, () => createVersionedMachine(rules, HERE).machine);
+    log.ask(7, 'clock.wind');
+    live.skip([skip]);
+    for (let first; (first = log.machine.opening?.());) log.apply(first);
+    log.timeMs += 1_000;
+    log.ask(7, 'clock.wind');
+    return valueIn(log.query(7, 'clock.rung'));
+  };
+  assert.deepEqual([rungAfter({ ...LOST, log: 7, family: 5 }), rungAfter({ ...LOST, log: 6, family: 6 })], [0, 1]);
 });
 
 test('a player turns no rule off', () => {

@@ -11,7 +11,8 @@ import { orRefuse } from '../refusals.ts';
 export const SKIPS_MAX = 1_000;
 const FILE = /^skip-[0-9a-f]+\.json$/;
 
-export function skipId({ log, index, term, timeMs, sender, number, rule, player, event, isOff, code }: Skip): string {
+export function skipId(skip: Skip): string {
+  const { log, index, term, timeMs, sender, number, rule, player, event, isOff, code } = skip;
   const values = [log, index, term, timeMs, sender, number, rule, player, event, isOff, code];
   return digestOf(JSON.stringify(values)).slice(0, 24);
 }

@@ -11,7 +11,7 @@ import { skipInReads, skipKey } from '../../base/running-rule.ts';
 import { COPIES_FOLDER } from '../../runtime/copy-journal.ts';
 import { outcomeFilesOf, OUTCOMES_FOLDER } from '../../runtime/outcomes/outcome-files.ts';
 import type { Logger } from '../../runtime/ports.ts';
-import type { LiveCode } from '../../services/topology/log-rules.ts';
+import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
 import { codeFolder } from '../code/kept-code.ts';
@@ -26,7 +26,7 @@ export interface NodeSkipsOptions {
   readonly worldFolder: string;
   /** The node's own folder. */
   readonly data: string;
-  readonly live: Pick<LiveCode, 'digest' | 'watch'>;
+  readonly live: Pick<LiveFeatures, 'digest' | 'watch' | 'skip' | 'skips'>;
   readonly logger: Logger;
 }
 
@@ -69,7 +69,7 @@ export class NodeSkips {
   }
 
   #accept(skips: readonly Skip[], topology: Topology): void {
-    const { data, name } = this.#o;
+    const { data, name, live } = this.#o;
     const accepted = acceptedIn(data);
     const ofEntries = skips.filter(({ index }) => index > 0);
     const ids = ofEntries.map(skipId);
@@ -83,7 +83,9 @@ export class NodeSkips {
       if (holderNames(topology, skip).includes(name) && hasFinished(data, topology, skip)) this.#giveUp(skip, topology);
     if (added.length > 0) publishJson(data, ACCEPTED, ids);
     this.#skips = skips;
+    const isNews = ids.join() !== this.mark || live.skips === undefined;
     this.mark = ids.join();
+    if (isNews) live.skip(ofEntries);
     this.#followCode();
   }
 

@@ -54,12 +54,12 @@ export class SkipDesk {
     const isUnlogged = hang.index === 0 && hang.event === 0 && hang.player > 0;
     if (!isUnlogged || hang.forMs < QUERY_MS_MAX || here.all.length >= AUTOMATIC_SKIPS_MAX) return;
     await this.#lock.during('a skip', async () => {
-      const code = world().own?.digest ?? '';
+      const [{ topology }, code] = [world(), world().own?.digest ?? ''];
       const earlier = here.all.filter((skip) => skip.index === 0 && skip.rule === hang.rule && skip.code === code);
-      const skips = missingSkips(here.all, [skipOf(hang, earlier.length >= HUNG_PLAYERS_MAX, code)]);
+      const skips = missingSkips(here.all, [skipOf(hang, earlier.length >= HUNG_PLAYERS_MAX, { topology, code })]);
       for (const skip of skips) {
         const answer = await this.answer({ kind: 'skip-step', step: 'store', skips: [skip] });
-        event(answer?.kind === 'refused' ? answer.sentence : skippedText(world().topology, skip));
+        event(answer?.kind === 'refused' ? answer.sentence : skippedText(topology, skip));
       }
     });
   }

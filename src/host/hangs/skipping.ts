@@ -2,6 +2,7 @@
 //
 // A supervisor calls it for `bluemarble skip`. If no world runs, the command calls it by itself.
 // Invariant: a skip is stored only after most copies have stopped, and none that answers has finished the entry.
+import { familyOf } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Hang, Skip } from '../../wire/status/hangs.ts';
 import { boolean, object, oneOf, type Schema, text } from '../../wire/schema.ts';
@@ -52,7 +53,7 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
   const { topology, hangs, here, machines } = world;
   const wanted = hangs
     .filter(({ rule }) => rule === question.rule)
-    .map((hang) => skipOf(hang, question.untilPublish, world.code));
+    .map((hang) => skipOf(hang, question.untilPublish, world));
   const unfinished = world.unfinished?.filter(({ rule }) => rule === question.rule) ?? [];
   const skips = unfinished.length > 0 ? unfinished : missingSkips(here.all, wanted);
   // An interrupted skip may have stopped nodes. Without them, the others never get to the entry.
@@ -78,12 +79,14 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
   return { kind: 'skipped', skips, lines: skips.map((skip) => skippedText(topology, skip)) };
 }
 
-/** A read is skipped in the world's code, whose digest is `worldCode`. An entry is skipped in the code of its log. */
-export function skipOf(hang: Hang, untilPublish: boolean, worldCode: string): Skip {
+/** A read is skipped in the world's code. An entry is skipped in the code of its log. */
+export function skipOf(hang: Hang, untilPublish: boolean, world: Pick<HangingWorld, 'topology' | 'code'>): Skip {
   const { log, index, term, timeMs, sender, number, rule, player, event, isRecurring } = hang;
   const isOff = untilPublish || isRecurring || (index === 0 && player === 0 && event === 0);
-  const code = index === 0 ? worldCode : hang.code;
-  return { log, index, term, timeMs, sender, number, rule, player, event, isOff, code };
+  const code = index === 0 ? world.code : hang.code;
+  const region = world.topology.regions.find((each) => each.number === log);
+  const family = region === undefined ? 0 : familyOf(region);
+  return { log, index, term, timeMs, sender, number, rule, player, event, isOff, code, family };
 }
 
 function withoutNewSkip({ hangs, here }: HangingWorld, rule: string): SkipAnswer {
@@ -141,7 +144,8 @@ function obstacleTo(skip: Skip, { topology, reached, finished, acceptLoss }: Cop
 /** Says what the skip means for players. */
 export function skippedText(topology: Topology, skip: Skip): string {
   const skipped = `Skipped ${describeRun(topology, skip)}.`;
-  if (skip.isOff) return `${skipped} The rule fails every time, until you publish the corrected file.`;
+  const where = skip.family > 0 ? ' in that region and its zones' : '';
+  if (skip.isOff) return `${skipped} The rule fails every time${where}, until you publish the corrected file.`;
   if (skip.index === 0 && skip.event > 0) return `${skipped} The handler misses this one event for good.`;
   if (skip.index === 0) return `${skipped} The rule fails for this player, until you publish the corrected file.`;
   if (skip.event > 0)

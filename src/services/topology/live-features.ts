@@ -1,6 +1,7 @@
 // The features that a world wants at this moment, for logs that change their rules while they run.
 //
 // Nodes of `bluemarble up` have one for what an operator publishes, and `bluemarble dev` for saved files.
+import type { Skip } from '../../wire/status/hangs.ts';
 import type { FeatureVersions } from '../../world/feature-versions.ts';
 import type { Feature } from '../../world/feature.ts';
 import { featureVersionsOf, type LiveCode, type PlannedLog } from './log-rules.ts';
@@ -24,6 +25,7 @@ export class LiveFeatures implements LiveCode {
   readonly #changed: (() => void)[] = [];
   #refusal: string | undefined;
   #taken: string;
+  #skips: readonly Skip[] | undefined;
   /** What logs are to be decided by next, and are not yet. */
   #coming: CodedFeatures | undefined;
 
@@ -56,6 +58,16 @@ export class LiveFeatures implements LiveCode {
     this.#refusal = undefined;
     this.#versionsByLog.clear();
     for (const changed of this.#changed) changed();
+  }
+
+  /** The node has accepted these skips of entries. */
+  skip(skips: readonly Skip[]): void {
+    this.#skips = skips;
+    for (const changed of this.#changed) changed();
+  }
+
+  get skips(): readonly Skip[] | undefined {
+    return this.#skips;
   }
 
   get digest(): string {

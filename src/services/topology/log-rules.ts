@@ -46,6 +46,11 @@ export interface StudioCode {
 
 export type PlannedLog = Pick<RegionPlan, 'number' | 'features' | 'zoneOf'>;
 
+/** Returns the region's number for a region and its zones, and 0 for all groups. */
+export function familyOf(plan: PlannedLog): number {
+  return 'copies' in plan ? (plan.zoneOf ?? plan.number) : 0;
+}
+
 /** Code that changes while nodes run with it. */
 export interface LiveCode {
   /** All features of the world at this moment. */
@@ -58,7 +63,9 @@ export interface LiveCode {
   wanted(log: PlannedLog): FeatureVersions;
   /** What a log is to be decided by next, so that its copies build what that needs; `undefined` where nothing is about to change. */
   coming(log: PlannedLog): FeatureVersions | undefined;
-  /** `changed` is called whenever `wanted` says something else. */
+  /** The skips that this node has accepted. It's `undefined` in a process that is no node. */
+  readonly skips: readonly Skip[] | undefined;
+  /** `changed` is called whenever `wanted` says something else, or an entry is skipped. */
   watch(changed: () => void): void;
   /** Hears of each change that a log refuses, as `Rulebook.refused` does. */
   refused(sentence: string, rules?: FeatureVersions): void;
@@ -150,7 +157,10 @@ export function logRules(
         today !== undefined && featureVersionsOf([today], studio?.digest)[0]?.code === featureVersion.code;
       return isToday ? today : studio?.former(featureVersion);
     },
-    skips: () => studio?.skips?.().filter(({ log }) => log === plan.number),
+    skips: () =>
+      (studio?.live?.skips ?? studio?.skips?.())?.filter(
+        ({ log, family }) => log === plan.number || family === familyOf(plan),
+      ),
     allBy: (code) => studio?.featuresOf?.(code),
     allKept: () => studio?.allKept?.() ?? [],
     ...listener,

@@ -32,6 +32,8 @@ export interface Hang extends RuleRun {
 export interface Skip extends RuleRun {
   /** The rule also fails in all later runs, until the world gets other code. */
   readonly isOff: boolean;
+  /** Rows move between the logs of one family, so the skip holds in all of them. See `familyOf`. */
+  readonly family: number;
 }
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
@@ -39,4 +41,4 @@ const entry = { log: count, index: count, term: count, timeMs: count, sender: co
 const run = { ...entry, rule: text(1, 512), player: count, event: count, code: text(0, 64) };
 
 export const hangSchema: Schema<Hang> = object({ ...run, isRecurring: boolean(), forMs: count, hasEnded: boolean() });
-export const skipSchema: Schema<Skip> = object({ ...run, isOff: boolean() });
+export const skipSchema: Schema<Skip> = object({ ...run, isOff: boolean(), family: count });

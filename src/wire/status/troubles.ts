@@ -24,7 +24,7 @@ const NO_PRIMARY = 'A region has no primary';
 /** By what a node reports a trouble about; the first that fits counts. */
 const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   // A studio may name its feature as it likes: `stores.buy in economy`.
-  [/ in /, 'A feature has an error'],
+  [/ in |^events$/, 'A feature has an error'],
   [/^(link |sanctions of |site$)/, 'A machine is cut off'],
   [/^((rules|sessions) of |upgrade$)/, "An upgrade or a publish isn't finished"],
   [/^audit log$/, 'A disk is filling up'],

@@ -8,6 +8,7 @@ import { NodeSkips } from '../../../src/host/hangs/node-skips.ts';
 import { type HangingWorld, skipOf, skipRule } from '../../../src/host/hangs/skipping.ts';
 import { COPIES_FOLDER } from '../../../src/runtime/copy-journal.ts';
 import { writeRestored } from '../../../src/runtime/copy-restore.ts';
+import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
 import type { Hang } from '../../../src/wire/status/hangs.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -45,7 +46,7 @@ test('an entry that hangs on several copies gets one skip, after all copies have
 });
 
 test("a skip names the code of the entry's log, although the world already wants other code", () => {
-  const codes = [HANG, { ...HANG, index: 0 }].map((hang) => skipOf(hang, true, 'corrected').code);
+  const codes = [HANG, { ...HANG, index: 0 }].map((hang) => skipOf(hang, true, { topology, code: 'corrected' }).code);
   assert.deepEqual(codes, ['faulty', 'corrected']);
 });
 
@@ -65,7 +66,7 @@ test('a repeated command starts the nodes that an interrupted one stopped, even 
   const hangs = { facts: [{ name: 'global-2' }], forget() {} };
   const nodeControl = (name: string): never => ({ facts: {}, stop() {}, start: () => started.push(name) }) as never;
   const here = new MachineSkips({ folder: studioFolder(t), topology: () => topology, hangs, nodeControl });
-  await here.perform({ kind: 'skip-step', step: 'stop', skips: [{ ...RUN, isOff: false, code: '' }] });
+  await here.perform({ kind: 'skip-step', step: 'stop', skips: [{ ...RUN, isOff: false, family: 0 }] });
   assert.deepEqual(here.withUnfinished(hangs.facts), [{ name: 'global-2', unfinishedSkip: RUN.rule }]);
   const question = { kind: 'skip', rule: RUN.rule, untilPublish: false, acceptLoss: false } as const;
   await skipRule({ topology, code: 'abc', hangs: [], here }, question);
@@ -75,7 +76,7 @@ test('a repeated command starts the nodes that an interrupted one stopped, even 
 
 test('a region that is restored between a skip and the next start keeps its restored copy', async (t) => {
   const [folder, region = assert.fail()] = [studioFolder(t), topology.regions[0]];
-  const skip = { ...RUN, log: region.number, isOff: false, code: '' };
+  const skip = { ...RUN, log: region.number, isOff: false, family: 0 };
   const [name = ''] = holderNames(topology, skip);
   const copy = `${folder}/${name}/${COPIES_FOLDER}/${region.name}`;
   mkdirSync(copy, { recursive: true });
@@ -85,7 +86,7 @@ test('a region that is restored between a skip and the next start keeps its rest
   const mark = { epoch: 1, sequence: 10, timeMs: 6, digest: 0, runs: [{ epoch: 1, first: 10 }] };
   const found = { sequence: 4, timeMs: 2, state: new Uint8Array(1), replies: [], mark, newestEpoch: 1 };
   writeRestored(openFolder(copy), { ...region, world: topology.world }, { kind: 'found', ...found });
-  const [live, logger] = [{ digest: '', watch() {} }, { log() {} }];
+  const [live, logger] = [new LiveFeatures([], ''), { log() {} }];
   const node = new NodeSkips({ name, worldFolder: folder, data: `${folder}/${name}`, live, logger }, topology);
   assert.notEqual(node.mark, '');
   assert.ok(existsSync(copy));
@@ -100,7 +101,7 @@ test('a skip in a log in etcd needs every copy, even with consent', async () => 
 });
 
 test('a skip that one machine alone has stored spreads only after a new check of the copies', async () => {
-  const skips = [{ ...RUN, isOff: false, code: '' }];
+  const skips = [{ ...RUN, isOff: false, family: 0 }];
   const storedBy = (count: number): unknown =>
     storedSkips(
       topology,
