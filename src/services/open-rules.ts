@@ -68,6 +68,7 @@ export function openRules(
     ...engineGoals(setting, plan.number),
     revised: () => releases?.upgrade.finish(),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
+    watchSkips: (skipped) => setting.studio?.live?.watchSkips(opening.whileOpen(skipped)),
     entropy: (count) => ports.entropy.bytes(count),
     settled(isSettled) {
       preparation?.settled(isSettled);

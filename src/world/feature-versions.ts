@@ -135,6 +135,8 @@ export interface FeatureRegistry {
   loses?(lost: readonly LostValues[]): void;
   /** Returns what operators have skipped in this log's family. A skip of its own entry comes only with a restart. */
   skips?(): readonly Skip[] | undefined;
+  /** `skipped` is called whenever `skips` may have more. */
+  watchSkips?(skipped: () => void): void;
   find(featureVersion: FeatureVersion): Feature | undefined;
   /** All features of a studio's by this code of it, those of other logs, too; absent where the code never changes. */
   allBy?(code: string): readonly Feature[] | undefined;

@@ -288,8 +288,8 @@ class FeatureMachine implements StateMachine {
     this.#scopes = LogScopes.founded(this.#parts.all);
     this.#settle();
     let { wanted } = rules;
+    rules.watchSkips?.(() => this.#skipped.learn(rules.skips?.() ?? []));
     rules.watch?.(() => {
-      if (this.#skipped.learn(rules.skips?.() ?? []) && rules.wanted === wanted) return;
       if (this.#isRefused && rules.wanted !== wanted) this.#offers += 1;
       ({ wanted } = rules);
       this.#settle();

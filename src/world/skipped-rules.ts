@@ -37,7 +37,6 @@ export class SkippedRules {
   /** Only leaders act on this, so copies may differ in it. */
   readonly #sent = new Set<string>();
   #lasting: readonly Skip[] = [];
-  #known = 0;
   #log: LogCode = { code: '', since: 0, wanted: '' };
   /** Lists the rules that are off or should be, each as it should be. It's usually empty after the corrected publish. */
   #goals: readonly Toggle[] = [];
@@ -53,13 +52,10 @@ export class SkippedRules {
     this.learn(skips);
   }
 
-  /** Takes the skips that other logs got while this one ran. Returns false if none is new. */
-  learn(skips: readonly Skip[]): boolean {
-    if (skips.length === this.#known) return false;
-    this.#known = skips.length;
+  /** Takes the skips that other logs got while this one ran. */
+  learn(skips: readonly Skip[]): void {
     this.#lasting = skips.filter((skip) => skip.index > 0 && skip.code !== '' && isLasting(skip));
     this.settle(this.#log);
-    return true;
   }
 
   /** Call this whenever the log has or wants other code. */

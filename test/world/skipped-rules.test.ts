@@ -22,6 +22,7 @@ import { decodeCommand, decodeReply, serviceCommand } from '../../src/wire/calls
 import { deliverEvents, encodeEvent } from '../../src/wire/events/events.ts';
 import { LiveFeatures } from '../../src/services/topology/live-features.ts';
 import { logRules } from '../../src/services/topology/log-rules.ts';
+import type { Feature } from '../../src/world/feature.ts';
 import { countStep, REDUCED_STEPS_MAX } from '../../src/base/step-budget.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
@@ -221,6 +222,27 @@ test('a running zone turns a rule off that hung in another zone of its region, b
     return valueIn(log.query(7, 'clock.rung'));
   };
   assert.deepEqual([rungAfter({ ...LOST, log: 7, family: 5 }), rungAfter({ ...LOST, log: 6, family: 6 })], [0, 1]);
+});
+
+test('a log that has refused a publish still serves after a skip in another log', () => {
+  const flags = feature('linearizable', { bars: table({ player: t.player.key, count: t.flag }) }).commands({
+    melt: () => null,
+  });
+  const [former, unfit] = [world({ smith }), world({ smith: flags })].map((all) =>
+    all.filter(({ name }) => name === 'smith'),
+  ) as [Feature[], Feature[]];
+  const live = new LiveFeatures(former, 'former');
+  const studio = { digest: 'former', live, former: () => unfit[0] };
+  const rules = logRules({ number: HERE.number, features: ['smith'] }, { features: former, studio } as never);
+  const log = new AskedGroup(former, HERE, () => createVersionedMachine(rules, HERE).machine);
+  ask(log, 'melt', 'melt');
+  live.want({ features: unfit, digest: 'unfit', logs: new Map() });
+  const reply = decodeReply(log.apply(log.machine.opening?.() ?? assert.fail()));
+  assert.equal(reply.kind === 'rejected' && reply.reason, 'rules-refused');
+  const isHeld = (): unknown => log.machine.isForeign?.(log.command(7, 'smith.melt', null), 'command');
+  const before = isHeld();
+  live.skip([{ ...LOST, log: 6, family: 6 }]);
+  assert.deepEqual([before, isHeld()], [false, false]);
 });
 
 test('a player turns no rule off', () => {

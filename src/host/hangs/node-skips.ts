@@ -26,7 +26,7 @@ export interface NodeSkipsOptions {
   readonly worldFolder: string;
   /** The node's own folder. */
   readonly data: string;
-  readonly live: Pick<LiveFeatures, 'digest' | 'watch' | 'skip' | 'skips'>;
+  readonly live: Pick<LiveFeatures, 'digest' | 'watch' | 'skip'>;
   readonly logger: Logger;
 }
 
@@ -83,9 +83,8 @@ export class NodeSkips {
       if (holderNames(topology, skip).includes(name) && hasFinished(data, topology, skip)) this.#giveUp(skip, topology);
     if (added.length > 0) publishJson(data, ACCEPTED, ids);
     this.#skips = skips;
-    const isNews = ids.join() !== this.mark || live.skips === undefined;
     this.mark = ids.join();
-    if (isNews) live.skip(ofEntries);
+    live.skip(ofEntries);
     this.#followCode();
   }
 

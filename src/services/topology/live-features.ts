@@ -23,6 +23,7 @@ export class LiveFeatures implements LiveCode {
   /** By the number of the log. */
   readonly #versionsByLog = new Map<number, FeatureVersions>();
   readonly #changed: (() => void)[] = [];
+  readonly #skipped: (() => void)[] = [];
   #refusal: string | undefined;
   #taken: string;
   #skips: readonly Skip[] | undefined;
@@ -63,7 +64,11 @@ export class LiveFeatures implements LiveCode {
   /** The node has accepted these skips of entries. */
   skip(skips: readonly Skip[]): void {
     this.#skips = skips;
-    for (const changed of this.#changed) changed();
+    for (const skipped of this.#skipped) skipped();
+  }
+
+  watchSkips(skipped: () => void): void {
+    this.#skipped.push(skipped);
   }
 
   get skips(): readonly Skip[] | undefined {

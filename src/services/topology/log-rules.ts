@@ -65,7 +65,8 @@ export interface LiveCode {
   coming(log: PlannedLog): FeatureVersions | undefined;
   /** The skips that this node has accepted. It's `undefined` in a process that is no node. */
   readonly skips: readonly Skip[] | undefined;
-  /** `changed` is called whenever `wanted` says something else, or an entry is skipped. */
+  watchSkips(skipped: () => void): void;
+  /** `changed` is called whenever `wanted` says something else. */
   watch(changed: () => void): void;
   /** Hears of each change that a log refuses, as `Rulebook.refused` does. */
   refused(sentence: string, rules?: FeatureVersions): void;
@@ -125,6 +126,7 @@ export type RulesListener = Pick<
   | 'crowded'
   | 'changed'
   | 'watch'
+  | 'watchSkips'
 >;
 
 /** Returns the rules of a group or region. Without `topology`, a home replays its entries but wants no change. */
@@ -149,6 +151,7 @@ export function logRules(
       return hub === undefined ? {} : homeRulesOf(logRules(hub, { features, studio }));
     },
     watch: (changed) => studio?.live?.watch(changed),
+    watchSkips: (skipped) => studio?.live?.watchSkips(skipped),
     find: (featureVersion) => {
       const stock = featureVersion.code === '' ? findStock(featureVersion, { features, studio }) : undefined;
       if (stock !== undefined) return stock;
