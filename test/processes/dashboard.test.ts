@@ -74,7 +74,7 @@ test(
     await ada.page.getByRole('button', { name: 'Cut off east' }).click();
     await ada.page.getByText(/east: players walk and make friends on\. To trade, talk and craft they wait/).waitFor();
     await ada.page.getByRole('button', { name: 'Heal' }).click();
-    await ada.page.locator('.meanwhile').waitFor({ state: 'detached' });
+    await ada.page.locator('.meanwhile').first().waitFor({ state: 'detached' });
 
     // What happened is seen again on the same globe, and then the world as it is.
     const time = ada.page.getByLabel('Go through time');
