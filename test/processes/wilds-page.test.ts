@@ -106,8 +106,24 @@ async function opened(t: TestContext, seed: SeedWorld, eyes: Eyes): Promise<stri
   return `ws://127.0.0.1:${(gateway.address() as AddressInfo).port}`;
 }
 
+interface Seat {
+  readonly page: Page;
+  readonly eyes: Eyes;
+  readonly news: readonly string[];
+}
+
+/** Returns a list that gets each text of the news. A press that comes too late replaces the text of the one before. */
+async function newsOf(page: Page): Promise<readonly string[]> {
+  const news: string[] = [];
+  await page.exposeFunction('noteNews', (text: string) => void news.push(text));
+  await page.evaluate(`new MutationObserver((changes) => {
+    for (const { addedNodes } of changes) for (const { textContent } of addedNodes) noteNews(textContent);
+  }).observe(document.querySelector('#news'), { childList: true })`);
+  return news;
+}
+
 /** Presses the nearest thing of these kinds again and again, as an eager player does, until the page says so. */
-async function press(page: Page, eyes: Eyes, kinds: readonly string[], says: RegExp): Promise<void> {
+async function press({ page, eyes, news }: Seat, kinds: readonly string[], says: RegExp): Promise<void> {
   const { width, height } = page.viewportSize() ?? assert.fail();
   await waitUntil(`the page says ${says}`, async () => {
     const { east, south } = eyes.find(...kinds) ?? { east: 0, south: 0 };
@@ -117,7 +133,7 @@ async function press(page: Page, eyes: Eyes, kinds: readonly string[], says: Reg
       (Math.abs(south) * SCALE) / (height / 2 - 60),
     );
     await page.mouse.click(width / 2 + (east * SCALE) / over, height / 2 + ((south - 1) * SCALE) / over);
-    return says.test(await page.locator('#news').innerText());
+    return news.some((text) => says.test(text));
   });
 }
 
@@ -131,9 +147,11 @@ test('a player of the example game walks, gathers, fights and loots', { skip: wi
   await page.getByText('Press where to go').waitFor();
   eyes.hurriesUntilMs = seed.clock.monotonicMs() + UNSEEN_MS;
   await waitUntil('rules see the player', () => seed.clock.monotonicMs() >= eyes.hurriesUntilMs);
-  await press(page, eyes, ['wolf'], /^You felled the wolf/);
-  await press(page, eyes, ['fang'], /^You take the fang\.$/);
-  await press(page, eyes, ['herb'], /^You take the herb\.$/);
+  const seat = { page, eyes, news: await newsOf(page) };
+  t.after(() => t.diagnostic([...new Set(seat.news)].join(' ')));
+  await press(seat, ['wolf'], /^You felled the wolf/);
+  await press(seat, ['fang'], /^You take the fang\.$/);
+  await press(seat, ['herb'], /^You take the herb\.$/);
   await page
     .locator('#bag')
     .getByText(/fang.*herb/)
