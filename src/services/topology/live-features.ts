@@ -23,7 +23,7 @@ export class LiveFeatures implements LiveCode {
   /** By the number of the log. */
   readonly #versionsByLog = new Map<number, FeatureVersions>();
   readonly #changed: (() => void)[] = [];
-  readonly #skipped: (() => void)[] = [];
+  readonly #skipWatchers: (() => void)[] = [];
   #refusal: string | undefined;
   #taken: string;
   #skips: readonly Skip[] | undefined;
@@ -64,11 +64,11 @@ export class LiveFeatures implements LiveCode {
   /** The node has accepted these skips of entries. */
   skip(skips: readonly Skip[]): void {
     this.#skips = skips;
-    for (const skipped of this.#skipped) skipped();
+    for (const skipped of this.#skipWatchers) skipped();
   }
 
   watchSkips(skipped: () => void): void {
-    this.#skipped.push(skipped);
+    this.#skipWatchers.push(skipped);
   }
 
   get skips(): readonly Skip[] | undefined {
