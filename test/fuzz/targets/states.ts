@@ -58,8 +58,8 @@ function logsOf({ cluster }: PlayedGame): readonly Input[] {
   const { world, globals, regions } = cluster;
   const machines = new Map([...globals.values(), ...regions.values()].flatMap((host) => [...host.machines]));
   return [...world.topology.groups, ...world.topology.regions].map((plan) => {
-    // The world would keep each machine that watches its code.
-    const rules = logRules(plan, world, { watch() {} });
+    // The world would keep each machine that watches its code or its skips.
+    const rules = logRules(plan, world, { watch() {}, watchSkips() {} });
     const here = surroundingsOf(world.topology, plan.number);
     const state = machines.get(plan.number)?.snapshot() ?? assert.fail(`no node has ${plan.name}`);
     return inputOf(state, () => createVersionedMachine(rules, here).machine);
