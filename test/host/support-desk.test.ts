@@ -35,11 +35,9 @@ test("support sees a player's rank in each season, and their history with the ne
   ] as const)
     await who.play('ladder.score', { season, points });
   await staffed.valueOf('holdings.give', { player: ann.player, stacks: [{ kind: 'gems', count: 5 }] });
-  // The node that writes the audit log applies the entry a moment later.
-  staffed.moment();
   const world = findWorld(staffed.folder) ?? assert.fail('the folder has a world');
   const ask = (question: SupportQuestion) =>
-    answerSupport(question, { world: () => world, own: () => own, clock: staffed.seed.clock });
+    answerSupport(question, { world: () => world, own: () => own, clock: staffed.waitingClock });
 
   const story = await ask({ kind: 'history', of: 'player', id: ann.player });
   assert.ok(story?.kind === 'history');
@@ -79,7 +77,7 @@ test('a long history leaves the process free for other work, and says where it s
   assert.deepEqual([newest.lines[0]?.order, newest.isCut], [3_001, true]);
 
   const ask = async () => {
-    const desk = { world: () => world, own: () => [], clock: staffed.seed.clock };
+    const desk = { world: () => world, own: () => [], clock: staffed.waitingClock };
     const story = await answerSupport({ kind: 'history', of: 'player', id: 77 }, desk);
     return story?.kind === 'history' ? story : assert.fail('the desk answers');
   };

@@ -139,7 +139,7 @@ export class StaffedWorld {
       print: (text) => void (said.out += text),
       note: (text) => void (said.err += text),
     };
-    const code = await command({ folder: this.folder, isJson: true }, { terminal, clock: this.#waitingClock });
+    const code = await command({ folder: this.folder, isJson: true }, { terminal, clock: this.waitingClock });
     return { code, ...said };
   }
 
@@ -171,7 +171,7 @@ export class StaffedWorld {
   }
 
   /** The world's clock. It runs on while a command waits for it. */
-  get #waitingClock(): CommandPorts['clock'] {
+  get waitingClock(): CommandPorts['clock'] {
     const { clock } = this.seed;
     return {
       monotonicMs: () => clock.monotonicMs(),

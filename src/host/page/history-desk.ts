@@ -3,8 +3,10 @@
 // `support-desk.ts` hands the question in. This process may be the supervisor, so it reads in pages, and within limits.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import type { Clock } from '../../runtime/ports.ts';
 import type { HistoryLine, SupportAnswer } from '../../wire/staff/support-questions.ts';
 import type { StoryLimit, Subject } from '../audit/audit-lines.ts';
+import { waitForRecentLines } from '../audit/recent-lines.ts';
 import { staffLine } from '../audit/staff-history.ts';
 import { openOthers } from '../machines/far-world.ts';
 import { type AuditLineWithStaff, causeOf, changesOf, storyAbout } from '../staff/audit.ts';
@@ -18,7 +20,8 @@ const READERS_MAX = 4;
 
 let readers = 0;
 
-export async function historyShown(subject: Subject, world: World): Promise<SupportAnswer> {
+export async function historyShown(subject: Subject, world: World, clock: Clock): Promise<SupportAnswer> {
+  await waitForRecentLines(clock);
   if (readers >= READERS_MAX)
     return onlyNote(`${READERS_MAX} other histories are being read. Open this one again soon.`);
   readers += 1;

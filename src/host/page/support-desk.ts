@@ -46,7 +46,11 @@ export function answerSupport(question: unknown, desk: SupportDesk): Promise<Sup
   if (asked.kind === 'staff-calls') return Promise.resolve({ kind: 'staff-calls', calls: staffCalls(desk) });
   if (asked.kind === 'rows-about') return rowsAbout(Number(asked.player), desk);
   if (asked.kind === 'history')
-    return historyShown({ kind: asked.of === 'item' ? 'item' : 'player', id: Number(asked.id) }, desk.world());
+    return historyShown(
+      { kind: asked.of === 'item' ? 'item' : 'player', id: Number(asked.id) },
+      desk.world(),
+      desk.clock,
+    );
   if (asked.kind === 'correct-row') return correctRow(asked, desk);
   return asked.kind === 'staff-call' ? makeCall(asked, desk) : undefined;
 }

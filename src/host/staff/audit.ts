@@ -33,6 +33,7 @@ import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
 import { worldGroupOf } from '../../services/topology/sites.ts';
 import { archivedSpans, type HistoryGaps, missingHistory } from '../audit/missing-history.ts';
+import { waitForRecentLines } from '../audit/recent-lines.ts';
 import { bagNumberIn } from '../../wire/economy/bags.ts';
 
 /** One entry may hold a batch of many commands. */
@@ -65,6 +66,7 @@ export async function showAudit(
   }
   const subject = await subjectOf({ kind, of }, operatedWorld(folder), ports);
   if (typeof subject === 'number') return subject;
+  await waitForRecentLines(ports.clock);
   const { told, silent, missing, expected } = await storyAbout(
     subject,
     { folder, others, topology: world?.topology ?? others?.topology },

@@ -20,6 +20,7 @@ import {
 import type { LogRows } from '../../wire/staff/row-search.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { missingHistory } from '../audit/missing-history.ts';
+import { waitForRecentLines } from '../audit/recent-lines.ts';
 import { saidBefore, saidInArchive } from '../audit/said-before.ts';
 import { type MergedStory, reportMissing, storyAbout } from './audit.ts';
 import { callAsOperator } from './calls.ts';
@@ -88,6 +89,7 @@ export async function exportPlayer(
     }
     lacks.push(lacking);
   }
+  await waitForRecentLines(clock);
   const stories = await historyOf(characters, world, terminal);
   const isOldWorld = stories.some(({ beganLate }) => beganLate);
   for (const character of characters) {

@@ -9,7 +9,7 @@ import { type AuditLine, writeLine } from '../../../wire/staff/audit-log.ts';
 
 const WRITTEN_AT_ONCE = 64 * 1024;
 /** No line waits longer for its write. */
-const WAIT_MS_MAX = 500;
+export const WAIT_MS_MAX = 500;
 
 export class AuditLogAppender {
   readonly #out: sonicBoom.SonicBoom;

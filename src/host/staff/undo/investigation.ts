@@ -14,6 +14,7 @@ import type { MachineAnswer } from '../../machines/machine-questions.ts';
 import { findWorld, type World } from '../../world-folder.ts';
 import { ArchivedLines } from '../../audit/archived-lines.ts';
 import { type LinesPage, type LinesQuestion, openAuditLogs } from '../../audit/audit-logs.ts';
+import { waitForRecentLines } from '../../audit/recent-lines.ts';
 import { type CauseOptions, causeOf, describeCause } from './cause.ts';
 import { EarlierLosses, type EarlierPlan } from './earlier-losses.ts';
 import { follow, type Followed } from './follow.ts';
@@ -42,14 +43,13 @@ export async function investigate(
   const known = await orNotDone(overlappingPlans(plans, cause));
   const approved = known instanceof NotDone ? [] : known;
   const earlier = new EarlierLosses(cause, approved);
+  await waitForRecentLines(clock);
   const { found, incomplete } = await followIn(world, cause, earlier);
   const losses = found.suspects.flatMap((suspect) => earlier.remainderOf(lossOf(suspect)) ?? []);
   const what = describeAfter(withStackNoted(cause, found), approved);
   if (losses.length === 0) {
-    const isCovered = found.suspects.length > 0;
-    terminal.note(
-      `${isCovered ? `Nothing is left to take. ${coveredBy(approved)}` : nothingBy(describeCause(cause), found)}\n`,
-    );
+    const covered = `Nothing is left to take. ${coveredBy(approved)}`;
+    terminal.note(`${found.suspects.length > 0 ? covered : nothingBy(describeCause(cause), found)}\n`);
     return EXIT_NOT_DONE;
   }
   if (incomplete.size > 0 || found.unknownGold > 0) {
