@@ -39,15 +39,18 @@ async function clickTile(page: Page, x: number, y: number): Promise<void> {
 }
 
 /** Waits until the canvas has a colour of the style sheet on a tile of the town. */
-function seeTile(page: Page, x: number, y: number, colour: string): Promise<unknown> {
-  return page.waitForFunction(`{
+async function seeTile(page: Page, x: number, y: number, colour: string): Promise<void> {
+  const hasColour = `{
     const canvas = document.querySelector('#map .ground');
     const x = canvas.width / 2 + ${(x - TOWN.width / 2) * SCALE};
     const y = canvas.height / 2 + ${(y - TOWN.height / 2) * SCALE};
     const [red, green, blue] = canvas.getContext('2d').getImageData(x, y, 1, 1).data;
     const wanted = getComputedStyle(canvas).getPropertyValue('--${colour}');
     (red << 16 | green << 8 | blue) === parseInt(wanted.trim().slice(1), 16);
-  }`);
+  }`;
+  await page.locator('#map .ground').waitFor();
+  // The page's security policy would refuse the later tries of `waitForFunction`.
+  await waitUntil(`the tile at ${x}, ${y} shows ${colour}`, () => page.evaluate<boolean>(hasColour));
 }
 
 async function picture(page: Page, name: string): Promise<void> {
