@@ -42,6 +42,7 @@ import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.
 import { useToken } from './invites/use-token.ts';
 import { keepCertificates } from './machines/own-certificates.ts';
 import { networkOf } from '../services/topology/network.ts';
+import { askPatiently } from './growth/join-patiently.ts';
 import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
 import { ALL_DRAINED } from './growth/local-world.ts';
 import { editedOffline, hereAtStart, namedHere, withKeptTopologies } from './logged-topology.ts';
@@ -102,6 +103,8 @@ async function endDrained(world: World, ports: RunPorts): Promise<number> {
 async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> {
   const { clock, entropy, terminal } = ports;
   const booting = { clock, note: terminal.note };
+  const askOnce = askOthers(options.folder, terminal.note);
+  const ask = options.joined === undefined ? askOnce : askPatiently(askOnce, options.worldFile !== undefined, ports);
   const {
     changes,
     former,
@@ -110,7 +113,7 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
     toTry,
     world: planned,
   } = await onceBooted(async () => {
-    const plan = await planUp(options, entropy, askOthers(options.folder, terminal.note));
+    const plan = await planUp(options, entropy, ask);
     const { here, topology } = plan.world;
     if (here !== undefined) await requireHosts(topology.nodes.filter(({ name }) => here.includes(name)));
     return plan;
@@ -273,8 +276,6 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   refuseHere(asking, found?.topology ?? first, options);
   const reported: KnownWorld | undefined =
     asking === undefined ? found : await askOthers({ found, given: first, here: asking });
-  if (options.joined !== undefined && reported === undefined)
-    throw new StartError('The world stopped answering while this machine joined. Start it again.', { mayPass: true });
   const here =
     asking && reported ? hereAtStart(found, asking, withFileGateways(reported, topologyFile).topology) : asking;
   const published =

@@ -188,10 +188,9 @@ export function askOthers(folder: string, note?: (line: string) => void): AskOth
       const digest = known?.published?.own.digest;
       if (digest === undefined || isCodeKept(folder, digest))
         return known && { ...known, outOfReach: machines.outOfReach };
-      throw new StartError(
-        'No other machine sends the features that were published in this world: start again in a moment.',
-        { mayPass: true },
-      );
+      throw new StartError('No other machine has sent the published features yet. A later attempt may work.', {
+        mayPass: true,
+      });
     } finally {
       await apart.close();
     }

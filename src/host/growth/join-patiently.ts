@@ -1,0 +1,33 @@
+// Lets a joining machine outlast a cut between the world's first answer and the start of its nodes.
+//
+// `up.ts` uses it after `join-world.ts`. Other machines can start from their own data, but this one has none yet.
+import { loadWorldKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { CommandPorts } from '../ask.ts';
+import { isCodeKept } from '../code/kept-code.ts';
+import type { AskOthers, KnownWorld } from '../joining/joining.ts';
+import { KEY_FILE } from '../world-folder.ts';
+import { keepAsking } from './join-world.ts';
+
+/** Repeats `ask` until the machine has all that its nodes need. With `hasWorldFile`, it has the code already. */
+export function askPatiently(ask: AskOthers, hasWorldFile: boolean, ports: CommandPorts): AskOthers {
+  return (known) =>
+    keepAsking(async () => {
+      try {
+        const world = await ask(known);
+        if (world === undefined) return 'The world stopped answering while this machine joined.';
+        return lackOf(world, known.here, hasWorldFile) ?? world;
+      } catch (cause) {
+        if (cause instanceof StartError && cause.mayPass) return cause.message;
+        throw cause;
+      }
+    }, ports);
+}
+
+function lackOf({ folder, topology, own }: KnownWorld, here: readonly string[], hasFile: boolean): string | undefined {
+  if (!hasFile && own !== undefined && !isCodeKept(folder, own.digest))
+    return "No machine has sent the world's features yet.";
+  const storesData = topology.nodes.some(({ name, isGateway }) => here.includes(name) && isGateway !== true);
+  if (!storesData || staffHalfOf(loadWorldKey(`${folder}/${KEY_FILE}`)) !== null) return undefined;
+  return `No machine has sent the whole ${KEY_FILE} yet. If that lasts, run \`bluemarble certs\` again, and copy this machine's folder here.`;
+}

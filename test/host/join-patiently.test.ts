@@ -1,0 +1,71 @@
+// A cut in the middle of `up --join` only delays the machine.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { gatewayKeyOf, loadOrCreateWorldKey, writeWorldKey } from '../../src/adapters/node/keys/world-key.ts';
+import { StartError } from '../../src/adapters/node/start-error.ts';
+import type { Terminal } from '../../src/adapters/node/terminal.ts';
+import { keepCode, remembered } from '../../src/host/code/kept-code.ts';
+import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { askPatiently } from '../../src/host/growth/join-patiently.ts';
+import type { KnownWorld } from '../../src/host/joining/joining.ts';
+import { smallTopology } from '../support/small-topology.ts';
+import { studioFolder } from '../support/studio-folder.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
+
+type Attempt = () => KnownWorld | undefined;
+
+/** The machine has a gateway's key and no code, as after `certs --add`. */
+async function newMachine(t: TestContext) {
+  const folder = studioFolder(t);
+  const [keyFile, worldFile] = [join(folder, 'world.key'), join(folder, 'world.ts')];
+  const key = loadOrCreateWorldKey(keyFile);
+  writeWorldKey(keyFile, gatewayKeyOf(key));
+  writeFileSync(worldFile, readFileSync(new URL('../support/harvest-world.ts', import.meta.url)));
+  const file = await readWorldFile(worldFile);
+  const small = smallTopology({ basePort: 7_400, gateways: 0 });
+  const nodes = small.nodes.map((node) => (node.name === 'spare' ? { ...node, isGateway: true as const } : node));
+  const topology = { ...small, nodes };
+  const world = { folder, basePort: 7_400, topology, own: remembered(file) } as KnownWorld;
+  const notes: string[] = [];
+  const terminal = { note: (line: string) => void notes.push(line) } as Terminal;
+  const clock = new VirtualClock();
+  const joinWith = async (node: string, attempts: Attempt[], hasFile = false) => {
+    const ask = async () => (attempts.shift() ?? assert.fail('the machine asks too often'))();
+    const asking = askPatiently(ask, hasFile, { clock, terminal });
+    const [known] = await Promise.all([asking({ found: undefined, given: topology, here: [node] }), clock.live(9_000)]);
+    assert.deepEqual([known, attempts.length], [world, 0]);
+  };
+  const after = (change: () => void) => () => {
+    change();
+    return world;
+  };
+  const [withCode, withKey] = [after(() => keepCode(folder, file)), after(() => writeWorldKey(keyFile, key))];
+  return { world, notes, joinWith, withCode, withKey };
+}
+
+function failing(cause: Error): Attempt {
+  return () => {
+    throw cause;
+  };
+}
+
+test('a joining machine asks until it has an answer, the code and the whole key', async (t) => {
+  const { world, notes, joinWith, withCode, withKey } = await newMachine(t);
+  const unsent = failing(new StartError('It was not sent.', { mayPass: true }));
+  await joinWith('global-1', [() => undefined, unsent, () => world, withCode, withKey]);
+  assert.equal(notes.length, 4);
+  assert.match(notes.join(''), /stopped answering.*\n.*not sent.*\n.*features yet.*\n.*world\.key yet.*keeps asking/);
+});
+
+test('a gateway with its own world file waits for neither code nor key', async (t) => {
+  const { world, notes, joinWith } = await newMachine(t);
+  await joinWith('spare', [() => world], true);
+  assert.deepEqual(notes, []);
+});
+
+test('a fault that only an operator can fix ends the join', async (t) => {
+  const { joinWith } = await newMachine(t);
+  await assert.rejects(joinWith('global-1', [failing(new StartError('The key is wrong.'))]), /key is wrong/);
+});
