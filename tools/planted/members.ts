@@ -178,6 +178,17 @@ export const inMemberships: readonly PlantedFault[] = [
     ],
   },
   {
+    name: 'transfer-never-told',
+    what: 'a leader never tells its successor to campaign',
+    changes: [
+      {
+        file: 'protocols/raft/transfer.ts',
+        from: `  s.sendNow(transfer.target, { kind: 'timeout-now', term: s.term });\n`,
+        to: ``,
+      },
+    ],
+  },
+  {
     name: 'transfer-flag-outlives-term',
     what: 'a leader that handed over takes no commands when it leads again',
     changes: [

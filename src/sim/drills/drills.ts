@@ -106,42 +106,59 @@ export async function transfer(progress: RunProgress, { group, to }: TransferDri
   if (to === 'voter') await awaitSnapshot(progress, { group, leader, target });
   mark(`group ${group}: leadership is to go from ${leader} to ${target}, a ${to}`);
   if (to === 'dead') cluster.kill(target, false);
-  operator.transfer(group, target);
   const limitMs = TRANSFER_ELECTIONS_MAX * electionMs;
   if (to !== 'voter') {
+    operator.transfer(group, target);
     await progress.serve(limitMs, `after a transfer to a ${to}`, to === 'dead' ? target : undefined);
     if (cluster.leaderOf(group) !== leader && !progress.isOver) {
       progress.broken('CALM', `a transfer to a ${to} has cost node ${leader} its place`);
     }
   } else {
-    await goesTo(progress, { group, target, limitMs });
+    await handOver(progress, { group, leader, target });
     await progress.for(CALM_MS);
-    operator.transfer(group, leader);
-    await goesTo(progress, { group, target: leader, limitMs });
+    await handOver(progress, { group, leader: target, target: leader });
     await progress.serve(limitMs, 'after leadership went there and back');
   }
   cluster.start(target);
   await progress.for(CALM_MS);
 }
 
-/** A member that was just cut off may wait for a snapshot. It can't take over until it has one. */
-async function awaitSnapshot(
-  progress: RunProgress,
-  { group, leader, target }: { readonly group: number; readonly leader: number; readonly target: number },
-): Promise<void> {
-  const { cluster, electionMs } = progress.parts;
-  const raftOf = (node: number): RaftNode | undefined => cluster.globals.get(node)?.groups.get(group)?.node;
-  const needsNone = (): boolean => (raftOf(target)?.last ?? 0) >= (raftOf(leader)?.base ?? 0);
-  await progress.until(needsNone, CHANGE_ELECTIONS_MAX * electionMs);
+interface Handover {
+  readonly group: number;
+  readonly leader: number;
+  readonly target: number;
 }
 
-async function goesTo(
-  progress: RunProgress,
-  o: { readonly group: number; readonly target: number; readonly limitMs: number },
-): Promise<void> {
-  const { cluster } = progress.parts;
-  if (await progress.until(() => cluster.leaderOf(o.group) === o.target, o.limitMs)) return;
-  progress.broken('CHANGE', `leadership did not go to ${o.target}: ${progress.picture()}`);
+function raftOf({ parts }: RunProgress, group: number, node: number): RaftNode | undefined {
+  return parts.cluster.globals.get(node)?.groups.get(group)?.node;
+}
+
+/** A member that was just cut off may wait for a snapshot. It can't take over until it has one. */
+async function awaitSnapshot(progress: RunProgress, { group, leader, target }: Handover): Promise<void> {
+  const needsNone = (): boolean =>
+    (raftOf(progress, group, target)?.last ?? 0) >= (raftOf(progress, group, leader)?.base ?? 0);
+  await progress.until(needsNone, CHANGE_ELECTIONS_MAX * progress.parts.electionMs);
+}
+
+/** A leader abandons a transfer after one election timeout. So a target that still catches up then gets a second order. */
+async function handOver(progress: RunProgress, { group, leader, target }: Handover): Promise<void> {
+  const { cluster, electionMs, operator } = progress.parts;
+  const leads = (): boolean => cluster.leaderOf(group) === target;
+  const lastOf = (node: number): number => raftOf(progress, group, node)?.last ?? 0;
+  const limitMs = TRANSFER_ELECTIONS_MAX * electionMs;
+  const lastAtOrder = lastOf(leader);
+  operator.transfer(group, target);
+  // The target's last acknowledgement needs time too.
+  const catchUpMs = Math.floor(electionMs / 2);
+  if (await progress.until(leads, catchUpMs)) return;
+  const isBehind = lastOf(target) < lastAtOrder;
+  if (await progress.until(leads, limitMs - catchUpMs)) return;
+  if (isBehind) {
+    await progress.until(() => lastOf(target) >= lastOf(leader), CHANGE_ELECTIONS_MAX * electionMs);
+    operator.transfer(group, target);
+    if (await progress.until(leads, limitMs)) return;
+  }
+  progress.broken('CHANGE', `leadership did not go to ${target}: ${progress.picture()}`);
 }
 
 /** A change of members ends although the leader dies at one moment of it. */
