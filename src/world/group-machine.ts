@@ -426,6 +426,7 @@ class FeatureMachine implements StateMachine {
     if (deliversEarly(asked, both, this.#rules)) return true;
     const isLong = this.#rules.mayChange?.() === false || (this.#isRefused && this.#isOfTables(asked.call));
     if (isLong) return !isAskedAlike(asked.call, both, this.#rules);
+    if (kind === 'command' && this.#skipped.awaitsCode) return true;
     // A home can't tell whether the hub's features change too.
     if (kind === 'command' && !this.#isRefused && this.#homes.relayFor(asked.player) !== undefined) return true;
     const [feature = ''] = asked.call.split('.');
@@ -671,6 +672,7 @@ class FeatureMachine implements StateMachine {
     } catch (cause) {
       if (!(cause instanceof RulesRefused)) throw cause;
       this.#isRefused = true;
+      this.#settleSkips();
       this.#rules.refused?.(cause.message, to);
       return valueReply(changeRules.value, rejected('rules-refused', cause.message), order);
     }
@@ -736,9 +738,15 @@ class FeatureMachine implements StateMachine {
     this.#own = this.#code === '' ? undefined : this.#rules.allBy?.(this.#code);
     for (const { state } of this.#parts.all) if (state instanceof SagaStates) state.knows(this.#rules);
     this.#wanted = this.#unlessInForce(this.#goal.wanted);
-    const since = this.#parts.all.find(({ featureVersion }) => isStudiosCode(featureVersion))?.since ?? 0;
-    this.#skipped.settle({ code: this.#code, since, wanted: studioCodeOf(this.#wanted ?? this.featureVersions) });
+    this.#settleSkips();
     this.#rules.settled?.(this.#wanted === undefined);
+  }
+
+  /** A log that has refused the wanted rules keeps its code, maybe for long. */
+  #settleSkips(): void {
+    const since = this.#parts.all.find(({ featureVersion }) => isStudiosCode(featureVersion))?.since ?? 0;
+    const next = this.#isRefused ? undefined : this.#wanted;
+    this.#skipped.settle({ code: this.#code, since, wanted: studioCodeOf(next ?? this.featureVersions) });
   }
 
   /** What becomes of this log in a world that wants these rules; `undefined` where that is how it is. */

@@ -43,6 +43,9 @@ export class SkippedRules {
   /** A leader that still replays its log may not have reached the code that hung. It sends each of these once. */
   #ahead: readonly Toggle[] = [];
 
+  /** A rule is off only until the wanted code comes. It may be sound, so no call or event must meet it until then. */
+  awaitsCode = false;
+
   /** `skips` are those of the log with this number, and of the logs that can send it rows. */
   constructor(number: number, skips: readonly Skip[], faults: () => Faults) {
     this.#number = number;
@@ -69,6 +72,8 @@ export class SkippedRules {
     this.#goals = [...Map.groupBy(lasting, keyOf)]
       .map(([key, skips]) => ({ key, code, isOff: skips.some(mayHang) }))
       .filter(({ key, isOff }) => isOff || this.#faults().isOff(key));
+    const hung = new Set(lasting.filter((skip) => skip.code === code).map(keyOf));
+    this.awaitsCode = this.#goals.some(({ key, isOff }) => isOff && !hung.has(key));
     this.#ahead = lasting
       .filter((skip) => skip.code !== code && isLater(skip))
       .map((skip) => ({ key: keyOf(skip), code: skip.code, isOff: true }))

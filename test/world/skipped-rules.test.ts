@@ -129,6 +129,31 @@ test('such a rule runs again after a publish, although a slow leader turns it of
   assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
 });
 
+test('corrected code that a restore has put before the hang fails no call, although the next publish is refused', () => {
+  const flags = feature('linearizable', { bars: table({ player: t.player.key, count: t.flag }) }).commands({
+    melt: () => null,
+  });
+  const [corrected, unfit] = [world({ smith }), world({ smith: flags })].map((all) =>
+    all.filter(({ name }) => name === 'smith'),
+  ) as [Feature[], Feature[]];
+  const live = new LiveFeatures(corrected, 'corrected');
+  const studio = { digest: 'corrected', live, former: () => unfit[0] };
+  const rules = logRules({ number: HERE.number, features: ['smith'] }, { features: corrected, studio } as never);
+  const log = new AskedGroup(corrected, HERE, () => createVersionedMachine(rules, HERE).machine);
+  ask(log, 'melt', 'melt');
+  live.skip([{ ...SKIP, index: 99, isOff: true, code: 'faulty' }]);
+  live.want({ features: unfit, digest: 'unfit', logs: new Map() });
+  const delivery = serviceCommand({ name: 'events.deliver', shape: deliverEvents }, { origin: 3, events: [] });
+  const held = [];
+  // These entries turn the rule off, ask for the change, and turn the rule on.
+  for (let entry = 0; entry < 3; entry++) {
+    held.push(log.machine.isForeign?.(delivery, 'command'));
+    log.apply(log.machine.opening?.() ?? assert.fail('the log wants no entry'));
+  }
+  assert.deepEqual([...held, log.machine.isForeign?.(delivery, 'command')], [true, true, true, false]);
+  assert.deepEqual(ask(log, 'melt'), [3]);
+});
+
 test('such a rule goes off again if a later publish brings its code back, by an entry with other bytes', () => {
   const { log, want, open, rungLater } = afterLostEntry();
   const first = log.machine.opening?.();
