@@ -313,8 +313,9 @@ function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask,
   } catch (cause) {
     if (guard?.wasAbsent() === true) return waitForRows();
     takeBack();
-    within.failed(rule.options.at, cause);
-    work.postpone(due, cause instanceof StepLimitError && cause.isReduced ? againMs + APART_MS : againMs);
+    const atMs = cause instanceof StepLimitError && cause.isReduced ? againMs + APART_MS : againMs;
+    within.failed(rule.options.at, cause, atMs);
+    work.postpone(due, atMs);
   }
   return true;
 }

@@ -16,6 +16,10 @@ interface OpenTrouble {
   publicText: string;
   times: number;
   readonly sinceMs: number;
+  /** What stays wrong for a while after the cause is gone. */
+  aftermath?: { readonly text: string; readonly untilMs: number };
+  /** Only the aftermath is left. */
+  isOver?: boolean;
 }
 
 export class Troubles {
@@ -34,6 +38,7 @@ export class Troubles {
       known.text = text;
       known.publicText = publicText;
       known.times += 1;
+      known.isOver = false;
     } else if (this.#standing.size < TROUBLES_MAX || about === MORE) {
       this.#standing.set(about, { text, publicText, times: 1, sinceMs: this.#clock.monotonicMs() });
     } else {
@@ -44,8 +49,21 @@ export class Troubles {
     }
   }
 
+  /** If this trouble ends within `forMs`, it stays for the rest of that time with this text. */
+  leaves(about: string, text: string, forMs: number): void {
+    const known = this.#standing.get(about);
+    if (known === undefined) return;
+    known.aftermath = { text, untilMs: Math.max(known.aftermath?.untilMs ?? 0, this.#clock.monotonicMs() + forMs) };
+  }
+
   /** It is over, if it was there. */
   end(about: string): void {
+    const known = this.#standing.get(about);
+    if (known?.aftermath !== undefined && this.#clock.monotonicMs() < known.aftermath.untilMs) {
+      known.text = known.publicText = known.aftermath.text;
+      known.isOver = true;
+      return;
+    }
     this.#standing.delete(about);
     if (this.#standing.size < TROUBLES_MAX) this.#standing.delete(MORE);
   }
@@ -57,6 +75,7 @@ export class Troubles {
 
   /** `hidesMessages` adds the texts for callers without a key, where they differ. */
   list(hidesMessages: boolean = false): readonly TroubleStatus[] {
+    for (const [about, { isOver }] of this.#standing) if (isOver === true) this.end(about);
     const nowMs = this.#clock.monotonicMs();
     return [...this.#standing].map(([about, { text, publicText, times, sinceMs }]) => {
       return {

@@ -15,6 +15,8 @@ import type { Fault } from '../world/entry-work.ts';
 import type { NodeSetting } from './node-role.ts';
 
 const LOG_EVERY_MS = 10_000;
+/** No log waits longer before it repeats failed work. The limit matters only if this node's clock is behind. */
+const OVERDUE_MS_MAX = 75_000;
 const OF_STUDIO = 'your feature code failed in';
 
 export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault: Fault) => void {
@@ -39,6 +41,8 @@ export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault:
       isStock === true ? stockTrouble(at, shown) : studioTrouble(fault, shown);
     const texts = [troubleOf(report), troubleOf({ ...report, error: HIDDEN_MESSAGE })] as const;
     troubles.report(about, ...texts);
+    if (given.againMs !== undefined)
+      troubles.leaves(about, overdueText(at), Math.min(given.againMs - clock.wallMs(), OVERDUE_MS_MAX));
     if (isSilent) return;
     logged.set(about, { silentUntilMs: nowMs + LOG_EVERY_MS, texts });
     if (place?.unlogged !== undefined) ports.keepFailedCall?.(place);
@@ -52,6 +56,10 @@ export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault:
 /** Ends the troubles of a studio's former code in a log. Code that still throws reports them again. */
 export function forgetFailures(troubles: NodeSetting['troubles'], log: string): void {
   troubles.endAll((about, text) => about.endsWith(` in ${log}`) && text.startsWith(OF_STUDIO));
+}
+
+function overdueText(at: string): string {
+  return `${at} has failed, so its work is overdue. The world runs it again within about a minute`;
 }
 
 function studioTrouble({ at, cause, consequence = 'The call was rolled back' }: Fault, report: FaultReport): string {

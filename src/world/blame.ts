@@ -10,8 +10,8 @@ import type { Step } from './rollback-scope.ts';
 
 export interface BlameOptions {
   readonly faults: () => Faults;
-  /** `at` names the work that threw. */
-  readonly report: (at: string, cause: unknown) => void;
+  /** `at` names the work that threw. `againMs` says when the log runs it again by itself. */
+  readonly report: (at: string, cause: unknown, againMs?: number) => void;
 }
 
 export class Blame {
@@ -43,7 +43,7 @@ export class Blame {
     if (advancing !== undefined) {
       step.idle = new Set([...step.idle, advancing.name]);
       faults().advanceFailed(advancing.name, step.timeMs);
-      report(`${advancing.name}.advance`, cause);
+      report(`${advancing.name}.advance`, cause, faults().idleUntilMs(advancing.name));
     } else if (taking !== undefined) {
       step.lost = new Set([...step.lost, taking.place]);
       report(taking.event, cause);
@@ -78,7 +78,7 @@ export class Blame {
     // Work that is due in `after` stays due. Without a rest, the log would write entries for it without end.
     const faults = this.#o.faults();
     if (faults.idleUntilMs(name) === undefined) faults.advanceFailed(name, step.timeMs);
-    this.#o.report(`${name}.after`, cause);
+    this.#o.report(`${name}.after`, cause, faults.idleUntilMs(name));
   }
 
   #commandFailed(step: Step, cause: unknown): void {

@@ -63,6 +63,8 @@ export interface Fault {
   readonly isStock?: boolean;
   /** Says what follows for the log, unless a call was rolled back. */
   readonly consequence?: string;
+  /** The log runs this work again at that time, Unix ms. It's absent unless the log started the work itself. */
+  readonly againMs?: number | undefined;
   /** The call that failed. The node adds it. */
   readonly call?: RuleCall | undefined;
   /** The call's place in its log. The node adds it. */
@@ -141,9 +143,9 @@ export class EntryWork {
       invariant(this.#put(event, args, { to, keep: 'always', isAnswer: true }), 'an answer always finds room'),
     mark: () => this.#marks.mark().takeBack,
     changed: () => this.#scope?.changeCount ?? 0,
-    failed: (at, cause) => {
+    failed: (at, cause, againMs) => {
       if (this.#isAgain) return;
-      if (this.#o.homes.hooks?.isLacking !== true) this.#o.failed({ log: this.#o.here.name, at, cause });
+      if (this.#o.homes.hooks?.isLacking !== true) this.#o.failed({ log: this.#o.here.name, at, cause, againMs });
     },
     restrictionOf: (owner) => this.#restrictions.of(this.#parts, owner, this.#step?.timeMs ?? 0),
   };
@@ -174,7 +176,7 @@ export class EntryWork {
     }));
     this.#marks = new EntryMarks(this.effects, this.moves);
     this.#limits.isLacking = () => options.homes.hooks?.isLacking === true;
-    this.#blame = new Blame({ faults: options.faults, report: (at, cause) => this.#report(at, cause) });
+    this.#blame = new Blame({ faults: options.faults, report: (...failure) => this.#report(...failure) });
   }
 
   /** Returns the sanctions as the step under way has found them. Queries must not ask here. */
@@ -651,7 +653,7 @@ export class EntryWork {
   }
 
   /** A command that shards have carried fails under its own name. */
-  #report(work: string, cause: unknown): void {
+  #report(work: string, cause: unknown, againMs?: number): void {
     const nested = work.startsWith(`${SHARDS}.`) ? this.#nestedFault : undefined;
     const at = nested !== undefined && nested.cause === cause ? nested.at : work;
     const command = this.#step?.command;
@@ -659,7 +661,7 @@ export class EntryWork {
     if (this.#homes?.tried === undefined) keepOutputOfCall();
     // An `after` may fail the command when other work has run since.
     if (at === command?.call && failedCall(at, cause) === undefined) noteCall(at, command.player);
-    this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#isChecked });
+    this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#isChecked, againMs });
   }
 
   #say(notice: Notice): void {

@@ -37,8 +37,8 @@ export interface NestedCommandContext extends CommandId {
   mark(): () => void;
   /** Returns how many rows the entry has changed. */
   changed(): number;
-  /** Has the node report what threw; the entry goes on. */
-  failed(at: string, cause: unknown): void;
+  /** Has the node report what threw; the entry goes on. `againMs` says when the log runs that work again by itself. */
+  failed(at: string, cause: unknown, againMs?: number): void;
   /** Why a player's gold and items may not go to others now. */
   restrictionOf(owner: number): Restriction | undefined;
   /** The commands of this name among features that can change each other's states, as `feature.command`. */

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { feature, t, table, world } from '../../src/index.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import { failedFeatures } from '../../src/services/failed-features.ts';
 import type { NodeSetting } from '../../src/services/node-role.ts';
 import { openRules } from '../../src/services/open-rules.ts';
 import type { GroupPlan } from '../../src/services/topology/topology.ts';
+import { onlyThese } from '../../src/world/feature-versions.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { AskedGroup } from '../support/asked-group.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 test('status has the sentence by which a call failed, whatever was thrown', () => {
@@ -48,4 +52,44 @@ test("new rules end the troubles of a studio's code in their log, and no others"
     troubles.list().map(({ about }) => about),
     ['trade.give in economy', 'field.strike in eu'],
   );
+});
+
+/** Returns the troubles of a node in which a timer threw `agoMs` before a publish. */
+function afterTimerFailed(agoMs) {
+  const tower = feature('regional', { bells: table({ id: t.id, ringsAt: t.time.optional }) })
+    .commands({ wind: ({ bells, now }) => bells.insert({ ringsAt: now + 1 }).id })
+    .at('bells.ringsAt', () => assert.fail('cracked'));
+  const features = world({ tower }).filter(({ name }) => name === 'tower');
+  const here = { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined };
+  const clock = { nowMs: 0, monotonicMs: () => clock.nowMs, wallMs: () => log.timeMs + agoMs };
+  const troubles = new Troubles(clock);
+  const ports = { clock, logger: { log: () => {} } };
+  const setting = { ports, troubles, features: [], topology: { groups: [], regions: [] } } as unknown as NodeSetting;
+  const failed = failedFeatures(setting);
+  const log = new AskedGroup(features, here, () => createVersionedMachine(onlyThese(features), here, failed).machine);
+  log.ask(7, 'tower.wind');
+  log.timeMs += 1;
+  log.ask(7, 'tower.wind');
+  openRules(setting, { name: 'eu', number: 1, features: [] } as unknown as GroupPlan).changed?.(7);
+  return { clock, log, texts: () => troubles.list().map(({ text }) => text) };
+}
+
+test('after a publish, status names a timer that failed before it, until the log runs it again', () => {
+  const { clock, texts } = afterTimerFailed(0);
+  clock.nowMs = 59_999;
+  assert.match(texts().join(), /^tower\.bells\.ringsAt has failed, so its work is overdue/);
+  clock.nowMs = 60_000;
+  assert.deepEqual(texts(), []);
+});
+
+test('a timer that fails in the new code too stays a trouble', () => {
+  const { clock, log, texts } = afterTimerFailed(0);
+  log.timeMs += 60_000;
+  log.ask(7, 'tower.wind');
+  clock.nowMs = 600_000;
+  assert.match(texts().join(), /^your feature code failed in tower\.bells\.ringsAt/);
+});
+
+test('a replay of an old failure and its publish leaves no trouble', () => {
+  assert.deepEqual(afterTimerFailed(3_600_000).texts(), []);
 });

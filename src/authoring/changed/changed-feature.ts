@@ -120,7 +120,7 @@ function tryRules(state: SeenValues, { runs, options }: Rules, entry: PlayersEnt
   } catch (cause) {
     takeBack();
     if (guard?.wasAbsent() === true) return false;
-    within.failed(options.at, cause);
+    within.failed(options.at, cause, entry.nowMs + AGAIN_MS);
   }
   if (guard?.wasAbsent() === true) return false;
   if (isDone) state.settle(entry.player, entry.nowMs);

@@ -151,7 +151,7 @@ function runOpened(
   } catch (cause) {
     takeBack();
     if (isAbsent()) return 'absent';
-    within.failed(options.at, cause);
+    within.failed(options.at, cause, context.nowMs + AGAIN_MS);
     return 'failed';
   }
 }
