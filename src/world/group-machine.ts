@@ -674,6 +674,8 @@ class FeatureMachine implements StateMachine {
       this.#isRefused = true;
       this.#settleSkips();
       this.#rules.refused?.(cause.message, to);
+      // A replay refuses earlier code again, which says nothing about the code that is wanted now.
+      if (studioCodeOf(to) !== studioCodeOf(this.#wanted ?? this.featureVersions)) this.#settle();
       return valueReply(changeRules.value, rejected('rules-refused', cause.message), order);
     }
     // Former rules may have told nothing of what is there.

@@ -37,6 +37,8 @@ export class SkippedRules {
   /** Only leaders act on this, so copies may differ in it. */
   readonly #sent = new Set<string>();
   #lasting: readonly Skip[] = [];
+  /** The time of the last entry that ran rules here. It's 0 after a restart, so copies may differ in it. */
+  #ranAtMs = 0;
   #log: LogCode = { code: '', since: 0, wanted: '' };
   /** Lists the rules that are off or should be, each as it should be. It's usually empty after the corrected publish. */
   #goals: readonly Toggle[] = [];
@@ -68,7 +70,10 @@ export class SkippedRules {
     const lasting = code === '' ? [] : this.#lasting;
     const isLater = (skip: Skip): boolean => skip.log === this.#number && since < skip.index;
     // A restore may bring back earlier code with the same fault. Its rule is off while the log waits for other code.
-    const mayHang = (skip: Skip): boolean => skip.code === code || (isLater(skip) && wanted !== code);
+    // That isn't needed if the rule has been on at a later time than the hang, as with corrected code after a restore.
+    const isUntried = (skip: Skip): boolean => this.#ranAtMs <= skip.timeMs || this.#faults().isOff(keyOf(skip));
+    const mayHang = (skip: Skip): boolean =>
+      skip.code === code || (isLater(skip) && wanted !== code && isUntried(skip));
     this.#goals = [...Map.groupBy(lasting, keyOf)]
       .map(([key, skips]) => ({ key, code, isOff: skips.some(mayHang) }))
       .filter(({ key, isOff }) => isOff || this.#faults().isOff(key));
@@ -83,6 +88,8 @@ export class SkippedRules {
   /** Returns the features and rules that don't run in this entry. Turns a rule off if its skip says so. */
   idleAt(index: number, timeMs: number): ReadonlySet<string> {
     const faults = this.#faults();
+    this.#ranAtMs = timeMs;
+    if (this.awaitsCode) this.settle(this.#log);
     const skips = this.#byIndex.get(index)?.filter((skip) => skip.timeMs === timeMs);
     if (skips === undefined) return faults.idle;
     for (const skip of skips) if (isLasting(skip)) faults.turnOff(keyOf(skip));

@@ -129,7 +129,8 @@ test('such a rule runs again after a publish, although a slow leader turns it of
   assert.deepEqual([log.machine.opening?.(), rungLater()], [undefined, 1]);
 });
 
-test('corrected code that a restore has put before the hang fails no call, although the next publish is refused', () => {
+/** Returns a log that a restore has put before a hang, and that has the corrected code. It refuses each publish. */
+function restoredAndCorrected() {
   const flags = feature('linearizable', { bars: table({ player: t.player.key, count: t.flag }) }).commands({
     melt: () => null,
   });
@@ -140,17 +141,38 @@ test('corrected code that a restore has put before the hang fails no call, altho
   const studio = { digest: 'corrected', live, former: () => unfit[0] };
   const rules = logRules({ number: HERE.number, features: ['smith'] }, { features: corrected, studio } as never);
   const log = new AskedGroup(corrected, HERE, () => createVersionedMachine(rules, HERE).machine);
+  log.timeMs = START_MS + 1_000;
   ask(log, 'melt', 'melt');
   live.skip([{ ...SKIP, index: 99, isOff: true, code: 'faulty' }]);
-  live.want({ features: unfit, digest: 'unfit', logs: new Map() });
   const delivery = serviceCommand({ name: 'events.deliver', shape: deliverEvents }, { origin: 3, events: [] });
+  return {
+    log,
+    rules,
+    publish: () => live.want({ features: unfit, digest: 'next', logs: new Map() }),
+    open: () => log.apply(log.machine.opening?.() ?? assert.fail('the log wants no entry')),
+    holdsEvents: () => log.machine.isForeign?.(delivery, 'command'),
+  };
+}
+
+test('corrected code that a restore has put before the hang runs on while the next publish waits', () => {
+  const { log, rules, publish, open } = restoredAndCorrected();
+  open();
+  rules.mayChange = () => false;
+  publish();
+  assert.deepEqual([log.machine.opening?.(), ask(log, 'melt')], [undefined, [3]]);
+});
+
+test('such code fails no call after a restart, although the log refuses the next publish', () => {
+  const { log, publish, open, holdsEvents } = restoredAndCorrected();
+  publish();
+  log.restart();
   const held = [];
   // These entries turn the rule off, ask for the change, and turn the rule on.
   for (let entry = 0; entry < 3; entry++) {
-    held.push(log.machine.isForeign?.(delivery, 'command'));
-    log.apply(log.machine.opening?.() ?? assert.fail('the log wants no entry'));
+    held.push(holdsEvents());
+    open();
   }
-  assert.deepEqual([...held, log.machine.isForeign?.(delivery, 'command')], [true, true, true, false]);
+  assert.deepEqual([...held, holdsEvents()], [true, true, true, false]);
   assert.deepEqual(ask(log, 'melt'), [3]);
 });
 

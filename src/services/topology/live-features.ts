@@ -106,10 +106,9 @@ export class LiveFeatures implements LiveCode {
     return this.#refusal;
   }
 
-  /** Logs that are replayed refuse earlier code again: then they look anew at what is wanted. */
+  /** A log that is replayed refuses earlier code again. That refusal doesn't count. */
   refused(why: string, rules: FeatureVersions = []): void {
     if (rules.some(({ code }) => code === this.digest)) this.#refusal ??= why;
-    else for (const changed of this.#changed) changed();
   }
 }
 
