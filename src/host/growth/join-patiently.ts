@@ -1,11 +1,12 @@
 // Lets a joining machine outlast a cut between the world's first answer and the start of its nodes.
 //
 // `up.ts` uses it after `join-world.ts`. Other machines can start from their own data, but this one has none yet.
-import { loadWorldKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
+import { loadWorldKey } from '../../adapters/node/keys/world-key.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { CommandPorts } from '../ask.ts';
 import { isCodeKept } from '../code/kept-code.ts';
-import type { AskOthers, KnownWorld } from '../joining/joining.ts';
+import { type AskOthers, CODE_UNSENT, type KnownWorld } from '../joining/joining.ts';
+import { lacksWholeKey } from '../machines/booting.ts';
 import { KEY_FILE } from '../world-folder.ts';
 import { keepAsking } from './join-world.ts';
 
@@ -15,8 +16,10 @@ export function askPatiently(ask: AskOthers, hasWorldFile: boolean, ports: Comma
     keepAsking(async () => {
       try {
         const world = await ask(known);
-        if (world === undefined) return 'The world stopped answering while this machine joined.';
-        return lackOf(world, known.here, hasWorldFile) ?? world;
+        // Without an answer, a returning machine gets its own old topology, which lacks its new nodes.
+        if (world?.others === undefined) return 'The world stopped answering while this machine joined.';
+        // A returning machine fetches only published code, and `ask` checks that itself.
+        return lackOf(world, known.here, hasWorldFile || known.found !== undefined) ?? world;
       } catch (cause) {
         if (cause instanceof StartError && cause.mayPass) return cause.message;
         throw cause;
@@ -24,10 +27,8 @@ export function askPatiently(ask: AskOthers, hasWorldFile: boolean, ports: Comma
     }, ports);
 }
 
-function lackOf({ folder, topology, own }: KnownWorld, here: readonly string[], hasFile: boolean): string | undefined {
-  if (!hasFile && own !== undefined && !isCodeKept(folder, own.digest))
-    return "No machine has sent the world's features yet.";
-  const storesData = topology.nodes.some(({ name, isGateway }) => here.includes(name) && isGateway !== true);
-  if (!storesData || staffHalfOf(loadWorldKey(`${folder}/${KEY_FILE}`)) !== null) return undefined;
+function lackOf({ folder, topology, own }: KnownWorld, here: readonly string[], hasCode: boolean): string | undefined {
+  if (!hasCode && own !== undefined && !isCodeKept(folder, own.digest)) return CODE_UNSENT;
+  if (!lacksWholeKey(loadWorldKey(`${folder}/${KEY_FILE}`), topology, here)) return undefined;
   return `No machine has sent the whole ${KEY_FILE} yet. If that lasts, run \`bluemarble certs\` again, and copy this machine's folder here.`;
 }

@@ -24,6 +24,11 @@ import { HUNG_UP } from '../../adapters/node/http/machine-server.ts';
 /** The start ignores a machine that takes longer to answer. */
 const JOIN_MS_MAX = 2_000;
 
+/** `up --join` prints this and keeps asking. Any other start ends with it. */
+export const CODE_UNSENT: string =
+  "No other machine has sent the world's features yet, so no node can start here. " +
+  'If `bluemarble up` ends, run it again in a moment.';
+
 /** The other machines' reports, by host. */
 export type ReportsByHost = ReadonlyMap<string, MachineReport>;
 
@@ -166,6 +171,8 @@ export type AskOthers = (known: {
  * and stores any code that this machine missed.
  */
 export function askOthers(folder: string, note?: (line: string) => void): AskOthers {
+  // A joining machine asks every second, and one warning is enough.
+  let hasWarned = false;
   return async ({ found, given, here }) => {
     const topology = found?.topology ?? given;
     if (topology === undefined) return undefined;
@@ -178,7 +185,10 @@ export function askOthers(folder: string, note?: (line: string) => void): AskOth
       machines.refuseTooOld();
       const heard = trustedReports(topology, machines.reports);
       const refusing = topology.nodes.find(({ host }) => machines.whySilent(host) === HUNG_UP);
-      if (heard.size === 0 && refusing !== undefined) note?.(distrustedBy(refusing.host));
+      if (heard.size === 0 && refusing !== undefined && !hasWarned) {
+        note?.(distrustedBy(refusing.host));
+        hasWarned = true;
+      }
       const known = knownWorld({ folder, found, given, keyMark, heard });
       await completeWorldKey(folder, machines, heard);
       // Logs need the code that decided their entries for as long as they exist.
@@ -188,9 +198,7 @@ export function askOthers(folder: string, note?: (line: string) => void): AskOth
       const digest = known?.published?.own.digest;
       if (digest === undefined || isCodeKept(folder, digest))
         return known && { ...known, outOfReach: machines.outOfReach };
-      throw new StartError('No other machine has sent the published features yet. A later attempt may work.', {
-        mayPass: true,
-      });
+      throw new StartError(CODE_UNSENT, { mayPass: true });
     } finally {
       await apart.close();
     }

@@ -76,6 +76,11 @@ export interface NodeCredentials {
   trouble(): string | undefined;
 }
 
+/** Returns true if `key` is only a gateway's, although one of the named nodes stores data. */
+export function lacksWholeKey(key: Uint8Array, { nodes }: Topology, names: readonly string[]): boolean {
+  return staffHalfOf(key) === null && nodes.some(({ name, isGateway }) => names.includes(name) && isGateway !== true);
+}
+
 /**
  * Loads a node's credentials: the world's key, and certificates if its links leave the machine. Both are beside the
  * topology file. With `letsPlain`, a node with certificates also links with nodes that have none. Throws `StartError`
@@ -93,7 +98,7 @@ export function loadNodeCredentials(o: {
   // Links that leave this machine can be intercepted.
   const isFar = topology.nodes.some(({ host }) => !isLoopback(host));
   const key = isFar ? loadWorldKey(file) : loadOrCreateWorldKey(file);
-  if (staffHalfOf(key) === null && topology.nodes.some((node) => node.name === name && node.isGateway !== true)) {
+  if (lacksWholeKey(key, topology, [name])) {
     throw new StartError(
       `${name} stores data, but ${file} is a gateway's key. Run \`bluemarble certs\` again, and copy this machine's folder here.`,
       { mayPass: true },
