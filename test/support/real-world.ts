@@ -127,10 +127,11 @@ export function promote(world: Up, region: string, node: string): Promise<void> 
   );
 }
 
-/** Looks at the world until it is as wanted. */
-export async function until(world: Up, wanted: (view: WorldView) => boolean): Promise<WorldView> {
+/** Looks at the world until it is as wanted, or until `stop` gives a reason to fail. */
+export async function until(world: Up, wanted: (view: WorldView) => boolean, stop?: AbortSignal): Promise<WorldView> {
   let latest: Answer | undefined;
   const asWanted = waitUntil(`the world is as in ${String(wanted)}`, async () => {
+    stop?.throwIfAborted();
     latest = await ask(world, { kind: 'status' });
     if (latest?.kind === 'status' && wanted(latest.view)) return latest.view;
     if (world.process.exitCode !== null) assert.fail(`it ended: ${await world.err}`);
@@ -141,8 +142,13 @@ export async function until(world: Up, wanted: (view: WorldView) => boolean): Pr
 
 export async function end(world: Up, signal: NodeJS.Signals): Promise<number | null> {
   world.process.kill(signal);
-  await once(world.process, 'exit');
-  return world.process.exitCode;
+  return exitOf(world);
+}
+
+/** Waits for the supervisor's end, which may have come already. A signal leaves no exit code. */
+export async function exitOf({ process }: Up): Promise<number | null> {
+  if (process.exitCode === null && process.signalCode === null) await once(process, 'exit');
+  return process.exitCode;
 }
 
 /** The processes that run now. */
