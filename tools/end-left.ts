@@ -19,7 +19,8 @@ export function markStarted(name: string): string {
 /** Kills all processes that were started with `mark` in their environment, and waits until they are gone. */
 export async function endLeft(mark: string): Promise<void> {
   for (let left = markedBy(mark); left.length > 0; left = markedBy(mark)) {
-    for (const pid of left) kill(pid);
+    // Redis overwrites its environment, so only the group of the shell that guards it leads to it.
+    for (const pid of left) for (const target of [-pid, pid]) kill(target);
     await sleep(LOOK_EVERY_MS);
   }
 }
@@ -43,6 +44,6 @@ function kill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // It was quicker.
+    // It was quicker, or it leads no group.
   }
 }

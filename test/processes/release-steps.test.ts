@@ -1,6 +1,7 @@
 // `npm run release` can be stopped and resumed, and counts a step only if it really passed.
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { NEMESES } from '../../src/chaos/schedule.ts';
@@ -20,6 +21,7 @@ function runOf(t: TestContext, scripts: Record<string, string>) {
   }));
   const usual = { root, stop: new AbortController().signal, stepMsMax: PATIENCE_MS, isSameCode: () => true, say() {} };
   return {
+    root,
     results: new Results(root),
     run: (o: Partial<RunOptions> = {}) => runSteps(steps, { ...usual, results: new Results(root), ...o }),
     read: (name: string) => (existsSync(join(root, name)) ? readFileSync(join(root, name), 'utf8') : ''),
@@ -57,6 +59,53 @@ test('a forgotten step runs again, and the others keep their results', async (t)
   results.forget('a');
   await run();
   assert.equal(read('ran'), 'aaba');
+});
+
+test('a run leaves a step to the run that is doing it, and takes its result at the end', async (t) => {
+  const a = 'echo begun; until test -e mended; do sleep 0.02; done; exit 1';
+  const { run, read, mend, results } = runOf(t, { a, b: '' });
+  const first = run();
+  await waitUntil('the first step runs', () => read('a.1.log') !== '');
+  results.forget('a');
+  const said: string[] = [];
+  const second = run({ say: (line) => void said.push(line) });
+  await waitUntil('the second run has gone on', () => results.of('b') !== undefined);
+  mend();
+  await Promise.all([first, second]);
+  assert.deepEqual([read('ran'), read('a.1.log'), results.of('a')?.failures], ['ab', 'begun\n', 1]);
+  assert.match(said.join(), /Another run is doing a.*a FAILED in another run/);
+});
+
+test('a run does a step itself if the other run stops without a result', async (t) => {
+  const { run, read, results } = runOf(t, { a: '', b: '' });
+  const release = results.claim('a');
+  const running = run();
+  await waitUntil('the run has gone on', () => results.of('b') !== undefined);
+  release?.();
+  await running;
+  assert.equal(read('ran'), 'ba');
+});
+
+test("a dead run's lock blocks no step", async (t) => {
+  const { root, run, read } = runOf(t, { a: '' });
+  mkdirSync(join(root, 'locks/a'), { recursive: true });
+  writeFileSync(join(root, `locks/a/lock-${process.pid}-earlier`), '');
+  await run();
+  assert.equal(read('ran'), 'a');
+});
+
+const skip = process.platform !== 'linux' && 'only Linux shows what a step has left';
+
+test('a step leaves no server behind that has lost its environment, as Redis does', { skip }, async (t) => {
+  const server = 'env -i sh -c "echo \\$\\$ >server; exec sleep 600"';
+  const { run, read } = runOf(t, { a: `setsid sh -c '${server} & wait' & wait` });
+  const stopping = new AbortController();
+  const running = run({ stop: stopping.signal });
+  await waitUntil('the server runs', () => read('server') !== '');
+  stopping.abort();
+  await running;
+  const command = `/proc/${read('server').trim()}/cmdline`;
+  await waitUntil('the server has ended', () => spawnSync('cat', [command]).stdout.length === 0);
 });
 
 test('a step that hangs has failed', async (t) => {

@@ -1,6 +1,8 @@
 // Keeps the result and the log of each finished step in a folder, so that a stopped run can resume.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { takeLock } from '../../src/adapters/node/files/data-folder.ts';
+import { StartError } from '../../src/adapters/node/start-error.ts';
 
 export interface Result {
   readonly hasPassed: boolean;
@@ -35,9 +37,25 @@ export class Results {
     renameSync(`${file}.new`, file);
   }
 
-  /** Deletes the step's result and its logs. */
+  /** Reserves the step, and returns a function that releases it. Returns `undefined` if another live run has it. */
+  claim(step: string): (() => void) | undefined {
+    const folder = join(this.#folder, 'locks', step);
+    mkdirSync(folder, { recursive: true });
+    try {
+      const lock = takeLock(folder);
+      return () => rmSync(lock, { force: true });
+    } catch (cause) {
+      if (cause instanceof StartError) return undefined;
+      throw cause;
+    }
+  }
+
+  /** Deletes the step's result and its logs, unless another run is doing that step right now. */
   forget(step: string): void {
+    const release = this.claim(step);
+    if (release === undefined) return;
     for (const file of readdirSync(this.#folder)) if (file.startsWith(`${step}.`)) rmSync(join(this.#folder, file));
+    release();
   }
 
   #failuresOf(step: string): number {

@@ -1,12 +1,18 @@
 // Runs the steps that haven't passed yet. A failure doesn't end the run, so one run finds all failures.
+//
+// Several runs may share a checkout. A step that another run is doing comes last, and that run's result counts.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { endLeft } from '../end-left.ts';
 import type { Results } from './results.ts';
 import { commandLine, type Step } from './steps.ts';
+
+const LOOK_AGAIN_MS = 500;
 
 export interface RunOptions {
   readonly root: string;
@@ -22,12 +28,36 @@ export interface RunOptions {
 
 export async function runSteps(steps: readonly Step[], o: RunOptions): Promise<void> {
   const open = steps.filter(({ name }) => o.results.of(name)?.hasPassed !== true);
-  while (open.length > 0 && !o.stop.aborted && o.isSameCode()) {
+  const before = new Map(open.map(({ name }) => [name, o.results.of(name)]));
+  const mayGoOn = (): boolean => !o.stop.aborted && o.isSameCode();
+  /** Returns false if another run is doing the step. */
+  const settle = async (step: Step): Promise<boolean> => {
+    const release = o.results.claim(step.name);
+    if (release === undefined) return false;
+    try {
+      const result = o.results.of(step.name);
+      if (result === undefined || isDeepStrictEqual(result, before.get(step.name))) await runStep(step, o);
+      else o.say(`  ${step.name} ${result.hasPassed ? 'passed' : 'FAILED'} in another run`);
+      return true;
+    } finally {
+      release();
+    }
+  };
+  const taken: Step[] = [];
+  while (open.length > 0 && mayGoOn()) {
     const finished = steps.length - open.length;
     const next = open.splice(0, open[0]?.usesOneCore && open[1]?.usesOneCore ? 2 : 1);
     o.say(`step ${finished + 1} of ${steps.length}: ${next.map(({ name }) => name).join(' and ')}`);
-    await Promise.all(next.map((step) => runStep(step, o)));
+    await Promise.all(
+      next.map(async (step) => {
+        if (await settle(step)) return;
+        taken.push(step);
+        o.say(`  Another run is doing ${step.name}. This run waits for its result at the end.`);
+      }),
+    );
   }
+  // Two runs that claim at the same moment may both fail, so they pause for different times.
+  for (const step of taken) while (mayGoOn() && !(await settle(step))) await sleep(LOOK_AGAIN_MS * (1 + Math.random()));
 }
 
 async function runStep(step: Step, o: RunOptions): Promise<void> {

@@ -58,10 +58,18 @@ export function claimDataFolder(claim: DataFolderClaim): { release(): void } {
 
 /** The living process whose data folder this is; `undefined` when there is none, or no such folder. */
 export function holderOf(folder: string): number | undefined {
-  const names = fs.existsSync(folder) ? fs.readdirSync(folder) : [];
-  const holders = names.map((name) => LOCK.exec(name)).filter((lock) => lock !== null);
-  const [, pid] = holders.find(([, of, start]) => isAlive(Number(of), String(start))) ?? [];
+  const [, pid] = locksIn(folder).find(([, of, start]) => isAlive(Number(of), String(start))) ?? [];
   return pid === undefined ? undefined : Number(pid);
+}
+
+/** Whether a process has claimed this folder, and hasn't ended in order. It may be dead. */
+export function isClaimed(folder: string): boolean {
+  return locksIn(folder).length > 0;
+}
+
+function locksIn(folder: string): readonly RegExpExecArray[] {
+  const names = fs.existsSync(folder) ? fs.readdirSync(folder) : [];
+  return names.map((name) => LOCK.exec(name)).filter((lock) => lock !== null);
 }
 
 /** The node whose memory lies in this folder, as far as it can be told. */
@@ -82,8 +90,8 @@ function refuseForeign(folder: string): void {
   );
 }
 
-/** The lock's path. */
-function takeLock(folder: string): string {
+/** Returns the lock's path, and deleting that file releases it. Throws `StartError` if a living process has one. */
+export function takeLock(folder: string): string {
   const own = `lock-${process.pid}-${startOf(process.pid) ?? START_UNKNOWN}`;
   if (fs.existsSync(join(folder, own))) throw inUse(folder, process.pid);
   fs.writeFileSync(join(folder, own), '');
