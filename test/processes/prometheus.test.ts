@@ -13,7 +13,7 @@ import { allUp, end, folderOf, order, until, up } from '../support/real-world.ts
 import { waitUntil } from '../support/wait-until.ts';
 
 const isMissing = spawnSync('prometheus', ['--version']).status !== 0;
-const skip = untilNight || (isMissing && 'Prometheus is not installed: apt-get install prometheus');
+const skip = untilNight || (isMissing && 'Prometheus is not on the PATH: see "Releases" in CONTRIBUTING.md');
 
 /** Without its threshold, an alert's expression has samples in a healthy world too. */
 const measured = (expr: string) => expr.replace(/ (==|>|<) \S+$/, '');
