@@ -55,7 +55,7 @@ test("new rules end the troubles of a studio's code in their log, and no others"
 });
 
 /** Returns the troubles of a node in which a timer threw `agoMs` before a publish. */
-function afterTimerFailed(agoMs) {
+function afterTimerFailed(agoMs: number) {
   const tower = feature('regional', { bells: table({ id: t.id, ringsAt: t.time.optional }) })
     .commands({ wind: ({ bells, now }) => bells.insert({ ringsAt: now + 1 }).id })
     .at('bells.ringsAt', () => assert.fail('cracked'));
