@@ -51,6 +51,7 @@ import {
   takePublished,
 } from '../host/code/kept-code.ts';
 import { forSupervisors, routesOf, statusFor } from '../host/ask-node.ts';
+import { withWriteRequests } from '../host/audit/write-request.ts';
 import type { ChangeMessage } from '../host/growth/change-desk.ts';
 import { startQueryLimit } from '../adapters/node/processes/query-limit.ts';
 import { startRuleMeter } from '../adapters/node/processes/rule-meter.ts';
@@ -200,7 +201,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const setting = { topology, topologyFile: written, ...code, node: plan.id, ports: nodePorts, isApart, mayOpen: true };
   const node: WorldNode = startWorldNode(setting, version());
   const more = (): object => ({ code: live.taken, ...loader.status });
-  const ports = portsOf(node, { options: folders, plan, proofs, logger, peers }, more);
+  const ports = portsOf(node, { options: folders, plan, proofs, logger, peers, history }, more);
   const published = { folder: worldFolder, live, node };
   const loader: CodeLoader = new CodeLoader({ ...published, clock: systemClock, ports, peers });
   const takeSkips = (): void => acceptSkips(skips, { node, plan, peers, logger });
@@ -287,6 +288,7 @@ function portsOf(
     readonly proofs: NodeCredentials;
     readonly logger: OwnedLogger;
     readonly peers: OpenedPeers;
+    readonly history: AuditHistoryFiles;
   },
   more: () => object,
 ): NodeAddresses {
@@ -302,7 +304,8 @@ function portsOf(
     ...fromOutside(node, options),
     certificate: proofs.players,
   };
-  const supervisors = withBackupOrders(forSupervisors(node, proofs.key), node, { ...options, key: proofs.key });
+  const reads = withWriteRequests(forSupervisors(node, proofs.key), node, o.history);
+  const supervisors = withBackupOrders(reads, node, { ...options, key: proofs.key });
   return new NodeAddresses({
     plan,
     playersPort,

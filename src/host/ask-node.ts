@@ -37,15 +37,26 @@ export function readJsonOf(
 
 /** `path` with its query; `undefined` where the node is gone, late, or knows us not. */
 export async function askNode(
-  { host, httpPort }: Pick<NodePlan, 'host' | 'httpPort'>,
+  node: Pick<NodePlan, 'host' | 'httpPort'>,
   path: string,
   authorization: string,
   answerMs: number = ANSWER_MS_MAX,
 ): Promise<Uint8Array | undefined> {
+  const reply = await replyOfNode(node, path, authorization, answerMs);
+  return typeof reply === 'number' ? undefined : reply;
+}
+
+/** Works like `askNode`, but returns the HTTP status of a refusal. */
+export async function replyOfNode(
+  { host, httpPort }: Pick<NodePlan, 'host' | 'httpPort'>,
+  path: string,
+  authorization: string,
+  answerMs: number,
+): Promise<Uint8Array | number | undefined> {
   try {
     const signal = AbortSignal.timeout(answerMs);
     const answer = await fetch(`http://${atHost(host, httpPort)}${path}`, { headers: { authorization }, signal });
-    return answer.ok ? await answer.bytes() : undefined;
+    return answer.ok ? await answer.bytes() : answer.status;
   } catch (cause) {
     if (cause instanceof TypeError || cause instanceof DOMException) return undefined;
     throw cause;

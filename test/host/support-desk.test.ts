@@ -35,6 +35,8 @@ test("support sees a player's rank in each season, and their history with the ne
   ] as const)
     await who.play('ladder.score', { season, points });
   await staffed.valueOf('holdings.give', { player: ann.player, stacks: [{ kind: 'gems', count: 5 }] });
+  // The node that writes the audit log applies the entry a moment later.
+  staffed.moment();
   const world = findWorld(staffed.folder) ?? assert.fail('the folder has a world');
   const ask = (question: SupportQuestion) =>
     answerSupport(question, { world: () => world, own: () => own, clock: staffed.waitingClock });

@@ -1,11 +1,116 @@
-// Lets nodes write their newest audit lines before a command reads the files.
+// Waits until the audit files have every call that was answered before, or says which logs may lack some.
 //
-// Nodes gather lines in memory. Without this wait, a history could silently lack the call that was made just before.
-import { WAIT_MS_MAX } from '../../adapters/node/audit/audit-log-appender.ts';
+// `newest-lines.ts` calls it. Nodes gather lines in memory, and a follower applies an entry later than its leader.
+// 1. The copies of a log name their last entries. If enough of them do, no answered call lies beyond the highest.
+// 2. The log is whole once any copy has written its lines up to there. So one silent node doesn't matter.
+import { LINE_DELAY_MS_MAX } from '../../adapters/node/audit/audit-log-appender.ts';
+import type { NodeId } from '../../base/id.ts';
+import { listed } from '../../base/listed.ts';
+import { majority } from '../../base/quorum.ts';
 import { pauseFor } from '../../runtime/in-pieces.ts';
 import type { Clock } from '../../runtime/ports.ts';
+import { confirmedOf, type LogPlan } from '../../services/changes/unfinished-changes.ts';
+import { holdersOf } from '../../services/topology/growth.ts';
+import { lostIn, nodeName, type Topology } from '../../services/topology/topology.ts';
+import type { NodeWriting, WrittenLog } from '../../wire/staff/written-lines.ts';
+import { pauseUntil } from '../waits.ts';
+import type { WriteQuestion } from './write-request.ts';
 
-/** One wait covers all machines. It leaves a busy node as much time again for the write itself. */
-export function waitForRecentLines(clock: Clock): Promise<void> {
-  return pauseFor(clock, 2 * WAIT_MS_MAX);
+/** No node is asked again after this time. */
+const ASKING_MS_MAX = 5_000;
+/** A stalled node holds up the first round for this long. Later rounds leave a slow node more time. */
+const ANSWER_MS_MIN = 1_000;
+/** Release 0.2.0 writes by its timer alone. This leaves it as much time again for the write itself. */
+const OLD_RELEASE_MS: number = 2 * LINE_DELAY_MS_MAX;
+
+export interface WriteAsker {
+  readonly clock: Clock;
+  /** A node that is missing from the result counts as silent. */
+  ask(question: WriteQuestion): Promise<readonly NodeWriting[]>;
+}
+
+/** Returns no sentence if the files of these logs have all calls that were answered before. */
+export async function waitForRecentLines(
+  topology: Topology,
+  logs: readonly LogPlan[],
+  { clock, ask }: WriteAsker,
+): Promise<readonly string[]> {
+  const all = logs.map((plan) => new AwaitedLog(plan, topology));
+  const awaited = (): readonly AwaitedLog[] => all.filter(({ verdict }) => verdict === 'awaited');
+  const beganMs = clock.monotonicMs();
+  await pauseUntil(clock, ASKING_MS_MAX, async () => {
+    const nodes = [...new Set(awaited().flatMap(({ holders }) => holders))];
+    const answerMs = Math.max(ANSWER_MS_MIN, Math.ceil(clock.monotonicMs() - beganMs));
+    const answers = await ask({ kind: 'write-lines', nodes, answerMs });
+    for (const log of awaited()) log.hear(answers);
+    return awaited().length === 0;
+  });
+  if (all.some(({ verdict }) => verdict === 'old')) await pauseFor(clock, OLD_RELEASE_MS);
+  const lacking = all.filter(({ verdict }) => verdict === 'awaited' || verdict === 'down');
+  return lacking.length === 0 ? [] : [sentenceOn(lacking)];
+}
+
+function sentenceOn(lacking: readonly AwaitedLog[]): string {
+  const logs = listed(lacking.map(({ plan }) => plan.name));
+  const nodes = [...new Set(lacking.flatMap(({ absent }) => absent))];
+  const why = nodes.length === 0 ? 'No copy has written them in time.' : `No answer came from ${listed(nodes)}.`;
+  const cure = 'Start or resume the nodes that `bluemarble status` names, and try again.';
+  return `This history may lack the newest lines of ${logs}. ${why} ${cure}`;
+}
+
+/** Judges one log by the answers of its nodes, round after round. */
+class AwaitedLog {
+  readonly plan: LogPlan;
+  readonly holders: readonly string[];
+  /** `old`: only a wait can help, because of release 0.2.0. `down`: too few nodes run, so no wait can help. */
+  verdict: 'awaited' | 'whole' | 'old' | 'down' = 'awaited';
+  /** The holders that didn't answer in the latest round. */
+  absent: readonly string[] = [];
+  /** While the members change, either set may have committed an entry. */
+  readonly #voterSets: readonly (readonly string[])[];
+  /** No call that was answered before the first round has a higher position. */
+  #needed = Infinity;
+
+  constructor(plan: LogPlan, topology: Topology) {
+    const lost = lostIn(topology).map(({ id }) => id);
+    const namesOf = (ids: readonly NodeId[]): readonly string[] =>
+      ids.filter((id) => !lost.includes(id)).map((id) => nodeName(topology, id));
+    this.plan = plan;
+    this.holders = namesOf(holdersOf(plan));
+    this.#voterSets = [confirmedOf(plan), ...(plan.wanted === undefined ? [] : [plan.wanted])].map(namesOf);
+  }
+
+  hear(answers: readonly NodeWriting[]): void {
+    const holdersThat = (...states: readonly NodeWriting['state'][]): readonly string[] =>
+      this.holders.filter((name) => states.includes(answers.find(({ node }) => node === name)?.state ?? 'silent'));
+    const copies = answers.flatMap((answer) => this.#copyIn(answer));
+    const sure = copies.filter(({ last }) => last !== undefined);
+    const witnesses = sure.map(({ node }) => node);
+    // Each round gives a true limit. The lowest counts, because a busy log grows, and an uncommitted end may be dropped.
+    if (this.#areEnough(witnesses))
+      this.#needed = Math.min(this.#needed, Math.max(...sure.map(({ last = 0 }) => last)));
+    const [old, running] = [holdersThat('old'), holdersThat('answered', 'old', 'silent')];
+    const isStopped = running.length === 0 && holdersThat('stopped').length >= majority(this.holders.length);
+    this.absent = holdersThat('silent', 'stopped', 'crashed');
+    if (isStopped || copies.some(({ written }) => written >= this.#needed)) this.verdict = 'whole';
+    else if (old.length > 0 && this.#areEnough([...witnesses, ...old])) this.verdict = 'old';
+    else if (!this.#areEnough(running)) this.verdict = 'down';
+  }
+
+  #copyIn(answer: NodeWriting): readonly (WrittenLog & { readonly node: string })[] {
+    const logs = answer.state === 'answered' ? answer.logs : [];
+    return logs.filter(({ log }) => log === this.plan.name).map((copy) => ({ ...copy, node: answer.node }));
+  }
+
+  /** Whether one of these nodes must have each entry that was answered. */
+  #areEnough(nodes: readonly string[]): boolean {
+    // Of a region's copies, only the serving primary names its last entry.
+    if (!('members' in this.plan)) return nodes.length > 0;
+    // With a log in etcd, the member that answered a call may be the only one that knows of it.
+    const isOutside = this.plan.log === 'etcd';
+    return this.#voterSets.every(
+      (voters) =>
+        voters.filter((name) => nodes.includes(name)).length >= (isOutside ? voters.length : majority(voters.length)),
+    );
+  }
 }

@@ -39,6 +39,8 @@ import { findWorld } from '../world-folder.ts';
 import { answerLogFiles, type LogFilesAnswer, type LogFilesQuestion } from './log-files.ts';
 import { type SaidBefore, saidBefore } from '../audit/said-before.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
+import { askNodesToWrite, type WriteQuestion } from '../audit/write-request.ts';
+import type { NodeWriting } from '../../wire/staff/written-lines.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
 
 export type TakeOverStep = 'fetch' | 'keep' | 'take';
@@ -93,6 +95,8 @@ export type FolderQuestion =
   | { readonly kind: 'set-aside'; readonly region: string }
   /** Reads the next lines of a group's audit log. */
   | LinesQuestion
+  /** Has the nodes write their newest audit lines. Release 0.2.0 refuses it. */
+  | WriteQuestion
   | LogFilesQuestion
   /** Asks for one kept version of the code that isn't in `known`. The asker `has` the files with these hashes. */
   | { readonly kind: 'code'; readonly known: readonly string[]; readonly has?: readonly string[] };
@@ -126,6 +130,7 @@ export type MachineAnswer =
   | (Extract<Restored, { kind: 'refused' }> & CopyEnds)
   | LogFilesAnswer
   | { readonly kind: 'set-aside' }
+  | { readonly kind: 'write-lines'; readonly nodes: readonly NodeWriting[] }
   /** `page` is `undefined` at the end of the log. */
   | { readonly kind: 'lines'; readonly page: LinesPage | undefined }
   /** `code` is `undefined` if the asker already has every version. */
@@ -217,6 +222,8 @@ export async function answerMachine(
     case 'restore':
     case 'set-aside':
       return found(here.folder, question);
+    case 'write-lines':
+      return { kind: 'write-lines', nodes: await askNodesToWrite(here.folder, question) };
     case 'world-ends':
       await here.worldEnds(question.isOver);
       return did(true);
@@ -225,7 +232,7 @@ export async function answerMachine(
   }
 }
 
-async function found(folder: string, question: FolderQuestion): Promise<MachineAnswer> {
+async function found(folder: string, question: Exclude<FolderQuestion, WriteQuestion>): Promise<MachineAnswer> {
   try {
     switch (question.kind) {
       case 'books':

@@ -15,7 +15,7 @@ import { findWorld, TOPOLOGY_FILE, type World } from '../world-folder.ts';
 import { trustedReports } from './certificate-rights.ts';
 
 /** Allows for the round trip to the supervisor. */
-const TRAVEL_MS = 2_000;
+export const TRAVEL_MS = 2_000;
 
 export function isOperatorsFolder(folder: string): boolean {
   const names = namesIn(folder);

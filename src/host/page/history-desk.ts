@@ -6,7 +6,6 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { HistoryLine, SupportAnswer } from '../../wire/staff/support-questions.ts';
 import type { StoryLimit, Subject } from '../audit/audit-lines.ts';
-import { waitForRecentLines } from '../audit/recent-lines.ts';
 import { staffLine } from '../audit/staff-history.ts';
 import { openOthers } from '../machines/far-world.ts';
 import { type AuditLineWithStaff, causeOf, changesOf, storyAbout } from '../staff/audit.ts';
@@ -21,12 +20,11 @@ const READERS_MAX = 4;
 let readers = 0;
 
 export async function historyShown(subject: Subject, world: World, clock: Clock): Promise<SupportAnswer> {
-  await waitForRecentLines(clock);
   if (readers >= READERS_MAX)
     return onlyNote(`${READERS_MAX} other histories are being read. Open this one again soon.`);
   readers += 1;
   try {
-    return await readHistory(subject, world);
+    return await readHistory(subject, world, clock);
   } catch (cause) {
     if (cause instanceof StartError) return onlyNote(cause.message);
     if (cause instanceof InvalidInputError) return onlyNote(`A file of the audit log is damaged: ${cause.message}.`);
@@ -36,13 +34,13 @@ export async function historyShown(subject: Subject, world: World, clock: Clock)
   }
 }
 
-async function readHistory(subject: Subject, { folder, topology }: World): Promise<SupportAnswer> {
+async function readHistory(subject: Subject, { folder, topology }: World, clock: Clock): Promise<SupportAnswer> {
   const notes: string[] = [];
   const note = (text: string): void => void notes.push(text.trim());
   const others = await openOthers(folder);
   const { told, silent, missing, expected, isCut } = await storyAbout(
     subject,
-    { folder, others, topology },
+    { folder, others, topology, clock },
     { note },
     READ_MAX,
   );

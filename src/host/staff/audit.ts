@@ -22,7 +22,7 @@ import {
   type Subject,
   withoutShardTransfers,
 } from '../audit/audit-lines.ts';
-import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
+import { askFolders, NO_REMOTE_ANSWERS, openOthers, reportSilentMachines } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
 import { plainText, printResult } from '../lines.ts';
 import { LOOKS, STAFF_CALLS } from '../../wire/staff/staff-records.ts';
@@ -33,7 +33,7 @@ import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
 import { worldGroupOf } from '../../services/topology/sites.ts';
 import { archivedSpans, type HistoryGaps, missingHistory } from '../audit/missing-history.ts';
-import { waitForRecentLines } from '../audit/recent-lines.ts';
+import { type HistorySources, writeNewestLines } from '../machines/newest-lines.ts';
 import { bagNumberIn } from '../../wire/economy/bags.ts';
 
 /** One entry may hold a batch of many commands. */
@@ -66,10 +66,9 @@ export async function showAudit(
   }
   const subject = await subjectOf({ kind, of }, operatedWorld(folder), ports);
   if (typeof subject === 'number') return subject;
-  await waitForRecentLines(ports.clock);
   const { told, silent, missing, expected } = await storyAbout(
     subject,
-    { folder, others, topology: world?.topology ?? others?.topology },
+    { folder, others, topology: world?.topology ?? others?.topology, clock: ports.clock },
     terminal,
   );
   const none = `The audit log has nothing about ${kind}${subject.id === 0 ? '' : ` ${subject.id}`}.`;
@@ -101,14 +100,13 @@ export interface MergedStory extends HistoryGaps {
 /** Merges the audit logs of all machines with the archive. `limit` applies to the audit logs. */
 export async function storyAbout(
   subject: Subject,
-  {
-    folder,
-    others,
-    topology,
-  }: { readonly folder: string; readonly others: Others | undefined; readonly topology: Topology | undefined },
+  sources: HistorySources,
   terminal: Pick<Terminal, 'note'>,
   limit?: StoryLimit,
 ): Promise<MergedStory> {
+  const { folder, others, topology } = sources;
+  const matters = (log: string): boolean => mayBeIn(log, subject, topology);
+  const unwritten = await writeNewestLines(sources, matters);
   const {
     lines,
     after,
@@ -124,12 +122,12 @@ export async function storyAbout(
     spans.some((span) => span.log === group && span.after < order && order <= span.upTo);
   const unarchived = [here, ...elsewhere].flatMap((found) => found.lines).filter((line) => !isArchived(line));
   const story = withoutShardTransfers(storyOf(subject, [...lines, ...unarchived]));
-  const matters = (log: string): boolean => mayBeIn(log, subject, topology);
   const gaps = missingHistory([...spans, ...here.spans], reported, { matters, isArchiveSilent });
+  const missing = [...unwritten, ...gaps.missing];
   const history = new StaffHistory();
   for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
   const isCut = [here, ...elsewhere].some((found) => found.isCut === true);
-  return { told: withStaff(story, history.of(subject, story)), silent, ...gaps, isCut };
+  return { told: withStaff(story, history.of(subject, story)), silent, ...gaps, missing, isCut };
 }
 
 function mayBeIn(log: string, { kind }: Subject, topology: Topology | undefined): boolean {

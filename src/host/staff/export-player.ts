@@ -6,6 +6,7 @@
 import { done, type Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { lookAt } from '../../services/outside/table-search.ts';
+import { isRegionOrZone } from '../../services/topology/growth.ts';
 import { openHomes } from '../../services/topology/homes.ts';
 import { STORE_NAME } from '../../services/topology/store-plan.ts';
 import { STORE } from '../../wire/calls/levels.ts';
@@ -20,13 +21,13 @@ import {
 import type { LogRows } from '../../wire/staff/row-search.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { missingHistory } from '../audit/missing-history.ts';
-import { waitForRecentLines } from '../audit/recent-lines.ts';
 import { saidBefore, saidInArchive } from '../audit/said-before.ts';
 import { type MergedStory, reportMissing, storyAbout } from './audit.ts';
 import { callAsOperator } from './calls.ts';
 import { readDescription } from './described-features.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers } from '../machines/far-world.ts';
+import { writeNewestLines } from '../machines/newest-lines.ts';
 import { charactersInWorld, playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
 import { FirstListings } from './same-rows.ts';
@@ -89,11 +90,10 @@ export async function exportPlayer(
     }
     lacks.push(lacking);
   }
-  await waitForRecentLines(clock);
-  const stories = await historyOf(characters, world, terminal);
+  const stories = await historyOf(characters, world, ports);
   const isOldWorld = stories.some(({ beganLate }) => beganLate);
   for (const character of characters) {
-    const said = await printSaid(world, { player: character, isOldWorld }, printer(character));
+    const said = await printSaid(world, { player: character, isOldWorld, clock }, printer(character));
     if (messages.size > 0 || mayHaveChat(world.topology, own)) lacks.push(said);
   }
   const history = stories.flatMap(({ lines }) => lines);
@@ -119,14 +119,14 @@ function together(all: readonly Lacks[]): Lacks {
 async function historyOf(
   characters: readonly number[],
   { folder, topology }: Pick<World, 'folder' | 'topology'>,
-  terminal: CommandPorts['terminal'],
+  { terminal, clock }: CommandPorts,
 ) {
   const others = await openOthers(folder);
   const stories = [];
   for (const character of characters) {
     const { told, ...lacks } = await storyAbout(
       { kind: 'player', id: character },
-      { folder, others, topology },
+      { folder, others, topology, clock },
       terminal,
     );
     const lines = told.map((line) => ({
@@ -222,11 +222,12 @@ function hindranceAt(log: string, outcome: StaffAnswer): string {
 /** Prints the player's older chat messages from the audit logs of all machines. */
 async function printSaid(
   world: World,
-  { player, isOldWorld }: { readonly player: number; readonly isOldWorld: boolean },
+  { player, isOldWorld, clock }: Omit<Asked, 'why'> & { readonly isOldWorld: boolean },
   print: (log: string, rows: readonly PersonalRow[]) => void,
 ): Promise<Lacks> {
-  const { folder } = world;
+  const { folder, topology } = world;
   const others = await openOthers(folder);
+  const unwritten = await writeNewestLines({ folder, others, topology, clock }, (log) => isRegionOrZone(log, topology));
   const { reported, silent } =
     others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'said', player });
   const here = await saidBefore(folder, player);
@@ -234,12 +235,10 @@ async function printSaid(
   const near = missing.length + expected.length === 0 ? [here] : [await saidInArchive(world, player), here];
   for (const { rows } of [...near, ...reported.filter((answer) => answer.kind === 'said')])
     for (const row of rows) print(row.log, [row]);
-  return {
-    silent,
-    ...missingHistory(
-      near.flatMap(({ spans }) => spans),
-      reported,
-      { isOldWorld, isArchiveSilent: near[0]?.isArchiveSilent },
-    ),
-  };
+  const gaps = missingHistory(
+    near.flatMap(({ spans }) => spans),
+    reported,
+    { isOldWorld, isArchiveSilent: near[0]?.isArchiveSilent },
+  );
+  return { silent, ...gaps, missing: [...unwritten, ...gaps.missing] };
 }

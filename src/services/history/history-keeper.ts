@@ -9,6 +9,7 @@ import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { AuditHistory } from '../../runtime/ports.ts';
 import { type AuditExtent, offeredFor } from '../../wire/staff/audit-spans.ts';
+import type { CopyStatus } from '../../wire/status/status.ts';
 import type { NodeRequests } from '../links/node-requests.ts';
 import { confirmedOf, type LogPlan, logsOf } from '../changes/unfinished-changes.ts';
 import type { NodeRole, NodeSetting } from '../node-role.ts';
@@ -210,13 +211,18 @@ export class HistoryKeeper {
     return logsOf(this.#setting.topology).filter((plan) => holdersOf(plan).includes(node));
   }
 
-  /** Returns `undefined` if the log isn't open here. A region's copy writes only committed lines. */
+  /** Returns `undefined` if the log isn't open here. */
   #appliedIn(log: string): number | undefined {
     const copy = this.#role.copies().find(({ region }) => region === log);
     if (copy === undefined) return this.#role.groups().find(({ group }) => group === log)?.applied;
-    const isWriting = (copy.role === 'primary' || copy.role === 'replica') && copy.committed >= copy.checkpoint;
-    return isWriting ? Math.min(copy.applied, copy.committed) : 0;
+    return auditedUpTo(copy);
   }
+}
+
+/** Returns how far a region's copy has passed its lines to the audit log. It passes only committed lines. */
+export function auditedUpTo({ role, applied, committed, checkpoint }: CopyStatus): number {
+  const isWriting = (role === 'primary' || role === 'replica') && committed >= checkpoint;
+  return isWriting ? Math.min(applied, committed) : 0;
 }
 
 function withLossesMarked(now: Topology): Topology {

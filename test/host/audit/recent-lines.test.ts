@@ -1,40 +1,76 @@
-// Nodes write their audit lines a little late. Each reader must still show the call that came just before it.
+// A log counts as whole only if its nodes' answers prove that the files have every answered call.
 import assert from 'node:assert/strict';
-import { appendFileSync } from 'node:fs';
 import test from 'node:test';
-import { WAIT_MS_MAX } from '../../../src/adapters/node/audit/audit-log-appender.ts';
-import { auditFileOf } from '../../../src/adapters/node/audit/audit-log-file.ts';
-import { historyShown } from '../../../src/host/page/history-desk.ts';
-import { showAudit } from '../../../src/host/staff/audit.ts';
-import { exportPlayer } from '../../../src/host/staff/export-player.ts';
-import { investigate } from '../../../src/host/staff/undo/investigation.ts';
-import { findWorld } from '../../../src/host/world-folder.ts';
-import { encodeLine } from '../../../src/wire/staff/audit-log.ts';
-import { type StaffCommand, StaffedWorld } from '../../support/staffed-world.ts';
+import { setImmediate } from 'node:timers/promises';
+import { waitForRecentLines } from '../../../src/host/audit/recent-lines.ts';
+import type { Clock } from '../../../src/runtime/ports.ts';
+import type { LogPlan } from '../../../src/services/changes/unfinished-changes.ts';
+import type { NodeWriting } from '../../../src/wire/staff/written-lines.ts';
+import { smallTopology } from '../../support/small-topology.ts';
 
-const CAUSE = { call: 'late.call', from: '1970-01-01T00:00Z', rightful: 0, once: false };
-const READERS: Record<string, StaffCommand> = {
-  '`audit`': (...rest) => showAudit({ kind: 'player', of: '1' }, ...rest),
-  '`export`': (...rest) => exportPlayer({ player: '#1', why: 'asked' }, ...rest),
-  '`undo`': (...rest) => investigate(CAUSE, ...rest),
-  async 'the support console'({ folder }, { terminal, clock }) {
-    const world = findWorld(folder) ?? assert.fail('the folder has a world');
-    terminal.print(JSON.stringify(await historyShown({ kind: 'player', id: 1 }, world, clock)));
-    return 0;
-  },
-};
+const topology = smallTopology({ basePort: 7_000, gateways: 0 });
+const economy = topology.groups[1] ?? assert.fail('the world has an economy');
+const west = topology.regions[0] ?? assert.fail('the world has a region');
 
-for (const [name, read] of Object.entries(READERS)) {
-  test(`${name} shows a line that its node writes as late as it may`, async (t) => {
-    const world = await StaffedWorld.open(t);
-    const { player } = await world.enter();
-    world.moment();
-    const { clock } = world.seed;
-    const moves = [{ from: 0, to: player, isLocked: false, gold: 54_321 }];
-    const line = { order: 500, atMs: clock.wallMs(), call: CAUSE.call, player, commandId: '', moves };
-    const file = auditFileOf(`${world.folder}/global-1`, 'economy', 0);
-    clock.wakeAt(clock.monotonicMs() + WAIT_MS_MAX, () => appendFileSync(file, encodeLine(line)));
-    const { out, err } = await world.run(read);
-    assert.match(out, /54321/, err);
-  });
+/** A copy that answers has written up to the first position, and ends at the second. */
+type Copy = readonly [number, number | undefined] | Exclude<NodeWriting['state'], 'answered'>;
+
+/** The last round repeats for ever. */
+async function judge(plan: LogPlan, ...rounds: (readonly Copy[])[]): Promise<{ said: string; waitedMs: number }> {
+  let nowMs = 0;
+  const clock: Clock = {
+    monotonicMs: () => nowMs,
+    wallMs: () => nowMs,
+    defer: (run) => void setImmediate().then(run),
+    wakeAt: (atMs, wake) => {
+      nowMs = atMs;
+      void setImmediate().then(wake);
+      return () => {};
+    },
+  };
+  const names = 'members' in plan ? ['global-1', 'global-2', 'global-3'] : ['west', 'east', 'spare'];
+  const ask = async (): Promise<readonly NodeWriting[]> =>
+    ((rounds.length > 1 ? rounds.shift() : rounds[0]) ?? []).map((copy, at) => {
+      const node = names[at] ?? '';
+      if (typeof copy === 'string') return { node, state: copy };
+      return { node, state: 'answered', logs: [{ log: plan.name, written: copy[0], last: copy[1] }] };
+    });
+  return { said: (await waitForRecentLines(topology, [plan], { clock, ask })).join(), waitedMs: nowMs };
 }
+
+const AT_ONCE = { said: '', waitedMs: 0 };
+
+test('a majority that has written all its entries is enough', async () => {
+  assert.deepEqual(await judge(economy, ['silent', [9, 9], [7, 8]]), AT_ONCE);
+});
+
+test('followers that have not applied the last entry of a silent leader are not enough', async () => {
+  assert.match((await judge(economy, ['silent', [8, 9], [8, 8]])).said, /newest lines of economy.*from global-1\./);
+});
+
+test('a log that keeps growing is whole once the earlier end is written', async () => {
+  assert.equal((await judge(economy, ['silent', [8, 9], [8, 8]], ['silent', [9, 12], [8, 11]])).said, '');
+});
+
+test('neither a lone member nor one that has lost entries proves anything', async () => {
+  assert.match((await judge(economy, ['silent', [9, 9], 'silent'])).said, /global-1, global-3/);
+  assert.match((await judge(economy, ['silent', [9, 9], [9, undefined]])).said, /may lack/);
+});
+
+test('a log in etcd needs all members, and a region needs its primary', async () => {
+  assert.match((await judge({ ...economy, log: 'etcd' }, ['silent', [9, 9], [9, 9]])).said, /may lack/);
+  assert.match((await judge(west, ['silent', [9, undefined], [9, undefined]])).said, /newest lines of west/);
+  assert.deepEqual(await judge(west, [[9, 9], 'silent', 'silent']), AT_ONCE);
+});
+
+test('nobody waits for a world that is down, and only a crashed one may lack lines', async () => {
+  assert.deepEqual(await judge(economy, ['stopped', 'stopped', 'stopped']), AT_ONCE);
+  const { said, waitedMs } = await judge(economy, ['crashed', 'crashed', 'crashed']);
+  assert.match(said, /may lack/);
+  assert.equal(waitedMs, 0);
+});
+
+test('nodes of 0.2.0 get a second, but only if the others prove nothing', async () => {
+  assert.deepEqual(await judge(economy, ['old', 'old', [9, 9]]), { said: '', waitedMs: 1_000 });
+  assert.deepEqual(await judge(economy, ['old', [9, 9], [9, 9]]), AT_ONCE);
+});

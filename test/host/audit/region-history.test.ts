@@ -213,7 +213,11 @@ test('after a trim, an export and a new archive say what they lack, and the hist
   assert.match(notes.join(), /The archive lacks some entries of eu,/);
 
   const archived = { folder: home, others: undefined, topology: { ...topology, engines: { archive: 'sqlite:' } } };
-  const { missing, expected } = await storyAbout({ kind: 'player', id: 7 }, archived, terminal);
+  const { missing, expected } = await storyAbout(
+    { kind: 'player', id: 7 },
+    { ...archived, clock: systemClock },
+    terminal,
+  );
   assert.deepEqual([missing, expected], [[], []]);
 });
 

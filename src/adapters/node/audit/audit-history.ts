@@ -71,6 +71,11 @@ export class AuditHistoryFiles implements AuditHistory {
     return Object.assign(write, { close: () => this.#writers.get(log)?.close?.() });
   }
 
+  /** Writes the node's own lines of a log at once, and resolves to whether the files have them. */
+  async written(log: string): Promise<boolean> {
+    return (await this.#writers.get(log)?.written()) ?? false;
+  }
+
   logs(): readonly string[] {
     return new AuditLogReader(this.#folder).logs();
   }

@@ -9,7 +9,7 @@ import { type AuditLine, writeLine } from '../../../wire/staff/audit-log.ts';
 
 const WRITTEN_AT_ONCE = 64 * 1024;
 /** No line waits longer for its write. */
-export const WAIT_MS_MAX = 500;
+export const LINE_DELAY_MS_MAX = 500;
 
 export class AuditLogAppender {
   readonly #out: sonicBoom.SonicBoom;
@@ -17,6 +17,8 @@ export class AuditLogAppender {
   readonly #failed: (cause: unknown) => void;
   /** Resolves when the file has all that `#out` was given, or can't take it. */
   #drained: PromiseWithResolvers<void> | undefined;
+  /** Whether the latest write failed. `#out` keeps its lines for the next one. */
+  #isFailing = false;
   #synced: Promise<void> = Promise.resolve();
   readonly #gathered = new ByteWriter();
   /** Runs only while lines wait. */
@@ -37,11 +39,12 @@ export class AuditLogAppender {
     this.#out.on('error', failed);
     this.#fd = fd;
     this.#failed = failed;
-    const drained = (): void => {
+    const drained = (isFailing: boolean): void => {
+      this.#isFailing = isFailing;
       this.#drained?.resolve();
       this.#drained = undefined;
     };
-    this.#out.on('drain', drained).on('error', drained);
+    this.#out.on('drain', () => drained(false)).on('error', () => drained(true));
   }
 
   /** Returns the size of the line in bytes. */
@@ -50,14 +53,15 @@ export class AuditLogAppender {
     writeLine(this.#gathered, line, hasChecksum);
     const after = this.#gathered.length;
     if (after >= WRITTEN_AT_ONCE) this.#write();
-    else this.#timer ??= setTimeout(this.#write, WAIT_MS_MAX).unref();
+    else this.#timer ??= setTimeout(this.#write, LINE_DELAY_MS_MAX).unref();
     return after - before;
   }
 
-  /** Begins at once to write the lines that wait. Resolves when the file has them. */
-  async written(): Promise<void> {
+  /** Begins at once to write the lines that wait. Resolves to whether the file has them. */
+  async written(): Promise<boolean> {
     this.#write();
     await this.#drained?.promise;
+    return !this.#isFailing;
   }
 
   /** Begins at once to make all lines durable. */

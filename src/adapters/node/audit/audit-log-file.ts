@@ -52,8 +52,8 @@ const ERASED_MS = 86_400_000;
 export interface OpenAuditLog extends AuditLogWriter {
   /** Returns the file that takes the next line, and the position of the last one. */
   standing(): { readonly file: string | undefined; readonly last: number };
-  /** Resolves when the files have all lines so far. */
-  written(): Promise<unknown>;
+  /** Writes all lines so far, and resolves to whether the files have them. */
+  written(): Promise<boolean>;
 }
 
 /** Names the file whose first line has this position. */
@@ -118,7 +118,7 @@ export function openAuditLog(
   return Object.assign(write, {
     close,
     standing: () => ({ file, last }),
-    written: () => Promise.all([closed, out?.written()]),
+    written: () => Promise.all([closed, out?.written()]).then(([, isWritten = true]) => isWritten),
   });
 }
 

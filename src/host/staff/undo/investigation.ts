@@ -14,7 +14,7 @@ import type { MachineAnswer } from '../../machines/machine-questions.ts';
 import { findWorld, type World } from '../../world-folder.ts';
 import { ArchivedLines } from '../../audit/archived-lines.ts';
 import { type LinesPage, type LinesQuestion, openAuditLogs } from '../../audit/audit-logs.ts';
-import { waitForRecentLines } from '../../audit/recent-lines.ts';
+import { writeNewestLines } from '../../machines/newest-lines.ts';
 import { type CauseOptions, causeOf, describeCause } from './cause.ts';
 import { EarlierLosses, type EarlierPlan } from './earlier-losses.ts';
 import { follow, type Followed } from './follow.ts';
@@ -43,8 +43,7 @@ export async function investigate(
   const known = await orNotDone(overlappingPlans(plans, cause));
   const approved = known instanceof NotDone ? [] : known;
   const earlier = new EarlierLosses(cause, approved);
-  await waitForRecentLines(clock);
-  const { found, incomplete } = await followIn(world, cause, earlier);
+  const { found, isIncomplete } = await followIn(world, cause, earlier, { terminal, clock });
   const losses = found.suspects.flatMap((suspect) => earlier.remainderOf(lossOf(suspect)) ?? []);
   const what = describeAfter(withStackNoted(cause, found), approved);
   if (losses.length === 0) {
@@ -52,7 +51,7 @@ export async function investigate(
     terminal.note(`${found.suspects.length > 0 ? covered : nothingBy(describeCause(cause), found)}\n`);
     return EXIT_NOT_DONE;
   }
-  if (incomplete.size > 0 || found.unknownGold > 0) {
+  if (isIncomplete || found.unknownGold > 0) {
     terminal.note(
       "The audit logs aren't complete, so some players may be missing, and some own gold may count as the exploit's.\n",
     );
@@ -116,7 +115,8 @@ async function followIn(
   world: World,
   cause: Cause,
   earlier: EarlierLosses,
-): Promise<{ readonly found: Followed; readonly incomplete: ReadonlySet<string> }> {
+  { terminal, clock }: CommandPorts,
+): Promise<{ readonly found: Followed; readonly isIncomplete: boolean }> {
   const { folder, topology } = world;
   const address = topology.engines?.archive;
   const archive = address === undefined ? undefined : await openArchive(address, { folder, world: topology.world });
@@ -127,7 +127,9 @@ async function followIn(
     if (why !== undefined) throw new StartError(`Nothing was investigated, because of the archive: ${why}.`);
     const archived = archive && new ArchivedLines(archive, cause.fromMs);
     const { logs, incomplete } = openAuditLogs(world, { archived, askOthers: others && askerOf(others) });
-    return { found: await follow(logs, cause, earlier), incomplete };
+    const unwritten = await writeNewestLines({ folder, others, topology, clock }, (log) => logs.has(log));
+    for (const sentence of unwritten) terminal.note(`${sentence}\n`);
+    return { found: await follow(logs, cause, earlier), isIncomplete: incomplete.size + unwritten.length > 0 };
   } finally {
     others?.caller.close();
     await archive?.close();

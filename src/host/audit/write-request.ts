@@ -1,0 +1,79 @@
+// Asks this machine's nodes to write the audit lines that they hold in memory, and answers that request in a node.
+//
+// `newest-lines.ts` asks, also through the supervisors of other machines. `cli/node.ts` serves the route.
+import type { AuditHistoryFiles } from '../../adapters/node/audit/audit-history.ts';
+import { holderOf, isClaimed } from '../../adapters/node/files/data-folder.ts';
+import { bearer } from '../../adapters/node/http/bearer.ts';
+import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
+import { loadWorldKey, supervisorToken } from '../../adapters/node/keys/world-key.ts';
+import { auditedUpTo } from '../../services/history/history-keeper.ts';
+import type { WorldNode } from '../../services/node.ts';
+import type { NodePlan } from '../../services/topology/topology.ts';
+import { type NodeWriting, WRITTEN_PATH, type WrittenLog } from '../../wire/staff/written-lines.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
+import { replyOfNode } from '../ask-node.ts';
+import { findWorld, isHere, KEY_FILE, type World } from '../world-folder.ts';
+
+const NO_SUCH_PATH = 404;
+
+export interface WriteQuestion {
+  readonly kind: 'write-lines';
+  /** Each machine asks those of these nodes that it has. */
+  readonly nodes: readonly string[];
+  /** How long a node may take. */
+  readonly answerMs: number;
+}
+
+export async function askNodesToWrite(
+  folder: string,
+  { nodes, answerMs }: WriteQuestion,
+): Promise<readonly NodeWriting[]> {
+  const world = findWorld(folder);
+  if (world === undefined) return [];
+  const asked = world.topology.nodes.filter(({ name }) => nodes.includes(name) && isHere(world, name));
+  return Promise.all(asked.map((plan) => askToWrite(world, plan, answerMs)));
+}
+
+async function askToWrite({ folder, topology }: World, plan: NodePlan, answerMs: number): Promise<NodeWriting> {
+  const node = plan.name;
+  if (!isClaimed(`${folder}/${node}`)) return { node, state: 'stopped' };
+  // A node in another container looks dead from here, so every node with a claim is asked.
+  const token = supervisorToken(loadWorldKey(`${folder}/${KEY_FILE}`), topology.salts?.tokens);
+  const reply = await replyOfNode(plan, WRITTEN_PATH, bearer(token), answerMs);
+  if (reply instanceof Uint8Array)
+    return { node, state: 'answered', logs: JSON.parse(new TextDecoder().decode(reply)) as readonly WrittenLog[] };
+  if (reply === NO_SUCH_PATH) return { node, state: 'old' };
+  return { node, state: reply === undefined && holderOf(`${folder}/${node}`) === undefined ? 'crashed' : 'silent' };
+}
+
+/** Adds the route, which needs the same token as `/v1/read`. */
+export function withWriteRequests(
+  routes: SupervisorRoutes,
+  node: Pick<WorldNode, 'status'>,
+  files: Pick<AuditHistoryFiles, 'written'>,
+): SupervisorRoutes {
+  const answer = async (): Promise<Uint8Array> => {
+    // The positions are taken first, so the write includes all their lines.
+    const logs = logsIn(node.status()).map(async (log) =>
+      (await files.written(log.log)) ? log : { ...log, written: 0 },
+    );
+    return new TextEncoder().encode(JSON.stringify(await Promise.all(logs)));
+  };
+  return { ...routes, answers: new Map([...routes.answers, [WRITTEN_PATH, answer]]) };
+}
+
+function logsIn({ groups, copies }: NodeStatus): readonly WrittenLog[] {
+  return [
+    ...groups.map(({ group, role, applied, last }) => ({
+      log: group,
+      written: applied,
+      last: role === 'healing' || role === 'learner' ? undefined : last,
+    })),
+    // A region may answer a call that only its primary has.
+    ...copies.map((copy) => ({
+      log: copy.region,
+      written: auditedUpTo(copy),
+      last: copy.isServing ? copy.last : undefined,
+    })),
+  ];
+}

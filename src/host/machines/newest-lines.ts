@@ -1,0 +1,57 @@
+// Has the nodes of all machines write their newest audit lines, before a command reads the files.
+//
+// Every reader of a history goes through it. `recent-lines.ts` judges the answers.
+import type { Clock } from '../../runtime/ports.ts';
+import { logsOf } from '../../services/changes/unfinished-changes.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { NodeWriting } from '../../wire/staff/written-lines.ts';
+import { waitForRecentLines } from '../audit/recent-lines.ts';
+import { askNodesToWrite, type WriteQuestion } from '../audit/write-request.ts';
+import type { Others } from './far-world.ts';
+import type { MachineAnswer } from './machine-questions.ts';
+import { TRAVEL_MS } from './operators-folder.ts';
+
+/** Where a command finds the audit logs of a world. */
+export interface HistorySources {
+  readonly folder: string;
+  readonly others: Others | undefined;
+  readonly topology: Topology | undefined;
+  readonly clock: Clock;
+}
+
+/** Returns a sentence if a log that `matters` may still lack a call that was answered before. */
+export async function writeNewestLines(
+  { folder, others, topology: own, clock }: HistorySources,
+  matters: (log: string) => boolean,
+): Promise<readonly string[]> {
+  const topology = others?.topology ?? own;
+  if (topology === undefined) return [];
+  const logs = logsOf(topology).filter(({ name }) => matters(name));
+  const ask = async (question: WriteQuestion): Promise<readonly NodeWriting[]> => {
+    const elsewhere = others === undefined ? [] : askMachines(others, question);
+    return (await Promise.all([askNodesToWrite(folder, question), elsewhere])).flat();
+  };
+  return waitForRecentLines(topology, logs, { clock, ask });
+}
+
+async function askMachines({ machines, topology }: Others, question: WriteQuestion): Promise<readonly NodeWriting[]> {
+  const asked = topology.nodes.filter(({ name }) => question.nodes.includes(name));
+  const answers = await machines.askAll(
+    question,
+    question.answerMs + TRAVEL_MS,
+    new Set(asked.map(({ host }) => host)),
+  );
+  return [...answers].flatMap(([host, reply]): readonly NodeWriting[] => {
+    const answer = reply as MachineAnswer | undefined;
+    if (answer?.kind === 'write-lines') return answer.nodes;
+    if (answer === undefined) {
+      const hasStopped = !machines.reports.has(host) && !machines.outOfReach.includes(host);
+      return asked.flatMap((node) => (hasStopped && node.host === host ? { node: node.name, state: 'stopped' } : []));
+    }
+    // Release 0.2.0 refuses the request. So does any release if this certificate has limited rights.
+    const { nodes = [], limit } = machines.reports.get(host) ?? {};
+    return nodes.flatMap(({ name, condition }) =>
+      limit === undefined && condition === 'up' ? { node: name, state: 'old' } : [],
+    );
+  });
+}
