@@ -215,6 +215,8 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   endInOrder(logger, parent, async () => {
     await node.stop();
     await ports.close();
+    // Readers take a released folder for one that has all its lines.
+    await history.allWritten();
     folder.release();
   });
   await awaitOwedErasures(worldFolder, { node, clock: systemClock, logger, report: (why) => reportWait(why, parent) });

@@ -84,16 +84,21 @@ class AwaitedLog {
     const holdersThat = (...states: readonly NodeWriting['state'][]): readonly string[] =>
       this.holders.filter((name) => states.includes(answers.find(({ node }) => node === name)?.state ?? 'silent'));
     const copies = answers.flatMap((answer) => this.#copyIn(answer));
-    const sure = copies.filter(({ last }) => last !== undefined);
+    const sure = copies.flatMap(({ node, last }) => (last === undefined ? [] : { node, last }));
     const witnesses = sure.map(({ node }) => node);
-    // Each round gives a true limit. The lowest counts, because a busy log grows, and an uncommitted end may be dropped.
-    if (this.#areEnough(witnesses))
-      this.#needed = Math.min(this.#needed, Math.max(...sure.map(({ last = 0 }) => last)));
+    // Any majority of a round gives a true limit. The lowest counts, because a log grows, and a lone end may be dropped.
+    for (const { last } of sure) {
+      const within = sure.filter((copy) => copy.last <= last).map(({ node }) => node);
+      if (this.#areEnough(within)) this.#needed = Math.min(this.#needed, last);
+    }
     const [old, running] = [holdersThat('old'), holdersThat('answered', 'old', 'silent')];
-    const isStopped = running.length === 0 && holdersThat('stopped').length >= majority(this.holders.length);
+    // A leader that has crashed may have been alone in knowing that its last entry was committed.
+    const isStopped = holdersThat('stopped').length === this.holders.length;
+    // A region's primary may be any of its silent copies.
+    const hasPrimary = 'members' in this.plan || holdersThat('silent').length === 0;
     this.absent = holdersThat('silent', 'stopped', 'crashed');
     if (isStopped || copies.some(({ written }) => written >= this.#needed)) this.verdict = 'whole';
-    else if (old.length > 0 && this.#areEnough([...witnesses, ...old])) this.verdict = 'old';
+    else if (old.length > 0 && hasPrimary && this.#areEnough([...witnesses, ...old])) this.verdict = 'old';
     else if (!this.#areEnough(running)) this.verdict = 'down';
   }
 

@@ -40,10 +40,20 @@ async function askToWrite({ folder, topology }: World, plan: NodePlan, answerMs:
   // A node in another container looks dead from here, so every node with a claim is asked.
   const token = supervisorToken(loadWorldKey(`${folder}/${KEY_FILE}`), topology.salts?.tokens);
   const reply = await replyOfNode(plan, WRITTEN_PATH, bearer(token), answerMs);
-  if (reply instanceof Uint8Array)
-    return { node, state: 'answered', logs: JSON.parse(new TextDecoder().decode(reply)) as readonly WrittenLog[] };
+  const logs = reply instanceof Uint8Array ? logsSent(reply) : undefined;
+  if (logs !== undefined) return { node, state: 'answered', logs };
   if (reply === NO_SUCH_PATH) return { node, state: 'old' };
   return { node, state: reply === undefined && holderOf(`${folder}/${node}`) === undefined ? 'crashed' : 'silent' };
+}
+
+/** Returns `undefined` for an answer of another program, which may have the port of a crashed node. */
+function logsSent(reply: Uint8Array): readonly WrittenLog[] | undefined {
+  try {
+    const logs: unknown = JSON.parse(new TextDecoder().decode(reply));
+    return Array.isArray(logs) ? (logs as readonly WrittenLog[]) : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Adds the route, which needs the same token as `/v1/read`. */

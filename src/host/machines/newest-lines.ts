@@ -45,8 +45,9 @@ async function askMachines({ machines, topology }: Others, question: WriteQuesti
     const answer = reply as MachineAnswer | undefined;
     if (answer?.kind === 'write-lines') return answer.nodes;
     if (answer === undefined) {
-      const hasStopped = !machines.reports.has(host) && !machines.outOfReach.includes(host);
-      return asked.flatMap((node) => (hasStopped && node.host === host ? { node: node.name, state: 'stopped' } : []));
+      // Nobody can say whether the nodes of a machine that is down have ended in order.
+      const isDown = !machines.reports.has(host) && !machines.outOfReach.includes(host);
+      return asked.flatMap((node) => (isDown && node.host === host ? { node: node.name, state: 'crashed' } : []));
     }
     // Release 0.2.0 refuses the request. So does any release if this certificate has limited rights.
     const { nodes = [], limit } = machines.reports.get(host) ?? {};

@@ -20,6 +20,6 @@ export type NodeWriting =
    * - `old`: it runs release 0.2.0, which takes no such request.
    * - `silent`: it may be running, and didn't answer in time.
    * - `stopped`: it ended in order, so it has written its lines.
-   * - `crashed`: it ended without writing its lines.
+   * - `crashed`: it has ended, maybe without writing its lines.
    */
   | { readonly node: string; readonly state: 'old' | 'silent' | 'stopped' | 'crashed' };

@@ -74,3 +74,20 @@ test('nodes of 0.2.0 get a second, but only if the others prove nothing', async 
   assert.deepEqual(await judge(economy, ['old', 'old', [9, 9]]), { said: '', waitedMs: 1_000 });
   assert.deepEqual(await judge(economy, ['old', [9, 9], [9, 9]]), AT_ONCE);
 });
+
+test('followers that stopped in order prove nothing beside a leader that crashed', async () => {
+  assert.match((await judge(economy, ['crashed', 'stopped', 'stopped'])).said, /may lack/);
+});
+
+test("a former leader's uncommitted entries don't count against a whole majority", async () => {
+  const copies: Copy[] = [
+    [100, 110],
+    [101, 101],
+    [101, 101],
+  ];
+  assert.deepEqual(await judge(economy, copies), AT_ONCE);
+});
+
+test("a replica of 0.2.0 doesn't vouch for a silent primary", async () => {
+  assert.match((await judge(west, ['silent', 'old', [9, undefined]])).said, /newest lines of west/);
+});

@@ -76,6 +76,11 @@ export class AuditHistoryFiles implements AuditHistory {
     return (await this.#writers.get(log)?.written()) ?? false;
   }
 
+  /** Writes the node's own lines of all logs. */
+  async allWritten(): Promise<void> {
+    await Promise.all(Array.from(this.#writers.values(), (writer) => writer.written()));
+  }
+
   logs(): readonly string[] {
     return new AuditLogReader(this.#folder).logs();
   }
