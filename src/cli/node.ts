@@ -206,10 +206,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const loader: CodeLoader = new CodeLoader({ ...published, clock: systemClock, ports, peers });
   const takeSkips = (): void => acceptSkips(skips, { node, plan, peers, logger });
   const closed = (): unknown => options.isApart || networkOf(node.topology()) || node.worldEnds();
-  parent?.listen({
-    message: (message) => heard(node, { parent, published, code, loader, takeSkips }, message),
-    closed,
-  });
+  parent?.listen({ message: (each) => heard(node, { parent, published, code, loader, takeSkips }, each), closed });
   // Nobody has listened for the supervisor's message so far.
   takeSkips();
   endInOrder(logger, parent, async () => {

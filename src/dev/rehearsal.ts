@@ -123,7 +123,7 @@ async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) =>
   if (before === undefined || after === undefined) {
     return say({
       kind: 'passed',
-      lines: ['The simulator tried nothing: no call of yours says what its arguments look like.'],
+      lines: ["The simulator tried nothing: none of your players' calls says what its arguments look like."],
     });
   }
   const { groups, regions } = copy.world.topology;

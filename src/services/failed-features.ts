@@ -59,7 +59,7 @@ export function forgetFailures(troubles: NodeSetting['troubles'], log: string): 
 }
 
 function overdueText(at: string): string {
-  return `${at} has failed, so its work is overdue. If it still exists, it runs again within about a minute`;
+  return `${at} has failed, so its work is overdue. Just wait: unless you have removed that rule, the world runs it again within about a minute`;
 }
 
 function studioTrouble({ at, cause, consequence = 'The call was rolled back' }: Fault, report: FaultReport): string {

@@ -77,7 +77,7 @@ export async function investigate(
     text,
   );
   if (!(saved instanceof NotDone)) return 0;
-  terminal.note(`This is not saved as a plan. ${saved.message}\n`);
+  terminal.note(`The world has confirmed no plan for this. ${saved.message}\n`);
   return EXIT_NOT_DONE;
 }
 
