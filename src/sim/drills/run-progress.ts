@@ -6,6 +6,8 @@ import { areRegionsLevel } from '../cluster/levels.ts';
 import type { Drive } from '../machine/drive.ts';
 import { takeSteps } from '../machine/take-steps.ts';
 import type { Plan } from '../plan/plan.ts';
+import { openHomes } from '../../services/topology/homes.ts';
+import { SKEW_MS_MAX } from '../../world/homes/inbox.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Invariant } from '../checks/violation.ts';
 import type { JudgedWorld } from '../judged-world.ts';
@@ -46,6 +48,9 @@ interface RunParts extends Pick<JudgedWorld, Judged> {
  * for five seconds; then it is fenced, and perhaps a copy is brought level.
  */
 export const REGIONS_SERVE_MS_MAX = 14_000;
+
+/** A shard waits for a letter from a clock that is ahead. A probe's two calls to its shard need up to two each. */
+const SHARDS_SERVE_MS_MAX: number = 4 * SKEW_MS_MAX;
 
 export class RunProgress {
   readonly parts: RunParts;
@@ -112,10 +117,12 @@ export class RunProgress {
     const probes = workload.probe(struck);
     const isServed = (): boolean => probes.every(({ isDone }) => isDone);
     if (await this.until(isServed, groupsMs)) return;
-    // Only regions get more time.
+    const shardsMs = openHomes(cluster.world.topology).length > 1 ? SHARDS_SERVE_MS_MAX : 0;
+    if (await this.until(isServed, shardsMs)) return;
+    // Otherwise only regions get more time.
     const awaitsRegions = cluster.regions.has(struck) && probes.every(({ isAtRegions }) => isAtRegions);
     if (awaitsRegions && (await this.until(isServed, REGIONS_SERVE_MS_MAX))) return;
-    const limitMs = groupsMs + (awaitsRegions ? REGIONS_SERVE_MS_MAX : 0);
+    const limitMs = groupsMs + shardsMs + (awaitsRegions ? REGIONS_SERVE_MS_MAX : 0);
     const { groups } = cluster.world.topology;
     const first = groups.find(({ number }) => cluster.leaderOf(number) === undefined);
     const within = `within ${limitMs} ms ${when}: ${this.picture()}`;

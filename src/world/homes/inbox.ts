@@ -21,7 +21,7 @@ import { compare, reportLost, takeDeal, termsOf, withPartners } from './deals.ts
 import { doubt } from './doubts.ts';
 
 /** A letter waits for its sender's time, so that a player's time never goes back. It doesn't wait for a wrong clock. */
-const SKEW_MS_MAX = 500;
+export const SKEW_MS_MAX = 500;
 const AGAIN_MS_MAX = 500;
 const LACKING: Outcome = { result: 'lacking', reply: NO_REPLY };
 
