@@ -31,6 +31,8 @@ export interface CopyDisk {
   /** A topology has taken the log away from the node, which may delete its entries until it has rejoined. */
   hasLeft: boolean;
   last: LogPosition;
+  /** A start has lost entries, and syncs the last write of a killed process. That write may follow the lost entries. */
+  hasOldWrite?: boolean;
   /** Ends of logs that were lost with a disk: they were there when they were counted. */
   readonly destroyed: LogPosition[];
   /** What it has set aside. */
@@ -146,6 +148,11 @@ export class LogHistory {
         this.broken('CQ', `${node} begins its log anew at ${textOf(disk.last)}, which is in no checkpoint`);
       }
     }
+    const [first] = entries;
+    if (reset === undefined && first === undefined) return;
+    // Every start drops such entries, so they aren't in the log.
+    if (disk.hasOldWrite === true && reset === undefined && (first?.index ?? 0) > disk.last.sequence + 1) return;
+    disk.hasOldWrite = false;
     for (const entry of entries) this.#writesEntry(node, disk, entry);
   }
 
@@ -175,6 +182,7 @@ export class LogHistory {
     if ((forgets && !mayForget) || (lacks && !mayLack)) {
       this.broken('FORGET', `${node} had ${describe(disk)} on its disk, and finds ${describe({ hardState, last })}`);
     } else if (lacks) disk.destroyed.push(disk.last);
+    disk.hasOldWrite = !machineDied && (lacks || disk.hasOldWrite === true);
     if (!machineDied && !mayLack) return;
     disk.hardState = hardState;
     disk.last = last;

@@ -62,6 +62,17 @@ test('an entry that only a page cache had may be written anew, and one that surv
   }
 });
 
+test('after damage, only the unsynced write of a killed process may follow entries that are gone', () => {
+  const verdictAfter = (machineDied: boolean, ...sequences: readonly number[]): string | undefined => {
+    const { history, verdicts } = region();
+    const { hardState = assert.fail() } = written(2, 4);
+    history.recovered(2, { ...emptyRecovered(), hardState }, { machineDied, mayLack: true });
+    for (const sequence of sequences) history.writes(2, { entries: written(sequence, sequence === 1 ? 2 : 4).entries });
+    return verdicts.first?.invariant;
+  };
+  assert.deepEqual([verdictAfter(false, 3), verdictAfter(true, 3), verdictAfter(false, 1, 3)], [undefined, 'LM', 'LM']);
+});
+
 test('a restarted copy may find its uncommitted end replaced in a later epoch, but never a committed entry', () => {
   const verdictAfter = (...epochs: readonly number[]): string | undefined => {
     const { history, verdicts } = region();
