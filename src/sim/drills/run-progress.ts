@@ -28,6 +28,8 @@ const OPEN_SEGMENTS = 2;
 const WRITTEN_PER_WEIGHT = SECTOR_BYTES / ENTRY_OVERHEAD_BYTES;
 /** The journal keeps what the checkpoint before the newest needs. */
 const CHECKPOINTS_COVERED = 2;
+/** The state of a busy simulated group has up to this many slices. */
+const SLICES_MAX = 150;
 const POLL_MS = 10;
 /** Twenty busy players with callers at the edge of a lease take some 60,000 steps a second. */
 const STEPS_MAX = 1_000_000;
@@ -239,7 +241,7 @@ interface CopyFacts {
  * awaited takes two checkpoints, each when the next timer rings, or writes anew what is not committed.
  */
 export function groupFilesMax(plan: Plan, { groups, gateways, starts, timerMs }: NodeFacts): number {
-  const reliefMs = CHECKPOINTS_COVERED * (timerMs + publishMsMax(plan));
+  const reliefMs = CHECKPOINTS_COVERED * (timerMs + walkMsMax(plan) + publishMsMax(plan));
   const bytesPerMs = BYTES_PER_MS_MAX * Math.max(1, gateways / USUAL_GATEWAYS);
   const writtenMeanwhile = Math.ceil((reliefMs * bytesPerMs) / plan.segmentBytes);
   // Each start opens a segment.
@@ -253,6 +255,11 @@ export function copyFilesMax(plan: Plan, { limits, starts, stateBytes }: CopyFac
   const loggedBytes = dueBytes * WRITTEN_PER_WEIGHT + publishMsMax(plan) * BYTES_PER_MS_MAX;
   const segments = Math.ceil((CHECKPOINTS_COVERED * loggedBytes) / plan.segmentBytes);
   return segments + OPEN_SEGMENTS + starts + COPY_CHECKPOINTS_KEPT;
+}
+
+/** A simulated group saves one slice of its state with each timer, so late timers add up. */
+function walkMsMax({ timerLateUsMax }: Plan): number {
+  return (SLICES_MAX * timerLateUsMax) / 2 / 1_000;
 }
 
 function publishMsMax({ syncUsMax }: Plan): number {

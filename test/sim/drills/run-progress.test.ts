@@ -11,7 +11,7 @@ import {
 import type { Plan } from '../../../src/sim/plan/plan.ts';
 import { stockWorld } from '../../../src/sim/play/worlds.ts';
 
-const plan: Plan = drawPlan({ seed: 1, topology: stockWorld.topology });
+const plan: Plan = { ...drawPlan({ seed: 1, topology: stockWorld.topology }), timerLateUsMax: 0 };
 const withSegments = (kibibytes: number): Plan => ({ ...plan, segmentBytes: kibibytes * 1_024 });
 const node = { groups: 4, gateways: 4, starts: 1, timerMs: 300 };
 const copy = { limits: { checkpointBytesMin: 2_048 }, starts: 1, stateBytes: 0 };
@@ -35,6 +35,13 @@ test('added gateways allow a node more files, but a journal that keeps two secon
   assert.equal(three, four);
   const segmentsOfTwoSeconds = 2_000 / 16;
   assert.ok(four < six && six < segmentsOfTwoSeconds, `${four} and ${six} files`);
+});
+
+test('late timers allow a node more files, but a journal that keeps three seconds of a drill still fails', () => {
+  const [punctual = 0, late = 0] = [0, 8_000].map((timerLateUsMax) =>
+    groupFilesMax({ ...withSegments(16), timerLateUsMax }, node),
+  );
+  assert.ok(punctual < late && late < 3_000 / 16, `${punctual} and ${late} files`);
 });
 
 test('a copy may keep the log of two checkpoints, each as heavy as its state or the least', () => {
