@@ -380,7 +380,10 @@ class Run {
   async #spreadAll(): Promise<void> {
     const store = this.#store;
     if (store === undefined || this.#progress.isOver) return;
-    if (await this.#progress.until(() => store.invariants.areLevel, SPREAD_MS_MAX)) store.compare();
+    // A drill may have restarted a combined node whose journal was damaged earlier. That node rightly stays down.
+    const mayRun = (node: number): boolean => this.#cluster.globals.get(node)?.isRefused !== true;
+    const areLevel = (): boolean => store.invariants.areLevelAt(store.invariants.copies.filter(mayRun));
+    if (await this.#progress.until(areLevel, SPREAD_MS_MAX)) store.compare();
     else {
       const what = `copies of the store are not the same within ${SPREAD_MS_MAX} ms`;
       this.#progress.broken('CONVERGE', `${what}: ${store.invariants.picture()}`);

@@ -102,8 +102,8 @@ export class StoreInvariants {
   }
 
   /** Whether every copy of the latest topology has all of this, or had it until its disk was lost. */
-  isEverywhere(made: Seen): boolean {
-    return this.copies.every((node) => isOn(this.#diskOf(node), made));
+  isEverywhere(made: Seen, copies: readonly NodeId[] = this.copies): boolean {
+    return copies.every((node) => isOn(this.#diskOf(node), made));
   }
 
   /** Bytes of a file of a copy became durable. */
@@ -218,10 +218,15 @@ export class StoreInvariants {
 
   /** Every copy answers, and has seen and written down what the others have. */
   get areLevel(): boolean {
+    return this.areLevelAt(this.copies);
+  }
+
+  /** Works like `areLevel`, if only these copies can run. */
+  areLevelAt(copies: readonly NodeId[]): boolean {
     const living = [...this.#living.values()];
-    if (living.length !== this.copies.length || !living.every(({ copy }) => copy.isOpen)) return false;
+    if (living.length !== copies.length || !living.every(({ copy }) => copy.isOpen)) return false;
     const seen = living.map(({ states }) => Seen.read(states.seen()));
-    return seen.every((one) => this.isEverywhere(one) && seen.every((other) => other.covers(one)));
+    return seen.every((one) => this.isEverywhere(one, copies) && seen.every((other) => other.covers(one)));
   }
 
   /** Who has seen the same holds the same, and that is what all changes come to. */
