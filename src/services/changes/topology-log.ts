@@ -108,6 +108,8 @@ export class TopologyLog {
   /** The highest revision that another node has named. */
   #hinted = 0;
   #cancelPoll: (() => void) | undefined;
+  /** When a poll last asked the log, or when the node started. */
+  #polledMs = 0;
   #isStopped = false;
 
   constructor(options: TopologyLogOptions) {
@@ -117,7 +119,8 @@ export class TopologyLog {
   }
 
   start(): void {
-    this.#pollAt(this.#o.clock.monotonicMs());
+    this.#polledMs = this.#o.clock.monotonicMs();
+    this.#pollAt(this.#polledMs);
   }
 
   stop(): void {
@@ -389,9 +392,17 @@ export class TopologyLog {
   #pollAt(atMs: number): void {
     if (this.#isStopped) return;
     this.#cancelPoll = this.#o.clock.wakeAt(atMs, () => {
-      if (this.#hasRevision || this.#isFounder) this.#follow();
+      if (this.#hasRevision || this.#isFounder || this.#mayHaveMissedFirst(atMs)) {
+        this.#polledMs = atMs;
+        this.#follow();
+      }
       this.#pollLater();
     });
+  }
+
+  /** The hint of the first revision can get lost like any other, for example while this node pauses. */
+  #mayHaveMissedFirst(nowMs: number): boolean {
+    return nowMs - this.#polledMs >= spreadPollMs(POLL_MS, this.#o.topology()) && this.#o.mayFound();
   }
 }
 

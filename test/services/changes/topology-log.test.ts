@@ -6,6 +6,8 @@ import { nodeId } from '../../../src/base/id.ts';
 import type { TopologyEdit, EditResult } from '../../../src/services/changes/topology-log.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
+import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
+import { liveUntil } from '../../support/growing-world.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 
@@ -52,6 +54,15 @@ test('two changes at once both count, and a node that was away catches up by its
   for (const other of world.nodes.keys()) if (other !== 2) world.network.mend(nodeId(2), other);
   await world.clock.live(1_500);
   assert.deepEqual(namesAt(world), ['12 c'], 'no ID is used twice');
+  assert.deepEqual(world.failures, []);
+});
+
+test('nodes that miss every hint still get the first topology', async () => {
+  const world = new SeedWorld();
+  world.network.drops = (_from, _to, frame) => decodePeerMessage(frame).kind === 'map';
+  const withTopology = () => [...world.nodes.values()].filter((node) => node.topology().revision === 1).length;
+  await liveUntil(world, 'the leader has written it', () => withTopology() === 1);
+  await liveUntil(world, 'all nodes have it', () => withTopology() === world.nodes.size);
   assert.deepEqual(world.failures, []);
 });
 
