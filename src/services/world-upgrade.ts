@@ -98,6 +98,8 @@ export class WorldUpgrade {
     this.#isGathering = this.#isInWorldGroup;
     if (!this.#isGathering) return;
     this.#timers.after(GATHER_EVERY_MS, () => {
+      // No event says that a silent link works again.
+      if (this.#awaited().length === 0) return this.finish();
       const frame = linkFrame({ kind: 'stay' });
       for (const { id } of topology().nodes) if (id !== self) peers.send(id, frame);
       peers.flush();

@@ -11,10 +11,11 @@ const [SECOND, LAST] = [nodeId(2), nodeId(9)];
 
 function firstNode() {
   const troubles = new Map<string, string>();
+  const [clock, silent] = [new VirtualClock(), new Set<NodeId>()];
   const upgrade = new WorldUpgrade({
     self: nodeId(1),
-    clock: new VirtualClock(),
-    peers: { connected: () => true, send: () => true, flush() {} },
+    clock,
+    peers: { connected: (node) => !silent.has(node), send: () => true, flush() {} },
     troubles: { report: (about, text) => void troubles.set(about, text), end: (about) => void troubles.delete(about) },
     topology: () => topology,
     finished() {},
@@ -22,7 +23,7 @@ function firstNode() {
   const { suffix } = upgrade;
   const hearNew = (node: NodeId) => upgrade.heard(node, `0.3.0${suffix}`);
   for (const { id } of topology.nodes.slice(1, -1)) hearNew(id);
-  return { upgrade, hearNew, trouble: () => [...troubles.values()].join() };
+  return { upgrade, clock, silent, hearNew, trouble: () => [...troubles.values()].join() };
 }
 
 test('an upgrade waits for its last node, and status names that node', () => {
@@ -39,6 +40,17 @@ test('a node that has lost its link must announce its release again', () => {
   upgrade.forget(SECOND);
   hearNew(LAST);
   assert.equal(upgrade.isFinished, false);
+});
+
+test('an upgrade finishes once a node that paused during the last announcement speaks again', () => {
+  const { upgrade, clock, silent, hearNew } = firstNode();
+  silent.add(SECOND);
+  hearNew(LAST);
+  clock.advance(10_000);
+  assert.equal(upgrade.isFinished, false, 'a silent node may have gone back to the older release');
+  silent.clear();
+  clock.advance(2_000);
+  assert.deepEqual([upgrade.isFinished, clock.timers], [true, 0]);
 });
 
 test('a restarted node learns of a finished upgrade from any other, and reports a node that went back', () => {
