@@ -16,10 +16,10 @@ interface OpenTrouble {
   publicText: string;
   times: number;
   readonly sinceMs: number;
-  /** What stays wrong for a while after the cause is gone. */
-  aftermath?: { readonly text: string; readonly untilMs: number };
-  /** Only the aftermath is left. */
-  isOver?: boolean;
+  /** If the trouble ends before `untilMs`, this text replaces it until then. */
+  followUp?: { readonly text: string; readonly untilMs: number };
+  /** The trouble has ended, and only its follow-up is listed. */
+  hasEnded?: boolean;
 }
 
 export class Troubles {
@@ -38,7 +38,7 @@ export class Troubles {
       known.text = text;
       known.publicText = publicText;
       known.times += 1;
-      known.isOver = false;
+      known.hasEnded = false;
     } else if (this.#standing.size < TROUBLES_MAX || about === MORE) {
       this.#standing.set(about, { text, publicText, times: 1, sinceMs: this.#clock.monotonicMs() });
     } else {
@@ -50,18 +50,18 @@ export class Troubles {
   }
 
   /** If this trouble ends within `forMs`, it stays for the rest of that time with this text. */
-  leaves(about: string, text: string, forMs: number): void {
+  setFollowUp(about: string, text: string, forMs: number): void {
     const known = this.#standing.get(about);
     if (known === undefined) return;
-    known.aftermath = { text, untilMs: Math.max(known.aftermath?.untilMs ?? 0, this.#clock.monotonicMs() + forMs) };
+    known.followUp = { text, untilMs: Math.max(known.followUp?.untilMs ?? 0, this.#clock.monotonicMs() + forMs) };
   }
 
   /** It is over, if it was there. */
   end(about: string): void {
     const known = this.#standing.get(about);
-    if (known?.aftermath !== undefined && this.#clock.monotonicMs() < known.aftermath.untilMs) {
-      known.text = known.publicText = known.aftermath.text;
-      known.isOver = true;
+    if (known?.followUp !== undefined && this.#clock.monotonicMs() < known.followUp.untilMs) {
+      known.text = known.publicText = known.followUp.text;
+      known.hasEnded = true;
       return;
     }
     this.#standing.delete(about);
@@ -75,7 +75,7 @@ export class Troubles {
 
   /** `hidesMessages` adds the texts for callers without a key, where they differ. */
   list(hidesMessages: boolean = false): readonly TroubleStatus[] {
-    for (const [about, { isOver }] of this.#standing) if (isOver === true) this.end(about);
+    for (const [about, { hasEnded }] of this.#standing) if (hasEnded === true) this.end(about);
     const nowMs = this.#clock.monotonicMs();
     return [...this.#standing].map(([about, { text, publicText, times, sinceMs }]) => {
       return {

@@ -42,7 +42,7 @@ export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault:
     const texts = [troubleOf(report), troubleOf({ ...report, error: HIDDEN_MESSAGE })] as const;
     troubles.report(about, ...texts);
     if (given.againMs !== undefined)
-      troubles.leaves(about, overdueText(at), Math.min(given.againMs - clock.wallMs(), OVERDUE_MS_MAX));
+      troubles.setFollowUp(about, overdueText(at), Math.min(given.againMs - clock.wallMs(), OVERDUE_MS_MAX));
     if (isSilent) return;
     logged.set(about, { silentUntilMs: nowMs + LOG_EVERY_MS, texts });
     if (place?.unlogged !== undefined) ports.keepFailedCall?.(place);

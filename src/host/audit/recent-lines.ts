@@ -109,7 +109,7 @@ class AwaitedLog {
 
   /** Whether one of these nodes must have each entry that was answered. */
   #areEnough(nodes: readonly string[]): boolean {
-    // Of a region's copies, only the serving primary names its last entry.
+    // A region's serving primary names the last entry, and its other copies don't.
     if (!('members' in this.plan)) return nodes.length > 0;
     // With a log in etcd, the member that answered a call may be the only one that knows of it.
     const isOutside = this.plan.log === 'etcd';

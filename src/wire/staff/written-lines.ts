@@ -13,7 +13,7 @@ export interface WrittenLog {
   readonly last?: number | undefined;
 }
 
-/** What became of the request to one node. */
+/** Says whether one node has answered the request. */
 export type NodeWriting =
   | { readonly node: string; readonly state: 'answered'; readonly logs: readonly WrittenLog[] }
   /**
