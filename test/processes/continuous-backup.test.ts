@@ -97,7 +97,7 @@ test('nodes without a supervisor take only signed orders, and back up the code o
   const key = loadOrCreateWorldKey(join(folder, 'world.key'));
   const nodes = ['node-1', 'node-2', 'node-3'].map((name) => {
     const words = ['node', '--topology', topology, '--name', name, '--world', file, '--data', join(folder, name)];
-    return spawn(process.execPath, [...PROGRAM, ...words], { stdio: 'ignore' });
+    return spawn(process.execPath, [...PROGRAM, ...words], { stdio: ['ignore', 'ignore', 'inherit'] });
   });
   t.after(() => nodes.forEach((node) => node.kill('SIGKILL')));
   const page = (path: string) => fetch(`http://127.0.0.1:${port + 6}${path}`).then((reply) => reply.text(), String);

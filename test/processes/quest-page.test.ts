@@ -22,6 +22,8 @@ const FIND_SLIME = `(() => {
   return found < 0 ? null : [found % width, Math.floor(found / width)].map((each) => (each * clientWidth) / width);
 })()`;
 
+const WINDOWS = { ladder: { label: 'Leaderboard', key: 'l' }, party: { label: 'Party', key: 'p' } };
+
 const textOf = (page: Page, id: string): Promise<string> => page.locator(`#${id}`).innerText();
 
 /** Presses the hint's button again and again, and drinks when the hero is weak, until `isDone`. */
@@ -34,6 +36,18 @@ async function followHints(page: Page, goal: string, isDone: () => Promise<boole
     await page.waitForTimeout(500);
     return false;
   });
+}
+
+/** Keeps a window open during `use`. A hero who dies rises in town, and each change of the map closes the windows. */
+async function inWindow(page: Page, id: keyof typeof WINDOWS, use: () => Promise<void>): Promise<void> {
+  const { label, key } = WINDOWS[id];
+  await press(page, label);
+  let isUsed = false;
+  const keepOpen = async () => {
+    if ((await page.locator(`#${id}`).isHidden()) && !isUsed) await page.keyboard.press(key);
+    return isUsed;
+  };
+  await Promise.all([use().finally(() => (isUsed = true)), waitUntil(`the player is done in ${label}`, keepOpen)]);
 }
 
 async function shopAndChat(page: Page): Promise<void> {
@@ -64,15 +78,17 @@ async function hunt(page: Page): Promise<void> {
     if ((await textOf(page, 'figures')).includes('Level 1 · 0 /')) await picture(page, 'fight');
     return !(await textOf(page, 'figures')).includes('Level 1 · 0 /');
   });
-  await press(page, 'Leaderboard');
-  await sees(page, 'own-rank', / XP$/);
-  await picture(page, 'ladder');
+  await inWindow(page, 'ladder', async () => {
+    await sees(page, 'own-rank', / XP$/);
+    await picture(page, 'ladder');
+  });
 }
 
 async function beatTheBoss(page: Page): Promise<void> {
-  await press(page, 'Party');
-  await picture(page, 'party');
-  await press(page, 'Enter the Vault');
+  await inWindow(page, 'party', async () => {
+    await picture(page, 'party');
+    await press(page, 'Enter the Vault');
+  });
   await sees(page, 'area', 'The Vault');
   await page.reload();
   await sees(page, 'area', 'The Vault');
