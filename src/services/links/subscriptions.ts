@@ -55,9 +55,13 @@ export class Subscriptions {
     return this.#number + Number(this.#isSendDue);
   }
 
-  /** Whether all relays have this change, apart from those that can't be reached. */
+  /**
+   * Whether all relays have this change, apart from those whose link is gone. A relay that is only silent still has an
+   * earlier subscription, and would tell other gateways that this one lacks the player.
+   */
   isConfirmed(number: number): boolean {
-    return [...this.#confirmed].every(([relay, known]) => known >= number || !this.#o.peers.connected(relay));
+    const { peers } = this.#o;
+    return [...this.#confirmed].every(([relay, known]) => known >= number || (known < 0 && !peers.connected(relay)));
   }
 
   /** A region's copies hear its pushes too, for the dashboard. */
