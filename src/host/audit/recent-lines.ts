@@ -70,6 +70,8 @@ class AwaitedLog {
   readonly #voterSets: readonly (readonly string[])[];
   /** No call that was answered before the first round has a higher position. */
   #needed = Infinity;
+  /** The lowest end that each copy has named. */
+  readonly #ends = new Map<string, number>();
 
   constructor(plan: LogPlan, topology: Topology) {
     const lost = lostIn(topology).map(({ id }) => id);
@@ -84,8 +86,12 @@ class AwaitedLog {
     const holdersThat = (...states: readonly NodeWriting['state'][]): readonly string[] =>
       this.holders.filter((name) => states.includes(answers.find(({ node }) => node === name)?.state ?? 'silent'));
     const copies = answers.flatMap((answer) => this.#copyIn(answer));
-    const sure = copies.flatMap(({ node, last }) => (last === undefined ? [] : { node, last }));
-    const witnesses = sure.map(({ node }) => node);
+    const sure = copies.flatMap(({ node, written, last }) => (last === undefined ? [] : { node, written, last }));
+    for (const { node, last } of sure) this.#ends.set(node, Math.min(last, this.#ends.get(node) ?? last));
+    // A copy that has yet to apply its entries may be the only one that has an answered call.
+    const witnesses = sure
+      .filter(({ node, written }) => written >= (this.#ends.get(node) ?? 0))
+      .map(({ node }) => node);
     // Any majority of a round gives a true limit. The lowest counts, because a log grows, and a lone end may be dropped.
     for (const { last } of sure) {
       const within = sure.filter((copy) => copy.last <= last).map(({ node }) => node);

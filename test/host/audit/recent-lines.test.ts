@@ -75,6 +75,11 @@ test('nodes of 0.2.0 get a second, but only if the others prove nothing', async 
   assert.deepEqual(await judge(economy, ['old', [9, 9], [9, 9]]), AT_ONCE);
 });
 
+test("a node of 0.2.0 doesn't vouch for an entry that a new follower has yet to apply", async () => {
+  assert.match((await judge(economy, ['silent', 'old', [8, 9]])).said, /may lack/);
+  assert.equal((await judge(economy, ['silent', 'old', [8, 9]], ['silent', 'old', [9, 12]])).said, '');
+});
+
 test('followers that stopped in order prove nothing beside a leader that crashed', async () => {
   assert.match((await judge(economy, ['crashed', 'stopped', 'stopped'])).said, /may lack/);
 });
