@@ -11,7 +11,13 @@ import { AuditHistoryFiles } from '../adapters/node/audit/audit-history.ts';
 import { openParentLink, type ParentLink } from '../adapters/node/processes/children.ts';
 import { systemClock } from '../adapters/node/clock.ts';
 import { catchStrayFaults, trackedLogIns } from '../adapters/node/processes/stray-faults.ts';
-import { claimDataFolder, incarnationFile, keepTopology } from '../adapters/node/files/data-folder.ts';
+import {
+  claimDataFolder,
+  forgetCrash,
+  hasCrashed,
+  incarnationFile,
+  keepTopology,
+} from '../adapters/node/files/data-folder.ts';
 import { diskRoom, lookInto, openDisk, openFolder, setAside } from '../adapters/node/files/disk.ts';
 import { openSecrets, systemEntropy } from '../adapters/node/keys/secrets.ts';
 import { FaultGate } from '../adapters/node/peers/fault-gate.ts';
@@ -51,6 +57,7 @@ import {
   takePublished,
 } from '../host/code/kept-code.ts';
 import { forSupervisors, routesOf, statusFor } from '../host/ask-node.ts';
+import { waitForReplay } from '../host/audit/line-positions.ts';
 import { withWriteRequests } from '../host/audit/write-request.ts';
 import type { ChangeMessage } from '../host/growth/change-desk.ts';
 import { startQueryLimit } from '../adapters/node/processes/query-limit.ts';
@@ -213,8 +220,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     await node.stop();
     await ports.close();
     // Readers take a released folder for one that has all its lines.
-    await history.allWritten();
-    folder.release();
+    if (await history.allWritten()) folder.release();
   });
   await awaitOwedErasures(worldFolder, { node, clock: systemClock, logger, report: (why) => reportWait(why, parent) });
   // A world that a restore has replaced must let nobody in.
@@ -222,6 +228,13 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   await ports.open();
   startForgetting(options, node, nodePorts, history);
   await reportReady(node, logger, parent);
+  if (hasCrashed(options.data)) void forgetCrashAfterReplay(options.data, node);
+}
+
+/** Until then, readers of the audit files must hear of the crash, also after an orderly stop. */
+async function forgetCrashAfterReplay(folder: string, node: WorldNode): Promise<void> {
+  await waitForReplay(() => node.status(), systemClock);
+  forgetCrash(folder);
 }
 
 function reportWait(sentence: string, parent: ParentLink | undefined): void {

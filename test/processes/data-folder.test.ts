@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
+import { claimDataFolder, forgetCrash, holderOf, isClaimed } from '../../src/adapters/node/files/data-folder.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 
@@ -75,13 +75,16 @@ test('a folder in use by a living process is refused with its number, in one pro
   claim(folder).release();
 });
 
-test('the lock of a killed process is taken over', async () => {
+test('the lock of a killed process is taken over, and the folder remembers the crash', async () => {
   const folder = newFolder();
   const { pid, kill } = await holder(folder);
   refused(() => claim(folder), new RegExp(`in use by process ${pid}`));
   assert.equal(fs.readdirSync(folder).filter((name) => name.startsWith('lock-')).length, 1);
   await kill();
   claim(folder).release();
+  claim(folder).release();
+  assert.deepEqual([isClaimed(folder), holderOf(folder)], [true, undefined]);
+  forgetCrash(folder);
   assert.deepEqual(fs.readdirSync(folder), ['node.json']);
 });
 

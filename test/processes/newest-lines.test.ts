@@ -1,13 +1,15 @@
 // A history has every call that was answered before the command began, or the command says that it may not.
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import test from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
+import { claimDataFolder, hasCrashed } from '../../src/adapters/node/files/data-folder.ts';
 import { historyShown } from '../../src/host/page/history-desk.ts';
 import { findWorld, livingNodes } from '../../src/host/world-folder.ts';
 import { WRITTEN_PATH } from '../../src/wire/staff/written-lines.ts';
 import { isAlive } from '../support/processes.ts';
 import { runCommand } from '../support/program.ts';
-import { allUp, end, until, upSmall } from '../support/real-world.ts';
+import { allUp, end, until, up, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 const MAY_LACK = /may lack the newest lines of .*economy.*No answer came from global-1.*bluemarble status/;
@@ -68,9 +70,29 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
     await waitUntil('it is done', async () => (await run('export', '#1', '--why', 'a test')).code === 0);
   });
 
-  await t.test('a world that was stopped in order is whole', async () => {
+  await t.test('readers warn after a crash, also when another command has used the folders since', async () => {
+    await give(654);
+    const nodes = [...livingNodes(found)];
+    signal('SIGSTOP', nodes);
+    world.process.kill('SIGKILL');
+    signal('SIGKILL', nodes);
+    await waitUntil('all have died', () => world.process.signalCode !== null && livingNodes(found).length === 0);
+    // `restore` does this, even if it then refuses.
+    for (const { id, name } of found.topology.nodes)
+      claimDataFolder({ folder: join(world.folder, name), world: found.topology.world, node: id }).release();
+    const { code, err } = await run('audit', 'player', '1');
+    assert.equal(code, 1);
+    assert.match(err, MAY_LACK);
+  });
+
+  await t.test('a world that was started again and stopped in order is whole', async () => {
+    const again = up(t, world.folder);
+    await until(again, allUp);
+    await showsGift(654);
     await give(543);
-    await end(world, 'SIGTERM');
+    const folders = found.topology.nodes.map(({ name }) => join(world.folder, name));
+    await waitUntil('all nodes have replayed their logs', () => !folders.some(hasCrashed));
+    await end(again, 'SIGTERM');
     const { code, out, err } = await run('audit', 'player', '1');
     assert.equal(code, 0, err);
     assert.match(out, /543 gold comes to/);

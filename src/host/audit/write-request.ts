@@ -6,13 +6,13 @@ import { holderOf, isClaimed } from '../../adapters/node/files/data-folder.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';
 import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
 import { loadWorldKey, supervisorToken } from '../../adapters/node/keys/world-key.ts';
-import { auditedUpTo } from '../../services/history/history-keeper.ts';
 import type { WorldNode } from '../../services/node.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { type NodeWriting, WRITTEN_PATH, type WrittenLog } from '../../wire/staff/written-lines.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import { replyOfNode } from '../ask-node.ts';
 import { findWorld, isHere, KEY_FILE, type World } from '../world-folder.ts';
+import { positionsIn } from './line-positions.ts';
 
 const NO_SUCH_PATH = 404;
 
@@ -72,18 +72,10 @@ export function withWriteRequests(
   return { ...routes, answers: new Map([...routes.answers, [WRITTEN_PATH, answer]]) };
 }
 
-function logsIn({ groups, copies }: NodeStatus): readonly WrittenLog[] {
-  return [
-    ...groups.map(({ group, role, applied, last }) => ({
-      log: group,
-      written: applied,
-      last: role === 'healing' || role === 'learner' ? undefined : last,
-    })),
-    // A region may answer a call that only its primary has.
-    ...copies.map((copy) => ({
-      log: copy.region,
-      written: auditedUpTo(copy),
-      last: copy.isServing ? copy.last : undefined,
-    })),
-  ];
+function logsIn(status: NodeStatus): readonly WrittenLog[] {
+  return positionsIn(status).map(({ log, written, last, isSure }) => ({
+    log,
+    written,
+    last: isSure ? last : undefined,
+  }));
 }

@@ -76,9 +76,9 @@ export class AuditHistoryFiles implements AuditHistory {
     return (await this.#writers.get(log)?.written()) ?? false;
   }
 
-  /** Writes the node's own lines of all logs. */
-  async allWritten(): Promise<void> {
-    await Promise.all(Array.from(this.#writers.values(), (writer) => writer.written()));
+  /** Works like `written`, for all logs. */
+  async allWritten(): Promise<boolean> {
+    return (await Promise.all(Array.from(this.#writers.values(), (writer) => writer.written()))).every(Boolean);
   }
 
   logs(): readonly string[] {

@@ -71,10 +71,11 @@ export class AuditLogAppender {
       .catch(this.#failed);
   }
 
-  /** Makes the lines durable, and closes the file. */
-  async end(): Promise<void> {
+  /** Makes the lines durable, and closes the file. Resolves to whether the file has them. */
+  async end(): Promise<boolean> {
     this.sync();
     await this.#synced;
     this.#out.end();
+    return !this.#isFailing;
   }
 }

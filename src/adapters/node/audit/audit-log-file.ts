@@ -80,10 +80,12 @@ export function openAuditLog(
 ): OpenAuditLog {
   let { last, file, bytes, endsAtMs } = recoverDespiteDamage(folder, group, failed);
   let out: AuditLogAppender | undefined;
-  let closed: Promise<unknown> = Promise.resolve();
+  /** Resolves to whether the closed files have all their lines. */
+  let closed = Promise.resolve(true);
+  const withOpenFile = async (isWritten?: Promise<boolean>): Promise<boolean> =>
+    !(await Promise.all([closed, isWritten])).includes(false);
   const close = (): void => {
-    const ended = out?.end();
-    closed = closed.then(() => ended);
+    closed = withOpenFile(out?.end());
     out = undefined;
   };
   const write = (line: AuditLine): void => {
@@ -118,7 +120,7 @@ export function openAuditLog(
   return Object.assign(write, {
     close,
     standing: () => ({ file, last }),
-    written: () => Promise.all([closed, out?.written()]).then(([, isWritten = true]) => isWritten),
+    written: () => withOpenFile(out?.written()),
   });
 }
 

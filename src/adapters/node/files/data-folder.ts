@@ -23,6 +23,8 @@ const MARKER = 'node.json';
 const LOCK = /^lock-(\d+)-(\w+)$/;
 /** Where a process's start can't be told, its number alone must do. */
 const START_UNKNOWN = 'unknown';
+/** A dead process's lock gets this name, and so records the crash. No process can own it, in any release. */
+const CRASH_LOCK = 'lock-0-crashed';
 
 export interface DataFolderClaim {
   readonly folder: string;
@@ -62,9 +64,18 @@ export function holderOf(folder: string): number | undefined {
   return pid === undefined ? undefined : Number(pid);
 }
 
-/** Whether a process has claimed this folder, and hasn't ended in order. It may be dead. */
+/** Whether a process has claimed this folder, and hasn't ended in order. A dead one counts until `forgetCrash`. */
 export function isClaimed(folder: string): boolean {
   return locksIn(folder).length > 0;
+}
+
+/** Whether an earlier process died with this folder, and no node has made up for that since. */
+export function hasCrashed(folder: string): boolean {
+  return fs.existsSync(join(folder, CRASH_LOCK));
+}
+
+export function forgetCrash(folder: string): void {
+  fs.rmSync(join(folder, CRASH_LOCK), { force: true });
 }
 
 function locksIn(folder: string): readonly RegExpExecArray[] {
@@ -97,11 +108,13 @@ export function takeLock(folder: string): string {
   fs.writeFileSync(join(folder, own), '');
   for (const name of fs.readdirSync(folder)) {
     const [, pid, start] = LOCK.exec(name) ?? [];
-    if (pid === undefined || start === undefined || name === own) continue;
+    if (pid === undefined || start === undefined || name === own || name === CRASH_LOCK) continue;
     if (isAlive(Number(pid), start)) {
       fs.rmSync(join(folder, own), { force: true });
       throw inUse(folder, Number(pid));
     }
+    // Two processes may find the same dead lock, so a rename could fail.
+    fs.writeFileSync(join(folder, CRASH_LOCK), '');
     fs.rmSync(join(folder, name), { force: true });
   }
   return join(folder, own);
