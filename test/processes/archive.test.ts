@@ -3,12 +3,13 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import pg from 'pg';
 import test from 'node:test';
+import { hasCrashed, holderOf } from '../../src/adapters/node/files/data-folder.ts';
 import { postgres } from '../../src/adapters/servers/postgres.ts';
 import { type GroupAuditLine, storyOf } from '../../src/host/audit/audit-lines.ts';
 import { withEngine } from '../support/engines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';
-import { end, order, traded, until, upSmall } from '../support/real-world.ts';
+import { allUp, end, order, traded, until, upSmall } from '../support/real-world.ts';
 import { readAuditLog } from '../../src/adapters/node/audit/audit-log-file.ts';
 
 function bluemarble(...words: readonly string[]): string {
@@ -31,6 +32,12 @@ await withEngine(postgres, (started) => {
       await until(world, traded((crowd?.trades ?? 0) + 20));
       await started.restart();
       await until(world, (view) => !view.troubles.some(({ about }) => about === 'archive'));
+      // In a stopped world, `audit` warns of a member that has crashed and never come back.
+      const members = ['global-1', 'global-2', 'global-3'];
+      const folders = members.map((name) => `${world.folder}/${name}`);
+      const killed = members.filter((name) => holderOf(`${world.folder}/${name}`) === undefined);
+      await order(world, { kind: 'restart', nodes: killed }, allUp);
+      await until(world, (view) => allUp(view) && !folders.some(hasCrashed));
       assert.equal(await end(world, 'SIGTERM'), 0);
 
       const [item] = JSON.parse(bluemarble('archive', '--data', world.folder, '--json')) as readonly unknown[];
@@ -47,7 +54,6 @@ await withEngine(postgres, (started) => {
       const story = JSON.parse(
         bluemarble('audit', 'item', `${id}`, '--data', world.folder, '--json'),
       ) as readonly GroupAuditLine[];
-      const folders = [1, 2, 3].map((node) => `${world.folder}/global-${node}`);
       assert.deepEqual(story, storyOf({ kind: 'item', id }, linesOfNodes(folders)));
       assert.ok(story.length > 1);
     },
