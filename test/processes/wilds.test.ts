@@ -150,13 +150,15 @@ test('a bear has players lie down, and leaves something to all who felled it', {
   for (const { me } of all) await me.wilds.descend({ lair }).orThrow();
   const bitten: number[] = [];
   for (const { me } of all) me.wilds.bitten.on(({ health }) => bitten.push(health));
+  // Five hunters who fight on could fell the bear before it has beaten anybody.
+  await Promise.all(all.map((hunter) => hunter.strikeOnce()));
+  await waitUntil('a player lies down', () => bitten.includes(0));
   let isFelled = false;
   const fight = async (hunter: Hunter): Promise<boolean> => {
     if ((await hunter.strike()) === 0) isFelled = true;
     return isFelled;
   };
   await Promise.all(all.map((hunter) => waitUntil('the bear is felled', () => fight(hunter))));
-  assert.ok(bitten.includes(0));
   for (const hunter of all) await waitUntil('they have a claw', () => hunter.has('claw'));
   await ann.me.wilds.ascend().orThrow();
   await waitUntil('Paris is in sight again', () => ann.sees(({ place }) => distanceMm(place, PARIS) < 1_000_000));
