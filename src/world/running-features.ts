@@ -281,6 +281,7 @@ export class RunningFeatures {
     const parts: RunningFeature[] = [];
     for (let place = 0; place < count; place++) {
       const { featureVersion, since } = isFounded ? foundedHead(reader, rules) : changedHead(reader);
+      if (states.has(featureVersion.name)) throw new CorruptionError(`the state lists ${featureVersion.name} twice`);
       const length = reader.u32();
       const from = reader.offset;
       const feature = featureVersion.name === EVENTS ? eventsOf(parts, number) : codeOf(featureVersion, rules);

@@ -115,6 +115,17 @@ test('a state that lacks a needed feature, or has a broken catalogue, is refused
   assert.throws(() => atOnce(ItemLedger.load(new ByteReader(ledger))), InvalidInputError);
 });
 
+test('a state that lists a feature twice is refused', () => {
+  const { features } = new AuthoredGroup([]);
+  const feature = features[0] ?? assert.fail();
+  const saved = new ByteWriter();
+  feature.save(feature.create(new Map()), saved);
+  const bytes = saved.finish();
+  const part = new ByteWriter().text(feature.name).varint(feature.version).u32(bytes.length).raw(bytes).finish();
+  const state = joined([Uint8Array.of(1, 2), part, part]);
+  assert.throws(() => atOnce(RunningFeatures.load(state, onlyThese(features), 1)), /lists \w+ twice/);
+});
+
 test('a frame of things with ill-formed rows is refused', () => {
   const unnumbered = '{"rows":[{"thing":{"toString":1},"of":"","row":{}}]}';
   for (const json of [unnumbered, '{"rows":1}', '{"rows":[null]}', '{"gone":{}}', '{"gone":["1"]}']) {
