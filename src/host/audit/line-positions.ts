@@ -17,7 +17,7 @@ export interface LinePosition {
   /** The position of the copy's last entry, committed or not. */
   readonly last: number;
   /** It's false if the copy may lack what it acknowledged. */
-  readonly isSure: boolean;
+  readonly isComplete: boolean;
 }
 
 export function positionsIn({ groups, copies }: LogStatuses): readonly LinePosition[] {
@@ -26,14 +26,14 @@ export function positionsIn({ groups, copies }: LogStatuses): readonly LinePosit
       log: group,
       written: applied,
       last,
-      isSure: role !== 'healing' && role !== 'learner',
+      isComplete: role !== 'healing' && role !== 'learner',
     })),
     // A region may answer a call that only its primary has.
     ...copies.map((copy) => ({
       log: copy.region,
       written: auditedUpTo(copy),
       last: copy.last,
-      isSure: copy.isServing,
+      isComplete: copy.isServing,
     })),
   ];
 }

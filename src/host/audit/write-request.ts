@@ -73,9 +73,9 @@ export function withWriteRequests(
 }
 
 function logsIn(status: NodeStatus): readonly WrittenLog[] {
-  return positionsIn(status).map(({ log, written, last, isSure }) => ({
+  return positionsIn(status).map(({ log, written, last, isComplete }) => ({
     log,
     written,
-    last: isSure ? last : undefined,
+    last: isComplete ? last : undefined,
   }));
 }

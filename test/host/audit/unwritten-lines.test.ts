@@ -9,17 +9,19 @@ import { auditFileOf } from '../../../src/adapters/node/audit/audit-log-file.ts'
 import { COVERED, markOf } from '../../../src/wire/staff/audit-log.ts';
 
 const FULL = '/dev/full';
+/** It takes every write, and refuses every sync. */
+const UNSYNCED = '/dev/null';
 const skip = !existsSync(FULL) && `this machine has no ${FULL}`;
 
-test('a closed audit log says whether the disk took its last lines', { skip }, async (t) => {
-  for (const isFull of [false, true]) {
+test('a closed audit log says whether the disk took and synced its last lines', { skip }, async (t) => {
+  for (const device of [undefined, FULL, UNSYNCED]) {
     const folder = mkdtempSync(join(tmpdir(), 'bm-lines-'));
     t.after(() => rmSync(folder, { recursive: true }));
     const history = new AuditHistoryFiles(folder);
     const write = history.open('economy', () => {});
-    if (isFull) symlinkSync(FULL, auditFileOf(folder, 'economy', 1));
+    if (device !== undefined) symlinkSync(device, auditFileOf(folder, 'economy', 1));
     write(markOf(COVERED, 1, 0));
     write.close?.();
-    assert.equal(await history.allWritten(), !isFull);
+    assert.equal(await history.allWritten(), device === undefined, String(device));
   }
 });

@@ -20,6 +20,8 @@ export class AuditLogAppender {
   /** Whether the latest write failed. `#out` keeps its lines for the next one. */
   #isFailing = false;
   #synced: Promise<void> = Promise.resolve();
+  /** The system may drop the lines of a failed sync, so a later sync proves nothing. */
+  #hasSyncFailed = false;
   readonly #gathered = new ByteWriter();
   /** Runs only while lines wait. */
   #timer: NodeJS.Timeout | undefined;
@@ -68,7 +70,10 @@ export class AuditLogAppender {
   sync(): void {
     this.#synced = Promise.all([this.written(), this.#synced])
       .then(() => promisify(fdatasync)(this.#fd))
-      .catch(this.#failed);
+      .catch((cause: unknown) => {
+        this.#hasSyncFailed = true;
+        this.#failed(cause);
+      });
   }
 
   /** Makes the lines durable, and closes the file. Resolves to whether the file has them. */
@@ -76,6 +81,6 @@ export class AuditLogAppender {
     this.sync();
     await this.#synced;
     this.#out.end();
-    return !this.#isFailing;
+    return !this.#isFailing && !this.#hasSyncFailed;
   }
 }

@@ -82,10 +82,10 @@ export function openAuditLog(
   let out: AuditLogAppender | undefined;
   /** Resolves to whether the closed files have all their lines. */
   let closed = Promise.resolve(true);
-  const withOpenFile = async (isWritten?: Promise<boolean>): Promise<boolean> =>
-    !(await Promise.all([closed, isWritten])).includes(false);
+  const areAllWritten = async (isOpenFileWritten?: Promise<boolean>): Promise<boolean> =>
+    !(await Promise.all([closed, isOpenFileWritten])).includes(false);
   const close = (): void => {
-    closed = withOpenFile(out?.end());
+    closed = areAllWritten(out?.end());
     out = undefined;
   };
   const write = (line: AuditLine): void => {
@@ -120,7 +120,7 @@ export function openAuditLog(
   return Object.assign(write, {
     close,
     standing: () => ({ file, last }),
-    written: () => withOpenFile(out?.written()),
+    written: () => areAllWritten(out?.written()),
   });
 }
 

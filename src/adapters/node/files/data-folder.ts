@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type NodeId, nodeId } from '../../../base/id.ts';
 import { isVolumeMetadata, makeWithParents, publishJson, readJson } from './process-files.ts';
-import { DRAFT, publishFile } from './publish.ts';
+import { DRAFT, publishFile, syncFolder } from './publish.ts';
 import { StartError } from '../start-error.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { formerIncarnations } from '../../../wire/peers/incarnation.ts';
@@ -23,7 +23,7 @@ const MARKER = 'node.json';
 const LOCK = /^lock-(\d+)-(\w+)$/;
 /** Where a process's start can't be told, its number alone must do. */
 const START_UNKNOWN = 'unknown';
-/** A dead process's lock gets this name, and so records the crash. No process can own it, in any release. */
+/** This file replaces a dead node's lock, and so records the crash. No process can own it, in any release. */
 const CRASH_LOCK = 'lock-0-crashed';
 
 export interface DataFolderClaim {
@@ -42,7 +42,7 @@ export function claimDataFolder(claim: DataFolderClaim): { release(): void } {
   try {
     makeWithParents(resolve(folder));
     refuseForeign(folder);
-    lock = takeLock(folder);
+    lock = takeLock(folder, () => recordCrash(folder));
     checkMarker(claim);
   } catch (cause) {
     if (lock !== undefined) fs.rmSync(lock, { force: true });
@@ -69,7 +69,13 @@ export function isClaimed(folder: string): boolean {
   return locksIn(folder).length > 0;
 }
 
-/** Whether an earlier process died with this folder, and no node has made up for that since. */
+/** The record is durable when this returns, so the dead node's lock can go. */
+function recordCrash(folder: string): void {
+  fs.writeFileSync(join(folder, CRASH_LOCK), '');
+  syncFolder(folder);
+}
+
+/** Whether an earlier process died with this folder, and no node has replayed its logs since. */
 export function hasCrashed(folder: string): boolean {
   return fs.existsSync(join(folder, CRASH_LOCK));
 }
@@ -101,8 +107,11 @@ function refuseForeign(folder: string): void {
   );
 }
 
-/** Returns the lock's path, and deleting that file releases it. Throws `StartError` if a living process has one. */
-export function takeLock(folder: string): string {
+/**
+ * Returns the lock's path, and deleting that file releases it. Throws `StartError` if a living process has one.
+ * Calls `onDeadLock` before it removes the lock of a dead process.
+ */
+export function takeLock(folder: string, onDeadLock?: () => void): string {
   const own = `lock-${process.pid}-${startOf(process.pid) ?? START_UNKNOWN}`;
   if (fs.existsSync(join(folder, own))) throw inUse(folder, process.pid);
   fs.writeFileSync(join(folder, own), '');
@@ -113,8 +122,7 @@ export function takeLock(folder: string): string {
       fs.rmSync(join(folder, own), { force: true });
       throw inUse(folder, Number(pid));
     }
-    // Two processes may find the same dead lock, so a rename could fail.
-    fs.writeFileSync(join(folder, CRASH_LOCK), '');
+    onDeadLock?.();
     fs.rmSync(join(folder, name), { force: true });
   }
   return join(folder, own);
