@@ -16,6 +16,8 @@ const LOOK_EVERY_MS = 200;
 const LINGER_MS = 10_000;
 /** A relay that hasn't confirmed a change after this long gets everything again. */
 const CONFIRM_MS = 1_000;
+/** A relay has confirmed no change over its current link. */
+const UNCONFIRMED = -1;
 const NOTHING: Topics = { players: [], regions: [] };
 
 export interface SubscriptionsOptions {
@@ -61,14 +63,16 @@ export class Subscriptions {
    */
   isConfirmed(number: number): boolean {
     const { peers } = this.#o;
-    return [...this.#confirmed].every(([relay, known]) => known >= number || (known < 0 && !peers.connected(relay)));
+    return [...this.#confirmed].every(
+      ([relay, known]) => known >= number || (known === UNCONFIRMED && !peers.connected(relay)),
+    );
   }
 
   /** A region's copies hear its pushes too, for the dashboard. */
   adopt({ relays, heldRegions }: Pick<Neighbours, 'relays' | 'heldRegions'>): void {
     for (const relay of this.#confirmed.keys()) if (!relays.includes(relay)) this.#confirmed.delete(relay);
     const added = relays.filter((relay) => !this.#confirmed.has(relay));
-    for (const relay of added) this.#confirmed.set(relay, -1);
+    for (const relay of added) this.#confirmed.set(relay, UNCONFIRMED);
     this.#held = heldRegions;
     this.#look();
     for (const relay of added) this.#sendWhole(relay);
@@ -101,7 +105,7 @@ export class Subscriptions {
 
   lost(node: NodeId): void {
     if (!this.#confirmed.has(node)) return;
-    this.#confirmed.set(node, -1);
+    this.#confirmed.set(node, UNCONFIRMED);
     this.onMissed();
   }
 
