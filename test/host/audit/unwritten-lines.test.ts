@@ -25,3 +25,16 @@ test('a closed audit log says whether the disk took and synced its last lines', 
     assert.equal(await history.allWritten(), device === undefined, String(device));
   }
 });
+
+test('an audit log that is still open says so if a sync has failed', { skip }, async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'bm-lines-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const history = new AuditHistoryFiles(folder);
+  const failure = Promise.withResolvers<unknown>();
+  const write = history.open('economy', failure.resolve);
+  t.after(() => write.close?.());
+  symlinkSync(UNSYNCED, auditFileOf(folder, 'economy', 1));
+  write(markOf(COVERED, 1, 0));
+  await failure.promise;
+  assert.equal(await history.allWritten(), false);
+});

@@ -63,7 +63,7 @@ export class AuditLogAppender {
   async written(): Promise<boolean> {
     this.#write();
     await this.#drained?.promise;
-    return !this.#isFailing;
+    return this.#hasAllLines();
   }
 
   /** Begins at once to make all lines durable. */
@@ -81,6 +81,10 @@ export class AuditLogAppender {
     this.sync();
     await this.#synced;
     this.#out.end();
+    return this.#hasAllLines();
+  }
+
+  #hasAllLines(): boolean {
     return !this.#isFailing && !this.#hasSyncFailed;
   }
 }
