@@ -22,8 +22,8 @@ import type { Verdicts } from './violation.ts';
 const SPACE = 20;
 /** The end of a stay is remembered for so long, by any clock. */
 const ENDED_US_MAX = 8_000_000;
-/** Who was named so lately is not let go for want of it, though clocks may run fast by 15 %. */
-const NAMED_US_MAX = 2_900_000;
+/** A region must keep a player whom their gateway named this recently. `strainLease` makes clocks up to 25 % fast. */
+const NAMED_US_MAX = 2_750_000;
 /** A process that did nothing for so long stood still, and may find its own players unnamed. */
 const GAP_US_MIN = 1_000_000;
 const GAP_REST_US = 1_200_000;

@@ -53,3 +53,38 @@ test('an entry by the same gateway, under no higher epoch, or into another regio
   for (const entry of [{ gateway: NODE }, { epoch: 5 }, { region: 102 }])
     assert.match(verdictAfter(entry), /lets 7 go/);
 });
+
+/** Node 2 is the player's gateway. The primary ends the stay this long after it last heard of the player. */
+function verdictAfterSilence(silenceUs: number): string {
+  const [verdicts, queue, gateway] = [new Verdicts(), { nowUs: 0 }, nodeId(2)];
+  const checks = new SpaceInvariants({ regions: [EARTH] } as unknown as Topology, queue as EventQueue, verdicts);
+  const earth = new Region(EARTH);
+  const [residents, presence] = [new Residents(earth), new Presence(() => EARTH.number, ENTRY.epoch - 1)];
+  const spacesWith = (own?: Presence, held?: Residents) =>
+    ({ presences: { presenceOf: () => own }, primaryOf: () => NODE, residentsOf: () => held }) as unknown as Spaces;
+  const stepPrimary = () => {
+    checks.touched(NODE);
+    checks.stepped(NODE);
+  };
+  checks.walks(ENTRY.player);
+  checks.lives(NODE, spacesWith(undefined, residents));
+  checks.lives(gateway, spacesWith(presence));
+  const body = encodeSpaceMessage(ENTRY);
+  presence.enter(ENTRY.place, 0);
+  checks.sent(gateway, NODE, encodePeerMessage({ kind: 'space', region: EARTH.number, body }));
+  checks.heard(NODE, gateway, EARTH.number, body);
+  residents.enter(gateway, ENTRY, 0);
+  stepPrimary();
+  presence.entered({ region: EARTH.number, epoch: ENTRY.epoch }, earth.described, 0);
+  checks.stepped(gateway);
+
+  for (; queue.nowUs < silenceUs; queue.nowUs += 100_000) stepPrimary();
+  residents.leave(gateway, { ...ENTRY, kind: 'leave' }, 0);
+  stepPrimary();
+  return verdicts.first?.what ?? 'ok';
+}
+
+test('a primary whose clock is 25 % fast may end a silent stay after 2.8 s, and no sooner', () => {
+  assert.equal(verdictAfterSilence(2_800_000), 'ok');
+  assert.match(verdictAfterSilence(2_700_000), /lets 7 go/);
+});
