@@ -54,7 +54,9 @@ function sentenceOn(lacking: readonly AwaitedLog[]): string {
   const logs = listed(lacking.map(({ plan }) => plan.name));
   const nodes = [...new Set(lacking.flatMap(({ absent }) => absent))];
   const why = nodes.length === 0 ? 'No copy has written them in time.' : `No answer came from ${listed(nodes)}.`;
-  const cure = 'Resume the nodes that `bluemarble status` names, or run `bluemarble up`. Then try again.';
+  const cure =
+    'Resume or restart the nodes that `bluemarble status` names. ' +
+    'If the world is stopped, start it with `bluemarble up` and the same `--data`. Then try again.';
   return `This history may lack the newest lines of ${logs}. ${why} ${cure}`;
 }
 
