@@ -75,6 +75,16 @@ async function entered(t: TestContext, address: string) {
   return me;
 }
 
+/** A client hears of new calls over its connection, which may be slower than the output of `dev`. */
+function waitForCall(query: () => PromiseLike<{ readonly kind: string }>): Promise<boolean> {
+  return waitUntil('the client knows the new call', async () =>
+    query().then(
+      ({ kind }) => kind === 'done',
+      () => false,
+    ),
+  );
+}
+
 /** Of a wave that is done: on a slow machine the world may not decide it in time at first. */
 function countOf({ waves: { wave } }: Awaited<ReturnType<typeof entered>>): Promise<number> {
   return waitUntil('a wave counts', async () => {
@@ -159,6 +169,7 @@ test('players, sessions and rows are there after a restart, and gone after a res
   );
   save('world.ts', WORLD.replace('world({ waves }', "world({ waves, cheers: waves.was('claps') }"));
   assert.equal((await first.next('saved')).players, 1, 'while it gets another name');
+  await waitForCall(() => me.cheers.best());
   assert.equal((await me.cheers.wave().orThrow()).count, 2, 'and its rows stay, too');
   save('world.ts', WORLD);
   assert.equal((await first.next('saved')).players, 1, 'and while it goes');
@@ -232,6 +243,7 @@ test(
       byTen.replace('.queries({', '.queries({\n    mine: ({ counts, player }) => counts.get(player)?.count ?? 0,'),
     );
     assert.equal((await next('saved')).players, 1);
+    await waitForCall(() => me.waves.mine());
     assert.equal(await me.waves.mine().orThrow(), 31, 'the player can make the new call over the same link');
 
     save('waves.ts', byTen.replace('({ counts, player }) => counts.put', '({ counts, player }) => counts.nothing.put'));
@@ -245,12 +257,7 @@ test(
     await next('saved');
     save('world.ts', WORLD.replace('world({ waves }', 'world({ waves, claps: waves }'));
     await next('saved');
-    await waitUntil('the player is back, and hears of the new feature', () =>
-      me.claps.best().then(
-        ({ kind }) => kind === 'done',
-        () => false,
-      ),
-    );
+    await waitForCall(() => me.claps.best());
     assert.equal((await me.claps.wave().orThrow()).count, 10, 'a new feature is there');
     assert.equal(await count(), 41, 'and the rows of the others are, too');
     await waitUntil('the list is watched again', () => best[0]?.count === 41);
