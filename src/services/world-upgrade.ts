@@ -35,6 +35,7 @@ export class WorldUpgrade {
   readonly #isNew = new Map<NodeId, boolean>();
   #isFinished = false;
   #isGathering = false;
+  #reported: string | undefined;
 
   constructor(options: WorldUpgradeOptions) {
     this.#o = options;
@@ -98,8 +99,9 @@ export class WorldUpgrade {
     this.#isGathering = this.#isInWorldGroup;
     if (!this.#isGathering) return;
     this.#timers.after(GATHER_EVERY_MS, () => {
-      // No event says that a silent link works again.
-      if (this.#awaited().length === 0) return this.finish();
+      // No event says that a link has gone silent, or works again.
+      this.review();
+      if (this.#isFinished) return;
       const frame = linkFrame({ kind: 'stay' });
       for (const { id } of topology().nodes) if (id !== self) peers.send(id, frame);
       peers.flush();
@@ -108,19 +110,23 @@ export class WorldUpgrade {
   }
 
   #report(): void {
-    const { troubles } = this.#o;
-    if (!this.#isInWorldGroup || this.#isNew.values().every((isNew) => isNew)) return troubles?.end(TROUBLE);
+    const trouble = this.#trouble();
+    if (trouble === this.#reported) return;
+    this.#reported = trouble;
+    if (trouble === undefined) this.#o.troubles?.end(TROUBLE);
+    else this.#o.troubles?.report(TROUBLE, trouble);
+  }
+
+  #trouble(): string | undefined {
+    if (!this.#isInWorldGroup || this.#isNew.values().every((isNew) => isNew)) return undefined;
     const isOld = ({ id }: NodePlan): boolean => this.#isNew.get(id) === false;
     const names = listed(
       this.#awaited()
         .filter((node) => isOld(node) || !this.#isFinished)
         .map((node) => `${node.name} (${isOld(node) ? 'older release' : 'unreachable'})`),
     );
-    troubles?.report(
-      TROUBLE,
-      this.#isFinished
-        ? `the world has finished its upgrade, and can't go back. Install this release for ${names}`
-        : `upgrade in progress, old rules still apply. Waiting for ${names}`,
-    );
+    return this.#isFinished
+      ? `the world has finished its upgrade, and can't go back. Install this release for ${names}`
+      : `upgrade in progress, old rules still apply. Waiting for ${names}`;
   }
 }

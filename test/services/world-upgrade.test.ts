@@ -53,6 +53,19 @@ test('an upgrade finishes once a node that paused during the last announcement s
   assert.deepEqual([upgrade.isFinished, clock.timers], [true, 0]);
 });
 
+test('status calls a node unreachable only while it is silent', () => {
+  const { upgrade, clock, silent, trouble } = firstNode();
+  silent.add(SECOND);
+  upgrade.heard(LAST, '0.2.0');
+  assert.match(trouble(), /\(unreachable\)/);
+  silent.clear();
+  clock.advance(2_000);
+  assert.match(trouble(), /Waiting for \S+ \(older release\)$/);
+  silent.add(SECOND);
+  clock.advance(2_000);
+  assert.match(trouble(), /\(unreachable\)/);
+});
+
 test('a restarted node learns of a finished upgrade from any other, and reports a node that went back', () => {
   const [finished, restarted] = [firstNode(), firstNode()];
   finished.hearNew(LAST);
