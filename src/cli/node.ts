@@ -220,7 +220,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     await node.stop();
     await ports.close();
     // Readers take a released folder for one that has all its lines.
-    if (await history.allWritten()) folder.release();
+    if (await history.closeAll()) folder.release();
   });
   await awaitOwedErasures(worldFolder, { node, clock: systemClock, logger, report: (why) => reportWait(why, parent) });
   // A world that a restore has replaced must let nobody in.

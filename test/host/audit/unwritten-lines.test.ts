@@ -3,38 +3,44 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import { AuditHistoryFiles } from '../../../src/adapters/node/audit/audit-history.ts';
 import { auditFileOf } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { COVERED, markOf } from '../../../src/wire/staff/audit-log.ts';
 
+const LOG = 'economy';
 const FULL = '/dev/full';
 /** It takes every write, and refuses every sync. */
 const UNSYNCED = '/dev/null';
 const skip = !existsSync(FULL) && `this machine has no ${FULL}`;
+/** This line starts a sync. */
+const CHECKPOINT = markOf(COVERED, 1, 0);
+const CALL = { ...CHECKPOINT, call: 'give' };
 
-test('a closed audit log says whether the disk took and synced its last lines', { skip }, async (t) => {
-  for (const device of [undefined, FULL, UNSYNCED]) {
-    const folder = mkdtempSync(join(tmpdir(), 'bm-lines-'));
-    t.after(() => rmSync(folder, { recursive: true }));
-    const history = new AuditHistoryFiles(folder);
-    const write = history.open('economy', () => {});
-    if (device !== undefined) symlinkSync(device, auditFileOf(folder, 'economy', 1));
-    write(markOf(COVERED, 1, 0));
-    write.close?.();
-    assert.equal(await history.allWritten(), device === undefined, String(device));
-  }
-});
-
-test('an audit log that is still open says so if a sync has failed', { skip }, async (t) => {
+function openOn(t: TestContext, device: string | undefined) {
   const folder = mkdtempSync(join(tmpdir(), 'bm-lines-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const history = new AuditHistoryFiles(folder);
   const failure = Promise.withResolvers<unknown>();
-  const write = history.open('economy', failure.resolve);
+  const write = history.open(LOG, failure.resolve);
   t.after(() => write.close?.());
-  symlinkSync(UNSYNCED, auditFileOf(folder, 'economy', 1));
-  write(markOf(COVERED, 1, 0));
-  await failure.promise;
-  assert.equal(await history.allWritten(), false);
+  if (device !== undefined) symlinkSync(device, auditFileOf(folder, LOG, 1));
+  return { history, write, failed: failure.promise };
+}
+
+test('a stopping node learns whether the disk took and synced its last lines', { skip }, async (t) => {
+  for (const device of [undefined, FULL, UNSYNCED]) {
+    for (const last of [CHECKPOINT, CALL]) {
+      const { history, write } = openOn(t, device);
+      write(last);
+      assert.equal(await history.closeAll(), device === undefined, `${last.call} on ${device}`);
+    }
+  }
+});
+
+test('an audit log that is still open says so if a sync has failed', { skip }, async (t) => {
+  const { history, write, failed } = openOn(t, UNSYNCED);
+  write(CHECKPOINT);
+  await failed;
+  assert.equal(await history.written(LOG), false);
 });

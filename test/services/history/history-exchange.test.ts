@@ -281,6 +281,19 @@ test('readers notice an older file that has lost its end, and its node fetches t
   }
 });
 
+test('a log that opens again does not hide the lines that it lost when it closed', async (t) => {
+  const { files, folder } = bench(t).node();
+  const write = files.open(LOG, assert.ifError);
+  for (const order of [1, 2]) write(line(order));
+  write.close?.();
+  await files.written(LOG);
+  truncateSync(auditFileOf(folder, LOG, 1), withChecksum(line(1)).length);
+  write(line(3));
+  write.close?.();
+  await files.written(LOG);
+  assert.deepEqual(await gapsIn(folder), [[1, 2]]);
+});
+
 test('a file from before the end of an upgrade begins as in 0.2.0', async (t) => {
   const { files, folder } = bench(t).node();
   const write = files.open(LOG, assert.ifError, () => false);

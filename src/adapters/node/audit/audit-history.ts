@@ -76,8 +76,9 @@ export class AuditHistoryFiles implements AuditHistory {
     return (await this.#writers.get(log)?.written()) ?? false;
   }
 
-  /** Works like `written`, for all logs. */
-  async allWritten(): Promise<boolean> {
+  /** Closes the files of all logs, and resolves to whether all their lines are durable. */
+  async closeAll(): Promise<boolean> {
+    for (const writer of this.#writers.values()) writer.close?.();
     return (await Promise.all(Array.from(this.#writers.values(), (writer) => writer.written()))).every(Boolean);
   }
 

@@ -118,7 +118,11 @@ export function openAuditLog(
     if (endsAtMs === Infinity && line.facts?.some(isErasure) === true) endsAtMs = line.atMs + ERASED_MS;
   };
   return Object.assign(write, {
-    close,
+    close() {
+      close();
+      // The next line begins a new file. Its first mark shows readers if this one has lost its end.
+      bytes = Infinity;
+    },
     standing: () => ({ file, last }),
     written: () => areAllWritten(out?.written()),
   });
