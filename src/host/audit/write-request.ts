@@ -42,8 +42,10 @@ async function askToWrite({ folder, topology }: World, plan: NodePlan, answerMs:
   const reply = await replyOfNode(plan, WRITTEN_PATH, bearer(token), answerMs);
   const logs = reply instanceof Uint8Array ? logsSent(reply) : undefined;
   if (logs !== undefined) return { node, state: 'answered', logs };
-  if (reply === NO_SUCH_PATH) return { node, state: 'old' };
-  return { node, state: reply === undefined && holderOf(`${folder}/${node}`) === undefined ? 'crashed' : 'silent' };
+  const isDead = holderOf(`${folder}/${node}`) === undefined;
+  // Another program may have the port of a crashed node.
+  if (reply === NO_SUCH_PATH) return { node, state: isDead ? 'crashed' : 'old' };
+  return { node, state: reply === undefined && isDead ? 'crashed' : 'silent' };
 }
 
 /** Returns `undefined` for an answer of another program, which may have the port of a crashed node. */
