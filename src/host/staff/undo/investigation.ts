@@ -7,18 +7,18 @@ import type { PlannedLoss } from '../../../system/undo.ts';
 import type { Cause } from '../../../system/taint/taint.ts';
 import { otherHistoryIn } from '../../archive/rebuild.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
-import { openOthers, type Others } from '../../machines/far-world.ts';
+import { openOthers, reportSilentMachines } from '../../machines/far-world.ts';
 import { count, grouped, printResult } from '../../lines.ts';
 import { andStacks } from '../../stacks-text.ts';
-import type { MachineAnswer } from '../../machines/machine-questions.ts';
 import { findWorld, type World } from '../../world-folder.ts';
 import { ArchivedLines } from '../../audit/archived-lines.ts';
-import { type LinesPage, type LinesQuestion, openAuditLogs } from '../../audit/audit-logs.ts';
+import { openAuditLogs } from '../../audit/audit-logs.ts';
 import { writeNewestLines } from '../../machines/newest-lines.ts';
 import { type CauseOptions, causeOf, describeCause } from './cause.ts';
 import { EarlierLosses, type EarlierPlan } from './earlier-losses.ts';
 import { follow, type Followed } from './follow.ts';
 import { describeAfter, overlappingPlans } from './overlapping-plans.ts';
+import { openRemoteLines } from './remote-lines.ts';
 import { NotDone, SavedPlans } from './saved-plans.ts';
 import { lossLines, lossOf } from './shown-plan.ts';
 
@@ -126,27 +126,18 @@ async function followIn(
     const why = places?.kind === 'done' ? otherHistoryIn(places.value, findWorld(folder)) : undefined;
     if (why !== undefined) throw new StartError(`Nothing was investigated, because of the archive: ${why}.`);
     const archived = archive && new ArchivedLines(archive, cause.fromMs);
-    const { logs, incomplete } = openAuditLogs(world, { archived, askOthers: others && askerOf(others) });
+    const remote = others && openRemoteLines(others);
+    const { logs, incomplete } = openAuditLogs(world, { archived, askOthers: remote?.ask });
     const unwritten = await writeNewestLines({ folder, others, topology, clock }, (log) => logs.has(log));
     for (const sentence of unwritten) terminal.note(`${sentence}\n`);
-    return { found: await follow(logs, cause, earlier), isIncomplete: incomplete.size + unwritten.length > 0 };
+    const found = await follow(logs, cause, earlier);
+    const silent = [...(remote?.silent ?? [])];
+    reportSilentMachines(silent, terminal);
+    return { found, isIncomplete: incomplete.size + unwritten.length + silent.length > 0 };
   } finally {
     others?.caller.close();
     await archive?.close();
   }
-}
-
-/** Years of an audit log are read page by page. */
-const PAGE_MS_MAX = 60_000;
-
-function askerOf({ machines }: Others): (question: LinesQuestion) => Promise<readonly LinesPage[]> {
-  return async (question) => {
-    const answers = [...(await machines.askAll(question, PAGE_MS_MAX)).values()] as readonly (
-      | MachineAnswer
-      | undefined
-    )[];
-    return answers.flatMap((answer) => (answer?.kind === 'lines' && answer.page !== undefined ? [answer.page] : []));
-  };
 }
 
 function summaryOf({ made, madeStacks }: Followed, losses: readonly PlannedLoss[]): string {
