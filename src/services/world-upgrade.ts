@@ -100,8 +100,8 @@ export class WorldUpgrade {
     if (!this.#isGathering) return;
     this.#timers.after(GATHER_EVERY_MS, () => {
       // No event says that a link has gone silent, or works again.
-      this.review();
-      if (this.#isFinished) return;
+      if (this.#awaited().length === 0) return this.finish();
+      if (this.#trouble() !== this.#reported) this.#report();
       const frame = linkFrame({ kind: 'stay' });
       for (const { id } of topology().nodes) if (id !== self) peers.send(id, frame);
       peers.flush();
@@ -111,7 +111,6 @@ export class WorldUpgrade {
 
   #report(): void {
     const trouble = this.#trouble();
-    if (trouble === this.#reported) return;
     this.#reported = trouble;
     if (trouble === undefined) this.#o.troubles?.end(TROUBLE);
     else this.#o.troubles?.report(TROUBLE, trouble);
