@@ -3,17 +3,18 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { openRemoteLines } from '../../../../src/host/staff/undo/remote-lines.ts';
 
-test('undo notices a machine that stores logs and stops answering while it reads', async () => {
+test('undo notices a machine that stores logs, and refuses or stops answering', async () => {
   const page = { upTo: 5, hasGap: false, lines: [] };
   const answers = new Map<string, unknown>([
     ['ahead', { kind: 'lines', page }],
     ['at-its-end', { kind: 'lines' }],
     ['stalled', undefined],
+    ['strict', { kind: 'refused', sentence: 'Use another folder.' }],
     ['gateway', undefined],
     ['down', undefined],
   ]);
   const hosts = [...answers.keys()];
-  const { ask, silent } = openRemoteLines({
+  const { ask, silent, refusals } = openRemoteLines({
     topology: { nodes: hosts.map((host) => ({ host, isGateway: host === 'gateway' })) },
     machines: {
       reports: new Map(hosts.filter((host) => host !== 'down').map((host) => [host, {}])),
@@ -22,4 +23,5 @@ test('undo notices a machine that stores logs and stops answering while it reads
   } as never);
   assert.deepEqual(await ask({ kind: 'lines', log: 'economy', after: 0 }), [page]);
   assert.deepEqual([...silent], ['stalled']);
+  assert.deepEqual([...refusals], ['strict refused to send its audit log: Use another folder.']);
 });
