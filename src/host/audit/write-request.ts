@@ -10,7 +10,7 @@ import type { WorldNode } from '../../services/node.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { type NodeWriting, WRITTEN_PATH, type WrittenLog } from '../../wire/staff/written-lines.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
-import { replyOfNode } from '../ask-node.ts';
+import { readJsonOf, replyOfNode } from '../ask-node.ts';
 import { findWorld, isHere, KEY_FILE, type World } from '../world-folder.ts';
 import { positionsIn } from './line-positions.ts';
 
@@ -42,10 +42,16 @@ async function askToWrite({ folder, topology }: World, plan: NodePlan, answerMs:
   const reply = await replyOfNode(plan, WRITTEN_PATH, bearer(token), answerMs);
   const logs = reply instanceof Uint8Array ? logsSent(reply) : undefined;
   if (logs !== undefined) return { node, state: 'answered', logs };
-  const isDead = holderOf(`${folder}/${node}`) === undefined;
+  const looksDead = holderOf(`${folder}/${node}`) === undefined;
+  if (reply !== NO_SUCH_PATH) return { node, state: reply === undefined && looksDead ? 'crashed' : 'silent' };
   // Another program may have the port of a crashed node.
-  if (reply === NO_SUCH_PATH) return { node, state: isDead ? 'crashed' : 'old' };
-  return { node, state: reply === undefined && isDead ? 'crashed' : 'silent' };
+  const isAlive = !looksDead || (await isAtItsPort(plan, topology.world, answerMs));
+  return { node, state: isAlive ? 'old' : 'crashed' };
+}
+
+async function isAtItsPort(plan: NodePlan, world: string, answerMs: number): Promise<boolean> {
+  const status = (await readJsonOf(plan, '/v1/status', answerMs)) as Partial<NodeStatus> | null | undefined;
+  return status?.world === world && status.node === plan.id;
 }
 
 /** Returns `undefined` for an answer of another program, which may have the port of a crashed node. */

@@ -12,7 +12,11 @@ import { StaffedWorld } from '../../support/staffed-world.ts';
 
 test('a 404 counts as an older release only while the node is alive', async (t) => {
   const { folder } = await StaffedWorld.open(t, studioWorld({}));
-  const server = createServer((_request, response) => response.writeHead(404).end()).listen(0, '127.0.0.1');
+  let status: object | undefined;
+  const server = createServer(({ url }, response) => {
+    if (url === '/v1/status' && status !== undefined) response.end(JSON.stringify(status));
+    else response.writeHead(404).end();
+  }).listen(0, '127.0.0.1');
   t.after(() => server.close());
   await once(server, 'listening');
   const file = JSON.parse(readFileSync(`${folder}/world.json`, 'utf8'));
@@ -26,4 +30,8 @@ test('a 404 counts as an older release only while the node is alive', async (t) 
   rmSync(lock);
   writeFileSync(`${folder}/${node.name}/lock-${process.pid}-earlier`, '');
   assert.deepEqual(await ask(), [{ node: node.name, state: 'crashed' }]);
+  status = { world: 'another', node: node.id };
+  assert.deepEqual(await ask(), [{ node: node.name, state: 'crashed' }]);
+  status = { world: file.topology.world, node: node.id };
+  assert.deepEqual(await ask(), [{ node: node.name, state: 'old' }], 'it runs in another container');
 });
