@@ -11,9 +11,9 @@ import type { Presence } from '../../world/space/presence.ts';
 import type { EventQueue } from '../machine/queue.ts';
 import type { Verdicts } from './violation.ts';
 
-/** The manual promises ten seconds. Clocks may be 15 % fast or slow. */
-const QUIT_US_MIN = 8_500_000;
-const QUIT_US_MAX = 12_000_000;
+/** The manual promises ten seconds. `strainLease` makes clocks up to 25 % fast or slow. */
+const QUIT_US_MIN = 7_950_000;
+const QUIT_US_MAX = 13_400_000;
 /** A gateway takes the player out of the world in a later step. A stalled process takes no steps, so time says nothing. */
 const CLOSING_STEPS_MAX = 8;
 
