@@ -33,3 +33,16 @@ export function setOf(path: string): TestSet {
   if (path.startsWith(PROCESSES)) return QUICK_PROCESSES.includes(path) ? 'quick' : 'long';
   return LONG_PURE.some((start) => path.startsWith(start)) ? 'long' : 'quick';
 }
+
+/** `--part` divides the chosen files further. Parts count from 1. */
+export type Part = readonly [part: number, parts: number];
+
+export function partOf(text: string): Part {
+  const [, part = 0, parts = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
+  if (part < 1 || part > parts) throw new Error('--part takes a part and the number of parts, such as 2/12');
+  return [part, parts];
+}
+
+export function isInPart(fileIndex: number, [part, parts]: Part): boolean {
+  return fileIndex % parts === part - 1;
+}

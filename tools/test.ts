@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { parseArgs } from 'node:util';
-import { PROCESSES, setOf, type TestSet } from '../test/sets.ts';
+import { isInPart, type Part, partOf, PROCESSES, setOf, type TestSet } from '../test/sets.ts';
 import { commitHash } from './commit-hash.ts';
 import { endLeft, markStarted } from './end-left.ts';
 
@@ -47,7 +47,7 @@ interface Wanted {
   readonly processes: boolean;
   readonly nightly: boolean;
   readonly times: boolean;
-  readonly part: readonly [part: number, parts: number];
+  readonly part: Part;
   readonly patterns: readonly string[];
   readonly name: string | undefined;
 }
@@ -60,9 +60,10 @@ async function main(): Promise<number> {
   const sample = wanted.sample ?? process.env['TEST_SAMPLE'] ?? commitHash('.');
   process.env['TEST_SAMPLE'] = sample;
   process.env['TEST_SETS'] = wanted.sets.join();
-  const [part, parts] = wanted.part;
+  process.env['TEST_PART'] = wanted.part.join('/');
   const chosen = chooseFiles(wanted);
-  const files = chosen.filter((_, at) => at % parts === part - 1);
+  // The files of `UNIT` run in each part, and divide the pure tests themselves.
+  const files = chosen.filter((file, at) => UNIT.includes(file) || isInPart(at, wanted.part));
   const vain = wanted.patterns.find((pattern) => !chosen.some((file) => file.includes(pattern)));
   if (vain !== undefined) {
     console.error(`npm test: none of these test files has ${vain} in its path\n${USAGE}`);
@@ -116,12 +117,6 @@ function readOptions(): Wanted | undefined {
     console.error(`npm test: ${error instanceof Error ? error.message : error}\n${USAGE}`);
     return undefined;
   }
-}
-
-function partOf(text: string): Wanted['part'] {
-  const [, part = 0, parts = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
-  if (part < 1 || part > parts) throw new Error('--part takes a part and the number of parts, such as 2/12');
-  return [part, parts];
 }
 
 /** In the order in which they begin. */

@@ -5,13 +5,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { setOf } from '../sets.ts';
+import { isInPart, partOf, setOf } from '../sets.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 /** The tests of quest register import hooks, which would stay. `test/processes` runs them. */
 const APART = ['test/checks.test.ts', 'test/processes/', 'examples/quest/'];
-/** `tools/test.ts` names the sets that run. */
+/** `tools/test.ts` names the sets and the part that run. */
 const SETS = (process.env['TEST_SETS'] ?? 'quick,long').split(',');
+const PART = partOf(process.env['TEST_PART'] ?? '1/1');
 
 /** `isWanted` gets each path from the project's root, with slashes. */
 export async function importTests(isWanted: (path: string) => boolean): Promise<void> {
@@ -19,7 +20,7 @@ export async function importTests(isWanted: (path: string) => boolean): Promise<
     .flatMap((folder) => namesIn(folder).map((name) => `${folder}/${name.replaceAll('\\', '/')}`))
     .filter((path) => path.endsWith('.test.ts') && !APART.some((start) => path.startsWith(start)))
     .filter((path) => SETS.includes(setOf(path)));
-  for (const path of paths.filter(isWanted)) {
+  for (const path of paths.filter(isWanted).filter((_, at) => isInPart(at, PART))) {
     try {
       await import(join(ROOT, path));
     } catch (error) {

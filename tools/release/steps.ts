@@ -13,6 +13,7 @@ export interface Step {
 
 /** Each commit gets a range of this many seeds. */
 export const SEEDS_IN_RANGE = 10_000;
+const PURE_PARTS = 6;
 const TEST_PARTS = 12;
 const PLANTED_IN_STEP = 40;
 const NEMESES_IN_STEP = 8;
@@ -26,7 +27,11 @@ export function stepsFrom(seed: number, scale: number): readonly Step[] {
     npm('tests-checks', 'test -- --nightly --checks'),
     // New seeds fail most often, and each fix starts the run anew. So they come early.
     ...seedSteps(seed, scale),
-    npm('tests-pure', 'test -- --nightly --unit'),
+    ...numbered(PURE_PARTS, (at) => ({
+      ...npm('tests-pure', `test -- --nightly --unit --part ${at + 1}/${PURE_PARTS}`),
+      // One of its two processes usually ends long before the other.
+      usesOneCore: true,
+    })),
     ...numbered(TEST_PARTS, (at) => npm('tests', `test -- --nightly --processes --part ${at + 1}/${TEST_PARTS}`)),
     ...inGroups(names, PLANTED_IN_STEP, (some) => npm('planted', `run sim -- --planted ${some.join(' ')}`)),
     ...drillSteps(seed / SEEDS_IN_RANGE, scale),
