@@ -3,13 +3,15 @@
 // `npm run nightly` runs the same steps with ten times the seeds and drills, and packs nothing.
 // The commit's hash picks the seeds, and `TEST_SAMPLE` overrides it.
 import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { Command, Option } from 'commander';
 import { withoutBrowser } from '../test/support/browser.ts';
 import { whyNoMachines } from '../test/support/machines.ts';
 import { commitHash } from './commit-hash.ts';
-import { type Result, Results } from './release/results.ts';
+import { type Check, importReport, type Row } from './release/import-report.ts';
+import { Results } from './release/results.ts';
 import { runSteps } from './release/run-steps.ts';
 import { commandLine, SEEDS_IN_RANGE, type Step, stepsFrom } from './release/steps.ts';
 
@@ -31,10 +33,9 @@ interface Options {
   readonly only?: readonly string[];
   readonly list?: boolean;
   readonly again?: boolean;
+  readonly import?: string;
   readonly json?: boolean;
 }
-
-type Row = { readonly name: string; readonly command: string } & Partial<Result>;
 
 function readOptions(): Options {
   return new Command('npm run release --')
@@ -43,6 +44,7 @@ function readOptions(): Options {
     .option('--only <names...>', 'run only the steps whose names begin with one of these')
     .addOption(new Option('--again', "forget the chosen steps' results first").conflicts('list'))
     .option('--nightly', 'run ten times the seeds and drills, and pack nothing')
+    .option('--import <file>', 'first take the results that --json printed on another machine')
     .option('--json', 'print the results as one line of JSON')
     .addHelpText('after', HELP)
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT.usage))
@@ -65,6 +67,8 @@ async function main(o: Options): Promise<number> {
   if (!o.nightly) process.env['REQUIRE_ENGINES'] = '1';
   const lack = o.nightly || o.list || o.only !== undefined ? false : withoutBrowser || whyNoMachines();
   if (lack) return refuse(`This machine would skip some tests: ${lack}. Run .ci/run first, and use root.`);
+  const fault = o.import === undefined ? undefined : tryImport(o.import, { commit, seed }, all, results);
+  if (fault !== undefined) return refuse(fault);
   if (o.again) for (const { name } of steps) results.forget(name);
   const run = { root: ROOT, results, stop, stepMsMax: STEP_MS_MAX, isSameCode, say: console.error };
   if (!o.list) await runSteps(steps, run);
@@ -76,8 +80,21 @@ async function main(o: Options): Promise<number> {
   return ok ? EXIT.passed : EXIT.failed;
 }
 
+/** Imports the report, or returns why it can't. */
+function tryImport(file: string, check: Check, steps: readonly Step[], results: Results): string | undefined {
+  try {
+    importReport(readFileSync(file, 'utf8'), check, steps, results);
+    return undefined;
+  } catch (error) {
+    return (
+      `Can't import ${file}: ${error instanceof Error ? error.message : error}.\n` +
+      'Write it with `npm run -s release -- --list --json`. Both runs need the same commit, TEST_SAMPLE and --nightly.'
+    );
+  }
+}
+
 /** Prints the results, and returns true if all steps have passed. */
-function report(steps: readonly Step[], results: Results, run: { commit: string; seed: number }, o: Options): boolean {
+function report(steps: readonly Step[], results: Results, run: Check, o: Options): boolean {
   const rows = steps.map((step): Row => ({ name: step.name, command: commandLine(step), ...results.of(step.name) }));
   const passed = rows.filter(({ hasPassed }) => hasPassed).length;
   const ok = passed === rows.length;

@@ -6,11 +6,14 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { NEMESES } from '../../src/chaos/schedule.ts';
 import { plantedFaults } from '../../tools/planted/all.ts';
+import { importReport } from '../../tools/release/import-report.ts';
 import { Results } from '../../tools/release/results.ts';
 import { type RunOptions, runSteps } from '../../tools/release/run-steps.ts';
 import { commandLine, SEEDS_IN_RANGE, type Step, stepsFrom } from '../../tools/release/steps.ts';
 import { folderOf } from '../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
+
+const CHECK = { commit: 'c0ffee', seed: SEEDS_IN_RANGE };
 
 /** Each step appends its name to the file `ran`, and then runs its script. */
 function runOf(t: TestContext, scripts: Record<string, string>) {
@@ -25,6 +28,15 @@ function runOf(t: TestContext, scripts: Record<string, string>) {
     results: new Results(root),
     run: (o: Partial<RunOptions> = {}) => runSteps(steps, { ...usual, results: new Results(root), ...o }),
     read: (name: string) => (existsSync(join(root, name)) ? readFileSync(join(root, name), 'utf8') : ''),
+    report: () => {
+      const rows = steps.map((step) => ({
+        name: step.name,
+        command: commandLine(step),
+        ...new Results(root).of(step.name),
+      }));
+      return JSON.stringify({ ...CHECK, steps: rows });
+    },
+    take: (report: string) => importReport(report, CHECK, steps, new Results(root)),
     mend: () => writeFileSync(join(root, 'mended'), ''),
   };
 }
@@ -92,6 +104,39 @@ test("a dead run's lock blocks no step", async (t) => {
   writeFileSync(join(root, `locks/a/lock-${process.pid}-earlier`), '');
   await run();
   assert.equal(read('ran'), 'a');
+});
+
+test("a run continues another machine's check, and remembers its failure", async (t) => {
+  const scripts = { a: '', b: 'test -e mended', c: '' };
+  const [there, here] = [runOf(t, scripts), runOf(t, scripts)];
+  await there.run();
+  there.results.forget('c');
+  here.take(there.report());
+  here.mend();
+  await here.run();
+  here.take(there.report());
+  assert.equal(here.read('ran'), 'bc');
+  assert.partialDeepStrictEqual(here.results.of('b'), { hasPassed: true, failures: 1 });
+});
+
+test("another machine's success doesn't hide a failure here", async (t) => {
+  const [there, here] = [runOf(t, { a: 'test -e mended' }), runOf(t, { a: 'test -e mended' })];
+  there.mend();
+  await Promise.all([there.run(), here.run()]);
+  here.take(there.report());
+  assert.partialDeepStrictEqual(here.results.of('a'), { hasPassed: true, failures: 1 });
+});
+
+test('a report of another commit, other seeds or other commands changes no result', async (t) => {
+  const [there, here] = [runOf(t, { a: '', b: '' }), runOf(t, { a: '', b: '' })];
+  await there.run();
+  const takeWith = (from: string, to: string) => () => here.take(there.report().replace(from, to));
+  assert.throws(takeWith(CHECK.commit, 'decade'), /for the commit decade/);
+  assert.throws(takeWith(`${CHECK.seed}`, '1'), /other seeds/);
+  assert.throws(takeWith('printf b', 'true'), /step b runs another command/);
+  assert.throws(takeWith('true', '"no"'), /a\.hasPassed/);
+  assert.throws(() => here.take('null'), /lists no steps/);
+  assert.equal(here.results.of('a'), undefined);
 });
 
 const skip = process.platform !== 'linux' && 'only Linux shows what a step has left';

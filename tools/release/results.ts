@@ -31,10 +31,14 @@ export class Results {
   }
 
   record(step: string, hasPassed: boolean, seconds: number): void {
-    const result: Result = { hasPassed, seconds, failures: this.#failuresOf(step) + (hasPassed ? 0 : 1) };
-    const file = this.#fileOf(step);
-    writeFileSync(`${file}.new`, JSON.stringify(result), { flush: true });
-    renameSync(`${file}.new`, file);
+    this.#write(step, { hasPassed, seconds, failures: this.#failuresOf(step) + (hasPassed ? 0 : 1) });
+  }
+
+  /** Adds another machine's result. A step that passed on one machine and failed on the other is flaky. */
+  merge(step: string, other: Result): void {
+    const own = this.of(step);
+    const failures = Math.max(own?.failures ?? 0, other.failures);
+    this.#write(step, { ...(own?.hasPassed ? own : other), failures });
   }
 
   /** Reserves the step, and returns a function that releases it. Returns `undefined` if another live run has it. */
@@ -56,6 +60,12 @@ export class Results {
     if (release === undefined) return;
     for (const file of readdirSync(this.#folder)) if (file.startsWith(`${step}.`)) rmSync(join(this.#folder, file));
     release();
+  }
+
+  #write(step: string, result: Result): void {
+    const file = this.#fileOf(step);
+    writeFileSync(`${file}.new`, JSON.stringify(result), { flush: true });
+    renameSync(`${file}.new`, file);
   }
 
   #failuresOf(step: string): number {
