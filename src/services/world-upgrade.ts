@@ -35,7 +35,6 @@ export class WorldUpgrade {
   readonly #isNew = new Map<NodeId, boolean>();
   #isFinished = false;
   #isGathering = false;
-  #reported: string | undefined;
 
   constructor(options: WorldUpgradeOptions) {
     this.#o = options;
@@ -100,8 +99,8 @@ export class WorldUpgrade {
     if (!this.#isGathering) return;
     this.#timers.after(GATHER_EVERY_MS, () => {
       // No event says that a link has gone silent, or works again.
-      if (this.#awaited().length === 0) return this.finish();
-      if (this.#trouble() !== this.#reported) this.#report();
+      this.review();
+      if (this.#isFinished) return;
       const frame = linkFrame({ kind: 'stay' });
       for (const { id } of topology().nodes) if (id !== self) peers.send(id, frame);
       peers.flush();
@@ -111,7 +110,6 @@ export class WorldUpgrade {
 
   #report(): void {
     const trouble = this.#trouble();
-    this.#reported = trouble;
     if (trouble === undefined) this.#o.troubles?.end(TROUBLE);
     else this.#o.troubles?.report(TROUBLE, trouble);
   }
