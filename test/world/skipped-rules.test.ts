@@ -162,6 +162,30 @@ test('corrected code that a restore has put before the hang runs on while the ne
   assert.deepEqual([log.machine.opening?.(), ask(log, 'melt')], [undefined, [3]]);
 });
 
+test('such code rejects its calls after a restart, but only while the next publish waits', () => {
+  const { log, rules, publish, open } = restoredAndCorrected();
+  rules.mayChange = () => false;
+  publish();
+  log.restart();
+  open();
+  assert.deepEqual(ask(log, 'melt', 'forge'), ['faulty-call', 12]);
+  rules.mayChange = () => true;
+  for (let entry = 0; entry < 2; entry++) open();
+  assert.deepEqual(ask(log, 'melt'), [13]);
+});
+
+test('restored code that hangs too takes a skip of its own while the next publish waits', () => {
+  const { log, rules, publish, open } = restoredAndCorrected();
+  open();
+  rules.mayChange = () => false;
+  publish();
+  const skips = [...(rules.skips?.() ?? []), { ...SKIP, index: 9, timeMs: log.timeMs, isOff: true, code: 'corrected' }];
+  rules.skips = () => skips;
+  log.restart();
+  open();
+  assert.deepEqual(ask(log, 'melt', 'forge'), ['faulty-call', 12]);
+});
+
 test('such code fails no call after a restart, although the log refuses the next publish', () => {
   const { log, publish, open, holdsEvents } = restoredAndCorrected();
   publish();
