@@ -30,6 +30,7 @@ import { openTap } from '../adapters/node/files/drill-files.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
 import { openFailedCalls } from '../adapters/node/files/failed-calls.ts';
+import { overdueFile } from '../adapters/node/files/overdue-file.ts';
 import { type ArchivingTask, startArchiving } from '../host/archive/archiving.ts';
 import { awaitOwedErasures } from '../host/backup/owed-erasures.ts';
 import { pauseUntil } from '../host/waits.ts';
@@ -168,6 +169,7 @@ type FolderPorts =
   | 'history'
   | 'openOutcomes'
   | 'keepFailedCall'
+  | 'followUps'
   | 'openStore'
   | 'setStoreAside'
   | 'setCopyAside';
@@ -435,6 +437,7 @@ function foldersOf(
       ),
     openOutcomes: () => openFolder(join(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
     keepFailedCall: openFailedCalls(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),
+    followUps: overdueFile(folder, logger),
     openStore: () => openCopyFolder(join(folder, STORE_NAME), STORE_NAME, { world, logger }),
     setStoreAside: () => setAside(folder, STORE_NAME),
     setCopyAside: (region) => setAside(join(folder, COPIES_FOLDER), region),

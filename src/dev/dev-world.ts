@@ -11,6 +11,7 @@ import { invariant } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
 import { openFailedCalls } from '../adapters/node/files/failed-calls.ts';
+import { overdueFile } from '../adapters/node/files/overdue-file.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { changeInPlace } from '../host/publish/publishing.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
@@ -194,6 +195,7 @@ export class DevWorld {
       keepFailedCall: openFailedCalls(`${folder.path}/${plan.name}`, (cause) =>
         this.#o.reachedLimit?.(`A failed call can't be kept for \`bluemarble replay\`: ${String(cause)}`),
       ),
+      followUps: overdueFile(`${folder.path}/${plan.name}`, this.#logger),
       issuers: this.#issuers,
       logger: this.#logger,
       peers: this.#links.join(plan.id),

@@ -15,8 +15,6 @@ import type { Fault } from '../world/entry-work.ts';
 import type { NodeSetting } from './node-role.ts';
 
 const LOG_EVERY_MS = 10_000;
-/** No log waits longer before it repeats failed work. The limit matters only if this node's clock is behind. */
-const OVERDUE_MS_MAX = 75_000;
 const OF_STUDIO = 'your feature code failed in';
 
 export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault: Fault) => void {
@@ -41,8 +39,7 @@ export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault:
       isStock === true ? stockTrouble(at, shown) : studioTrouble(fault, shown);
     const texts = [troubleOf(report), troubleOf({ ...report, error: HIDDEN_MESSAGE })] as const;
     troubles.report(about, ...texts);
-    if (given.againMs !== undefined)
-      troubles.setFollowUp(about, overdueText(at), Math.min(given.againMs - clock.wallMs(), OVERDUE_MS_MAX));
+    if (given.againMs !== undefined) troubles.setFollowUp(about, overdueText(at), given.againMs - clock.wallMs());
     if (isSilent) return;
     logged.set(about, { silentUntilMs: nowMs + LOG_EVERY_MS, texts });
     if (place?.unlogged !== undefined) ports.keepFailedCall?.(place);

@@ -21,6 +21,7 @@ import type {
   DiskRoom,
   Disk,
   Entropy,
+  FollowUpStore,
   HeapUse,
   Issuers,
   Logger,
@@ -145,6 +146,8 @@ export interface NodePorts {
   openOutcomes?(): Disk;
   /** Keeps a failed call that no log records, such as a query. Without it, `bluemarble replay` can't run those. */
   keepFailedCall?(place: CallPlace): void;
+  /** Keeps the names of failed timers. Without it, `status` misses them after a restart, until they fail again. */
+  readonly followUps?: FollowUpStore;
   /** Opens a group's log in an external service. Global nodes call it if the topology puts the log there. */
   openLog?(group: string): CommandLog;
   /**

@@ -1,30 +1,32 @@
 // A studio's features that throw, in a group and in the regions, while players trade, log in and talk on.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { type Client, connect } from '../../src/client/index.ts';
-import { seedTopology } from '../../src/services/topology/topology.ts';
+import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import type { NodeStatus } from '../../src/wire/status/status.ts';
+import type { WorldView } from '../../src/wire/status/world-view.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { fragile } from '../support/fragile-feature.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { SOURCE_PROGRAM } from '../support/program.ts';
-import { allUp, end, folderOf, pidsOf, until, upBy } from '../support/real-world.ts';
+import { allUp, end, folderOf, order, pidsOf, until, upBy } from '../support/real-world.ts';
+import { waitUntil } from '../support/wait-until.ts';
 
 const WORLD = `import { fragile } from '${import.meta.resolve('../support/fragile-feature.ts')}';
 export default [fragile({ needs: true }), { ...fragile({ promise: 'regional' }), name: 'brittle' }];
 `;
 const features = [fragile({ needs: true }), { ...fragile({ promise: 'regional' }), name: 'brittle' }] as Feature[];
 
-function worldFile(t: TestContext): string {
+function worldFile(t: TestContext, source = WORLD): string {
   const folder = mkdtempSync(join(tmpdir(), 'bm-fragile-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-  writeFileSync(join(folder, 'world.ts'), WORLD);
+  writeFileSync(join(folder, 'world.ts'), source);
   return join(folder, 'world.ts');
 }
 
@@ -70,3 +72,41 @@ test('what throws costs its own call, and everybody else plays on', { skip: unti
   }
   assert.equal(await end(world, 'SIGTERM'), 0);
 });
+
+const TOWER = `import { feature, t, table, world } from '${import.meta.resolve('../../src/index.ts')}';
+const tower = feature('regional', { bells: table({ id: t.id, ringsAt: t.time }) })
+  .commands({ wind: ({ bells, now }) => bells.insert({ ringsAt: now + 1 }).id })
+  .at('bells.ringsAt', () => { throw new Error('cracked'); });
+export default world({ tower });
+`;
+
+test(
+  'status names a failed timer after all copies have restarted from a checkpoint',
+  { skip: untilNight },
+  async (t) => {
+    const [folder, basePort] = [folderOf(t), await freeBasePort()];
+    const words = ['--world', worldFile(t, TOWER), '--topology', 'small', '--port', String(basePort)];
+    const namesTimer = ({ troubles }: WorldView): boolean =>
+      troubles.some(({ text }) => text.includes('bells.ringsAt'));
+    const first = upBy(SOURCE_PROGRAM, t, folder, words);
+    await until(first, allUp);
+    const { nodes } = JSON.parse(readFileSync(join(folder, 'topology.json'), 'utf8')) as Topology;
+    const entrance = connect(`ws://127.0.0.1:${nodes[0]?.httpPort}/v1/ws`);
+    const ann = await waitUntil('ann is in', () =>
+      entrance.enter({ name: 'ann', password: 'long enough' }).catch(() => undefined),
+    );
+    t.after(() => ann.session.close());
+    const woundMs = Date.now();
+    await (ann as unknown as { tower: { wind(): Promise<unknown> } }).tower.wind();
+    await until(first, namesTimer);
+    await order(first, { kind: 'checkpoint' });
+    await end(first, 'SIGTERM');
+    const second = upBy(SOURCE_PROGRAM, t, folder, words);
+    await until(second, allUp);
+    // On a slow machine, the timer may be due again by now.
+    const isLate = Date.now() - woundMs > 45_000;
+    const { troubles } = await until(second, namesTimer);
+    assert.ok(isLate || troubles.some(({ text }) => text.includes('its work is overdue')), JSON.stringify(troubles));
+    await end(second, 'SIGTERM');
+  },
+);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from '../../src/index.ts';
+import type { KeptFollowUp } from '../../src/runtime/ports.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import { failedFeatures } from '../../src/services/failed-features.ts';
 import type { NodeSetting } from '../../src/services/node-role.ts';
@@ -62,16 +63,25 @@ function afterTimerFailed(agoMs: number) {
   const features = world({ tower }).filter(({ name }) => name === 'tower');
   const here = { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined };
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs, wallMs: () => log.timeMs + agoMs };
-  const troubles = new Troubles(clock);
+  const writes: (readonly KeptFollowUp[])[] = [];
+  const store = { read: () => writes.at(-1) ?? [], write: (all: readonly KeptFollowUp[]) => void writes.push(all) };
+  let troubles = new Troubles(clock);
   const ports = { clock, logger: { log: () => {} } };
   const setting = { ports, troubles, features: [], topology: { groups: [], regions: [] } } as unknown as NodeSetting;
   const failed = failedFeatures(setting);
   const log = new AskedGroup(features, here, () => createVersionedMachine(onlyThese(features), here, failed).machine);
-  log.ask(7, 'tower.wind');
+  troubles.keepFollowUps(store, clock);
+  for (let row = 0; row < 3; row++) log.ask(7, 'tower.wind');
   log.timeMs += 1;
   log.ask(7, 'tower.wind');
   openRules(setting, { name: 'eu', number: 1, features: [] } as unknown as GroupPlan).changed?.(7);
-  return { clock, log, texts: () => troubles.list().map(({ text }) => text) };
+  const restart = (downMs: number): void => {
+    log.timeMs += downMs;
+    log.restart();
+    troubles = new Troubles(clock);
+    troubles.keepFollowUps(store, clock);
+  };
+  return { clock, log, writes, restart, texts: () => troubles.list().map(({ text }) => text) };
 }
 
 test('after a publish, status names a timer that failed before it, until the log runs it again', () => {
@@ -88,6 +98,27 @@ test('a timer that fails in the new code too stays a trouble', () => {
   log.ask(7, 'tower.wind');
   clock.nowMs = 600_000;
   assert.match(texts().join(), /^your feature code failed in tower\.bells\.ringsAt/);
+});
+
+test('after restarts from a checkpoint, status names a failed timer until the log runs it again', () => {
+  const { clock, restart, texts } = afterTimerFailed(0);
+  restart(10_000);
+  restart(10_000);
+  clock.nowMs = 39_999;
+  assert.match(texts().join(), /^tower\.bells\.ringsAt has failed, so its work is overdue/);
+  clock.nowMs = 41_000;
+  assert.deepEqual(texts(), []);
+});
+
+test("a clock that went back during a restart doesn't keep a timer overdue", () => {
+  const { clock, restart, texts } = afterTimerFailed(0);
+  restart(-3_600_000);
+  clock.nowMs = 75_000;
+  assert.deepEqual(texts(), []);
+});
+
+test('rows that fail together cost one write, and the replay of an old failure costs none', () => {
+  assert.deepEqual([afterTimerFailed(0).writes.length, afterTimerFailed(3_600_000).writes.length], [1, 0]);
 });
 
 test('a replay of an old failure and its publish leaves no trouble', () => {

@@ -10,8 +10,8 @@ import { syncFolder } from './publish.ts';
 import { StartError } from '../start-error.ts';
 import { copyFile, open } from 'node:fs/promises';
 
-/** Of a node's folder: who holds it now, drafts, what was set aside, failed calls, and its log for people. */
-const LEFT_OUT = /^failed-calls$|^lock-|\.tmp$|\.draft$|\.aside-\d+$|^log\.jsonl/;
+/** Of a node's folder: who holds it now, drafts, what was set aside, failed calls and timers, and its log. */
+const LEFT_OUT = /^failed-calls$|^overdue\.json$|^lock-|\.tmp$|\.draft$|\.aside-\d+$|^log\.jsonl/;
 const SEGMENT = /^journal-[0-9a-f]+\.log$/;
 /** More than an entry may have, and all its record around it. */
 const SEGMENT_PIECE_BYTES: number = 1024 * 1024;
