@@ -42,6 +42,8 @@ export const named = { name: column(worldName, { kept: text(0, NAME_BYTES_MAX) }
 export const player = { player: t.player };
 const owner = { player: t.player.optional };
 const called = { name: name.optional };
+const sought = { name: named.name.optional, players: t.list(t.player, FOUND_MAX) };
+const foundClaims = t.list(t.object({ ...player, name }), 2 * FOUND_MAX);
 /** No two names have the same spelling, so both counts must be equal. */
 const counts = { names: t.int, spellings: t.int };
 /** Describes a change by staff. `name` is `null` if it was freed. A later change has a higher `order`. */
@@ -49,6 +51,7 @@ export const nameChange = { name: name.optional, order: t.int };
 
 /** Gateways and dashboards call with these shapes. */
 export const nameOf = shape(schemaOf(player), schemaOf(called), []);
+export const findNames = shape(schemaOf(sought), foundClaims['~column'].schema, []);
 export const ownerOfName = shape(schemaOf(named), schemaOf(owner), []);
 export const nameCounts = schemaOf(counts);
 
@@ -87,16 +90,10 @@ const calls = namesDefinition
   })
   .queriesBy('operator', {
     /** Finds the players whose names look like this one, and the players with these numbers. */
-    find: call(
-      {
-        takes: { name: named.name.optional, players: t.list(t.player, FOUND_MAX) },
-        returns: t.list(t.object({ ...player, name }), 2 * FOUND_MAX),
-      },
-      ({ claims }, { name, players }) => [
-        ...(name === null ? [] : firstWithin(namesAlike(claims, name), FOUND_MAX, 'listed-rows', 'names')),
-        ...players.flatMap((each) => claims.get(each) ?? []),
-      ],
-    ),
+    find: call({ takes: sought, returns: foundClaims }, ({ claims }, { name, players }) => [
+      ...(name === null ? [] : firstWithin(namesAlike(claims, name), FOUND_MAX, 'listed-rows', 'names')),
+      ...players.flatMap((each) => claims.get(each) ?? []),
+    ]),
     /** Finds the players with these names, and returns each name as given. Only letter case may differ. */
     named: call(
       {

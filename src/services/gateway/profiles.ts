@@ -5,7 +5,7 @@
 // cache that is slow, wrong or gone costs names and regions in lists, for a while.
 import { type Outcome } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
-import { noteLimit } from '../../base/reached-limits.ts';
+import { firstWithin } from '../../base/reached-limits.ts';
 import type { Cache, CachedValue, Clock } from '../../runtime/ports.ts';
 import type { Whereabouts } from '../../wire/space/position-calls.ts';
 import { encodeQuery } from '../../wire/calls/command.ts';
@@ -14,7 +14,7 @@ import { encodeWith } from '../../wire/schema.ts';
 import { parsedJson } from '../../wire/json-checks.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
-import { nameChange, nameOf } from '../../system/names.ts';
+import { findNames, nameChange, nameOf } from '../../system/names.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { NAME_CHANGED } from '../links/pushes.ts';
 import type { Presences } from '../space/presences.ts';
@@ -22,8 +22,9 @@ import type { Presences } from '../space/presences.ts';
 const TELL_MS = 4_000;
 /** Whose gateway has been silent for so long is not there. */
 const PRESENT_MS = 15_000;
-const NAMED_MS = 3_600_000;
-/** So many unknown names are looked up for one question; the rest come with the next. */
+/** A name is this old at most. Only changes by staff are pushed to all gateways, and a push can be lost. */
+const NAMED_MS = 60_000;
+/** A studio's own `names` takes one query for each name. One question makes this many, and the next gets the rest. */
 const LOOK_UPS_MAX = 20;
 /** Calls that give a player another name, or none. */
 export const NAMING_CALLS: ReadonlySet<string> = new Set(['names.claim', 'names.release']);
@@ -84,14 +85,29 @@ export class Profiles {
     const { cache, presences } = this.#o;
     const found = await cache.get(players.flatMap((player) => [nameKey(player), regionKey(player)]));
     const known = found.kind === 'done' ? found.value : [];
-    if (players.filter((_, at) => typeof known[2 * at] !== 'string').length > LOOK_UPS_MAX) noteLimit('name-lookups');
-    let lookUps = 0;
-    return Promise.all(
-      players.map(async (player, at) => {
-        const kept = known[2 * at] ?? ((lookUps += 1) <= LOOK_UPS_MAX ? await this.#lookUp(player) : undefined);
-        const name = kept === undefined || kept === NAMELESS ? null : kept;
-        const region = this.#o.isHidden?.(playerId(player)) === true ? undefined : presences.regionOf(playerId(player));
-        return { player, name, region: region?.name ?? known[2 * at + 1] ?? null };
+    const read = await this.#readNames(players.filter((_, at) => typeof known[2 * at] !== 'string'));
+    return players.map((player, at) => {
+      const kept = known[2 * at] ?? read.get(player);
+      const name = kept === undefined || kept === NAMELESS ? null : kept;
+      const region = this.#o.isHidden?.(playerId(player)) === true ? undefined : presences.regionOf(playerId(player));
+      return { player, name, region: region?.name ?? known[2 * at + 1] ?? null };
+    });
+  }
+
+  /** Asks the log, and keeps its answers. */
+  async #readNames(players: readonly number[]): Promise<ReadonlyMap<number, string | undefined>> {
+    if (players.length > 0 && this.#o.calls.isInForce('names.find')) return this.#lookUpAll(players);
+    const some = firstWithin(players, LOOK_UPS_MAX, 'name-lookups');
+    return new Map(await Promise.all(some.map(async (player) => [player, await this.#lookUp(player)] as const)));
+  }
+
+  #lookUpAll(players: readonly number[]): Promise<ReadonlyMap<number, string>> {
+    return new Promise((resolve) =>
+      this.#o.calls.serve('names.find', findNames, { name: null, players }, (outcome) => {
+        if (outcome.kind !== 'done') return resolve(new Map());
+        const names = new Map(outcome.value.map(({ player, name }) => [player, name]));
+        this.#keep(players.map((player) => named(player, names.get(player) ?? NAMELESS, outcome.order ?? 0)));
+        resolve(names);
       }),
     );
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { playerId } from '../../../src/base/id.ts';
+import { nodeId, playerId } from '../../../src/base/id.ts';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import type { GroupCalls } from '../../../src/services/calls/group-calls.ts';
 import { MemoryCache } from '../../../src/services/cache/memory-cache.ts';
@@ -8,6 +8,7 @@ import { Profiles } from '../../../src/services/gateway/profiles.ts';
 import type { RegionPlan } from '../../../src/services/topology/topology.ts';
 import type { Whereabouts } from '../../../src/wire/space/position-calls.ts';
 import { timesReached } from '../../support/reached-limits.ts';
+import { SeedWorld } from '../../support/seed-world.ts';
 
 const clock = { monotonicMs: () => 0, wallMs: () => 1_000, wakeAt: () => () => {}, defer() {} };
 
@@ -26,7 +27,7 @@ test('a question about three players looks at these three, however many are at t
       return player === 7 ? ({ name: 'eu' } as RegionPlan) : undefined;
     },
   };
-  const calls = { find: () => undefined } as unknown as GroupCalls;
+  const calls = { find: () => undefined, isInForce: () => false } as unknown as GroupCalls;
   const profiles = new Profiles({ cache, clock, calls, presences });
   const asked = [7, 8, 9].map(playerId);
   const found = await new Promise<readonly Whereabouts[]>((resolve) => profiles.of(asked, resolve));
@@ -39,7 +40,7 @@ test('a question about three players looks at these three, however many are at t
 });
 
 test('lists have a name that staff have changed at once, and never an older one again', async () => {
-  const calls = { find: () => undefined } as unknown as GroupCalls;
+  const calls = { find: () => undefined, isInForce: () => false } as unknown as GroupCalls;
   const presences = { regions: () => new Map<number, string>(), regionOf: () => undefined };
   const profiles = new Profiles({ cache: new MemoryCache(clock), clock, calls, presences });
   const nameOf = async (): Promise<string | null | undefined> =>
@@ -63,8 +64,8 @@ test("what a studio's own names say to players is nothing to lists", () => {
   profiles.heard({ player: 7, push: 'names.changed', value: '"Ada"' });
 });
 
-test('a question about over 20 unknown names reports the limit', async () => {
-  const calls = { find: () => undefined } as unknown as GroupCalls;
+test('without the stock names, a question about over 20 unknown ones reports the limit', async () => {
+  const calls = { find: () => undefined, isInForce: () => false } as unknown as GroupCalls;
   const presences = { regions: () => new Map<number, string>(), regionOf: () => undefined };
   const profiles = new Profiles({ cache: new MemoryCache(clock), clock, calls, presences });
   takeReachedLimits();
@@ -73,4 +74,19 @@ test('a question about over 20 unknown names reports the limit', async () => {
     await new Promise((resolve) => profiles.of(players, resolve));
     assert.equal(timesReached('name-lookups'), length - 20);
   }
+});
+
+test('a gateway that hears nothing of changed names has them after a minute, also in a list of 100', async () => {
+  const world = new SeedWorld();
+  await world.ready();
+  const [ada, bob] = [await world.player('ada', nodeId(6)), await world.player('bob', nodeId(6))];
+  const { link } = await world.player('cyril', nodeId(7));
+  const namesOf = async (players: readonly number[]): Promise<unknown> =>
+    ((await link.call('position.of', { players }))['value'] as Whereabouts[]).slice(-2).map(({ name }) => name);
+  await ada.link.call('names.claim', { name: 'Rude' }, `${ada.session}.1`);
+  assert.deepEqual(await namesOf([2, 1]), [null, 'Rude']);
+  await ada.link.call('names.release', null, `${ada.session}.2`);
+  await bob.link.call('names.claim', { name: 'Bob' }, `${bob.session}.1`);
+  await world.clock.live(60_000);
+  assert.deepEqual(await namesOf(Array.from({ length: 100 }, (_, at) => 100 - at)), ['Bob', null]);
 });
