@@ -45,6 +45,8 @@ export interface Peers {
   connected(to: NodeId): boolean;
   /** Returns whether a connection stands and works. A port without this method has none that open on demand. */
   linked?(to: NodeId): boolean;
+  /** Returns whether a connection stands, even a silent one. A port without this method has no silent ones. */
+  stands?(to: NodeId): boolean;
   /** Lets the node choose its connections. A port without it connects to all nodes, however many there are. */
   readonly dialler?: Dialler;
   /** Lets the port save keepalives between two nodes while `isUnused` returns true at both. */

@@ -426,7 +426,10 @@ test('a link over which nothing comes is given up, and a new one takes its place
   const child = secondNode(t, node.peers.port);
   await until(() => node.peers.connected(TWO));
   child.kill('SIGSTOP');
+  await until(() => !node.peers.connected(TWO));
+  assert.equal(node.peers.stands?.(TWO), !node.events.includes('lost 2'));
   await until(() => node.events.length === 2);
+  assert.equal(node.peers.stands?.(TWO), false);
   child.kill('SIGCONT');
   await until(() => node.peers.connected(TWO));
   assert.deepEqual(node.events, ['up 2', 'lost 2', 'up 2']);

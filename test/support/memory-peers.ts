@@ -16,6 +16,8 @@ export class MemoryNetwork {
   readonly #cut = new Set<string>();
   readonly #deaf = new Set<NodeId>();
   readonly #silent = new Set<NodeId>();
+  /** The frames that wait for each paused node. */
+  readonly #paused = new Map<NodeId, (() => void)[]>();
   /** What each node has given to `restWhile`. */
   readonly isUnused: Map<NodeId, () => boolean> = new Map();
   /** How long a frame is under way. */
@@ -43,7 +45,8 @@ export class MemoryNetwork {
         end.queued = [];
         for (const { to, frame } of queued) this.#carry(self, to, frame);
       },
-      connected: (to) => this.#linked(self, to) && !this.#silent.has(to),
+      connected: (to) => this.#linked(self, to) && !this.#silent.has(to) && !this.#paused.has(to),
+      stands: (to) => this.#linked(self, to),
       restWhile: (isUnused) => void this.isUnused.set(self, isUnused),
       dialler: this.#diallerOf(end),
       listen: (listener) => {
@@ -98,6 +101,16 @@ export class MemoryNetwork {
     this.#silent.add(node);
   }
 
+  /** The node reads nothing and counts as silent, but its links stand. Returns the function that ends the pause. */
+  pause(node: NodeId): () => void {
+    const waiting: (() => void)[] = [];
+    this.#paused.set(node, waiting);
+    return () => {
+      this.#paused.delete(node);
+      for (const deliver of waiting) deliver();
+    };
+  }
+
   /** Hands a node a frame at once, as if the other one had sent it. */
   inject(from: NodeId, to: NodeId, frame: Uint8Array): void {
     this.#ends.get(to)?.listener?.received(from, frame);
@@ -107,7 +120,9 @@ export class MemoryNetwork {
     this.overhear?.(from, to, frame);
     this.#clock.wakeAt(this.#clock.monotonicMs() + this.travelMs, () => {
       if (!this.#linked(from, to) || this.#deaf.has(to) || this.drops?.(from, to, frame) === true) return;
-      this.#ends.get(to)?.listener?.received(from, frame);
+      const waiting = this.#paused.get(to);
+      if (waiting === undefined) this.inject(from, to, frame);
+      else waiting.push(() => this.inject(from, to, frame));
     });
   }
 

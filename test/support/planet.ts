@@ -83,6 +83,11 @@ export class Planet {
     void this.#ends.get(node)?.close();
   }
 
+  /** See `MemoryNetwork.pause`. */
+  pause(node: NodeId): () => void {
+    return this.#network.pause(node);
+  }
+
   /** Everybody alive hears of it. */
   appoint(region: string, primary: NodeId): void {
     const number = this.region(region).number;

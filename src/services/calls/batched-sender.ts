@@ -10,6 +10,9 @@ import { encodePeerMessage } from '../../wire/peers/peer.ts';
 /** Clients send their steps 35 to 50 ms before a tick, so this wait rarely makes one miss it. */
 export const GATHER_MS = 5;
 
+/** For frames that nobody repeats in time. A link falls silent when either end pauses, and still delivers afterwards. */
+export const EVEN_IF_SILENT = true;
+
 /** The way to players by relays: see `links/pushes.ts`. */
 export interface RelayedPushes {
   readonly areRelayed: boolean;
@@ -30,9 +33,12 @@ export class BatchedSender {
     this.#peers = peers;
   }
 
-  /** Hands a frame to the link; false when there is none at this moment, and nothing was sent. */
-  send(to: NodeId, frame: Uint8Array): boolean {
-    if (!this.#peers.connected(to)) return false;
+  /**
+   * Hands a frame to the link; false when there is none at this moment, and nothing was sent. A silent link counts as
+   * none, unless the caller passes `EVEN_IF_SILENT`.
+   */
+  send(to: NodeId, frame: Uint8Array, evenIfSilent: boolean = false): boolean {
+    if (!this.#peers.connected(to) && !(evenIfSilent && this.#peers.stands?.(to) === true)) return false;
     this.#peers.send(to, frame);
     if (!this.#flushDue) {
       this.#flushDue = true;
@@ -84,7 +90,7 @@ export function notifyPlayers(notices: readonly Notice[], sender: BatchedSender,
       continue;
     }
     const frame = noticeFrame(notice);
-    for (const node of regionNodes) sender.send(node, frame);
+    for (const node of regionNodes) sender.send(node, frame, EVEN_IF_SILENT);
   }
 }
 
@@ -113,6 +119,7 @@ export function withOwnLink(o: { self: NodeId; clock: Clock; peers: Peers }): Pe
     flush: () => peers.flush(),
     connected: (to) => to === self || peers.connected(to),
     linked: (to) => to === self || isLinked(peers, to),
+    stands: (to) => to === self || peers.stands?.(to) === true,
     listen(listening) {
       listener = listening;
       peers.listen(listening);

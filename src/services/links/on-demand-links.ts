@@ -85,7 +85,11 @@ export class OnDemandLinks implements Peers {
   }
 
   linked(to: NodeId): boolean {
-    return (this.#dialler === undefined || this.#links.get(to)?.state === 'open') && this.#o.peers.connected(to);
+    return this.#isOpen(to) && this.#o.peers.connected(to);
+  }
+
+  stands(to: NodeId): boolean {
+    return this.#isOpen(to) && this.#o.peers.stands?.(to) === true;
   }
 
   listen(listener: PeerListener): void {
@@ -105,6 +109,10 @@ export class OnDemandLinks implements Peers {
   close(): Promise<void> {
     this.#timers.stop();
     return this.#o.peers.close();
+  }
+
+  #isOpen(node: NodeId): boolean {
+    return this.#dialler === undefined || this.#links.get(node)?.state === 'open';
   }
 
   #begin(dialler: Dialler): void {

@@ -9,7 +9,7 @@ import type { Notice } from '../../protocols/state-machine.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
 import type { NewsOf } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
-import { type BatchedSender, noticeFrame } from '../calls/batched-sender.ts';
+import { type BatchedSender, EVEN_IF_SILENT, noticeFrame } from '../calls/batched-sender.ts';
 import type { Neighbours, RelayGroup } from './neighbours.ts';
 import type { Relay } from './relay.ts';
 
@@ -28,7 +28,7 @@ const SETTLING_MS = 30_000;
 export interface PushesOptions {
   readonly self: NodeId;
   readonly clock: Pick<Clock, 'monotonicMs'>;
-  readonly peers: Pick<Peers, 'connected' | 'linked'>;
+  readonly peers: Pick<Peers, 'connected' | 'linked' | 'stands'>;
   readonly sender: Pick<BatchedSender, 'send'>;
   readonly relay: Pick<Relay, 'forward'>;
 }
@@ -98,8 +98,8 @@ export class Pushes {
     const isDirect = this.#isDirect || (untilMs !== undefined && this.#o.clock.monotonicMs() < untilMs);
     const to = isDirect ? self : relayFor(this.#neighbours?.groups.get(push.group), self, this.#o);
     if (to === self) return relay.forward(push);
-    sender.send(to, linkFrame(push));
-    if (isLinked(peers, to)) return;
+    sender.send(to, linkFrame(push), EVEN_IF_SILENT);
+    if (isLinked(peers, to) || peers.stands?.(to) === true) return;
     // The port has refused to dial, and reports no loss then.
     if (!peers.connected(to)) return this.#send(push);
     const unsent = this.#unsent.get(to) ?? [];

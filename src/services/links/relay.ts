@@ -4,13 +4,14 @@
 // 1. A gateway without a subscription here gets every push. So a relay that has just started loses none.
 // 2. A push that overtakes a subscription by less than `KEPT_MS` is sent when the subscription arrives.
 // 3. No gateway gets a push twice.
-// 4. A push for a gateway that this relay can't reach takes a detour over the next relay.
+// 4. A push for a gateway that this relay can't reach takes a detour over the next relay. A silent link still
+//    gets its pushes, because a paused gateway is silent to every relay.
 import type { NodeId } from '../../base/id.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NewsOf, Topics } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
-import type { BatchedSender } from '../calls/batched-sender.ts';
+import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
 import type { Neighbours } from './neighbours.ts';
 
 export const KEPT_MS = 1_000;
@@ -71,7 +72,7 @@ export class Relay {
     const topic = topicOf(push);
     if (topic === 0 && this.#isRepeat(push)) return;
     const gateways = this.#gatewaysFor(push);
-    const unreached = gateways.filter((gateway) => !this.#o.sender.send(gateway, frame));
+    const unreached = gateways.filter((gateway) => !this.#o.sender.send(gateway, frame, EVEN_IF_SILENT));
     for (let at = 0; at < unreached.length; at += DETOURED_MAX)
       this.#detour(push, unreached.slice(at, at + DETOURED_MAX));
     // Without subscriptions, every gateway has got the push.
@@ -86,7 +87,7 @@ export class Relay {
     const topic = topicOf(push);
     for (const gateway of push.gateways) {
       if (topic === 0 || this.#subscriptions.get(gateway)?.topics.has(topic) !== false)
-        sender.send(gateway, push.frame);
+        sender.send(gateway, push.frame, EVEN_IF_SILENT);
     }
   }
 
@@ -183,7 +184,7 @@ export class Relay {
     this.#dropOld();
     for (const push of this.#kept) {
       if (!topics.has(push.topic) || !this.#gatewaysOf(push.group).has(gateway)) continue;
-      this.#o.sender.send(gateway, push.frame);
+      this.#o.sender.send(gateway, push.frame, EVEN_IF_SILENT);
       // The player may log in at yet another gateway.
       if (push.topic > 0) this.#drop(push);
     }

@@ -6,7 +6,7 @@ import type { NodeId, PlayerId } from '../../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
 import type { Topics } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
-import type { BatchedSender } from '../calls/batched-sender.ts';
+import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
 import { Timers } from '../timers.ts';
 import type { Neighbours } from './neighbours.ts';
 
@@ -163,7 +163,7 @@ export class Subscriptions {
     const frame = linkFrame({ kind: 'subscribe', ...change });
     players.clear();
     regions.clear();
-    for (const relay of this.#confirmed.keys()) this.#o.sender.send(relay, frame);
+    for (const relay of this.#confirmed.keys()) this.#o.sender.send(relay, frame, EVEN_IF_SILENT);
     this.#checkLater();
   }
 

@@ -28,6 +28,7 @@ export function withMoments(peers: Peers, options: MomentLinksOptions): Peers {
     flush: peers.flush.bind(peers),
     connected: peers.connected.bind(peers),
     linked: (to) => isLinked(peers, to),
+    stands: (to) => peers.stands?.(to) === true,
     listen: (listener) =>
       peers.listen({
         ...listener,

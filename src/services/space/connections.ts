@@ -11,7 +11,7 @@ import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
 import { Quitters } from '../../world/space/quitters.ts';
 import type { Residents } from '../../world/space/residents.ts';
-import type { BatchedSender } from '../calls/batched-sender.ts';
+import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
 import { Claims, type ClaimsOptions } from './claims.ts';
 import type { PlayerPlaces } from './find-players.ts';
 import type { Presences } from './presences.ts';
@@ -118,7 +118,8 @@ export class Connections {
   #send(to: NodeId, news: ConnectionNews): void {
     const { self, sender } = this.#o;
     if (to === self) return this.#hear(self, news);
-    sender.send(to, encodePeerMessage({ kind: 'space', region: NO_REGION, body: encodeWith(connectionNews, news) }));
+    const body = encodeWith(connectionNews, news);
+    sender.send(to, encodePeerMessage({ kind: 'space', region: NO_REGION, body }), EVEN_IF_SILENT);
   }
 
   get #nowMs(): number {

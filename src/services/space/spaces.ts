@@ -27,7 +27,7 @@ import type { Fault } from '../../world/entry-work.ts';
 import { type LogSight, OPEN_SIGHT, UNKNOWN_SIGHT } from '../../world/player-sight.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
 import { OWNERS_PUSH, ownersIn } from '../../world/zones/owner-notices.ts';
-import type { BatchedSender } from '../calls/batched-sender.ts';
+import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
 import { Connections, type ConnectionsOptions } from './connections.ts';
 import type { MapLog } from './map-space.ts';
 import { instancesIn, mapViewsOf } from './map-views.ts';
@@ -491,6 +491,8 @@ export class Spaces {
     if (to === self) return this.#hear(self, region, message);
     const frame = encodePeerMessage({ kind: 'space', region, body: encodeSpaceMessage(message) });
     if (message.kind === 'move') sender.sendGathered(to, frame);
+    // Without the `leave` that follows a `quit`, the primary would think that the quitter is back.
+    else if (message.kind === 'leave') sender.send(to, frame, EVEN_IF_SILENT);
     else sender.send(to, frame);
   }
 }

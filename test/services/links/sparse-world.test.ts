@@ -101,6 +101,40 @@ test('pushes reach only the gateways of their players, also after a relay has re
   assert.deepEqual(world.failures, []);
 });
 
+for (const way of ['directly', 'over a relay']) {
+  test(`a gateway that pauses gets each push once and in order, ${way}`, async () => {
+    const world = new SeedWorld();
+    await world.ready();
+    await addGateways(world, way === 'directly' ? 2 : 5);
+    const [ada, bob] = [await world.player('ada', A), await world.player('bob', B)];
+    for (const { link } of [ada, bob]) await link.call('position.enter', TOKYO);
+    await world.clock.live(400);
+    const say = (number: number): Promise<unknown> =>
+      ada.link.call('chat.say', { channel: 'region', text: `${number}` }, `${ada.session}.${number}`);
+    const resume = world.network.pause(B);
+    await say(1);
+    await world.clock.live(100);
+    resume();
+    await say(2);
+    await world.clock.live(400);
+    const [sent, heard] = [ada, bob].map(({ link }) => link.frames.filter(({ push }) => push === 'chat'));
+    assert.deepEqual([heard?.length, heard], [2, sent]);
+  });
+}
+
+test('a player who logs in while a relay pauses gets its next push', async () => {
+  const world = await withGateways();
+  // The region's primary sends its pushes to the last relay.
+  const resume = world.network.pause(nodeId(5));
+  const { link, session } = await world.player('ada', A);
+  await link.call('position.enter', TOKYO);
+  await world.clock.live(300);
+  resume();
+  await link.call('chat.say', { channel: 'region', text: 'hello' }, `${session}.1`);
+  await world.clock.live(2_000);
+  assert.equal(pushesOf(link, 'chat'), 1);
+});
+
 test('in a small world, a push takes no hop over a relay', async () => {
   const world = new SeedWorld();
   await world.ready();

@@ -132,6 +132,19 @@ test('rules see a player who has quit for ten seconds, among the others by dista
   assert.deepEqual(nearIn(planet, IN_EU), [2]);
 });
 
+test('rules see a player for ten seconds who quits while the primary counts as silent', () => {
+  const planet = new Planet();
+  const quitter = entered(planet, NA_WEST, IN_EU);
+  planet.clock.advance(1_500);
+  const resume = planet.pause(EU);
+  quitter.leave();
+  resume();
+  for (let passedMs = 500; passedMs < QUIT_MS; passedMs += 500) {
+    planet.clock.advance(500);
+    assert.deepEqual(nearIn(planet, IN_EU), [1], `after ${passedMs} ms`);
+  }
+});
+
 test('rules see a quitter who comes back once, and not at all after a rule moved them to another region', () => {
   const planet = new Planet();
   const quitter = entered(planet, NA_WEST, IN_EU);

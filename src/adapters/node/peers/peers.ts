@@ -254,6 +254,10 @@ class TcpPeers implements Peers {
     return link !== undefined && link.silentMs(performance.now()) < SILENT_MS_MAX;
   }
 
+  stands(to: NodeId): boolean {
+    return this.#peers.get(to)?.link !== undefined;
+  }
+
   /** What was flushed before still leaves, if the other side takes it at once. Reports no loss. */
   async close(): Promise<void> {
     this.#closed = true;
