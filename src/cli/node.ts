@@ -63,6 +63,7 @@ import { withWriteRequests } from '../host/audit/write-request.ts';
 import type { ChangeMessage } from '../host/growth/change-desk.ts';
 import { startQueryLimit } from '../adapters/node/processes/query-limit.ts';
 import { startRuleMeter } from '../adapters/node/processes/rule-meter.ts';
+import { FOREIGN_DATA_ADVICE } from '../host/node-process.ts';
 import { type NodeStart, planNodeStart } from '../host/node-start.ts';
 import { readTopology } from '../host/topology-file.ts';
 import { NodeAddresses } from '../host/invites/node-addresses.ts';
@@ -153,10 +154,7 @@ export async function runNode(options: NodeOptions): Promise<void> {
 function whyNot({ data }: NodeOptions, cause: unknown): string | undefined {
   if (cause instanceof StartError) return cause.message;
   if (cause instanceof ForeignDataError) {
-    return (
-      `The data in ${data} is whole and not this program's (${cause.message}): it is left as it is; ` +
-      'start the version that wrote it, or see "Data of another version" in docs/operate/runbook.md.'
-    );
+    return `The data in ${data} is whole, but this code can't read it (${cause.message}). ${FOREIGN_DATA_ADVICE}`;
   }
   if (!(cause instanceof CorruptionError)) return undefined;
   return `The data in ${data} is damaged (${cause.message}): see "A folder is damaged" in docs/operate/runbook.md.`;

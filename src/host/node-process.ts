@@ -9,6 +9,8 @@ import type { Child, ChildListener, ChildExit } from '../adapters/node/processes
 import type { Clock } from '../runtime/ports.ts';
 import type { NodeCondition, NodeFacts } from './status/view.ts';
 
+/** Ends the `cause` of a node whose data is whole, but needs other code. */
+export const FOREIGN_DATA_ADVICE = 'Nothing is lost. See "Data of another version" in docs/operate/runbook.md.';
 export const RESTART_MS_MIN = 200;
 export const RESTART_MS_MAX = 5_000;
 /** A process that was ready for so long has nothing to do with the failures before. */

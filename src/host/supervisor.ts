@@ -9,7 +9,7 @@ import { REPLAY_ADVICE } from '../runtime/outcomes/checked-log.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { isDrained, isSpare } from '../services/changes/unfinished-changes.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
-import { NodeProcess, type ProcessEvent } from './node-process.ts';
+import { FOREIGN_DATA_ADVICE, NodeProcess, type ProcessEvent } from './node-process.ts';
 import type { NodeFacts } from './status/view.ts';
 import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 
@@ -178,7 +178,8 @@ export class Supervisor {
       const { name, condition, cause } = nodeControl.facts;
       if (this.#isSpare(name)) continue;
       if (condition === 'failed' && !this.#canDoWithout(name) && !this.#isGivenUp(name)) {
-        return `${name} can't run: ${cause}${cause?.endsWith(REPLAY_ADVICE) === true ? '' : this.#wayOn()}`;
+        const isDataWhole = [REPLAY_ADVICE, FOREIGN_DATA_ADVICE].some((advice) => cause?.endsWith(advice));
+        return `${name} can't run: ${cause}${isDataWhole ? '' : this.#wayOn()}`;
       }
       const { failuresInRow: failures } = nodeControl;
       if (condition === 'restarting' && failures >= START_EXITS_MAX && this.#options.awaitsOperator?.() !== true) {

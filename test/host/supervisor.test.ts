@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ChildListener } from '../../src/adapters/node/processes/children.ts';
+import { FOREIGN_DATA_ADVICE } from '../../src/host/node-process.ts';
 import { Supervisor } from '../../src/host/supervisor.ts';
 import { parseTopology, type Topology, withoutLost } from '../../src/services/topology/topology.ts';
 import { smallTopology } from '../support/small-topology.ts';
@@ -13,6 +14,7 @@ const founded = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
 async function start(
   broken: readonly string[],
   accepted: readonly string[],
+  sentence = 'its data is damaged',
 ): Promise<{ fault: string; lost: Topology['lost'] }> {
   let topology = founded;
   const supervisor = new Supervisor({
@@ -25,7 +27,7 @@ async function start(
       queueMicrotask(() => {
         listener.message({ kind: 'begun' });
         if (!broken.includes(name)) return listener.message({ kind: 'ready' });
-        listener.message({ kind: 'failed', sentence: 'its data is damaged', mayPass: false });
+        listener.message({ kind: 'failed', sentence, mayPass: false });
         listener.ended({ code: 2, signal: undefined, tail: '' });
       });
       return { pid: 1, signal: () => {}, notify: () => {} } as never;
@@ -60,6 +62,12 @@ test('a start goes on without the members whose loss is accepted, and gives up n
   });
   assert.deepEqual(await start(['global-3'], ['global-2', 'global-3']), { fault: '', lost: undefined });
   assert.match((await start(['global-1', 'global-2'], ['global-2'])).fault, /--accept-loss global-1,global-2/);
+});
+
+test('a start suggests no loss if the data is whole and only needs other code', async () => {
+  const { fault } = await start(['global-2', 'global-3'], [], `pets.load failed. ${FOREIGN_DATA_ADVICE}`);
+  assert.match(fault, /pets\.load failed/);
+  assert.doesNotMatch(fault, /accept-loss/);
 });
 
 test('no way on is offered where no member of a group is left', async () => {

@@ -166,7 +166,7 @@ test(
     assert.equal(refused.process.exitCode, 2);
     const newest = before.at(-1)?.path ?? '';
     const err = await refused.err;
-    assert.match(err, /is whole and not this program's .*format \d+, this program knows/);
+    assert.match(err, /is whole, but this code can't read it .*format \d+, this program knows/);
     assert.ok(
       before.some(({ path }) => err.includes(path)),
       err,
