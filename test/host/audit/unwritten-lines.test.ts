@@ -1,6 +1,7 @@
 // A node must not claim to have written audit lines that its disk has refused.
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import fs, { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -17,15 +18,15 @@ const skip = !existsSync(FULL) && `this machine has no ${FULL}`;
 const CHECKPOINT = markOf(COVERED, 1, 0);
 const CALL = { ...CHECKPOINT, call: 'give' };
 
-function openOn(t: TestContext, device: string | undefined) {
+function openOn(t: TestContext, device: string | undefined, hasChecksums = true) {
   const folder = mkdtempSync(join(tmpdir(), 'bm-lines-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const history = new AuditHistoryFiles(folder);
   const failure = Promise.withResolvers<unknown>();
-  const write = history.open(LOG, failure.resolve);
+  const write = history.open(LOG, failure.resolve, () => hasChecksums);
   t.after(() => write.close?.());
   if (device !== undefined) symlinkSync(device, auditFileOf(folder, LOG, 1));
-  return { history, write, failed: failure.promise };
+  return { folder, history, write, failed: failure.promise };
 }
 
 test('a stopping node learns whether the disk took and synced its last lines', { skip }, async (t) => {
@@ -43,4 +44,30 @@ test('an audit log that is still open says so if a sync has failed', { skip }, a
   write(CHECKPOINT);
   await failed;
   assert.equal(await history.written(LOG), false);
+});
+
+test('before an upgrade ends, a log that opens again shows a gap if a write has failed', { skip }, async (t) => {
+  for (const device of [undefined, FULL]) {
+    const { history, write } = openOn(t, device, false);
+    for (const order of [1, 2]) write({ ...CALL, order });
+    write.close?.();
+    write({ ...CALL, order: 3 });
+    await history.closeAll();
+    const gaps = device === FULL ? [{ after: 0, upTo: 2, isTrimmed: false }] : [];
+    assert.deepEqual(await history.extent(LOG), { end: 3, gaps });
+  }
+});
+
+test("a new file's name is made durable", { skip }, (t) => {
+  const { folder, write } = openOn(t, undefined);
+  const synced: number[] = [];
+  const { mock } = t.mock.method(fs, 'fsyncSync', (fd: number) => void synced.push(fs.fstatSync(fd).ino));
+  syncBuiltinESMExports();
+  try {
+    write(CALL);
+  } finally {
+    mock.restore();
+    syncBuiltinESMExports();
+  }
+  assert.deepEqual(synced, [fs.statSync(folder).ino]);
 });

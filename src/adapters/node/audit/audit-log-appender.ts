@@ -2,10 +2,12 @@
 //
 // `audit-log-file.ts` decides which file that is. The thread pool writes, so a slow disk holds up no command.
 import { fdatasync, openSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import sonicBoom from 'sonic-boom';
 import { ByteWriter } from '../../../base/bytes.ts';
 import { type AuditLine, writeLine } from '../../../wire/staff/audit-log.ts';
+import { syncFolder } from '../files/publish.ts';
 
 const WRITTEN_AT_ONCE = 64 * 1024;
 /** No line waits longer for its write. */
@@ -22,13 +24,15 @@ export class AuditLogAppender {
   #synced: Promise<void> = Promise.resolve();
   /** The system may drop the lines of a failed sync, so a later sync proves nothing. */
   #hasSyncFailed = false;
+  /** No line is written while this is set. */
+  #held: Promise<void> | undefined;
   readonly #gathered = new ByteWriter();
   /** Runs only while lines wait. */
   #timer: NodeJS.Timeout | undefined;
   readonly #write = (): void => {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#gathered.length === 0) return;
+    if (this.#gathered.length === 0 || this.#held !== undefined) return;
     this.#drained ??= Promise.withResolvers();
     // The write takes a copy, because the next lines overwrite these.
     this.#out.write(Buffer.from(this.#gathered.view()) as never);
@@ -37,6 +41,8 @@ export class AuditLogAppender {
 
   constructor(file: string, failed: (cause: unknown) => void) {
     const fd = openSync(file, 'a');
+    // A sync of the file doesn't make its name durable.
+    syncFolder(dirname(file));
     this.#out = new sonicBoom.SonicBoom({ fd, contentMode: 'buffer', maxWrite: 2 * WRITTEN_AT_ONCE, sync: false });
     this.#out.on('error', failed);
     this.#fd = fd;
@@ -47,6 +53,17 @@ export class AuditLogAppender {
       this.#drained = undefined;
     };
     this.#out.on('drain', () => drained(false)).on('error', () => drained(true));
+  }
+
+  /** Keeps all lines in memory until `work` is done. Its failure is an unhandled rejection, which ends the node. */
+  holdUntil(work: Promise<void>): void {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#held = promise;
+    void work.then(() => {
+      this.#held = undefined;
+      this.#write();
+      resolve();
+    });
   }
 
   /** Returns the size of the line in bytes. */
@@ -62,6 +79,7 @@ export class AuditLogAppender {
   /** Begins at once to write the lines that wait. Resolves to whether the file has them. */
   async written(): Promise<boolean> {
     this.#write();
+    if (this.#held !== undefined) await this.#held;
     await this.#drained?.promise;
     return this.#hasAllLines();
   }

@@ -84,9 +84,30 @@ export function openAuditLog(
   let closed = Promise.resolve(true);
   const areAllWritten = async (isOpenFileWritten?: Promise<boolean>): Promise<boolean> =>
     !(await Promise.all([closed, isOpenFileWritten])).includes(false);
+  /** Resolves to whether the file that closed last has all its lines. */
+  let previous: Promise<boolean> | undefined;
+  /** Makes the next line begin a new file, so that it can't hide a lost end of this one. */
   const close = (): void => {
-    closed = areAllWritten(out?.end());
-    out = undefined;
+    previous = out?.end() ?? previous;
+    closed = areAllWritten(previous);
+    [out, file] = [undefined, undefined];
+  };
+  /** Without this mark, later lines would hide the gap. So a failure here ends the node. */
+  const markGap = (line: AuditLine): void => {
+    const mark = new ByteWriter();
+    writeLine(mark, line, hasChecksums());
+    publishFile(auditFileOf(folder, group, line.order), [mark.finish()]);
+  };
+  /** Opens the file for this line, which follows the position `before`. */
+  const open = ({ order, atMs }: AuditLine, before: number): AuditLogAppender => {
+    if (file !== undefined) return new AuditLogAppender(file, failed);
+    [file, bytes, endsAtMs] = [auditFileOf(folder, group, order), 0, Infinity];
+    const next = new AuditLogAppender(file, failed);
+    if (before > 0 && hasChecksums()) bytes = next.append(followingMark(before, atMs), true);
+    // Release 0.2.0 doesn't know that first mark, so a lost end becomes a gap before any later line is written.
+    else if (previous !== undefined)
+      next.holdUntil(previous.then((isWhole) => (isWhole ? undefined : markGap(markOf(RESUMED, before, atMs)))));
+    return next;
   };
   const write = (line: AuditLine): void => {
     if (line.order <= last) return;
@@ -96,33 +117,19 @@ export function openAuditLog(
     last = line.order;
     if (line.call === RESUMED) {
       close();
-      file = undefined;
-      // Without this mark, later lines would hide the gap. So a failure here ends the node.
-      const mark = new ByteWriter();
-      writeLine(mark, written, hasChecksums());
-      return publishFile(auditFileOf(folder, group, line.order), [mark.finish()]);
+      // This gap includes whatever that file has lost.
+      previous = undefined;
+      return markGap(written);
     }
-    const isFull = bytes > FILE_BYTES_MAX || line.atMs >= endsAtMs;
-    if (out === undefined || isFull) {
-      if (file === undefined || isFull) {
-        file = auditFileOf(folder, group, line.order);
-        [bytes, endsAtMs] = [0, Infinity];
-      }
-      close();
-      out = new AuditLogAppender(file, failed);
-      if (bytes === 0 && before > 0 && hasChecksums()) bytes = out.append(followingMark(before, line.atMs), true);
-    }
+    if (bytes > FILE_BYTES_MAX || line.atMs >= endsAtMs) close();
+    out ??= open(line, before);
     bytes += out.append(written, hasChecksums());
     // A checkpoint begins, and after it no replay brings these lines back.
     if (line.call === COVERED) out.sync();
     if (endsAtMs === Infinity && line.facts?.some(isErasure) === true) endsAtMs = line.atMs + ERASED_MS;
   };
   return Object.assign(write, {
-    close() {
-      close();
-      // The next line begins a new file. Its first mark shows readers if this one has lost its end.
-      bytes = Infinity;
-    },
+    close,
     standing: () => ({ file, last }),
     written: () => areAllWritten(out?.written()),
   });
