@@ -13,10 +13,11 @@ import { systemClock } from '../adapters/node/clock.ts';
 import { catchStrayFaults, trackedLogIns } from '../adapters/node/processes/stray-faults.ts';
 import {
   claimDataFolder,
-  forgetCrash,
-  hasCrashed,
   incarnationFile,
+  isAuditUnfinished,
   keepTopology,
+  markAuditFinished,
+  markAuditUnfinished,
 } from '../adapters/node/files/data-folder.ts';
 import { diskRoom, lookInto, openDisk, openFolder, setAside } from '../adapters/node/files/disk.ts';
 import { openSecrets, systemEntropy } from '../adapters/node/keys/secrets.ts';
@@ -58,7 +59,7 @@ import {
   takePublished,
 } from '../host/code/kept-code.ts';
 import { forSupervisors, routesOf, statusFor } from '../host/ask-node.ts';
-import { waitForReplay } from '../host/audit/line-positions.ts';
+import { ReplayWatch } from '../host/audit/line-positions.ts';
 import { withWriteRequests } from '../host/audit/write-request.ts';
 import type { ChangeMessage } from '../host/growth/change-desk.ts';
 import { startQueryLimit } from '../adapters/node/processes/query-limit.ts';
@@ -106,6 +107,8 @@ import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
 
 /** In order, within so long, or not at all: whoever waits for this process kills it after five. */
 const STOP_MS_MAX = 3_000;
+/** After a crash, a node that already serves waits this long for its replay before it reports that it's ready. */
+const REPLAY_MS_MAX = 5_000;
 const EXIT_STOPPED = 0;
 const EXIT_STOP_TOOK_TOO_LONG = 1;
 const EXIT_CANNOT_START = 2;
@@ -174,7 +177,7 @@ type FolderPorts =
 
 async function start(options: NodeOptions, parent: ParentLink | undefined): Promise<void> {
   const { topology: written, live, file, ...code } = await readWorld(options);
-  const { topology, plan, folder, logger, openLastFile } = claimFolder(written, options, parent);
+  const { topology, plan, folder, replay, logger, openLastFile } = claimFolder(written, options, parent);
   const fail = endOnFaults(logger, parent);
   const proofs = await proofsOf(topology, plan, { ...options, isSupervised: parent !== undefined });
   const gate = new FaultGate(logger);
@@ -217,24 +220,18 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   // Nobody has listened for the supervisor's message so far.
   takeSkips();
   endInOrder(logger, parent, async () => {
+    const isReplayed = replay.end();
     await node.stop();
     await ports.close();
-    // Readers take a released folder for one that has all its lines.
-    if (await history.closeAll()) folder.release();
+    if ((await history.closeAll()) && isReplayed) markAuditFinished(options.data);
+    folder.release();
   });
   await awaitOwedErasures(worldFolder, { node, clock: systemClock, logger, report: (why) => reportWait(why, parent) });
   // A world that a restore has replaced must let nobody in.
   if (node.topology().backup) await pauseUntil(systemClock, CHECK_MS_MAX, () => !node.status().backup?.isChecking);
   await ports.open();
   startForgetting(options, node, nodePorts, history);
-  await reportReady(node, logger, parent);
-  if (hasCrashed(options.data)) void forgetCrashAfterReplay(options.data, node);
-}
-
-/** Until then, readers of the audit files must hear of the crash, also after an orderly stop. */
-async function forgetCrashAfterReplay(folder: string, node: WorldNode): Promise<void> {
-  await waitForReplay(() => node.status(), systemClock);
-  forgetCrash(folder);
+  await reportReady(node, replay, logger, parent);
 }
 
 function reportWait(sentence: string, parent: ParentLink | undefined): void {
@@ -242,8 +239,16 @@ function reportWait(sentence: string, parent: ParentLink | undefined): void {
   else parent.report({ kind: 'waiting', sentence });
 }
 
-async function reportReady(node: WorldNode, logger: OwnedLogger, parent: ParentLink | undefined): Promise<void> {
+async function reportReady(
+  node: WorldNode,
+  replay: ReplayWatch,
+  logger: OwnedLogger,
+  parent: ParentLink | undefined,
+): Promise<void> {
   await node.whenReady();
+  void replay.begin(() => node.status(), systemClock);
+  // An operator may stop the world as soon as it's up, and then read the audit logs of its groups.
+  if (node.status().groups.length > 0) await pauseUntil(systemClock, REPLAY_MS_MAX, () => replay.isOver());
   logger.log('info', 'ready', { pid: process.pid });
   parent?.report({ kind: 'ready', pid: process.pid });
 }
@@ -251,6 +256,7 @@ async function reportReady(node: WorldNode, logger: OwnedLogger, parent: ParentL
 interface ClaimedFolder extends Omit<NodeStart, 'notes'> {
   readonly plan: NodePlan;
   readonly folder: { release(): void };
+  readonly replay: ReplayWatch;
   readonly logger: OwnedLogger;
 }
 
@@ -259,9 +265,11 @@ function claimFolder(written: Topology, options: NodeOptions, parent: ParentLink
   for (const line of notes) process.stderr.write(`${line}\n`);
   const plan = planOf(topology, options);
   const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
+  const replay = new ReplayWatch({ isNeeded: isAuditUnfinished(options.data) });
+  markAuditUnfinished(options.data);
   if (parent === undefined) keepFolderOutOfGit(options.data);
   const logger = openLogger({ file: join(options.data, 'log.jsonl'), name: plan.name });
-  return { topology, plan, folder, logger, openLastFile };
+  return { topology, plan, folder, replay, logger, openLastFile };
 }
 
 /** Another program may start a node as its child, without keeping a world's folder. */

@@ -35,6 +35,18 @@ export function readJsonOf(
   return getJson(`http://${atHost(host, httpPort)}${path}`, answerMs, authorization);
 }
 
+/** Checks only the names. Our nodes send well-formed answers, and another program on the port lacks our names. */
+export function isAnswerOf<Answer>(answer: unknown, world: string, name: string): answer is Answer {
+  return (
+    typeof answer === 'object' &&
+    answer !== null &&
+    'world' in answer &&
+    answer.world === world &&
+    'name' in answer &&
+    answer.name === name
+  );
+}
+
 /** `path` with its query; `undefined` where the node is gone, late, or knows us not. */
 export async function askNode(
   node: Pick<NodePlan, 'host' | 'httpPort'>,

@@ -4,7 +4,12 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { claimDataFolder, forgetCrash, holderOf, isClaimed } from '../../src/adapters/node/files/data-folder.ts';
+import {
+  claimDataFolder,
+  hasEndedInOrder,
+  holderOf,
+  markAuditFinished,
+} from '../../src/adapters/node/files/data-folder.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 
@@ -83,8 +88,8 @@ test('the lock of a killed process is taken over, and the folder remembers the c
   await kill();
   claim(folder).release();
   claim(folder).release();
-  assert.deepEqual([isClaimed(folder), holderOf(folder)], [true, undefined]);
-  forgetCrash(folder);
+  assert.deepEqual([hasEndedInOrder(folder), holderOf(folder)], [false, undefined]);
+  markAuditFinished(folder);
   assert.deepEqual(fs.readdirSync(folder), ['node.json']);
 });
 

@@ -1,9 +1,10 @@
 // A history has every call that was answered before the command began, or the command says that it may not.
 import assert from 'node:assert/strict';
+import { globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
-import { claimDataFolder, hasCrashed } from '../../src/adapters/node/files/data-folder.ts';
+import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
 import { historyShown } from '../../src/host/page/history-desk.ts';
 import { findWorld, livingNodes } from '../../src/host/world-folder.ts';
 import { WRITTEN_PATH } from '../../src/wire/staff/written-lines.ts';
@@ -70,28 +71,38 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
     await waitUntil('it is done', async () => (await run('export', '#1', '--why', 'a test')).code === 0);
   });
 
-  await t.test('readers warn after a crash, also when another command has used the folders since', async () => {
-    await give(654);
-    const nodes = [...livingNodes(found)];
-    signal('SIGSTOP', nodes);
-    world.process.kill('SIGKILL');
-    signal('SIGKILL', nodes);
-    await waitUntil('all have died', () => world.process.signalCode !== null && livingNodes(found).length === 0);
-    // `restore` does this, even if it then refuses.
-    for (const { id, name } of found.topology.nodes)
-      claimDataFolder({ folder: join(world.folder, name), world: found.topology.world, node: id }).release();
-    const { code, err } = await run('audit', 'player', '1');
-    assert.equal(code, 1);
-    assert.match(err, MAY_LACK);
+  await t.test(
+    'readers warn after a crash, also without the locks, and after another command has used the folders',
+    async () => {
+      await give(654);
+      const nodes = [...livingNodes(found)];
+      signal('SIGSTOP', nodes);
+      world.process.kill('SIGKILL');
+      signal('SIGKILL', nodes);
+      await waitUntil('all have died', () => world.process.signalCode !== null && livingNodes(found).length === 0);
+      for (const lock of globSync(join(world.folder, '*/lock-*'))) rmSync(lock);
+      // `restore` does this, even if it then refuses.
+      for (const { id, name } of found.topology.nodes)
+        claimDataFolder({ folder: join(world.folder, name), world: found.topology.world, node: id }).release();
+      const { code, err } = await run('audit', 'player', '1');
+      assert.equal(code, 1);
+      assert.match(err, MAY_LACK);
+    },
+  );
+
+  await t.test('a stop right after the next start leaves the history whole', async () => {
+    const again = up(t, world.folder);
+    await until(again, allUp);
+    await end(again, 'SIGTERM');
+    const { code, out, err } = await run('audit', 'player', '1');
+    assert.equal(code, 0, err);
+    assert.match(out, /654 gold comes to/);
   });
 
   await t.test('a world that was started again and stopped in order is whole', async () => {
     const again = up(t, world.folder);
     await until(again, allUp);
-    await showsGift(654);
     await give(543);
-    const folders = found.topology.nodes.map(({ name }) => join(world.folder, name));
-    await waitUntil('all nodes have replayed their logs', () => !folders.some(hasCrashed));
     await end(again, 'SIGTERM');
     const { code, out, err } = await run('audit', 'player', '1');
     assert.equal(code, 0, err);

@@ -2,7 +2,7 @@
 //
 // `newest-lines.ts` asks, also through the supervisors of other machines. `cli/node.ts` serves the route.
 import type { AuditHistoryFiles } from '../../adapters/node/audit/audit-history.ts';
-import { holderOf, isClaimed } from '../../adapters/node/files/data-folder.ts';
+import { hasEndedInOrder, holderOf } from '../../adapters/node/files/data-folder.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';
 import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
 import { loadWorldKey, supervisorToken } from '../../adapters/node/keys/world-key.ts';
@@ -10,7 +10,7 @@ import type { WorldNode } from '../../services/node.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { type NodeWriting, WRITTEN_PATH, type WrittenLog } from '../../wire/staff/written-lines.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
-import { readJsonOf, replyOfNode } from '../ask-node.ts';
+import { isAnswerOf, readJsonOf, replyOfNode } from '../ask-node.ts';
 import { findWorld, isHere, KEY_FILE, type World } from '../world-folder.ts';
 import { positionsIn } from './line-positions.ts';
 
@@ -36,8 +36,8 @@ export async function askNodesToWrite(
 
 async function askToWrite({ folder, topology }: World, plan: NodePlan, answerMs: number): Promise<NodeWriting> {
   const node = plan.name;
-  if (!isClaimed(`${folder}/${node}`)) return { node, state: 'stopped' };
-  // A node in another container looks dead from here, so every node with a claim is asked.
+  if (hasEndedInOrder(`${folder}/${node}`)) return { node, state: 'stopped' };
+  // A node in another container looks dead from here, so it's asked all the same.
   const token = supervisorToken(loadWorldKey(`${folder}/${KEY_FILE}`), topology.salts?.tokens);
   const reply = await replyOfNode(plan, WRITTEN_PATH, bearer(token), answerMs);
   const logs = reply instanceof Uint8Array ? logsSent(reply) : undefined;
@@ -45,13 +45,8 @@ async function askToWrite({ folder, topology }: World, plan: NodePlan, answerMs:
   const looksDead = holderOf(`${folder}/${node}`) === undefined;
   if (reply !== NO_SUCH_PATH) return { node, state: reply === undefined && looksDead ? 'crashed' : 'silent' };
   // Another program may have the port of a crashed node.
-  const isAlive = !looksDead || (await isAtItsPort(plan, topology.world, answerMs));
+  const isAlive = !looksDead || isAnswerOf(await readJsonOf(plan, '/v1/status', answerMs), topology.world, node);
   return { node, state: isAlive ? 'old' : 'crashed' };
-}
-
-async function isAtItsPort(plan: NodePlan, world: string, answerMs: number): Promise<boolean> {
-  const status = (await readJsonOf(plan, '/v1/status', answerMs)) as Partial<NodeStatus> | null | undefined;
-  return status?.world === world && status.node === plan.id;
 }
 
 /** Returns `undefined` for an answer of another program, which may have the port of a crashed node. */

@@ -10,7 +10,7 @@ import type { GroupAudit, NodeAudit, NodeStatus } from '../../wire/status/status
 import type { Happening } from '../../wire/page/watch.ts';
 import { awaitedTroubles, lostTroubles } from './awaited-members.ts';
 import { Agreement, type ReplicaStanding } from './agreement.ts';
-import { readJsonOf } from '../ask-node.ts';
+import { isAnswerOf, readJsonOf } from '../ask-node.ts';
 import { backupTroubles, BackupWatch } from './backup-watch.ts';
 import { Primaries } from './primaries.ts';
 import { leaderStatus, memberStatuses, type NodeFacts, type Sample, viewOf, type WorldView } from './view.ts';
@@ -230,18 +230,6 @@ async function askAll<Answer extends NodeStatus | NodeAudit>(
     }),
   );
   return answers;
-}
-
-/** Checks only the names. Our nodes send well-formed answers, and another program on the port lacks our names. */
-function isAnswerOf<Answer>(answer: unknown, world: string, name: string): answer is Answer {
-  return (
-    typeof answer === 'object' &&
-    answer !== null &&
-    'world' in answer &&
-    answer.world === world &&
-    'name' in answer &&
-    answer.name === name
-  );
 }
 
 interface Known {

@@ -30,8 +30,8 @@ test('a 404 counts as an older release only while the node is alive', async (t) 
   rmSync(lock);
   writeFileSync(`${folder}/${node.name}/lock-${process.pid}-earlier`, '');
   assert.deepEqual(await ask(), [{ node: node.name, state: 'crashed' }]);
-  status = { world: 'another', node: node.id };
+  status = { world: 'another', name: node.name };
   assert.deepEqual(await ask(), [{ node: node.name, state: 'crashed' }]);
-  status = { world: file.topology.world, node: node.id };
+  status = { world: file.topology.world, name: node.name };
   assert.deepEqual(await ask(), [{ node: node.name, state: 'old' }], 'it runs in another container');
 });

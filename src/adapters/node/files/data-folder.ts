@@ -23,8 +23,8 @@ const MARKER = 'node.json';
 const LOCK = /^lock-(\d+)-(\w+)$/;
 /** Where a process's start can't be told, its number alone must do. */
 const START_UNKNOWN = 'unknown';
-/** This file replaces a dead node's lock, and so records the crash. No process can own it, in any release. */
-const CRASH_LOCK = 'lock-0-crashed';
+/** While this empty file exists, the audit files may lack their newest lines. Backups keep it, unlike a lock. */
+const UNFINISHED_AUDIT = 'books.unfinished';
 
 export interface DataFolderClaim {
   readonly folder: string;
@@ -42,7 +42,8 @@ export function claimDataFolder(claim: DataFolderClaim): { release(): void } {
   try {
     makeWithParents(resolve(folder));
     refuseForeign(folder);
-    lock = takeLock(folder, () => recordCrash(folder));
+    // A crashed node of release 0.2.0 leaves only its lock.
+    lock = takeLock(folder, () => markAuditUnfinished(folder));
     checkMarker(claim);
   } catch (cause) {
     if (lock !== undefined) fs.rmSync(lock, { force: true });
@@ -64,24 +65,23 @@ export function holderOf(folder: string): number | undefined {
   return pid === undefined ? undefined : Number(pid);
 }
 
-/** Whether a process has claimed this folder, and hasn't ended in order. A dead one counts until `forgetCrash`. */
-export function isClaimed(folder: string): boolean {
-  return locksIn(folder).length > 0;
+/** Whether the folder's node has stopped, and has left all its audit lines on the disk. */
+export function hasEndedInOrder(folder: string): boolean {
+  return locksIn(folder).length === 0 && !isAuditUnfinished(folder);
 }
 
-/** The record is durable when this returns, so the dead node's lock can go. */
-function recordCrash(folder: string): void {
-  fs.writeFileSync(join(folder, CRASH_LOCK), '');
+/** Records durably that the audit files may lack lines, until `markAuditFinished`. */
+export function markAuditUnfinished(folder: string): void {
+  fs.writeFileSync(join(folder, UNFINISHED_AUDIT), '');
   syncFolder(folder);
 }
 
-/** Whether an earlier process died with this folder, and no node has replayed its logs since. */
-export function hasCrashed(folder: string): boolean {
-  return fs.existsSync(join(folder, CRASH_LOCK));
+export function isAuditUnfinished(folder: string): boolean {
+  return fs.existsSync(join(folder, UNFINISHED_AUDIT));
 }
 
-export function forgetCrash(folder: string): void {
-  fs.rmSync(join(folder, CRASH_LOCK), { force: true });
+export function markAuditFinished(folder: string): void {
+  fs.rmSync(join(folder, UNFINISHED_AUDIT), { force: true });
 }
 
 function locksIn(folder: string): readonly RegExpExecArray[] {
@@ -99,7 +99,9 @@ export function ownerOf(folder: string): NodeId | undefined {
 function refuseForeign(folder: string): void {
   const names = fs.readdirSync(folder);
   if (names.includes(MARKER)) return;
-  const foreign = names.find((name) => !LOCK.test(name) && !name.endsWith(DRAFT) && !isVolumeMetadata(name));
+  const foreign = names.find(
+    (name) => !LOCK.test(name) && name !== UNFINISHED_AUDIT && !name.endsWith(DRAFT) && !isVolumeMetadata(name),
+  );
   if (foreign === undefined) return;
   throw new StartError(
     `The data folder ${folder} holds ${foreign} and is not a BlueMarble node's: ` +
@@ -117,7 +119,7 @@ export function takeLock(folder: string, onDeadLock?: () => void): string {
   fs.writeFileSync(join(folder, own), '');
   for (const name of fs.readdirSync(folder)) {
     const [, pid, start] = LOCK.exec(name) ?? [];
-    if (pid === undefined || start === undefined || name === own || name === CRASH_LOCK) continue;
+    if (pid === undefined || start === undefined || name === own) continue;
     if (isAlive(Number(pid), start)) {
       fs.rmSync(join(folder, own), { force: true });
       throw inUse(folder, Number(pid));
