@@ -5,6 +5,7 @@
 // ID, on another node if there is one.
 import { digest, openSecrets, systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { type StaffKey, staffKey } from '../../adapters/node/keys/staff-key.ts';
+import { askControl } from '../../adapters/node/processes/control.ts';
 import { type Terminal, userName } from '../../adapters/node/terminal.ts';
 import { gatewayKeyOf, loadWholeKey } from '../../adapters/node/keys/world-key.ts';
 import { toBase64Url } from '../../base/base64url.ts';
@@ -20,10 +21,11 @@ import { describeMove } from '../audit/audit-lines.ts';
 import { readStock } from './described-features.ts';
 import { missingStock } from '../stock-in-world.ts';
 import { plainText, printResult } from '../lines.ts';
+import { askRemoteSupervisor } from '../machines/far-world.ts';
 import { isOperatorsFolder, operatedWorld, relay, relayedValue } from '../machines/operators-folder.ts';
 import type { RelayedCall } from '../machines/relayed-questions.ts';
 import { waitFor } from '../waits.ts';
-import { KEY_FILE, type World } from '../world-folder.ts';
+import { KEY_FILE, livingNodes, type World } from '../world-folder.ts';
 import type { Salts } from '../../services/topology/salts.ts';
 import { withKeptTopologies } from '../logged-topology.ts';
 import { type IssuedKey, NOTE_KEY } from '../../wire/staff/issued-keys.ts';
@@ -114,6 +116,7 @@ export function callAsOperator(
   world: Pick<World, 'folder' | 'topology'>,
   { id = newId(), ...request }: Omit<CallRequest, 'id'> & { readonly id?: string },
   clock: Clock,
+  isHopeless?: () => Promise<boolean>,
 ): Promise<StaffAnswer> {
   const own = staffKey();
   if (own !== undefined) return retryUntilDecided([() => askGateway(own, { ...request, id })], clock);
@@ -122,7 +125,25 @@ export function callAsOperator(
       (node) => () => askNode(world.folder, node, requestOf({ ...request, id }, ANSWER_MS_MAX), clock),
     ),
     clock,
+    isHopeless,
   );
+}
+
+/** Works like `callAsOperator`, but doesn't wait for a stopped world to start. */
+export function callUnlessStopped(
+  world: World,
+  request: Parameters<typeof callAsOperator>[1],
+  clock: Clock,
+): Promise<StaffAnswer> {
+  return callAsOperator(world, request, clock, () => looksStopped(world));
+}
+
+/** Whether no node runs here, and no supervisor could start one. */
+async function looksStopped(world: World): Promise<boolean> {
+  const question = { kind: 'status' };
+  if (livingNodes(world).length > 0 || (await askControl(world.folder, question)).kind !== 'nobody') return false;
+  const { kind } = await askRemoteSupervisor(world.folder, question);
+  return kind === 'no-part' || kind === 'nobody';
 }
 
 /** Calls all region nodes in parallel, for data that only one of them has. Nodes that don't answer are left out. */
@@ -271,15 +292,22 @@ interface Sent extends Omit<CallRequest, 'id'> {
 /** A call as HTTP carries it, before it's signed. */
 type UnsignedCall = Omit<RelayedCall, 'kind' | 'node'>;
 
-/** Tries each target in turn, until the call is decided or the time is up. */
+/**
+ * Tries each target in turn, until the call is decided or the time is up. If the first round reaches nobody,
+ * `isHopeless` may end the tries.
+ */
 async function retryUntilDecided(
   asks: readonly (() => Promise<StaffAnswer | undefined>)[],
   clock: Clock,
+  isHopeless?: () => Promise<boolean>,
 ): Promise<StaffAnswer> {
   const endsAtMs = clock.monotonicMs() + DECIDED_MS_MAX;
   let last: StaffAnswer = { kind: 'unavailable', retryAfterMs: 0 };
+  let isReached = false;
   for (let turn = 0; ; turn++) {
     const outcome = await asks[turn % asks.length]?.();
+    isReached ||= outcome !== undefined;
+    if (turn === asks.length - 1 && !isReached && (await isHopeless?.())) return last;
     const isBlind =
       outcome?.kind === 'rejected' && outcome.staffCall === undefined && BLIND_REFUSALS.includes(outcome.reason);
     if (isBlind && last.kind === 'uncertain') return last;

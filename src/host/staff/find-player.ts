@@ -7,7 +7,7 @@ import { type AccountCharacters, CHARACTERS_OF } from '../../wire/accounts/chara
 import { bagNumberIn } from '../../wire/economy/bags.ts';
 import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
-import { callAsOperator, gatewayHint, sentenceOf, worldIn } from './calls.ts';
+import { callAsOperator, callUnlessStopped, gatewayHint, sentenceOf, worldIn } from './calls.ts';
 import { type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import { plainText } from '../lines.ts';
 import type { World } from '../world-folder.ts';
@@ -32,7 +32,7 @@ export async function findPlayers(
   const number = /^#?(\d{1,15})$/.exec(text)?.[1];
   const numbers = number === undefined || Number(number) === 0 ? [] : [Number(number)];
   const ask = async <Found = Named>(call: string, args: object): Promise<readonly Found[] | undefined> => {
-    const outcome = await callAsOperator(world, { call, args: JSON.stringify(args), region: undefined }, clock);
+    const outcome = await callUnlessStopped(world, { call, args: JSON.stringify(args), region: undefined }, clock);
     if (outcome.kind === 'done') return outcome.value as readonly Found[];
     if (outcome.kind !== 'rejected') return undefined;
     // The text isn't a valid name, or the world is still being upgraded.

@@ -18,7 +18,7 @@ import {
   type PlannedLoss,
   TEXT_MAX,
 } from '../../../system/undo.ts';
-import { callAsOperator } from '../calls.ts';
+import { callAsOperator, callUnlessStopped } from '../calls.ts';
 import { namesOf } from '../cases.ts';
 import type { World } from '../../world-folder.ts';
 
@@ -58,7 +58,7 @@ export class SavedPlans {
 
   /** Makes an `undo` call and returns its outcome, even if it failed. */
   try(call: string, args: object, asked: Asked = {}): Promise<StaffAnswer> {
-    return callAsOperator(
+    return callUnlessStopped(
       this.#world,
       { call: `undo.${call}`, args: JSON.stringify(args), region: undefined, ...asked },
       this.#clock,
@@ -150,5 +150,5 @@ function sentenceOf(call: string, answer: Exclude<StaffAnswer, { kind: 'done' }>
     if (sentence !== undefined) return sentence;
     return `${call} was refused: ${answer.reason}${answer.detail === undefined ? '' : ` (${answer.detail})`}.`;
   }
-  return `The world doesn't answer, so ${call} may not have happened. \`bluemarble status\` says why; then run the same command again.`;
+  return "The world doesn't answer, so this command didn't finish. `bluemarble status` says why. Then run the same command again.";
 }
