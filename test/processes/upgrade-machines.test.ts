@@ -63,10 +63,11 @@ test('machines go back to 0.2.0 under play until the last one is upgraded', { sk
   };
 
   await change(first, TODAY, onlyWaits);
-  // Machines of 0.2.0 take no request to write their audit lines, and that is no reason for a warning.
+  // Machines of 0.2.0 take no request to write their audit lines, and the command says only that.
   const history = await first.run('audit', 'player', String(ann.player));
   assert.match(history.out, /tips\.give/, history.err);
-  assert.doesNotMatch(history.err, /newest lines/);
+  assert.match(history.err, /0\.2\.0 can't confirm their writes/);
+  assert.doesNotMatch(history.err, /Resume or restart/);
   await change(second, TODAY, onlyWaits);
   // New leaders write entries and new nodes write checkpoints, which the former release must read.
   for (const group of ['auth', 'economy', 'guild', 'world']) {

@@ -21,7 +21,7 @@ const SEE_RUNBOOK = 'See "The audit history is incomplete" in docs/operate/runbo
 export interface HistoryGaps {
   /** Has a sentence for each fault that makes the history incomplete. */
   readonly missing: readonly string[];
-  /** Has a sentence for lines that were trimmed or never recorded. No command fails for these. */
+  /** Has a sentence for lines that were trimmed, never recorded, or that 0.2.0 can't confirm. No command fails. */
   readonly expected: readonly string[];
   /** Whether the world is older than its audit logs. */
   readonly beganLate?: boolean;
@@ -42,9 +42,7 @@ export function missingHistory(
   answers: readonly Answer[],
   { matters = () => true, isArchiveSilent = false, isOldWorld = false }: Reading = {},
 ): HistoryGaps {
-  const refusals = answers.flatMap((answer) =>
-    answer.kind === 'refused' ? `This history is incomplete, because a machine refused: ${answer.sentence}` : [],
-  );
+  const refusals = refusalsIn(answers);
   if (refusals.length > 0) return { missing: [...new Set(refusals)], expected: [] };
   const all = [...spans, ...answers.flatMap((answer) => answer.spans ?? [])];
   // One log's mark speaks for the world, because a log without rows has no state to put into its own.
@@ -73,6 +71,18 @@ export function missingHistory(
       ),
     ],
   };
+}
+
+/** Has a sentence for each machine that refused to send its part. */
+export function refusalsIn(answers: readonly Answer[]): readonly string[] {
+  return answers.flatMap((answer) =>
+    answer.kind === 'refused' ? `This history is incomplete, because a machine refused: ${answer.sentence}` : [],
+  );
+}
+
+/** Adds the sentences about lines that nodes may not have written yet. */
+export function withUnwritten(gaps: HistoryGaps, { missing, expected }: HistoryGaps): HistoryGaps {
+  return { ...gaps, missing: [...missing, ...gaps.missing], expected: [...expected, ...gaps.expected] };
 }
 
 function sentenceOn(gaps: readonly LogSpan[] | undefined, sentence: (entries: string) => string): readonly string[] {

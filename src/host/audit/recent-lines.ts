@@ -14,6 +14,7 @@ import { holdersOf } from '../../services/topology/growth.ts';
 import { lostIn, nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { NodeWriting, WrittenLog } from '../../wire/staff/written-lines.ts';
 import { pauseUntil } from '../waits.ts';
+import type { HistoryGaps } from './missing-history.ts';
 import type { WriteQuestion } from './write-request.ts';
 
 /** No node is asked again after this time. */
@@ -22,6 +23,8 @@ const ASKING_MS_MAX = 5_000;
 const ANSWER_MS_MIN = 1_000;
 /** Release 0.2.0 writes by its timer alone. This leaves it as much time again for the write itself. */
 const OLD_RELEASE_MS: number = 2 * LINE_DELAY_MS_MAX;
+const OLD_RELEASE_CAUSE =
+  "Nodes of release 0.2.0 can't confirm their writes. To be sure, repeat this after the upgrade.";
 
 export interface WriteAsker {
   readonly clock: Clock;
@@ -34,7 +37,7 @@ export async function waitForRecentLines(
   topology: Topology,
   logs: readonly LogPlan[],
   { clock, ask }: WriteAsker,
-): Promise<readonly string[]> {
+): Promise<HistoryGaps> {
   const all = logs.map((plan) => new AwaitedLog(plan, topology));
   const awaited = (): readonly AwaitedLog[] => all.filter(({ verdict }) => verdict === 'awaited');
   const beganMs = clock.monotonicMs();
@@ -45,19 +48,26 @@ export async function waitForRecentLines(
     for (const log of awaited()) log.hear(answers);
     return awaited().length === 0;
   });
-  if (all.some(({ verdict }) => verdict === 'old')) await pauseFor(clock, OLD_RELEASE_MS);
+  const old = all.filter(({ verdict }) => verdict === 'old');
+  if (old.length > 0) await pauseFor(clock, OLD_RELEASE_MS);
   const lacking = all.filter(({ verdict }) => verdict === 'awaited' || verdict === 'down');
-  return lacking.length === 0 ? [] : [sentenceOn(lacking)];
+  return {
+    missing: lacking.length === 0 ? [] : [sentenceOn(lacking)],
+    expected: old.length === 0 ? [] : [`${mayLack(old)} ${OLD_RELEASE_CAUSE}`],
+  };
+}
+
+function mayLack(logs: readonly AwaitedLog[]): string {
+  return `This history may lack the newest lines of ${listed(logs.map(({ plan }) => plan.name))}.`;
 }
 
 function sentenceOn(lacking: readonly AwaitedLog[]): string {
-  const logs = listed(lacking.map(({ plan }) => plan.name));
   const nodes = [...new Set(lacking.flatMap(({ absent }) => absent))];
   const why = nodes.length === 0 ? 'No copy has written them in time.' : `No answer came from ${listed(nodes)}.`;
   const cure =
     'Resume or restart the nodes that `bluemarble status` names. ' +
     'If the world is stopped, start it with `bluemarble up` and the same `--data`. Then try again.';
-  return `This history may lack the newest lines of ${logs}. ${why} ${cure}`;
+  return `${mayLack(lacking)} ${why} ${cure}`;
 }
 
 /** Judges one log by the answers of its nodes, round after round. */

@@ -103,14 +103,27 @@ function relationOf(mine: Topology, reported: Topology): Lineage['kind'] {
 /** The result to use instead of `askFolders` in a world on one machine. */
 export const NO_REMOTE_ANSWERS = { reported: [], silent: [] } as const;
 
-/** Asks the other machines for data on their disks. `silent` lists the hosts that didn't answer. */
-export async function askFolders(
-  { machines, caller, topology }: Others,
+interface FolderAnswers {
+  readonly reported: readonly MachineAnswer[];
+  /** Lists the hosts that didn't answer. */
+  readonly silent: readonly string[];
+}
+
+/** Asks the other machines for data on their disks, and closes the connections. */
+export async function askFolders(others: Others, question: FolderQuestion): Promise<FolderAnswers> {
+  const answers = await askFoldersExcept(new Set(), others, question);
+  others.caller.close();
+  return answers;
+}
+
+/** Works like `askFolders`, but skips these hosts and leaves the connections open. */
+export async function askFoldersExcept(
+  skipped: ReadonlySet<string>,
+  { machines, topology }: Others,
   question: FolderQuestion,
-): Promise<{ readonly reported: readonly MachineAnswer[]; readonly silent: readonly string[] }> {
+): Promise<FolderAnswers> {
   // Gateways store nothing, so neither their answers nor their silence count.
-  const answers = await machines.askAll(question, FOLDER_MS_MAX, storingHosts(topology));
-  caller.close();
+  const answers = await machines.askAll(question, FOLDER_MS_MAX, storingHosts(topology).difference(skipped));
   const reported = [...answers.values()].flatMap((answer) => (answer === undefined ? [] : [answer as MachineAnswer]));
   return { reported, silent: [...answers].filter(([, answer]) => answer === undefined).map(([host]) => host) };
 }

@@ -5,6 +5,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeWriting } from '../../wire/staff/written-lines.ts';
+import type { HistoryGaps } from '../audit/missing-history.ts';
 import { waitForRecentLines } from '../audit/recent-lines.ts';
 import { askNodesToWrite, type WriteQuestion } from '../audit/write-request.ts';
 import type { Others } from './far-world.ts';
@@ -23,9 +24,9 @@ export interface HistorySources {
 export async function writeNewestLines(
   { folder, others, topology: own, clock }: HistorySources,
   matters: (log: string) => boolean,
-): Promise<readonly string[]> {
+): Promise<HistoryGaps> {
   const topology = others?.topology ?? own;
-  if (topology === undefined) return [];
+  if (topology === undefined) return { missing: [], expected: [] };
   const logs = logsOf(topology).filter(({ name }) => matters(name));
   const ask = async (question: WriteQuestion): Promise<readonly NodeWriting[]> => {
     const elsewhere = others === undefined ? [] : askMachines(others, question);

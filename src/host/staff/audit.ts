@@ -32,7 +32,7 @@ import { findWorld, type World } from '../world-folder.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
 import { worldGroupOf } from '../../services/topology/sites.ts';
-import { archivedSpans, type HistoryGaps, missingHistory } from '../audit/missing-history.ts';
+import { archivedSpans, type HistoryGaps, missingHistory, withUnwritten } from '../audit/missing-history.ts';
 import { type HistorySources, writeNewestLines } from '../machines/newest-lines.ts';
 import { bagNumberIn } from '../../wire/economy/bags.ts';
 
@@ -123,11 +123,10 @@ export async function storyAbout(
   const unarchived = [here, ...elsewhere].flatMap((found) => found.lines).filter((line) => !isArchived(line));
   const story = withoutShardTransfers(storyOf(subject, [...lines, ...unarchived]));
   const gaps = missingHistory([...spans, ...here.spans], reported, { matters, isArchiveSilent });
-  const missing = [...unwritten, ...gaps.missing];
   const history = new StaffHistory();
   for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
   const isCut = [here, ...elsewhere].some((found) => found.isCut === true);
-  return { told: withStaff(story, history.of(subject, story)), silent, ...gaps, missing, isCut };
+  return { told: withStaff(story, history.of(subject, story)), silent, ...withUnwritten(gaps, unwritten), isCut };
 }
 
 function mayBeIn(log: string, { kind }: Subject, topology: Topology | undefined): boolean {

@@ -20,7 +20,7 @@ import {
 } from '../../wire/personal.ts';
 import type { LogRows } from '../../wire/staff/row-search.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
-import { missingHistory } from '../audit/missing-history.ts';
+import { missingHistory, withUnwritten } from '../audit/missing-history.ts';
 import { saidBefore, saidInArchive } from '../audit/said-before.ts';
 import { type MergedStory, reportMissing, storyAbout } from './audit.ts';
 import { callAsOperator } from './calls.ts';
@@ -240,5 +240,5 @@ async function printSaid(
     reported,
     { isOldWorld, isArchiveSilent: near[0]?.isArchiveSilent },
   );
-  return { silent, ...gaps, missing: [...unwritten, ...gaps.missing] };
+  return { silent, ...withUnwritten(gaps, unwritten) };
 }

@@ -16,7 +16,7 @@ const west = topology.regions[0] ?? assert.fail('the world has a region');
 type Copy = readonly [number, number | undefined] | Exclude<NodeWriting['state'], 'answered'>;
 
 /** The last round repeats for ever. */
-async function judge(plan: LogPlan, ...rounds: (readonly Copy[])[]): Promise<{ said: string; waitedMs: number }> {
+async function judge(plan: LogPlan, ...rounds: (readonly Copy[])[]) {
   let nowMs = 0;
   const clock: Clock = {
     monotonicMs: () => nowMs,
@@ -35,10 +35,11 @@ async function judge(plan: LogPlan, ...rounds: (readonly Copy[])[]): Promise<{ s
       if (typeof copy === 'string') return { node, state: copy };
       return { node, state: 'answered', logs: [{ log: plan.name, written: copy[0], last: copy[1] }] };
     });
-  return { said: (await waitForRecentLines(topology, [plan], { clock, ask })).join(), waitedMs: nowMs };
+  const { missing, expected } = await waitForRecentLines(topology, [plan], { clock, ask });
+  return { said: missing.join(), noted: expected.join(), waitedMs: nowMs };
 }
 
-const AT_ONCE = { said: '', waitedMs: 0 };
+const AT_ONCE = { said: '', noted: '', waitedMs: 0 };
 
 test('a majority that has written all its entries is enough', async () => {
   assert.deepEqual(await judge(economy, ['silent', [9, 9], [7, 8]]), AT_ONCE);
@@ -70,8 +71,10 @@ test('nobody waits for a world that is down, and only a crashed one may lack lin
   assert.equal(waitedMs, 0);
 });
 
-test('nodes of 0.2.0 get a second, but only if the others prove nothing', async () => {
-  assert.deepEqual(await judge(economy, ['old', 'old', [9, 9]]), { said: '', waitedMs: 1_000 });
+test('nodes of 0.2.0 get a second and a note, but only if the others prove nothing', async () => {
+  const { noted, ...rest } = await judge(economy, ['old', 'old', [9, 9]]);
+  assert.match(noted, /may lack the newest lines of economy.*0\.2\.0 can't confirm/);
+  assert.deepEqual(rest, { said: '', waitedMs: 1_000 });
   assert.deepEqual(await judge(economy, ['old', [9, 9], [9, 9]]), AT_ONCE);
 });
 

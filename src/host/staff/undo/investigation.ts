@@ -44,18 +44,18 @@ export async function investigate(
   const known = await orNotDone(overlappingPlans(plans, cause));
   const approved = known instanceof NotDone ? [] : known;
   const earlier = new EarlierLosses(cause, approved);
-  const { found, isIncomplete } = await followIn(world, cause, earlier, { terminal, clock });
+  const { found, mayLackLines } = await followIn(world, cause, earlier, { terminal, clock });
   const losses = found.suspects.flatMap((suspect) => earlier.remainderOf(lossOf(suspect)) ?? []);
   const what = describeAfter(withStackNoted(cause, found), approved);
+  if (mayLackLines || (losses.length > 0 && found.unknownGold > 0)) {
+    terminal.note(
+      "The audit logs may be incomplete, so some players may be missing, and some own gold may count as the exploit's.\n",
+    );
+  }
   if (losses.length === 0) {
     const covered = `Nothing is left to take. ${coveredBy(approved)}`;
     terminal.note(`${found.suspects.length > 0 ? covered : nothingBy(describeCause(cause), found)}\n`);
     return EXIT_NOT_DONE;
-  }
-  if (isIncomplete || found.unknownGold > 0) {
-    terminal.note(
-      "The audit logs aren't complete, so some players may be missing, and some own gold may count as the exploit's.\n",
-    );
   }
   const saved = known instanceof NotDone ? known : await orNotDone(plans.save(what, losses));
   const plan = saved instanceof NotDone ? undefined : saved;
@@ -117,7 +117,7 @@ async function followIn(
   cause: Cause,
   earlier: EarlierLosses,
   { terminal, clock }: CommandPorts,
-): Promise<{ readonly found: Followed; readonly isIncomplete: boolean }> {
+): Promise<{ readonly found: Followed; readonly mayLackLines: boolean }> {
   const { folder, topology } = world;
   const address = topology.engines?.archive;
   const archive = address === undefined ? undefined : await openArchive(address, { folder, world: topology.world });
@@ -130,10 +130,11 @@ async function followIn(
     const remote = others && openRemoteLines(others);
     const { logs, incomplete } = openAuditLogs(world, { archived, askOthers: remote?.ask });
     const unwritten = await writeNewestLines({ folder, others, topology, clock }, (log) => logs.has(log));
+    reportMissing({ ...unwritten, silent: [] }, terminal);
     const found = await follow(logs, cause, earlier);
-    const [missing, silent] = [[...unwritten, ...(remote?.refusals ?? [])], [...(remote?.silent ?? [])]];
-    const hasWarned = reportMissing({ missing, silent, expected: [] }, terminal) !== 0;
-    return { found, isIncomplete: hasWarned || incomplete.size > 0 };
+    const [missing, silent] = [[...(remote?.refusals ?? [])], [...(remote?.silent ?? [])]];
+    reportMissing({ missing, silent, expected: [] }, terminal);
+    return { found, mayLackLines: [...unwritten.missing, ...missing, ...silent, ...incomplete].length > 0 };
   } finally {
     others?.caller.close();
     await archive?.close();
