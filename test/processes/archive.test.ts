@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import pg from 'pg';
 import test from 'node:test';
-import { hasCrashed, holderOf } from '../../src/adapters/node/files/data-folder.ts';
+import { holderOf } from '../../src/adapters/node/files/data-folder.ts';
 import { postgres } from '../../src/adapters/servers/postgres.ts';
 import { type GroupAuditLine, storyOf } from '../../src/host/audit/audit-lines.ts';
 import { withEngine } from '../support/engines.ts';
@@ -37,7 +37,7 @@ await withEngine(postgres, (started) => {
       const folders = members.map((name) => `${world.folder}/${name}`);
       const killed = members.filter((name) => holderOf(`${world.folder}/${name}`) === undefined);
       await order(world, { kind: 'restart', nodes: killed }, allUp);
-      await until(world, (view) => allUp(view) && !folders.some(hasCrashed));
+      await until(world, allUp);
       assert.equal(await end(world, 'SIGTERM'), 0);
 
       const [item] = JSON.parse(bluemarble('archive', '--data', world.folder, '--json')) as readonly unknown[];

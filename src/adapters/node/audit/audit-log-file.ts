@@ -92,12 +92,7 @@ export function openAuditLog(
     closed = areAllWritten(previous);
     [out, file] = [undefined, undefined];
   };
-  /** Without this mark, later lines would hide the gap. So a failure here ends the node. */
-  const markGap = (line: AuditLine): void => {
-    const mark = new ByteWriter();
-    writeLine(mark, line, hasChecksums());
-    publishFile(auditFileOf(folder, group, line.order), [mark.finish()]);
-  };
+  const markGap = (line: AuditLine): void => publishMark(auditFileOf(folder, group, line.order), line, hasChecksums());
   /** Opens the file for this line, which follows the position `before`. */
   const open = ({ order, atMs }: AuditLine, before: number): AuditLogAppender => {
     if (file !== undefined) return new AuditLogAppender(file, failed);
@@ -133,6 +128,13 @@ export function openAuditLog(
     standing: () => ({ file, last }),
     written: () => areAllWritten(out?.written()),
   });
+}
+
+/** Without this mark, later lines would hide the gap. So a failure here ends the node. */
+function publishMark(file: string, line: AuditLine, hasChecksum: boolean): void {
+  const mark = new ByteWriter();
+  writeLine(mark, line, hasChecksum);
+  publishFile(file, [mark.finish()]);
 }
 
 function isErasure({ of }: Fact): boolean {
