@@ -40,7 +40,9 @@ test('staff read a stopped world', async (t) => {
 
   await t.test('`undo` warns of a gap, also if it finds nothing', async () => {
     writeFileSync(auditFileOf(`${folder}/global-1`, 'economy', 9_000), encodeLine(markOf(RESUMED, 9_000, 0)));
-    assert.match((await world.run(undo('well.draw'))).err, /some players may be missing/);
+    const { err } = await world.run(undo('well.draw'));
+    assert.match(err, /some players may be missing/);
+    assert.match(err, /only for the lines that were found: Nothing too much came/);
   });
 
   await t.test('`undo` warns of a crash, also if the reading fails', async () => {

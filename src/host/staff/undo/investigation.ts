@@ -54,7 +54,8 @@ export async function investigate(
   }
   if (losses.length === 0) {
     const covered = `Nothing is left to take. ${coveredBy(approved)}`;
-    terminal.note(`${found.suspects.length > 0 ? covered : nothingBy(describeCause(cause), found)}\n`);
+    const finding = found.suspects.length > 0 ? covered : nothingBy(describeCause(cause), found);
+    terminal.note(`${mayLackLines ? 'This holds only for the lines that were found: ' : ''}${finding}\n`);
     return EXIT_NOT_DONE;
   }
   const saved = known instanceof NotDone ? known : await orNotDone(plans.save(what, losses));
