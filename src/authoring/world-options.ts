@@ -116,7 +116,7 @@ function readStock(stock: unknown): readonly ListedFeature[] {
     const name = typeof each === 'string' && /^[a-z]+$/.test(each) ? each : 'NAME';
     throw new InvalidInputError(
       `${what} in stock is no stock feature: write import { ${name} } from 'bluemarble/stock' and stock: [${name}]. ` +
-        'Your own features belong in the first argument of world()',
+        'Leave out the features that every world has. Your own features belong in the first argument of world()',
     );
   });
 }
