@@ -26,7 +26,7 @@ export function importReport(json: string, check: Check, steps: readonly Step[],
   if (report.seed !== check.seed) throw new InvalidInputError('it has other seeds');
   const finished = report.steps.flatMap(({ name, command, ...result }: Row) => {
     if (!steps.some((step) => step.name === name && commandLine(step) === command))
-      throw new InvalidInputError(`its step ${name} runs another command`);
+      throw new InvalidInputError(`its step ${name} runs another command, or doesn't exist here`);
     return result.hasPassed === undefined ? [] : [{ name, result: RESULT.parse(result, name) }];
   });
   for (const { name, result } of finished) results.merge(name, result);
