@@ -45,8 +45,10 @@ interface Step extends Place {
 
 export class MotionLane {
   #step: Step | undefined;
-  /** Where he entered last by a call, which is granted on land alone. */
+  /** Where the player entered last. After a break, that can be water: a region takes back a swimmer whom it remembers. */
   #landed: Place | undefined;
+  /** Where the game itself last made the player enter. */
+  #start: Place | undefined;
   /** The two steps before, each about a tick older: the way since is the velocity. */
   #anchors: readonly Step[] = [];
   /** How far apart in time the game's last steps were. */
@@ -100,6 +102,7 @@ export class MotionLane {
   entered(place: Place, tickMs: number, nowMs: number): void {
     this.#stand(place, nowMs);
     this.#landed = place;
+    this.#start = place;
     this.#tickMs = tickMs;
   }
 
@@ -114,14 +117,14 @@ export class MotionLane {
   }
 
   /**
-   * He may not enter again at `refused`, which is water: from now on he stands where he entered last.
-   * `undefined` when that is the very place, and there is no other.
+   * The region has refused a place in the water. This puts the player where they entered last, or else where the game
+   * made them enter. Returns `undefined` if no place is left.
    */
   ashore(refused: Place, nowMs: number): Correction | undefined {
+    const isRefused = (place: Place | undefined): boolean => place?.lat === refused.lat && place.lon === refused.lon;
+    if (isRefused(this.#landed)) this.#landed = this.#start;
     const landed = this.#landed;
-    if (landed === undefined || (landed.lat === refused.lat && landed.lon === refused.lon)) {
-      return undefined;
-    }
+    if (landed === undefined || isRefused(landed)) return undefined;
     this.corrected(landed, nowMs);
     return { sequence: this.#sequence, ...landed, reason: 'not-in-the-world' };
   }

@@ -155,7 +155,7 @@ test('after a break the player enters again at the last place and goes on from t
   assert.deepEqual({ lat, lon, sequence }, { ...further, sequence: 1 });
 });
 
-test('who may not enter where he waded is put back to where he entered last, if that is elsewhere', () => {
+test('a refused swimmer goes back to their last entry, and then to where the game made them enter', () => {
   const lane = entered(0);
   lane.interrupted();
   lane.reentered(100, north);
@@ -165,7 +165,8 @@ test('who may not enter where he waded is put back to where he entered last, if 
   const { lat, lon, reason } = lane.ashore(further, 1_000) ?? {};
   assert.deepEqual({ lat, lon, reason }, { ...north, reason: 'not-in-the-world' });
   assert.deepEqual(lane.reentry, north);
-  assert.equal(lane.ashore(north, 1_100), undefined, 'there is no other place');
+  assert.partialDeepStrictEqual(lane.ashore(north, 1_100), quito);
+  assert.equal(lane.ashore(quito, 1_200), undefined, 'there is no other place');
 });
 
 test('a corrected player stands where the region says', () => {

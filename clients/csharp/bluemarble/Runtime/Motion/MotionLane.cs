@@ -22,8 +22,10 @@ namespace BlueMarble
         private Track? _newerAnchor;
         private Track? _olderAnchor;
         private double _everyMs;
-        // Where the player last entered by a call, which is granted on land only.
+        // Where the player entered last. After a break, that can be water.
         private Place? _landed;
+        // Where the game itself last made the player enter.
+        private Place? _start;
         // What the region predicts this player by. Null if it needs an update.
         private Track? _sent;
         // Since when it needs one. Frames may skip the best time to send, so a later move must not put the update off.
@@ -50,6 +52,7 @@ namespace BlueMarble
         {
             Stand(place, nowMs);
             _landed = place;
+            _start = place;
             _tickMs = tickMs;
         }
 
@@ -65,6 +68,7 @@ namespace BlueMarble
         /// <summary>`refused` is water. Returns where the player stands in its place, or null if there is no other place.</summary>
         public Correction? Ashore(Place refused, double nowMs)
         {
+            if (_landed == refused) _landed = _start;
             if (_landed == null || _landed.Value == refused) return null;
             Corrected(_landed.Value, nowMs);
             return new Correction { Sequence = _sequence, Place = _landed.Value, Reason = CorrectionReason.NotInTheWorld };
