@@ -127,10 +127,7 @@ export class Fighters {
   /** When all is quiet: everybody fights once more, has what is theirs, and leaves. */
   async judge(promotions: Promotions, giveUp: AbortSignal): Promise<readonly Check[]> {
     const { players } = this.party;
-    const isBack = await Promise.all(players.map((player) => this.#comesBack(player, giveUp)));
-    const out = players
-      .filter((_, at) => isBack[at] !== true)
-      .map(({ number }) => `player ${number} can't come into a lair any more`);
+    const out = (await Promise.all(players.map((player) => this.#entryFaults(player, giveUp)))).flat();
     let claws: readonly number[] | undefined;
     let truth: OwnTruth;
     let fight: LoggedFight;
@@ -205,13 +202,15 @@ export class Fighters {
     else if (asked.kind === 'rejected' && asked.reason === 'no-such-lair') this.#lair = undefined;
   }
 
-  /** Into a lair, which takes those who stand in the region, and whose rest is over. */
-  async #comesBack(player: Player, giveUp: AbortSignal): Promise<boolean> {
+  /** Sends the player into a lair, and reports the last answer if that never works. */
+  async #entryFaults(player: Player, giveUp: AbortSignal): Promise<readonly string[]> {
+    let answer: string;
     do {
-      const { kind } = await player.call('wilds.descend', { lair: null }, { region: this.#region });
-      if (kind === 'done') return true;
+      const outcome = await player.call('wilds.descend', { lair: null }, { region: this.#region });
+      if (outcome.kind === 'done') return [];
+      answer = outcome.kind === 'rejected' ? outcome.reason : outcome.kind;
     } while (await pause(AGAIN_MS, giveUp));
-    return false;
+    return [`player ${player.number} can't come into a lair any more: ${answer}`];
   }
 
   /** How many each player has; `undefined` when some could not be asked. */

@@ -48,8 +48,10 @@ export async function judgeWorld(cluster: Cluster, o: Played): Promise<Verdict> 
   const fight = o.areAllIn ? await fighters?.judge(promotions, giveUp) : undefined;
   if (o.settledMs !== undefined) book.noteWhole();
   let channels: ChannelsRead = { unread: [], areEqual: true };
+  // A failed check above may have used up its time, which says nothing about the channels.
+  const stopReading = AbortSignal.timeout(PATIENCE_MS);
   await pauseUntil(clock, PATIENCE_MS, async () => {
-    channels = await residents.readChannels(giveUp);
+    channels = await residents.readChannels(stopReading);
     await cluster.look(true);
     promotions.note(cluster.watch.statuses);
     const areEqual = cluster.watch.standings().every(({ isEqual, compared, members }) => {
