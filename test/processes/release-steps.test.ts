@@ -1,7 +1,7 @@
 // `npm run release` can be stopped and resumed, and counts a step only if it really passed.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { NEMESES } from '../../src/chaos/schedule.ts';
@@ -151,6 +151,16 @@ test('a step leaves no server behind that has lost its environment, as Redis doe
   await running;
   const command = `/proc/${read('server').trim()}/cmdline`;
   await waitUntil('the server has ended', () => spawnSync('cat', [command]).stdout.length === 0);
+});
+
+test('only a failed step keeps its temporary files, and its log names their folder', async (t) => {
+  const leave = 'touch "$TMPDIR/world"; printf %s "$TMPDIR"';
+  const { run, read } = runOf(t, { a: `${leave} >passed`, b: `${leave} >failed; exit 1` });
+  await run();
+  const kept = read('failed');
+  t.after(() => rmSync(kept, { recursive: true }));
+  assert.deepEqual([existsSync(read('passed')), existsSync(join(kept, 'world'))], [false, true]);
+  assert.ok(read('b.1.log').includes(kept));
 });
 
 test('a step that hangs has failed', async (t) => {

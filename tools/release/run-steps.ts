@@ -3,7 +3,7 @@
 // Several runs may share a checkout. A step that another run is doing comes last, and that run's result counts.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { appendFileSync, chmodSync, closeSync, mkdtempSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -95,6 +95,9 @@ async function failureOf(step: Step, log: string, o: RunOptions): Promise<string
   } finally {
     closeSync(output);
     await endLeft(home);
-    rmSync(home, { recursive: true, force: true });
+    // A failed drill leaves its world here, and a rare fault may not come again.
+    if (child.exitCode !== 0 && !o.stop.aborted && readdirSync(home).length > 0)
+      appendFileSync(log, `Delete this step's files when you no longer need them: ${home}\n`);
+    else rmSync(home, { recursive: true, force: true });
   }
 }

@@ -68,7 +68,7 @@ function seedSteps(seed: number, scale: number): readonly Step[] {
 function drillSteps(seed: number, scale: number): readonly Step[] {
   const chaos = (name: string, seconds: number, words: string): Step =>
     npm(`chaos-${name}`, `run bluemarble -- chaos --seed ${seed} --for ${seconds * scale}s ${words}`);
-  return [
+  const drills = [
     ...inGroups(NEMESES, NEMESES_IN_STEP, (some) => chaos('each', 20, `--each --nemesis ${some.join()}`)),
     chaos('all', 60, ''),
     chaos('small', 40, '--topology small'),
@@ -77,6 +77,10 @@ function drillSteps(seed: number, scale: number): readonly Step[] {
     chaos('quest', 40, QUEST),
     chaos('grow', 90, '--grow'),
     chaos('grow-quest', 90, `--grow ${QUEST}`),
+  ];
+  return [
+    // All drills have the same seed, so they would overwrite each other's histories in one folder.
+    ...drills.map((step): Step => ({ ...step, command: [...step.command, '--out', `bluemarble-chaos/${step.name}`] })),
     npm('csharp-faults', `run bench -- csharp ${scale} faults`),
     npm('failover', 'run bench -- failover 1 kill'),
   ];
