@@ -10,7 +10,7 @@ import { syncFolder } from './publish.ts';
 import { StartError } from '../start-error.ts';
 import { copyFile, open } from 'node:fs/promises';
 
-/** Of a node's folder: who holds it now, drafts, what was set aside, failed calls and timers, and its log. */
+/** A backup leaves out locks, drafts, files set aside, failed calls and timers, and the node's log. */
 const LEFT_OUT = /^failed-calls$|^overdue\.json$|^lock-|\.tmp$|\.draft$|\.aside-\d+$|^log\.jsonl/;
 const SEGMENT = /^journal-[0-9a-f]+\.log$/;
 /** More than an entry may have, and all its record around it. */
