@@ -22,6 +22,7 @@ import { openOwnBook, writeTruth } from './own-drill.ts';
 import { ownBooks, ownCalls } from './own-player.ts';
 import { ownTruth, type OwnTruth } from './own-truth.ts';
 import { Party } from './party.ts';
+import { PATIENCE_MS } from './patience.ts';
 import type { Promotions } from './promotions.ts';
 import type { Recorder } from './recorder.ts';
 import type { Timeline } from './timeline.ts';
@@ -128,18 +129,20 @@ export class Fighters {
   async judge(promotions: Promotions, giveUp: AbortSignal): Promise<readonly Check[]> {
     const { players } = this.party;
     const out = (await Promise.all(players.map((player) => this.#entryFaults(player, giveUp)))).flat();
+    // A stuck fighter has used up `giveUp`, and the loot must still be checked.
+    const stopReading = AbortSignal.timeout(PATIENCE_MS);
     let claws: readonly number[] | undefined;
     let truth: OwnTruth;
     let fight: LoggedFight;
     let loot: readonly string[];
     // The last of it may be on its way from the region's log to the economy's.
     do {
-      claws = await this.#claws(giveUp);
+      claws = await this.#claws(stopReading);
       truth = this.#truth(promotions);
       fight = fightIn(truth.applied);
       // Of a log that is not known as a whole nobody can say who must have what.
       loot = truth.unknown.length > 0 ? [] : this.#lootFaults(fight, claws ?? []);
-    } while (loot.length > 0 && (await pause(AGAIN_MS, giveUp)));
+    } while (loot.length > 0 && (await pause(AGAIN_MS, stopReading)));
     writeTruth(this.#o.recorder, truth, promotions.lostPlaces);
     await Promise.all(players.map(({ client }) => client.leave()));
     const { blows, felled, wrong } = fight;
