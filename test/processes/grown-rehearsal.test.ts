@@ -13,8 +13,9 @@ import { untilNight } from '../support/nightly.ts';
 import { runCommand } from '../support/program.ts';
 import { allUp, folderOf, until, up } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
+import { PATIENCE_MS } from '../support/wait-until.ts';
 
-const OPTIONS = { hasTests: false, hasSimulation: true, limitMs: undefined, note() {} };
+const OPTIONS = { hasTests: false, hasSimulation: true, limitMs: 2 * PATIENCE_MS, note() {} };
 const CAMP = `
 import { feature, t, table, takes, world } from 'bluemarble';
 

@@ -103,8 +103,12 @@ test(
     for (let round = 0; round < 20; round++) await ann.keep.dig({ count: 100 }).orThrow();
     await list.getByText('Instances: 2,000 of 2,000').waitFor();
     await list.getByRole('button', { name: '1,975 more' }).waitFor();
-    const status = await runCommand(['status', '--data', world.folder]);
-    assert.match(status.out, /MAPS +in \w+, 2,000 of 2,000 instances open/);
+    // On a busy machine, the primary may miss one request for its status.
+    const mapsLine = await waitUntil('status shows the maps', async () => {
+      const { out } = await runCommand(['status', '--data', world.folder]);
+      return /^MAPS .*/m.exec(out)?.[0];
+    });
+    assert.match(mapsLine, /MAPS +in \w+, 2,000 of 2,000 instances open/);
     await picture(page, 'instances');
     await list.getByRole('button', { name: /^vault \d+ 1 1$/ }).click();
     await card.waitFor({ state: 'hidden' });

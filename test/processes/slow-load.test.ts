@@ -30,11 +30,22 @@ test(
     const players = await Promise.all(urls.map((url) => speaker(t, [url, ...urls])));
     const signs = studioFolder(t);
     writeFileSync(join(one.project, 'world.ts'), hangingWorld(CORRECTED, blocking(signs)));
-    const publishing = one.run('publish', 'world.ts', '--no-simulation');
+    let lastOutput: string | undefined;
+    const publishing = (async () => {
+      // The command waits a minute for each node, and this test may hold one for longer.
+      for (;;) {
+        const result = await one.run('publish', 'world.ts', '--no-simulation');
+        const output = result.out + result.err;
+        if (result.code !== 0 && output.includes("is loading, or doesn't answer") && !t.signal.aborted) continue;
+        lastOutput = output;
+        return result;
+      }
+    })();
     for (let turn = 1; turn <= before.nodes.length; turn++) {
-      const sign = await waitUntil('a node loads', () =>
-        readdirSync(signs).find((name) => name.startsWith('loading-')),
-      );
+      const sign = await waitUntil('a node loads', () => {
+        assert.equal(lastOutput, undefined, `publish ended before turn ${turn}: ${lastOutput}`);
+        return readdirSync(signs).find((name) => name.startsWith('loading-'));
+      });
       for (const player of players) {
         assert.equal(await player('shared.say'), turn);
         assert.equal(typeof (await player('local.say')), 'number');

@@ -36,6 +36,7 @@ test('a swimmer who has reconnected in the sea comes ashore after a failover', {
 
   await order(world, { kind: 'kill', nodes: ['west'] });
   await waitUntil('the swimmer has reconnected', () => events.length > 1);
+  assert.deepEqual([events[1], correctedTo], ['entered', undefined]);
   await order(world, { kind: 'kill', nodes: ['east', 'spare'] });
   const before = events.length;
   await order(world, { kind: 'restart', nodes: ['west', 'east', 'spare'] });
