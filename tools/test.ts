@@ -31,8 +31,10 @@ const UNIT: readonly string[] = ['test/together/simulator.ts', 'test/together/ot
 const LONGEST: readonly string[] = ['world-life', 'sim', 'machines', 'chaos', 'upgrade', 'released', 'restore'].map(
   (name) => `${PROCESSES}${name}.test.ts`,
 );
-/** A world is up to nine processes of 120 MB each. */
-const FILES_AT_ONCE = 3;
+/** A world is up to nine processes of 120 MB each. Many tests wait for a timeout, so fewer files leave a core idle. */
+const FILES_AT_ONCE = 4;
+/** The nightly tests have busier worlds. */
+const FILES_AT_NIGHT = 3;
 /** The nightly worlds of these files fill two cores. Beside others, they crawl and miss the client's deadlines. */
 const ALONE_AT_NIGHT: readonly string[] = ['chaos', 'invited-machines'].map((name) => `${PROCESSES}${name}.test.ts`);
 /** Ends a file that hangs. At night, one file of many pure tests can take an hour on a busy machine. */
@@ -171,7 +173,7 @@ async function runTests(
     if (interrupted.signal.aborted) break;
     const events = run({
       files: turn.map((file) => join(process.cwd(), file)),
-      concurrency: FILES_AT_ONCE,
+      concurrency: nightly ? FILES_AT_NIGHT : FILES_AT_ONCE,
       timeout: FILE_MS_MAX,
       signal: interrupted.signal,
       execArgv: preloaded.map((path) => `--import=${import.meta.resolve(path)}`),
