@@ -22,7 +22,7 @@ import { openOwnBook, writeTruth } from './own-drill.ts';
 import { ownBooks, ownCalls } from './own-player.ts';
 import { ownTruth, type OwnTruth } from './own-truth.ts';
 import { Party } from './party.ts';
-import { PATIENCE_MS } from './patience.ts';
+import { patience } from './patience.ts';
 import type { Promotions } from './promotions.ts';
 import type { Recorder } from './recorder.ts';
 import type { Timeline } from './timeline.ts';
@@ -130,7 +130,7 @@ export class Fighters {
     const { players } = this.party;
     const out = (await Promise.all(players.map((player) => this.#entryFaults(player, giveUp)))).flat();
     // A stuck fighter has used up `giveUp`, and the loot must still be checked.
-    const stopReading = AbortSignal.timeout(PATIENCE_MS);
+    const stopReading = patience();
     let claws: readonly number[] | undefined;
     let truth: OwnTruth;
     let fight: LoggedFight;

@@ -8,7 +8,7 @@ import type { Check } from './check.ts';
 import type { Cluster } from './cluster.ts';
 import type { DrillPlayers } from './drill-players.ts';
 import { endsIn } from './gone-disks.ts';
-import { PATIENCE_MS } from './patience.ts';
+import { patience, PATIENCE_MS } from './patience.ts';
 import type { Promotions } from './promotions.ts';
 import { CHAT_BOOK, type Recorder } from './recorder.ts';
 import type { ChannelsRead } from './residents.ts';
@@ -41,15 +41,14 @@ export async function judgeWorld(cluster: Cluster, o: Played): Promise<Verdict> 
   const { clock, promotions, recorder, leaders } = o;
   const { traders, residents, merchants, fighters, book, chat } = o.players;
   await waitFor(clock, LAST_ASKS_MS).over;
-  const giveUp = AbortSignal.timeout(PATIENCE_MS);
-  const closing = await traders.lastReads(giveUp);
-  await residents.settle(giveUp);
-  const markets = await merchants.judge(giveUp);
-  const fight = o.areAllIn ? await fighters?.judge(promotions, giveUp) : undefined;
+  // Each check gets its own time, so one that is stuck doesn't fail the later ones.
+  const closing = await traders.lastReads(patience());
+  await residents.settle(patience());
+  const markets = await merchants.judge(patience());
+  const fight = o.areAllIn ? await fighters?.judge(promotions, patience()) : undefined;
   if (o.settledMs !== undefined) book.noteWhole();
   let channels: ChannelsRead = { unread: [], areEqual: true };
-  // A failed check above may have used up its time, which says nothing about the channels.
-  const stopReading = AbortSignal.timeout(PATIENCE_MS);
+  const stopReading = patience();
   await pauseUntil(clock, PATIENCE_MS, async () => {
     channels = await residents.readChannels(stopReading);
     await cluster.look(true);

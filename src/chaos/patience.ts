@@ -5,7 +5,7 @@
 
 export const PATIENCE_MS: number = 4 * 60_000;
 
-/** Aborted when it is over, or the drill closes. */
-export function patience(closing: AbortSignal): AbortSignal {
-  return AbortSignal.any([AbortSignal.timeout(PATIENCE_MS), closing]);
+/** Aborts after `PATIENCE_MS`, or when one of the given signals does. */
+export function patience(...closing: readonly AbortSignal[]): AbortSignal {
+  return AbortSignal.any([AbortSignal.timeout(PATIENCE_MS), ...closing]);
 }
