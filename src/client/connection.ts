@@ -271,8 +271,8 @@ export class Connection {
   }
 
   /**
-   * After a break: into the region again, where the player is by now, until one has him. Who waded into
-   * the sea can't enter there: he is put back to where he entered last, and the game is told.
+   * After a break, enters at the player's current place until a region accepts them.
+   * If the region refuses a place in the water, `ashore` picks another, and the game gets a correction.
    */
   #enterAgain(): void {
     const place = this.#lane.reentry;

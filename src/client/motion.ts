@@ -46,7 +46,7 @@ interface Step extends Place {
 export class MotionLane {
   #step: Step | undefined;
   /** Where the player entered last. After a break, that can be water: a region takes back a swimmer whom it remembers. */
-  #landed: Place | undefined;
+  #lastEntry: Place | undefined;
   /** Where the game itself last made the player enter. */
   #start: Place | undefined;
   /** The two steps before, each about a tick older: the way since is the velocity. */
@@ -101,7 +101,7 @@ export class MotionLane {
   /** The region took the player in at `place`, where he stands for it. */
   entered(place: Place, tickMs: number, nowMs: number): void {
     this.#stand(place, nowMs);
-    this.#landed = place;
+    this.#lastEntry = place;
     this.#start = place;
     this.#tickMs = tickMs;
   }
@@ -110,9 +110,9 @@ export class MotionLane {
    * A region took the player in again, at `landed` unless he walked in; where he went meanwhile is the
    * next update.
    */
-  reentered(tickMs: number, landed: Place | undefined = this.#landed): void {
+  reentered(tickMs: number, landed: Place | undefined = this.#lastEntry): void {
     this.#told = undefined;
-    this.#landed = landed;
+    this.#lastEntry = landed;
     this.#tickMs = tickMs;
   }
 
@@ -122,8 +122,8 @@ export class MotionLane {
    */
   ashore(refused: Place, nowMs: number): Correction | undefined {
     const isRefused = (place: Place | undefined): boolean => place?.lat === refused.lat && place.lon === refused.lon;
-    if (isRefused(this.#landed)) this.#landed = this.#start;
-    const landed = this.#landed;
+    if (isRefused(this.#lastEntry)) this.#lastEntry = this.#start;
+    const landed = this.#lastEntry;
     if (landed === undefined || isRefused(landed)) return undefined;
     this.corrected(landed, nowMs);
     return { sequence: this.#sequence, ...landed, reason: 'not-in-the-world' };

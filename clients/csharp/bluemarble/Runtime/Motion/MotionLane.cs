@@ -23,7 +23,7 @@ namespace BlueMarble
         private Track? _olderAnchor;
         private double _everyMs;
         // Where the player entered last. After a break, that can be water.
-        private Place? _landed;
+        private Place? _lastEntry;
         // Where the game itself last made the player enter.
         private Place? _start;
         // What the region predicts this player by. Null if it needs an update.
@@ -51,7 +51,7 @@ namespace BlueMarble
         public void Entered(Place place, double tickMs, double nowMs)
         {
             Stand(place, nowMs);
-            _landed = place;
+            _lastEntry = place;
             _start = place;
             _tickMs = tickMs;
         }
@@ -61,17 +61,17 @@ namespace BlueMarble
         {
             _sent = null;
             _strayedAtMs = _step?.AtMs ?? 0;
-            _landed = landed ?? _landed;
+            _lastEntry = landed ?? _lastEntry;
             _tickMs = tickMs;
         }
 
         /// <summary>`refused` is water. Returns where the player stands in its place, or null if there is no other place.</summary>
         public Correction? Ashore(Place refused, double nowMs)
         {
-            if (_landed == refused) _landed = _start;
-            if (_landed == null || _landed.Value == refused) return null;
-            Corrected(_landed.Value, nowMs);
-            return new Correction { Sequence = _sequence, Place = _landed.Value, Reason = CorrectionReason.NotInTheWorld };
+            if (_lastEntry == refused) _lastEntry = _start;
+            if (_lastEntry == null || _lastEntry.Value == refused) return null;
+            Corrected(_lastEntry.Value, nowMs);
+            return new Correction { Sequence = _sequence, Place = _lastEntry.Value, Reason = CorrectionReason.NotInTheWorld };
         }
 
         public void Interrupted()
