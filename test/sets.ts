@@ -2,6 +2,7 @@
 //
 // To move a file, add or remove its line here. `npm test -- --times PATTERN` prints what it costs.
 // The quick set may need only Node.js, because CI installs Debian's packages while it runs.
+import { crc32 } from 'node:zlib';
 
 export type TestSet = 'quick' | 'long';
 
@@ -27,6 +28,26 @@ export const LONG_PURE: readonly string[] = [
   'test/sim/every-part/',
   'test/sim/failed-plans.test.ts',
 ];
+
+/** Each of these takes up to three minutes on a slow machine. So the long set runs only one of them for a commit. */
+export const SAMPLED_FILES: readonly string[] = [
+  'test/processes/bans.test.ts',
+  'test/processes/erasing.test.ts',
+  'test/processes/gateway-folder.test.ts',
+  'test/processes/hanging-rules.test.ts',
+  'test/processes/machines.test.ts',
+  'test/processes/newest-lines.test.ts',
+  'test/processes/old-history.test.ts',
+  'test/processes/outside-calls.test.ts',
+  'test/processes/sim.test.ts',
+  'test/processes/twin.test.ts',
+  'test/processes/undo.test.ts',
+];
+
+/** Returns the files that the long set skips. `sample` is a commit's hash, or `all`. */
+export function skippedFiles(sample: string): readonly string[] {
+  return sample === 'all' ? [] : SAMPLED_FILES.toSpliced(crc32(sample) % SAMPLED_FILES.length, 1);
+}
 
 /** `path` begins at the project's root, and has slashes. */
 export function setOf(path: string): TestSet {

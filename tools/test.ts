@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { parseArgs } from 'node:util';
-import { isInPart, type Part, partOf, PROCESSES, setOf, type TestSet } from '../test/sets.ts';
+import { isInPart, type Part, partOf, PROCESSES, setOf, skippedFiles, type TestSet } from '../test/sets.ts';
 import { commitHash } from './commit-hash.ts';
 import { endLeft, markStarted } from './end-left.ts';
 
@@ -44,6 +44,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 interface Wanted {
   readonly sets: readonly TestSet[];
   readonly sample: string | undefined;
+  readonly samplesFiles: boolean;
   readonly checks: boolean;
   readonly unit: boolean;
   readonly processes: boolean;
@@ -63,7 +64,8 @@ async function main(): Promise<number> {
   process.env['TEST_SAMPLE'] = sample;
   process.env['TEST_SETS'] = wanted.sets.join();
   process.env['TEST_PART'] = wanted.part.join('/');
-  const chosen = chooseFiles(wanted);
+  const skipped = wanted.samplesFiles ? skippedFiles(sample) : [];
+  const chosen = chooseFiles(wanted).filter((file) => !skipped.includes(file));
   // The files of `UNIT` run in each part, and divide the pure tests themselves.
   const files = chosen.filter((file, at) => UNIT.includes(file) || isInPart(at, wanted.part));
   const vain = wanted.patterns.find((pattern) => !chosen.some((file) => file.includes(pattern)));
@@ -78,6 +80,7 @@ async function main(): Promise<number> {
   }
   const set = wanted.sets.length === 1 ? `the ${wanted.sets.join()} set: ` : '';
   console.log(`npm test: ${set}${describe(files)} (Node.js ${process.versions.node}, --sample ${sample})\n`);
+  if (skipped.length > 0) console.log(`npm test: skipping ${skipped.length} slow files. --sample all runs them.\n`);
   const { passed, failed } = await runTests(files, wanted);
   if (failed > 0) console.log(`\nnpm test: FAILED, see above. To pick the same cases again, add --sample ${sample}`);
   else if (passed > 0) console.log('\nnpm test: all is well');
@@ -102,10 +105,11 @@ function readOptions(): Wanted | undefined {
       },
     });
     const all = !values.checks && !values.unit && !values.processes;
-    const isQuick = all && !values.nightly && positionals.length === 0 && values.name === undefined;
+    const isOneSet = all && !values.nightly && positionals.length === 0 && values.name === undefined;
     return {
-      sets: values.long ? ['long'] : isQuick ? ['quick'] : ['quick', 'long'],
+      sets: values.long ? ['long'] : isOneSet ? ['quick'] : ['quick', 'long'],
       sample: values.sample,
+      samplesFiles: isOneSet && values.long,
       checks: all || values.checks,
       unit: all || values.unit,
       processes: all || values.processes,

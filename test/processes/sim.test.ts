@@ -51,35 +51,31 @@ function worldFile(folder: string, name: string, source: string): string {
   return file;
 }
 
-test(
-  'a faulty world of one’s own ends with exit code 1, a command, a story and a picture',
-  { skip: untilNight },
-  () => {
-    const folder = mkdtempSync(join(tmpdir(), 'bluemarble-sim-'));
-    try {
-      const world = worldFile(
-        folder,
-        "a world's name.ts",
-        `
+test('a faulty world of one’s own ends with exit code 1, a command, a story and a picture', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'bluemarble-sim-'));
+  try {
+    const world = worldFile(
+      folder,
+      "a world's name.ts",
+      `
       import features, { drawDeed } from '${FORGETFUL}';
       export { features as default, drawDeed };`,
-      );
-      const { code, out, err } = sim('--seeds', '1', '--from', '3', '--world', world, '--out', folder);
-      assert.ok(err.includes(` --world '${world.replace("'", "'\\''")}'`), 'a shell reads it as one word');
-      assert.equal(code, 1, err);
-      assert.match(err, /npm run sim -- --seed 3 --world/);
-      assert.match(out, /FAILED: 3\ndecided calls of your features: counter \d+\n$/);
-      assert.match(err, /SMS: economy/);
-      assert.match(err, /the smaller run below and in the picture \(faults: \d+ of \d+\) breaks SMS: /);
-      assert.ok(existsSync(join(folder, 'seed-3.svg')));
-      assert.equal(JSON.parse(readFileSync(join(folder, 'seed-3-plan.json'), 'utf8')).seed, 3);
-      const story = Story.read(readFileSync(join(folder, 'seed-3-story.jsonl'), 'utf8'));
-      assert.equal(story.at(story.toMs).look?.view.groups.find(({ group }) => group === 'economy')?.members.length, 5);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
-  },
-);
+    );
+    const { code, out, err } = sim('--seeds', '1', '--from', '3', '--world', world, '--out', folder);
+    assert.ok(err.includes(` --world '${world.replace("'", "'\\''")}'`), 'a shell reads it as one word');
+    assert.equal(code, 1, err);
+    assert.match(err, /npm run sim -- --seed 3 --world/);
+    assert.match(out, /FAILED: 3\ndecided calls of your features: counter \d+\n$/);
+    assert.match(err, /SMS: economy/);
+    assert.match(err, /the smaller run below and in the picture \(faults: \d+ of \d+\) breaks SMS: /);
+    assert.ok(existsSync(join(folder, 'seed-3.svg')));
+    assert.equal(JSON.parse(readFileSync(join(folder, 'seed-3-plan.json'), 'utf8')).seed, 3);
+    const story = Story.read(readFileSync(join(folder, 'seed-3-story.jsonl'), 'utf8'));
+    assert.equal(story.at(story.toMs).look?.view.groups.find(({ group }) => group === 'economy')?.members.length, 5);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+});
 
 test("a world changes from one file to another, or is told why it can't", { skip: untilNight }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'bluemarble-sim-'));

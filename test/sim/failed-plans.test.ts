@@ -17,7 +17,7 @@ const seeds = listed.match(/^\d+/gm) ?? [];
 /** The word `small` follows each seed that failed on three combined nodes. */
 const smallSeeds = new Set(listed.match(/^\d+(?= small)/gm));
 /** All plans together take ten minutes of a slow core, so a commit plays one of these shares. */
-const SHARES = 6;
+const SHARES = 12;
 const shares = Array.from({ length: SHARES }, (_, share) => seeds.filter((_seed, at) => at % SHARES === share));
 const fileOf = (seed: string): string => `seed-${seed}-plan.json`;
 

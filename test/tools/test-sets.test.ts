@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import fc from 'fast-check';
 import { commitHash } from '../../tools/commit-hash.ts';
-import { LONG_PURE, QUICK_PROCESSES, setOf } from '../sets.ts';
+import { LONG_PURE, QUICK_PROCESSES, SAMPLED_FILES, setOf, skippedFiles } from '../sets.ts';
 import { sampleOf } from '../support/sample.ts';
 
 function sampleBy(name: string): string {
@@ -17,6 +17,15 @@ function sampleBy(name: string): string {
 
 test('the hash alone picks a sample, and `all` takes every case', () => {
   assert.deepEqual(['a7ee562', '418a08b', 'all'].map(sampleBy), ['d', 'c', 'abcdefg']);
+});
+
+test('each commit runs one slow file, each file gets its turn, and `all` skips none', () => {
+  const picked = Array.from({ length: 100 }, (_, commit) =>
+    SAMPLED_FILES.filter((file) => !skippedFiles(String(commit)).includes(file)),
+  );
+  assert.ok(picked.every((files) => files.length === 1));
+  assert.deepEqual(new Set(picked.flat()), new Set(SAMPLED_FILES));
+  assert.deepEqual(skippedFiles('all'), []);
 });
 
 test('an empty sample fails', () => {
@@ -32,7 +41,7 @@ test("property tests don't take their seed from the clock", () => {
 });
 
 test('the sets name only files that exist, and a new file with real processes is in the long set', () => {
-  for (const path of [...QUICK_PROCESSES, ...LONG_PURE])
+  for (const path of [...QUICK_PROCESSES, ...LONG_PURE, ...SAMPLED_FILES])
     assert.ok(existsSync(join(import.meta.dirname, '../..', path)), path);
   assert.deepEqual(['test/processes/a.test.ts', 'test/world/a.test.ts'].map(setOf), ['long', 'quick']);
 });
