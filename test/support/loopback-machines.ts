@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { cpSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { supervisorOf } from '../../src/adapters/node/processes/control.ts';
 import { type Client, connect, type OwnCalls } from '../../src/client/index.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { freeBasePort } from './free-base-port.ts';
@@ -16,7 +17,7 @@ import { type Ending, valueOf } from './players.ts';
 import type { Up } from './real-world.ts';
 import { smallTopology } from './small-topology.ts';
 import { studioFolder } from './studio-folder.ts';
-import { PATIENCE_MS } from './wait-until.ts';
+import { PATIENCE_MS, waitUntil } from './wait-until.ts';
 
 export const whyNoLoopbackMachines: string | false =
   process.platform !== 'linux' && 'only Linux has several loopback addresses';
@@ -73,9 +74,15 @@ export class Computer {
   /** Resolves when the supervisor has ended. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const { process: child } = this.world;
-    if (child.exitCode !== null || child.signalCode !== null) return;
+    const hasEnded = (): boolean => child.exitCode !== null || child.signalCode !== null;
+    if (hasEnded()) return;
     child.kill(signal);
-    await once(child, 'exit');
+    // An older release may never exit after it has stopped its nodes. The upgrade guide says to kill it then.
+    if (this.#release !== TODAY) {
+      await waitUntil('up releases its folder', async () => (await supervisorOf(this.data)) === undefined);
+      child.kill('SIGKILL');
+    }
+    await waitUntil('up ends', hasEnded);
   }
 
   #launch(words: readonly string[]): Up {

@@ -12,6 +12,7 @@ import type { Logger, PlayerListener } from '../../../runtime/ports.ts';
 import { EXPOSITION_TYPE } from '../../../wire/status/exposition.ts';
 import { challengeFor } from './bearer.ts';
 import { isSameToken } from '../keys/world-key.ts';
+import { trackConnections } from '../open-connections.ts';
 import { http, listen } from './listen.ts';
 import { tlsFrontOf, type PlayersCertificate } from '../keys/players-certificate.ts';
 import { type BrowserHandler, answerLogIn, isLogInPath } from './log-in-pages.ts';
@@ -104,6 +105,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly port: n
   const front = options.certificate === undefined ? server : tlsFrontOf(server, options.certificate);
   front.maxConnections = limits.linksMax + SPARE_CONNECTIONS;
   const setting = options.isPublic === true ? '--players-port' : 'httpPort in the topology';
+  const endConnections = trackConnections(front);
   const port = await listen(front, { ...options, setting });
   const players = listener && new Players({ listener, logger, limits, proxies: options.proxies });
   if (players !== undefined) {
@@ -124,7 +126,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly port: n
       const ended = Promise.withResolvers<void>();
       front.close(() => ended.resolve());
       await players?.close();
-      server.closeAllConnections();
+      endConnections();
       await ended.promise;
     },
   };

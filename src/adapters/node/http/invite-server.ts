@@ -9,6 +9,7 @@ import { BlockList, isIP } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { pinOf } from '../keys/machine-authority.ts';
 import type { Pem } from '../keys/tls-files.ts';
+import { trackConnections } from '../open-connections.ts';
 import { addressTowards } from '../peers/peer-handshake.ts';
 import { listen } from './listen.ts';
 import { jsonIn, type MachineServer } from './machine-server.ts';
@@ -58,11 +59,12 @@ export async function openInviteServer(
   server.maxConnections = CONNECTIONS_MAX;
   server.timeout = ANSWER_MS_MAX;
   server.on('tlsClientError', (_cause, socket) => socket.destroy());
+  const endConnections = trackConnections(server);
   await listen(server, { ...address, setting: 'operatorPort in the topology' });
   return {
     async close() {
       server.close();
-      server.closeAllConnections();
+      endConnections();
     },
   };
 }

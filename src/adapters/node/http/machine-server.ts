@@ -17,6 +17,7 @@ import {
   OPERATOR,
 } from '../keys/certificates.ts';
 import { certificatesIn } from '../keys/tls-files.ts';
+import { trackConnections } from '../open-connections.ts';
 import type { ControlAnswer } from '../processes/control.ts';
 import { listen } from './listen.ts';
 
@@ -51,18 +52,19 @@ export async function openMachineServer(
   { hosts, port, certificates }: MachineServerPlan,
   answer: AnswerHolder,
 ): Promise<MachineServer> {
-  const servers: Server[] = [];
+  const servers = new Map<Server, () => void>();
   const close = async (): Promise<void> => {
-    for (const server of servers) {
+    for (const [server, endConnections] of servers) {
       server.close();
-      server.closeAllConnections();
+      endConnections();
     }
   };
   try {
     for (const host of hosts) {
       const server = serverWith(certificates, answer);
+      const endConnections = trackConnections(server);
       await listen(server, { host, port, setting: 'operatorPort in the topology' });
-      servers.push(server);
+      servers.set(server, endConnections);
     }
   } catch (cause) {
     await close();

@@ -9,6 +9,7 @@ import { createConnection, createServer, type Server, type Socket } from 'node:n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { publishJson, readJson, removeFile } from '../files/process-files.ts';
+import { trackConnections } from '../open-connections.ts';
 import { StartError } from '../start-error.ts';
 
 /** The supervisor's. */
@@ -51,18 +52,14 @@ export async function serveControl(
   }
   // Nobody answers there, so whoever made it is dead.
   rmSync(path, { force: true });
-  const links = new Set<Socket>();
-  const server = createServer((link) => {
-    links.add(link);
-    link.on('close', () => links.delete(link));
-    serveOne(link, answer);
-  });
+  const server = createServer((link) => serveOne(link, answer));
+  const endConnections = trackConnections(server);
   server.maxConnections = CONNECTIONS_MAX;
   await listenPrivately(server, path);
   const close = async (): Promise<void> => {
     const closed = Promise.withResolvers<void>();
     server.close(() => closed.resolve());
-    for (const link of links) link.destroy();
+    endConnections();
     removeFile(folder, pointerFile(name));
     await closed.promise;
   };
