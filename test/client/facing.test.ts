@@ -90,6 +90,18 @@ test('what only a developer can mend is thrown with a sentence, and not handed o
   }
 });
 
+/** Skips the frames of Node's task queue, which depend on what ran before. */
+function firstFrameOf({ stack = '' }: Error): string {
+  const [, ...frames] = stack.split('\n');
+  return frames.find((frame) => !frame.includes('node:internal/process/task_queues')) ?? '';
+}
+
+test("the check of stacks doesn't skip a frame of the client", async () => {
+  const failed = (): Error => new CallError('auction.lots', failed);
+  const { me } = faced({ kind: 'rejected', reason: 'too-low' }, { failed });
+  await assert.rejects(me.auction.lots().orThrow(), (error: Error) => firstFrameOf(error).includes('facing.ts'));
+});
+
 test('after many calls of one name, an error still leads to the line that awaits the call', async () => {
   const refused = faced({ kind: 'rejected', reason: 'too-low' }).me;
   const faulty = faced({ kind: 'rejected', reason: 'faulty-call' }).me;
@@ -101,10 +113,12 @@ test('after many calls of one name, an error still leads to the line that awaits
   }
   for (const play of [bidInTheGame, lookInTheGame]) {
     for (let round = 0; round < 20; round++) {
+      // Half of the calls begin in Node's tick queue, which adds its own frame to their stacks.
+      await new Promise((resolve) => (round % 2 === 0 ? process.nextTick(resolve) : setImmediate(resolve)));
       await assert.rejects(play(), (error) => {
         assert.ok(error instanceof CallError);
-        const [head, first = ''] = error.stack?.split('\n') ?? [];
-        assert.equal(head, `CallError: ${error.message}`);
+        const first = firstFrameOf(error);
+        assert.equal(error.stack?.split('\n')[0], `CallError: ${error.message}`);
         assert.match(first, new RegExp(`${round === 19 ? 'async ' : ''}${play.name} .*facing\\.test\\.ts`));
         return true;
       });
