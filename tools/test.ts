@@ -31,7 +31,7 @@ const UNIT: readonly string[] = ['test/together/simulator.ts', 'test/together/ot
 const LONGEST: readonly string[] = ['world-life', 'sim', 'machines', 'chaos', 'upgrade', 'released', 'restore'].map(
   (name) => `${PROCESSES}${name}.test.ts`,
 );
-/** A world is up to nine processes of 120 MB each. Many tests wait for a timeout, so fewer files leave a core idle. */
+/** A world is up to nine processes of 120 MB each. */
 const FILES_AT_ONCE = 4;
 /** The nightly tests have busier worlds. */
 const FILES_AT_NIGHT = 3;
@@ -80,7 +80,7 @@ async function main(): Promise<number> {
   }
   const set = wanted.sets.length === 1 ? `the ${wanted.sets.join()} set: ` : '';
   console.log(`npm test: ${set}${describe(files)} (Node.js ${process.versions.node}, --sample ${sample})\n`);
-  if (skipped.length > 0) console.log(`npm test: skipping ${skipped.length} slow files. --sample all runs them.\n`);
+  if (skipped.length > 0) console.log(`npm test: skipping ${skipped.join(', ')}. --sample all runs them.\n`);
   const { passed, failed } = await runTests(files, wanted);
   if (failed > 0) console.log(`\nnpm test: FAILED, see above. To pick the same cases again, add --sample ${sample}`);
   else if (passed > 0) console.log('\nnpm test: all is well');

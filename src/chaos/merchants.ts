@@ -12,7 +12,7 @@ import { CLAIM_GOLD } from '../wire/calls/land-calls.ts';
 import { itemsOwnedOnce } from '../verify/invariants.ts';
 import { check, type Check } from './check.ts';
 import type { Party, Playing } from './party.ts';
-import { PATIENCE_MS } from './patience.ts';
+import { patience } from './patience.ts';
 
 const PAUSE_MS = [1, 40] as const;
 const HOLD_MS_MAX = 30_000;
@@ -75,7 +75,7 @@ export class Merchants<Players extends Playing = Party> {
     // Players of an earlier drill have land and letters of then, of which nothing is known.
     if (opened.some(({ kind }) => kind !== 'done')) return true;
     // The operator may have given them goods since they opened their holdings.
-    const giveUp = AbortSignal.timeout(PATIENCE_MS);
+    const giveUp = patience();
     const read = await Promise.all(
       this.party.players.map((player) => retryUntilDecided(() => player.call('holdings.mine', null), giveUp)),
     );
