@@ -115,7 +115,15 @@ export class GroupOutboxes {
     const isPaused = (): boolean => isFenced(setting.topology) || setting.backup?.isChecking === true;
     const features = () => (isPaused() ? [] : askingAmong(featuresNow(setting)).filter(isHere));
     const restoredMs = setting.topology.rewind?.restoredMs;
-    return new SagaOutbox(log, { route: this.#o.route, outside: this.#outside, features, former, restoredMs });
+    const isRegion = (home: number): boolean => setting.topology.regions.some(({ number }) => number === home);
+    return new SagaOutbox(log, {
+      route: this.#o.route,
+      outside: this.#outside,
+      features,
+      former,
+      restoredMs,
+      isRegion,
+    });
   }
 
   #erasuresOf(log: LedLog): ErasureOutbox {

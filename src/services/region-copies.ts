@@ -335,7 +335,7 @@ export class RegionCopies {
     const { number, name, copies } = plan;
     const opening = this.#openings.get(number) ?? new Opening();
     this.#openings.set(number, opening);
-    const rules = Object.assign(openRules(setting, plan, opening), { forcedMs: (): number => notes.forcedMs });
+    const rules = Object.assign(openRules(setting, plan, opening), { forcedEpoch: (): number => notes.forcedEpoch });
     const write = this.#auditLogs.get(name) ?? ports.openBooks?.(name, () => isWorldRevised(setting));
     this.#auditLogs.set(name, write);
     const storage = ports.openCopy(name);

@@ -13,8 +13,8 @@ const NUMBERS_A_PLAYER = 10;
 export interface Rewinds {
   /** Returns whether a restore or a loss has paused the keys that were added at this log time. */
   has(pause: { readonly ofKeysAddedAtMs: number }): boolean;
-  /** Returns whether the world has accepted a group's loss after this log time. */
-  hasLossAfter(timeMs: number): boolean;
+  /** Returns the number and the log time of the last accepted loss of a group. Both are 0 if there was none. */
+  lastLoss(): { readonly number: number; readonly atMs: number };
   /** Returns a number above any that a counter reached in lost history. It's 0 if nothing was lost. */
   numbersUsed(): number;
   /** Makes the table's `t.id` continue from `numbersUsed`. Call it before an insert whose number people write down. */
@@ -38,13 +38,12 @@ function rewindsIn(state: unknown): Rewinds {
   };
   return {
     has: ({ ofKeysAddedAtMs }) => latestJump({ jumps }).keysPausedAtMs > ofKeysAddedAtMs,
-    hasLossAfter(timeMs) {
+    lastLoss() {
       for (let number = jumps?.count ?? 0; number > 0; number--) {
         const jump = jumps?.get(number);
-        if (jump === undefined || jump.atMs <= timeMs) break;
-        if (jump.rewind.startsWith(LOSS_PREFIX)) return true;
+        if (jump?.rewind.startsWith(LOSS_PREFIX)) return jump;
       }
-      return false;
+      return { number: 0, atMs: 0 };
     },
     numbersUsed,
     skipUsedIds: (rows) => WrittenRows.skipIds(rows, numbersUsed()),

@@ -10,19 +10,23 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { KEY_BYTES, keyedHash } from '../base/keyed-hash.ts';
 import { octets } from '../wire/schema.ts';
+import { type RewindStamp, stampIn, withStamp } from '../wire/staff/rewind-stamp.ts';
 import { REFUSED_BEFORE, type StaffOutcome, type WantedCall } from '../wire/staff/staff-calls.ts';
+import { isRevised } from '../world/revision.ts';
 
 const DAY_MS = 86_400_000;
 const BUCKETS = 65_536;
 /** With 5 million receipts a bucket holds 76 on average, so a full one is rare. */
 export const BUCKET_RECEIPTS_MAX = 128;
-const RECEIPT_BYTES_MAX = 28;
+const BUCKET_BYTES_MAX = BUCKET_RECEIPTS_MAX * 28;
+/** A receipt's state is 0 if refused, 1 if done, and this if done with a stamp. Only revised logs write it. */
+const STAMPED = 2;
 /** Two hashes give 80 bits, so keys don't collide. The hashes hide nothing, so their own keys are public. */
 const BUCKET_HASH: Uint8Array = new Uint8Array(KEY_BYTES);
 const RECEIPT_HASH: Uint8Array = new Uint8Array(KEY_BYTES).fill(1);
 const NOTHING: Uint8Array = new Uint8Array(0);
 
-const packed = column(octets(BUCKET_RECEIPTS_MAX * RECEIPT_BYTES_MAX));
+const packed = column(octets(BUCKET_BYTES_MAX));
 export const receiptParts = {
   /** `forgottenAtMs` is when the bucket's last receipt expires. */
   receipts: table({
@@ -32,7 +36,7 @@ export const receiptParts = {
   }),
 };
 const drawer = feature('linearizable', receiptParts);
-export type Receipts = Pick<ContextOf<typeof drawer>, 'receipts' | 'now'>;
+export type Receipts = Pick<ContextOf<typeof drawer>, 'receipts' | 'now' | 'here'>;
 
 /** A repeat has the same values. */
 type Order = Pick<WantedCall, 'key' | 'call' | 'log'> & { readonly argsSum: number };
@@ -40,7 +44,7 @@ type Order = Pick<WantedCall, 'key' | 'call' | 'log'> & { readonly argsSum: numb
 /** A receipt knows only the day of `forgottenAtMs`, and gives that day's start. */
 export type Remembered = StaffOutcome & { readonly log: number; readonly forgottenAtMs: number };
 
-interface Receipt {
+interface Receipt extends RewindStamp {
   /** `low` and `high` are the two halves of the key's hash. */
   readonly low: number;
   readonly high: number;
@@ -55,19 +59,20 @@ interface Receipt {
 /** Writes the receipt of a call that has ended. Returns false, and writes nothing, if its bucket is full. */
 export function keepReceipt(
   state: Receipts,
-  ended: Order & Pick<StaffOutcome, 'staffCall' | 'state'> & { readonly forgottenAtMs: number },
+  ended: Order & Pick<StaffOutcome, 'staffCall' | 'state' | 'reason'> & { readonly forgottenAtMs: number },
 ): boolean {
   const { bucket, low, high } = bucketAndHashOf(ended.key);
   const others = receiptsIn(state, bucket);
   if (others.length >= BUCKET_RECEIPTS_MAX) return false;
   const endDay = Math.ceil(ended.forgottenAtMs / DAY_MS);
-  const all = [
-    ...others,
-    { low, high, sum: checksumOf(ended), staffCall: ended.staffCall, isDone: ended.state === 'done', endDay },
-  ];
+  const isDone = ended.state === 'done';
+  const stamp = stampIn(isDone && isRevised(state.here) ? ended.reason : '');
+  const all = [...others, { low, high, sum: checksumOf(ended), staffCall: ended.staffCall, isDone, endDay, ...stamp }];
+  const bytes = pack(all);
+  if (bytes.length > BUCKET_BYTES_MAX) return false;
   state.receipts.put({
     bucket,
-    packed: pack(all),
+    packed: bytes,
     forgottenAtMs: DAY_MS * Math.max(...all.map((each) => each.endDay)),
   });
   return true;
@@ -82,7 +87,7 @@ export function outcomeInReceipt(state: Receipts, order: Order): Remembered | 'k
   const { staffCall, isDone, endDay } = found;
   const known = { staffCall, call: order.call, value: NOTHING, log: order.log, forgottenAtMs: (endDay - 1) * DAY_MS };
   return isDone
-    ? { ...known, state: 'done', reason: '' }
+    ? { ...known, state: 'done', reason: withStamp('', found) }
     : { ...known, state: 'refused', reason: `${REFUSED_BEFORE}: the audit log has the reason for call ${staffCall}` };
 }
 
@@ -102,15 +107,20 @@ function receiptsIn({ receipts, now }: Receipts, bucket: number): readonly Recei
   const all: Receipt[] = [];
   while (reader.remaining > 0) {
     const [low, high, sum] = [reader.u32(), reader.u32(), reader.u32()];
-    all.push({ low, high, sum, staffCall: reader.varint(), isDone: reader.u8() === 1, endDay: reader.varint() });
+    const [staffCall, state, endDay] = [reader.varint(), reader.u8(), reader.varint()];
+    const [mark, loss] = state === STAMPED ? [reader.varint(), reader.varint()] : [0, 0];
+    all.push({ low, high, sum, staffCall, isDone: state !== 0, endDay, mark, loss });
   }
   return all.filter(({ endDay }) => endDay * DAY_MS > now);
 }
 
 function pack(all: readonly Receipt[]): Uint8Array {
   const writer = new ByteWriter();
-  for (const { low, high, sum, staffCall, isDone, endDay } of all)
-    writer.u32(low).u32(high).u32(sum).varint(staffCall).u8(Number(isDone)).varint(endDay);
+  for (const { low, high, sum, staffCall, isDone, endDay, mark, loss } of all) {
+    const state = mark + loss > 0 ? STAMPED : Number(isDone);
+    writer.u32(low).u32(high).u32(sum).varint(staffCall).u8(state).varint(endDay);
+    if (state === STAMPED) writer.varint(mark).varint(loss);
+  }
   // Copy the bytes to drop the writer's spare capacity.
   return writer.finish().slice();
 }

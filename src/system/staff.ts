@@ -8,7 +8,7 @@
 // 5. A call that waits for a second person ends if somebody declines it, or its author loses their key.
 // 6. The log remembers a call's key for 90 days. A call deleted earlier leaves a receipt (`staff-receipts.ts`).
 // 7. If another log did a call before an accepted loss, a repeat says so. That log may have lost the call.
-//    Other repeats name the log and the time, so that the gateway can ask whether a region went back since.
+//    Other repeats name the log and its mark, so that the gateway can ask whether a region went back since.
 // Guarantee: linearizable, in the log of `accounts`.
 import {
   call,
@@ -59,6 +59,7 @@ import {
   ownedAmong,
 } from './staff-callers.ts';
 import { keepReceipt, outcomeInReceipt, receiptParts, type Remembered } from './staff-receipts.ts';
+import { stampIn, withStamp } from '../wire/staff/rewind-stamp.ts';
 import { RESTORE } from '../wire/staff/row-search.ts';
 import { isRevised } from '../world/revision.ts';
 import { departureOf } from './gone-players.ts';
@@ -96,8 +97,6 @@ export const RESERVE_SHARE = 1_000;
 /** The log tries to delete this many old calls before it counts as full. A few may have no room for receipts. */
 const FORGET_TRIES_MAX = 16;
 const WAITING_SHOWN_MAX = 100;
-/** If a call takes longer, its 90 days begin with its answer. Its region may have gone back while it waited. */
-const PROMPT_MS = 1_000;
 const NOTHING: Uint8Array = new Uint8Array(0);
 const { question, wanted, outcome, number, confirmation } = staffColumns;
 const { args: _args, keyNumber: _keyNumber, ...kept } = wanted;
@@ -213,17 +212,13 @@ function recording(room: Room) {
 function repeated(state: Office, first: Remembered): Remembered {
   if (first.state !== 'done' || first.log === state.here.number || !isRevised(state.here)) return first;
   if (predatesLoss(state, first)) return { ...first, reason: BEFORE_LOSS };
-  return { ...first, reason: `${DONE_IN} ${first.log} ${first.forgottenAtMs - REMEMBERED_MS}` };
+  return { ...first, reason: `${DONE_IN} ${first.log} ${stampIn(first.reason).mark}` };
 }
 
-/** Returns whether an answer is late, but still within the call's 90 days. */
-function hasWaited({ now, here }: Office, { atMs }: { readonly atMs: number }): boolean {
-  return now > atMs + PROMPT_MS && now < atMs + REMEMBERED_MS && isRevised(here);
-}
-
-/** Returns whether a call's 90 days began before an accepted loss. */
-function predatesLoss({ rewinds, here }: Office, { forgottenAtMs }: Remembered): boolean {
-  return isRevised(here) && rewinds.hasLossAfter(forgottenAtMs - REMEMBERED_MS);
+/** A call from before the upgrade has no stamp. This log's time never goes back, so a later time also proves the order. */
+function predatesLoss({ rewinds }: Office, { reason, forgottenAtMs }: Remembered): boolean {
+  const { number: loss, atMs } = rewinds.lastLoss();
+  return loss > stampIn(reason).loss && atMs >= forgottenAtMs - REMEMBERED_MS;
 }
 
 /**
@@ -273,7 +268,7 @@ const common = office
   .commandsBy('service', {
     /** Records the answers of other logs. */
     answer: call({ takes: { answers: column(staffAnswers.args) } }, (state, { answers }) => {
-      const { calls: all, pending, spent, now } = state;
+      const { calls: all, pending, spent, rewinds, here } = state;
       for (const { ticket, outcome: said, value, reason } of answers) {
         const asked = pending.get(ticket);
         if (asked === undefined) continue;
@@ -281,13 +276,13 @@ const common = office
         // If a log no longer has its answer, the call succeeded. A log can always report a rejection.
         const recorded = all.get(asked.staffCall);
         if (recorded === undefined) continue;
-        const isLate = reason !== 'already-answered' && hasWaited(state, recorded);
+        // The survivors gave this answer, so an earlier loss casts no doubt on it.
+        const stamped =
+          said !== 'refused' && isRevised(here) ? withStamp(reason, { loss: rewinds.lastLoss().number }) : reason;
         all.update(asked.staffCall, {
           state: said === 'refused' ? 'refused' : 'done',
           value,
-          reason: textWithin(reason, REASON_MAX, 'stored-reason'),
-          // The survivors gave this answer, so an earlier loss casts no doubt on it.
-          ...((isLate || predatesLoss(state, recorded)) && { forgottenAtMs: now + REMEMBERED_MS }),
+          reason: textWithin(stamped, REASON_MAX, 'stored-reason'),
         });
         if (said === 'refused') refundDailyLimit({ spent }, recorded);
       }

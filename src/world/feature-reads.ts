@@ -39,7 +39,7 @@ import { homeHooksOf } from './homes/home-hooks.ts';
 import { FIND_ROWS } from '../wire/staff/row-search.ts';
 import type { SessionMachine } from '../protocols/sessions.ts';
 import { WENT_BACK } from '../wire/staff/staff-calls.ts';
-import { wentBackMs } from './region-rewinds.ts';
+import { rewindMark } from './region-rewinds.ts';
 import { searchReply } from './rows/search-rows.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
@@ -49,7 +49,7 @@ const UNSAID_DUE_MS = 1_000;
 export interface FeatureReadsOptions {
   readonly here: Surroundings;
   readonly work: EntryWork;
-  readonly rules: Pick<FeatureRegistry, 'find' | 'allKept' | 'forcedMs'>;
+  readonly rules: Pick<FeatureRegistry, 'find' | 'allKept' | 'forcedEpoch'>;
   readonly sessions: () => Pick<SessionMachine, 'remembered'>;
   readonly parts: () => RunningFeatures;
   readonly scopes: () => LogScopes;
@@ -70,8 +70,8 @@ export class FeatureReads {
     const query = readable(request, decodeQuery);
     if (query === undefined) return refusal('unreadable-command', index);
     if (query.call === WENT_BACK.name && query.player === 0) {
-      const atMs = Math.max(wentBackMs(this.#o.sessions()), this.#o.rules.forcedMs?.() ?? 0);
-      return valueReply(WENT_BACK.shape.value, done(atMs), index);
+      const mark = rewindMark(this.#o.sessions(), this.#o.rules.forcedEpoch?.());
+      return valueReply(WENT_BACK.shape.value, done(mark), index);
     }
     const homes = homeHooksOf(this.#o);
     if (homes !== undefined)

@@ -109,8 +109,8 @@ export interface FeatureRegistry {
   acceptedLoss?(): AcceptedLoss | undefined;
   /** Returns the world's last restore or accepted loss. */
   rewind?(): KnownRewind | undefined;
-  /** Returns the time of this region's last forced promotion, which its log may still lack. Only a query uses it. */
-  forcedMs?(): number;
+  /** Returns the epoch of this region's last forced promotion, which its log may still lack. Only a query uses it. */
+  forcedEpoch?(): number;
   /** `changed` is to be called when the world wants others while the log runs. */
   watch?(changed: () => void): void;
   /** Whether every node knows the wanted rules by now, so that a leader may change them; always when not said. */

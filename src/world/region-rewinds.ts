@@ -1,7 +1,8 @@
-// Keeps the time at which a region or zone last went back, by a restore or a forced promotion.
+// Keeps the mark of a region or zone: a number that changes with each restore and each forced promotion.
 //
-// A gateway asks for it before it answers a repeated staff call (`services/outside/staff-calls.ts`).
-// The time is the `answeredBelow` of a reserved session. So it only grows, and 0.2.0 saves and replays it too.
+// A staff call records it, and a gateway compares it before it answers a repeat (`services/outside/staff-calls.ts`).
+// The mark is the sum of two counters. Each is the `answeredBelow` of a reserved session, so it only grows, and 0.2.0
+// saves and replays it too.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { readSession, saveSession, SessionTable } from '../protocols/session-table.ts';
 import type { SessionMachine } from '../protocols/sessions.ts';
@@ -9,30 +10,43 @@ import { decodeReply, encodeCommand, SERVICE_SESSION_END_MS, SERVICE_SESSIONS } 
 import { isStaffSession, WENT_BACK } from '../wire/staff/staff-calls.ts';
 import { refusal } from './replies.ts';
 
-/** This session would belong to a saga of log 0, which doesn't exist. */
-const SESSION: number = SERVICE_SESSIONS + 1;
+/** These sessions would belong to sagas of log 0, which doesn't exist. */
+const RESTORES: number = SERVICE_SESSIONS + 1;
+const FORCED_EPOCH: number = SERVICE_SESSIONS + 2;
 
-/** Returns 0 if the log has never gone back. */
-export function wentBackMs(machine: Pick<SessionMachine, 'remembered'>): number {
-  const session = machine.remembered(SESSION);
+type Sessions = Pick<SessionMachine, 'remembered'>;
+
+/** Returns 0 if the log has never gone back. `forcedEpoch` names a forced promotion that the log may still lack. */
+export function rewindMark(machine: Sessions, forcedEpoch: number = 0): number {
+  return counterIn(machine, RESTORES) + Math.max(forcedEpochIn(machine), forcedEpoch);
+}
+
+/** Returns the epoch of the last forced promotion that the log has recorded, or 0. */
+export function forcedEpochIn(machine: Sessions): number {
+  return counterIn(machine, FORCED_EPOCH);
+}
+
+function counterIn(machine: Sessions, id: number): number {
+  const session = machine.remembered(id);
   return session === undefined ? 0 : readSession(new ByteReader(session)).answeredBelow;
 }
 
-/** Returns the command that records the time. Only its head counts, and logs refuse its call as unknown. */
-export function wentBackCommand(atMs: number): Uint8Array {
-  const session = { session: SESSION, sessionExpiresAtMs: SERVICE_SESSION_END_MS, player: 0 };
+/** Returns the command that records a forced promotion. Only its head counts, and logs refuse its call as unknown. */
+export function wentBackCommand(epoch: number): Uint8Array {
+  const session = { session: FORCED_EPOCH, sessionExpiresAtMs: SERVICE_SESSION_END_MS, player: 0 };
   return encodeCommand({
     ...session,
-    number: atMs,
-    answeredBelow: atMs,
+    number: epoch,
+    answeredBelow: epoch,
     call: WENT_BACK.name,
     args: new Uint8Array(0),
   });
 }
 
-/** Records the time in a restored state, without an entry. */
-export function noteWentBack(machine: SessionMachine, atMs: number): void {
-  machine.learn(saved({ id: SESSION, expiresAtMs: SERVICE_SESSION_END_MS, answeredBelow: atMs, answers: [] }));
+/** Changes a restored state's mark, without an entry. `step` is random, so two restores of the same files differ. */
+export function noteWentBack(machine: SessionMachine, step: number): void {
+  const answeredBelow = counterIn(machine, RESTORES) + step;
+  machine.learn(saved({ id: RESTORES, expiresAtMs: SERVICE_SESSION_END_MS, answeredBelow, answers: [] }));
 }
 
 /**

@@ -8,6 +8,7 @@ import type { Feature } from '../../src/world/feature.ts';
 import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/feature-versions.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { CALLS_MAX, REMEMBERED_MS, staff, staff1 } from '../../src/system/staff.ts';
+import { withStamp } from '../../src/wire/staff/rewind-stamp.ts';
 import { BUCKET_RECEIPTS_MAX, keepReceipt, bucketAndHashOf, type Receipts } from '../../src/system/staff-receipts.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedGroup, serviceCommand, START_MS } from '../support/asked-group.ts';
@@ -42,13 +43,17 @@ function open(room: number, version: typeof staff | typeof staff1 = staff) {
     return decision.kind === 'done' ? (decision.value as Record<string, unknown>) : { state: decision.reason };
   };
   /** Records an order, and has its log answer if it is asked. */
-  const order = (key: string, more: object = {}, outcome = 'done') => {
+  const order = (key: string, more: object = {}, outcome = 'done', reason = '') => {
     const recorded = serve('record', { ...wanted, key, ...more });
     if (recorded['state'] === 'asked')
-      serve('answer', { answers: [{ ticket: ++log.delivered, outcome, value: Uint8Array.of(1), reason: '' }] });
+      serve('answer', { answers: [{ ticket: ++log.delivered, outcome, value: Uint8Array.of(1), reason }] });
     return recorded;
   };
-  const receipts = (): Receipts => ({ receipts: state.parts['receipts'] as Receipts['receipts'], now: log.nowMs });
+  const receipts = (): Receipts => ({
+    receipts: state.parts['receipts'] as Receipts['receipts'],
+    now: log.nowMs,
+    here: NOWHERE,
+  });
   return { log, order, receipts };
 }
 
@@ -80,12 +85,21 @@ test('a receipt refuses other arguments, and keeps a refused order refused', () 
   assert.equal(log.delivered, 4);
 });
 
+test("a receipt keeps the mark of its call's region", () => {
+  const { log, order } = open(1);
+  order('old', {}, 'done', withStamp('', { mark: 2 ** 40 }));
+  log.nowMs += DAY_MS;
+  order('new');
+  const { value, reason } = order('old');
+  assert.deepEqual([value, reason], [new Uint8Array(0), `done-in 2 ${2 ** 40}`]);
+});
+
 test('without room for a receipt, a new order waits and the old key stays known', () => {
   const { log, order, receipts } = open(1);
   order('old');
   log.nowMs += DAY_MS;
   const ended = { key: 'old', call: 'other', log: 1, argsSum: 0, staffCall: 2 ** 52, state: 'done' } as const;
-  const keep = (): boolean => keepReceipt(receipts(), { ...ended, forgottenAtMs: log.nowMs + DAY_MS });
+  const keep = (): boolean => keepReceipt(receipts(), { ...ended, reason: '', forgottenAtMs: log.nowMs + DAY_MS });
   for (let count = 0; count < BUCKET_RECEIPTS_MAX; count++) assert.ok(keep());
   assert.deepEqual([keep(), order('new')['state'], order('old')['state']], [false, 'too-many-calls', 'done']);
   log.nowMs += 2 * DAY_MS;

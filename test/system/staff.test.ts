@@ -120,17 +120,18 @@ test('a repeat doubts only a call that another log did before an accepted loss',
   assert.deepEqual(reasons(), ['before-loss', '', 'done-in']);
 });
 
-test('a repeat names the time of a late answer, unless the log had given that answer before', () => {
+test("a repeat doubts a call before each loss, also while the log's time stands still", () => {
   const { group, valueOf, steps } = open({ ...NOWHERE, number: 1 });
+  const { timeMs } = group;
+  Object.defineProperty(group, 'timeMs', { get: () => timeMs, set: () => {} });
   const record = (key: string) => String(valueOf(group.serve('staff.record', { ...wanted, key }))['reason']);
-  for (const key of ['new', 'old']) record(key);
-  const lateMs = (group.timeMs += 60_000);
-  const [first = 0, ticket] = steps().map((step) => step.ticket);
-  group.serve('staff.answer', done(first));
-  const answers = [{ ticket, outcome: 'failed', value: new Uint8Array(0), reason: 'already-answered' }];
-  valueOf(group.serve('staff.answer', { answers }));
-  assert.ok(Number(record('new').split(' ')[2]) >= lateMs);
-  assert.ok(Number(record('old').split(' ')[2]) < lateMs);
+  for (const rewind of ['loss-1', 'loss-2']) {
+    record(rewind);
+    for (const { ticket } of steps()) group.serve('staff.answer', done(ticket));
+    assert.match(record(rewind), /^done-in/);
+    valueOf(group.serve('accounts.jumpNumbers', { rewind }));
+    assert.equal(record(rewind), 'before-loss');
+  }
 });
 
 test('what needs a second person is asked once that person confirms it', () => {

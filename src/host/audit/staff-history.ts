@@ -3,6 +3,7 @@
 // Their rows are in the audit log of the group that records them, and in the archive. `audit.ts` shows them beside the
 // goods that they moved. Only files are read, so the world may be running or stopped.
 import type { Fact } from '../../wire/staff/audit-log.ts';
+import { withoutStamp } from '../../wire/staff/rewind-stamp.ts';
 import { LOOKS, STAFF_CALLS, withoutSecrets } from '../../wire/staff/staff-records.ts';
 import { plainText } from '../lines.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
@@ -95,7 +96,7 @@ function callIn(staffCall: number, row: Row): StaffCall {
       why: text('why'),
       confirmedBy: text('confirmedBy'),
       state: text('state'),
-      reason: text('reason'),
+      reason: withoutStamp(text('reason')),
       command: text('command'),
     },
   };

@@ -8,7 +8,6 @@
 // would continue from the same log position. So all new folders are first written as drafts. Then all are renamed to
 // `RESTORED`, which blocks the copies beside them. Then each replaces its copy in turn. After an interruption, the
 // folders show the progress: while a draft exists, no copy has been replaced.
-import { systemClock } from '../../adapters/node/clock.ts';
 import { claimDataFolder } from '../../adapters/node/files/data-folder.ts';
 import { lookInto, openFolder, putInPlace, setAside } from '../../adapters/node/files/disk.ts';
 import { type LastRestore, readLastRestore, writeLastRestore } from '../../adapters/node/files/last-restore.ts';
@@ -55,6 +54,8 @@ import { isFileGone, laterHistory, type Replayed } from './later-history.ts';
 import { laterMoves } from './later-moves.ts';
 import { refusalFor, type RestoreRisk, type Risks, skippedEntries } from './restore-risks.ts';
 import { noteRestore } from '../../adapters/node/audit/audit-history.ts';
+import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
+import { ByteReader } from '../../base/bytes.ts';
 
 /** The suffix of a folder that may be half written, and is ignored. */
 const DRAFT = '.draft';
@@ -183,7 +184,7 @@ export function restoreRegion(
       claims.push(claimDataFolder({ folder: data, world: topology.world, node: id }));
     }
     settle(copies, plan.name);
-    const found = findIn(world, region, wanted, systemClock.wallMs());
+    const found = findIn(world, region, wanted, 1 + new ByteReader(systemEntropy.bytes(4)).u32());
     if (found.kind === 'refused') return found;
     const sentence = refusalFor(found, wanted.acceptLoss);
     if (sentence !== undefined) return { kind: 'refused', sentence, risks: found.risks };
@@ -263,8 +264,8 @@ function playedOn(region: string, { goesOnAt }: LastRestore): Refusal {
   return { kind: 'refused', sentence, isBinding: true };
 }
 
-/** `nowMs` is the time of the restore. A mere look needs none. */
-function findIn(world: World, region: string, wanted: RestoreOptions, nowMs = 0): Planned {
+/** `markStep` changes the region's mark. A mere look needs no random one. */
+function findIn(world: World, region: string, wanted: RestoreOptions, markStep = 1): Planned {
   const { code, beyond } = wanted;
   const topology = withZoneFeatures(world.topology, code.features);
   const plan = regionIn({ topology }, region);
@@ -289,7 +290,7 @@ function findIn(world: World, region: string, wanted: RestoreOptions, nowMs = 0)
     amend(places) {
       applyToggles(restored, places.reached);
       amended = amend({ name, copies, create, restored }, places, wanted);
-      noteWentBack(restored.machine, Math.max(nowMs, places.end.timeMs + 1));
+      noteWentBack(restored.machine, markStep);
     },
     afterwards: [
       ...settlingCalls(featuresNamed(plan.features, code.features)).map((call) => serviceCommand(call, null)),

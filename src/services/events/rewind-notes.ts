@@ -1,18 +1,18 @@
-// Writes the time of a forced promotion into the region's or zone's log, because placement forgets old appointments.
+// Writes the epoch of a forced promotion into the region's or zone's log, because placement forgets old appointments.
 //
 // `region-copies.ts` has one for each copy. Each new primary checks the log while placement lists that promotion.
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
-import { wentBackCommand, wentBackMs } from '../../world/region-rewinds.ts';
+import { forcedEpochIn, wentBackCommand } from '../../world/region-rewinds.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { PrimarySteps, type Steps } from './primary-steps.ts';
 
 const LOOK_MS = 100;
 
 export class RewindNotes {
-  /** The time of the last forced promotion that placement lists, or 0. */
-  forcedMs = 0;
+  /** The epoch of the last forced promotion that placement lists, or 0. */
+  forcedEpoch = 0;
   readonly #setting: NodeSetting;
   readonly #machine: VersionedMachine['machine'];
   readonly #steps: PrimarySteps;
@@ -28,8 +28,8 @@ export class RewindNotes {
   review(placed?: PlacedRegion): void {
     if (placed === undefined || placed.epoch === this.#epoch) return;
     this.#epoch = placed.epoch;
-    this.forcedMs = placed.appointments.findLast(({ cause }) => cause === 'forced')?.atMs ?? 0;
-    if (this.forcedMs === 0 || placed.primary !== this.#setting.node) this.stop();
+    this.forcedEpoch = placed.appointments.findLast(({ cause }) => cause === 'forced')?.epoch ?? 0;
+    if (this.forcedEpoch === 0 || placed.primary !== this.#setting.node) this.stop();
     else this.#steps.run(this.#note(), placed);
   }
 
@@ -38,6 +38,7 @@ export class RewindNotes {
   }
 
   *#note(): Steps {
-    if (wentBackMs(this.#machine) < this.forcedMs) yield* this.#steps.commitBytes(wentBackCommand(this.forcedMs));
+    if (forcedEpochIn(this.#machine) < this.forcedEpoch)
+      yield* this.#steps.commitBytes(wentBackCommand(this.forcedEpoch));
   }
 }

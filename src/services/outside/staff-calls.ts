@@ -139,7 +139,7 @@ export class StaffCalls {
       else if (seen.kind === 'rejected') return { kind: 'uncertain', staffCall };
     }
     // The log did this call earlier, perhaps before a restore. So the call counts as a repeat.
-    if (latest.state === 'done' && latest.reason === 'already-answered') {
+    if (latest.state === 'done' && latest.reason.startsWith('already-answered')) {
       const repeat = await record();
       if (repeat.kind !== 'done') return { kind: 'uncertain', staffCall };
       latest = repeat.value;
@@ -151,7 +151,7 @@ export class StaffCalls {
   /** Returns the answer to a repeat, if its region or zone may have gone back since the call. */
   async #doubt({ reason }: StaffOutcome): Promise<StaffAnswer | undefined> {
     const { calls, regions } = this.#o;
-    const [, log = 0, doneMs = 0] = reason.split(' ').map(Number);
+    const [, log = 0, mark = 0] = reason.split(' ').map(Number);
     const ofStaff = calls.find(`${STAFF}.outcome`);
     if (ofStaff === undefined || !regions.some(({ number }) => number === log)) return undefined;
     const body = serviceQuery(WENT_BACK, null);
@@ -160,7 +160,7 @@ export class StaffCalls {
       calls.ask({ call, value: WENT_BACK.shape.value, body, log, bound: { kind: 'primary' }, settle }),
     );
     if (wentBack.kind !== 'done') return { kind: 'uncertain' };
-    return wentBack.value > doneMs ? { kind: 'uncertain', mayBeLost: true } : undefined;
+    return wentBack.value === mark ? undefined : { kind: 'uncertain', mayBeLost: true };
   }
 
   #answerIn({ state, reason, value, call }: StaffOutcome): StaffAnswer {

@@ -23,6 +23,8 @@ import {
   stepsUpTo,
   type StepToDo,
 } from '../../wire/calls/saga-calls.ts';
+import { withStamp } from '../../wire/staff/rewind-stamp.ts';
+import { isStaffSession, WENT_BACK } from '../../wire/staff/staff-calls.ts';
 import { UNDER_WAY } from '../../wire/zones/zones.ts';
 import type { Feature } from '../../world/feature.ts';
 import { hasUniqueKeys, isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
@@ -90,6 +92,8 @@ export interface SagaOutboxOptions {
   readonly former?: (began: NonNullable<StepToDo['began']>) => SagaFeature | undefined;
   /** Sagas that start after this time may have the numbers of lost ones. */
   readonly restoredMs?: number | undefined;
+  /** Returns whether a log is a region or zone. These can go back alone. */
+  readonly isRegion?: (log: number) => boolean;
 }
 
 interface SentStep extends Task {
@@ -165,7 +169,25 @@ export class SagaOutbox implements LogOutbox<SentStep, Answered> {
     });
   }
 
-  send({ feature, step }: SentStep, answered: (answer: Answered | undefined) => void): void {
+  send(sent: SentStep, answered: (answer: Answered | undefined) => void): void {
+    const { session, home } = sent.step;
+    if (!isStaffSession(session) || this.#o.isRegion?.(home) !== true) return this.#send(sent, 0, answered);
+    // Read the mark first. A later read could return the mark of a rewind that has undone the call.
+    this.#o.route.ask({
+      group: home,
+      mode: 'query',
+      body: serviceQuery(WENT_BACK, null),
+      bound: { kind: 'primary' },
+      deadlineMs: ASK_DEADLINE_MS,
+      answer: (said) => {
+        // A primary of 0.2.0 refuses the query.
+        if (said.kind === 'answered') this.#send(sent, serviceValue(WENT_BACK, said.reply) ?? 0, answered);
+        else answered(undefined);
+      },
+    });
+  }
+
+  #send({ feature, step }: SentStep, mark: number, answered: (answer: Answered | undefined) => void): void {
     const { ticket, home, call, args, began, session, number, answeredBelow } = step;
     // The value lies in a frame, which nobody should keep for long.
     const notify = ({ outcome, value, reason }: Answer): void =>
@@ -181,7 +203,7 @@ export class SagaOutbox implements LogOutbox<SentStep, Answered> {
       answer: (said) => {
         const answer = said.kind === 'answered' ? answerIn(said.reply, bytesMaxOf(feature)) : undefined;
         if (answer === undefined) answered(undefined);
-        else notify(answer);
+        else notify(mark === 0 ? answer : withMark(answer, mark));
       },
     });
   }
@@ -226,6 +248,13 @@ function reread(tickets: readonly number[], read: (after: number) => readonly St
     readUpTo = steps.at(-1)?.ticket ?? Infinity;
   }
   return found;
+}
+
+/** A call that was answered before gets no mark, because a restore may have undone it since. */
+function withMark(answer: Answer, mark: number): Answer {
+  const { outcome, reason } = answer;
+  if (outcome === 'refused' || reason === 'already-answered') return answer;
+  return { ...answer, reason: withStamp(reason, { mark }) };
 }
 
 /** Of a log; `undefined` where it has not decided the step yet, and is to be asked again. */

@@ -20,7 +20,7 @@ export const AUTHOR_REMOVED = 'author-removed';
 export const REFUSED_BEFORE = 'refused-before';
 /** The reason in a repeat's outcome, if another log did the call before an accepted loss. No record stores it. */
 export const BEFORE_LOSS = 'before-loss';
-/** Any other repeat of a call that another log did has the reason `done-in <log> <Unix ms>`. No record stores it. */
+/** Any other repeat of a call that another log did has the reason `done-in <log> <mark>`. No record stores it. */
 export const DONE_IN = 'done-in';
 /** No log reaches this length. Sagas in the same log use the sessions above the staff session. */
 const LOG_PLACES: number = 2 ** 40;
@@ -81,7 +81,7 @@ const outcome = {
   call: wanted.call,
   /** `waiting`: for a second person. `asked`: its log has not answered yet. */
   state: t.word('waiting', 'asked', 'done', 'refused'),
-  /** Why it was refused; of one that is done, why its value is missing. */
+  /** Why it was refused; of one that is done, why its value is missing, and its `RewindStamp`. */
   reason: t.text(REASON_MAX),
   value: column(octets(STAFF_BYTES_MAX)),
 };
@@ -153,7 +153,7 @@ export const ownedByStaff: Shape<Pick<WantedCall, 'players'>, Pick<WantedCall, '
 export const staffSteps: Shape<{ readonly after: number }, readonly StepToDo[]> = stepsUpTo(STAFF_BYTES_MAX);
 export const staffAnswers: Shape<readonly StepAnswer[], null> = answersUpTo(STAFF_BYTES_MAX);
 
-/** Asks a region or zone when it last went back (Unix ms). The answer is 0 if it never has. */
+/** Asks a region or zone for its mark, which changes each time it goes back. The mark is 0 if it never has. */
 export const WENT_BACK: ServiceCall<null, number> = {
   name: '$went-back',
   shape: shape(nothing, integer(0, Number.MAX_SAFE_INTEGER), []),

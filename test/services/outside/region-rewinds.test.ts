@@ -87,3 +87,17 @@ test("the doubt about a zone's calls outlives its merge", async () => {
   await edge.finished();
   await check();
 });
+
+test('a repeat doubts a lost call although all clocks were ahead', async () => {
+  const { world, water, lose, check } = await begin();
+  const rightMs = world.clock.wallMs.bind(world.clock);
+  world.clock.wallMs = () => rightMs() + 3_600_000;
+  // Nodes believe the wrong time once they have compared their clocks.
+  world.clock.advance(20_000);
+  // This call moves the time of the log of staff calls ahead of placement's time.
+  assert.equal(await water(4), 'done');
+  world.clock.wallMs = rightMs;
+  world.clock.advance(20_000);
+  await lose('eu');
+  await check();
+});

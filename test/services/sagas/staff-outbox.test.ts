@@ -10,6 +10,7 @@ import { shape } from '../../../src/wire/calls/call-shape.ts';
 import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 import { command, type Feature } from '../../../src/world/feature.ts';
+import { refusal } from '../../../src/world/replies.ts';
 import { replyFor } from '../../../src/world/zones/zoned-calls.ts';
 import { accounts } from '../../../src/system/accounts.ts';
 import { staff } from '../../../src/system/staff.ts';
@@ -17,7 +18,7 @@ import { AskedGroup, START_MS } from '../../support/asked-group.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 /** Returns how many of two calls have run. The log first answers `UNDER_WAY` this often. */
-function grantsAfter(waits: number): number {
+function grantsAfter(waits: number, isRegion = false): number {
   let grants = 0;
   const shop: Feature<null> = {
     name: 'shop',
@@ -53,18 +54,25 @@ function grantsAfter(waits: number): number {
   };
   let asks = 0;
   const route = {
-    ask({ body, answer }: Ask): void {
+    ask({ mode, body, answer }: Ask): void {
+      if (mode === 'query') return answer({ kind: 'answered', reply: refusal('unknown-call', 1) });
       if (asks++ >= waits) return apply(economy, body, answer as (said: GroupAnswer) => void);
       clock.wakeAt(clock.monotonicMs() + 1, () => answer({ kind: 'answered', reply: replyFor(undefined, 1) }));
     },
   };
-  new Dispatcher(clock, [new SagaOutbox(log, { route, outside: openOutside(clock), features: () => [staff] })]).start();
+  new Dispatcher(clock, [
+    new SagaOutbox(log, { route, outside: openOutside(clock), features: () => [staff], isRegion: () => isRegion }),
+  ]).start();
   clock.advance(30_000);
   return grants;
 }
 
 test('a call whose number has jumped is done once the older call before it has its answer', () => {
   assert.equal(grantsAfter(0), 2);
+});
+
+test('a region that knows no marks still gets its calls', () => {
+  assert.equal(grantsAfter(0, true), 2);
 });
 
 test('a call whose rows are under way between zones is asked again, and runs once', () => {
