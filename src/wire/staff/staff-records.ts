@@ -2,6 +2,7 @@
 //
 // The log, older files of the audit log and the archive all have these records, and all use these functions.
 // The arguments are JSON that may be cut off, so this file reads them token by token.
+import { withoutStamp } from './rewind-stamp.ts';
 
 /** The table of recorded calls. */
 export const STAFF_CALLS = 'staff.calls';
@@ -29,8 +30,9 @@ export function withoutSecrets(args: string, why: string): { readonly args: stri
 /** The player doesn't see the arguments of a call that acted on other players, too. */
 export function readableCall(row: Row, player: number): Row {
   const { args, why } = withoutSecrets(String(row['shownArgs']), String(row['why']));
+  const reason = withoutStamp(String(row['reason']));
   // The checksum covers the secrets too. Released programs expect its field, so it stays as 0.
-  return { ...row, argsSum: 0, players: [player], shownArgs: playersOf(row).length > 1 ? '' : args, why };
+  return { ...row, argsSum: 0, players: [player], shownArgs: playersOf(row).length > 1 ? '' : args, why, reason };
 }
 
 /**

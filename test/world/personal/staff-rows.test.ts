@@ -8,7 +8,8 @@ import { forgetErased } from '../../../src/adapters/node/audit/audit-log-erasure
 import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { shownTo, StaffHistory } from '../../../src/host/audit/staff-history.ts';
 import type { AuditLine } from '../../../src/wire/staff/audit-log.ts';
-import { blankedRecord, STAFF_CALLS } from '../../../src/wire/staff/staff-records.ts';
+import { withStamp } from '../../../src/wire/staff/rewind-stamp.ts';
+import { blankedRecord, readableCall, STAFF_CALLS } from '../../../src/wire/staff/staff-records.ts';
 import { findFeature } from '../../../src/presets/registry.ts';
 import { onlyThese } from '../../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
@@ -160,4 +161,9 @@ test('arguments lose their texts wherever they were cut off, and never become lo
 test('the reason of an erasure stays in the record', () => {
   const row = { call: 'erasures.erase', players: [1], why: 'asked on Monday', shownArgs: '{"player":1}' };
   assert.deepEqual(blankedRecord(STAFF_CALLS, row, new Set([1])), {});
+});
+
+test("a player's export shows a call's reason without its rewind stamp", () => {
+  const row = { shownArgs: '{}', why: '', players: [1], reason: withStamp('too-large', { mark: 7 }) };
+  assert.equal(readableCall(row, 1)['reason'], 'too-large');
 });
