@@ -6,6 +6,7 @@ import type { ComponentChildren, JSX, TargetedEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { type AccountCharacters, CHARACTERS } from '../wire/accounts/character-calls.ts';
 import type { Form } from '../wire/schema.ts';
+import { presenceText } from '../wire/staff/presence-text.ts';
 import type {
   FoundPlayer,
   ShownPlayer,
@@ -129,7 +130,7 @@ interface PlayerProps extends Omit<Correcting, 'player'>, Pick<SupportProps, 'on
 }
 
 function PlayerView({ shown, calls, ask, onDone, onFind }: PlayerProps): JSX.Element {
-  const { player, name, logIn, region, sections } = shown;
+  const { player, name, logIn, sections } = shown;
   const known = new Set(sections.map(({ of }) => of));
   const others = [
     ...Map.groupBy(
@@ -141,8 +142,7 @@ function PlayerView({ shown, calls, ask, onDone, onFind }: PlayerProps): JSX.Ele
   return (
     <section class="feature support" aria-label={`Player ${player}`}>
       <h2>
-        <b>{name ?? 'without a name'}</b> player {player}, log-in {logIn},{' '}
-        {region === undefined ? 'offline' : `online in ${region}`}
+        <b>{name ?? 'without a name'}</b> player {player}, log-in {logIn}, {presenceText(shown)}
       </h2>
       {sections.map((section) => (
         <SectionView

@@ -44,7 +44,11 @@ async function checkCommands({ folder }: Up, region: string, zone: string): Prom
     return out + err;
   };
   assert.match(await said('status'), new RegExp(`^${region} .*\n {2}${zone} +city .*\n {4}\\d+ cells?: \\d+/`, 'm'));
-  assert.match(await said('who', '1'), /online in (west|east)\s/);
+  await waitUntil("the player's gateway answers", async () => {
+    const who = await said('who', '1');
+    assert.match(who, /online in (west|east)\s|may be online/);
+    return who.includes('online in');
+  });
   assert.match(await said('checkpoints'), new RegExp(zone));
   const refusal = await said('call', '$personal', '{"player":1}', '--region', 'north');
   assert.match(refusal, new RegExp(`name one of west, east, or a zone: ${zone}`));

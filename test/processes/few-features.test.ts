@@ -76,7 +76,9 @@ async function testLookingUp(world: Up, basePort: number): Promise<void> {
     BLUEMARBLE_STAFF_KEY: key,
     BLUEMARBLE_STAFF_URL: `http://127.0.0.1:${basePort + 4}`,
   });
-  assert.deepEqual(Object.keys(JSON.parse(out || assert.fail(err))).slice(5), ['holdings', 'bans', 'log-ins']);
+  const { isRegionUnknown, ...fields } = JSON.parse(out || assert.fail(err));
+  assert.equal(isRegionUnknown, fields.region === null, 'a staff key reaches only one gateway');
+  assert.deepEqual(Object.keys(fields).slice(5), ['holdings', 'bans', 'log-ins']);
   const { rows, purposes } = JSON.parse(await run(world, 'export', 'ann'));
   assert.equal(rows.find(({ of }: { of: string }) => of === 'chat.lines').row.words, 'good morning');
   assert.match(purposes['chat.lines'].why, /studio's privacy notice/);

@@ -35,6 +35,8 @@ const DECIDED_MS_MAX = 20_000;
 const ANSWER_MS_MAX = 12_000;
 /** The timeout for a request that a node answers by itself. */
 const NEAR_MS_MAX = 2_000;
+/** The timeout when all gateways are asked. Each may wait 3 s for a player's name. */
+const EACH_NODE_MS_MAX = 5_000;
 const AGAIN_MS = 250;
 /** The lifetime of the key that is signed for one command. */
 const KEY_MS = 600_000;
@@ -146,18 +148,24 @@ async function looksStopped(world: World): Promise<boolean> {
   return kind === 'no-part' || kind === 'nobody';
 }
 
-/** Calls all region nodes in parallel, for data that only one of them has. Nodes that don't answer are left out. */
+/**
+ * Calls all region nodes in parallel, for data that only one of them has. `isComplete` says that all answered `done`.
+ * A staff key reaches only one node.
+ */
 export async function callEachRegionNode(
   world: Pick<World, 'folder' | 'topology'>,
   request: Omit<CallRequest, 'id'>,
   clock: Clock,
-): Promise<readonly StaffAnswer[]> {
-  if (staffKey() !== undefined) return [await callAsOperator(world, request, clock)];
+): Promise<{ readonly answers: readonly StaffAnswer[]; readonly isComplete: boolean }> {
+  if (staffKey() !== undefined) return { answers: [await callAsOperator(world, request, clock)], isComplete: false };
   const nodes = world.topology.nodes.filter(({ kind }) => kind === 'region');
   const answers = await Promise.all(
-    nodes.map((node) => askNode(world.folder, node, requestOf({ ...request, id: newId() }, NEAR_MS_MAX), clock)),
+    nodes.map((node) => askNode(world.folder, node, requestOf({ ...request, id: newId() }, EACH_NODE_MS_MAX), clock)),
   );
-  return answers.filter((answer) => answer !== undefined);
+  return {
+    answers: answers.filter((answer) => answer !== undefined),
+    isComplete: answers.every((answer) => answer?.kind === 'done'),
+  };
 }
 
 export interface OperatorsCall {

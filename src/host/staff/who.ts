@@ -4,6 +4,7 @@
 // others. Gateways record which staff member viewed which player (`services/outside/looks.ts`).
 import type { Clock } from '../../runtime/ports.ts';
 import { whereabouts } from '../../wire/space/position-calls.ts';
+import { presenceText } from '../../wire/staff/presence-text.ts';
 import type { FoundPlayer, ShownPlayer, ShownSection } from '../../wire/staff/support-questions.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callAsOperator, callEachRegionNode } from './calls.ts';
@@ -66,13 +67,17 @@ export async function lookAt(world: World, found: FoundPlayer, why: string, cloc
       },
     ];
   });
-  const [region, ...all] = await Promise.all([regionOf(world, player, clock), ...read]);
-  return { ...found, region, sections: all.flat() };
+  const [presence, ...all] = await Promise.all([presenceOf(world, player, clock), ...read]);
+  return { ...found, ...presence, sections: all.flat() };
 }
 
 /** Asks all gateways, because each knows only its own players. */
-async function regionOf(world: World, player: number, clock: Clock): Promise<string | undefined> {
-  const answers = await callEachRegionNode(
+async function presenceOf(
+  world: World,
+  player: number,
+  clock: Clock,
+): Promise<Pick<ShownPlayer, 'region' | 'isRegionUnknown'>> {
+  const { answers, isComplete } = await callEachRegionNode(
     world,
     { call: 'position.of', args: JSON.stringify({ players: [player] }), region: undefined },
     clock,
@@ -80,10 +85,11 @@ async function regionOf(world: World, player: number, clock: Clock): Promise<str
   const places = answers.flatMap((answer) =>
     answer.kind === 'done' ? whereabouts.value.parse(answer.value, 'value') : [],
   );
-  return places.find(({ region }) => region !== null)?.region ?? undefined;
+  const region = places.find((place) => place.region !== null)?.region ?? undefined;
+  return region !== undefined || isComplete ? { region } : { isRegionUnknown: true };
 }
 
-function jsonOf({ player, name, logIn, isRemoved, region, sections: all }: ShownPlayer): object {
+function jsonOf({ player, name, logIn, isRemoved, region, isRegionUnknown, sections: all }: ShownPlayer): object {
   return {
     player,
     name: name ?? null,
@@ -91,18 +97,18 @@ function jsonOf({ player, name, logIn, isRemoved, region, sections: all }: Shown
     isRemoved: isRemoved === true,
     region: region ?? null,
     ...Object.fromEntries(all.map(({ title, value }) => [title, value])),
+    isRegionUnknown: isRegionUnknown === true,
   };
 }
 
 /** Formats a player for the terminal. */
 export function linesOf(shown: ShownPlayer): readonly string[] {
-  const { region, sections: all } = shown;
-  const told = all.filter(({ words }) => words !== '');
+  const told = shown.sections.filter(({ words }) => words !== '');
   // The key `bans` of the JSON output also has mutes and holds.
   const labelOf = (title: string): string => (title === 'bans' ? 'sanctions' : title);
   const width = Math.max(0, ...told.map(({ title }) => labelOf(title).length));
   return [
-    `player ${lineOf(shown)}  ${region === undefined ? 'offline' : `online in ${region}`}`,
+    `player ${lineOf(shown)}  ${presenceText(shown)}`,
     ...told.map(({ title, words }) => `  ${labelOf(title).padEnd(width)}  ${plainText(words)}`),
   ];
 }

@@ -30,6 +30,8 @@ export interface FoundPlayer {
 export interface ShownPlayer extends FoundPlayer {
   /** Where they are in the world now. */
   readonly region?: string | undefined;
+  /** No gateway named a region, but some weren't reached. */
+  readonly isRegionUnknown?: true;
   readonly sections: readonly ShownSection[];
 }
 

@@ -83,6 +83,6 @@ test("a player is shown in a few lines, and what can't be read is left to a note
     'no text of players moves the cursor',
   );
   assert.deepEqual(linesOf({ ...shown, name: undefined, region: undefined, sections: [] }), [
-    'player 12  without a name (log-in ann)  offline',
+    'player 12  without a name (log-in ann)  offline or out of sight',
   ]);
 });
