@@ -158,7 +158,9 @@ export async function callEachRegionNode(
   clock: Clock,
 ): Promise<{ readonly answers: readonly StaffAnswer[]; readonly isComplete: boolean }> {
   if (staffKey() !== undefined) return { answers: [await callAsOperator(world, request, clock)], isComplete: false };
-  const nodes = world.topology.nodes.filter(({ kind }) => kind === 'region');
+  // An earlier call of this command may have brought an operator's folder a newer topology.
+  const { topology } = (isOperatorsFolder(world.folder) && operatedWorld(world.folder)) || world;
+  const nodes = topology.nodes.filter(({ kind }) => kind === 'region');
   const answers = await Promise.all(
     nodes.map((node) => askNode(world.folder, node, requestOf({ ...request, id: newId() }, EACH_NODE_MS_MAX), clock)),
   );

@@ -4,5 +4,5 @@ import type { ShownPlayer } from './support-questions.ts';
 /** Gateways name no region for a player who is hidden, or who has no position. */
 export function presenceText({ region, isRegionUnknown }: ShownPlayer): string {
   if (region !== undefined) return `online in ${region}`;
-  return isRegionUnknown ? 'may be online: not every gateway was reached' : 'offline or out of sight';
+  return isRegionUnknown ? "may be online at a gateway that wasn't checked" : 'offline or out of sight';
 }
