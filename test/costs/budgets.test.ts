@@ -32,7 +32,9 @@ let counting: Promise<Costs> | undefined;
 
 /** The count needs a process of its own, because it turns V8's compilers off and its counters on. */
 function counted(): Promise<Costs> {
-  const words = ['--conditions=bm-source', '--no-warnings', join(import.meta.dirname, 'count.ts')];
+  // On a busy machine, the garbage collector's threads make V8 count too many bytes.
+  const flags = ['--conditions=bm-source', '--no-warnings', '--single-threaded-gc'];
+  const words = [...flags, join(import.meta.dirname, 'count.ts')];
   counting ??= promisify(execFile)(process.execPath, words).then(({ stdout }) => JSON.parse(stdout) as Costs);
   return counting;
 }
