@@ -23,7 +23,7 @@ import { type Named, notThere, unknownName } from './refusals.ts';
 import { beginReplacement } from './repair/replacing.ts';
 import { askUntilClear, passing } from './repair/hindrances.ts';
 import { transferLeadership } from './repair/transferring.ts';
-import { saveCopies } from './checkpoints/restoring.ts';
+import { saveCopies } from './repair/save-copies.ts';
 import { type Selection, selectNodes, SELECTORS_MAX } from './selectors.ts';
 import type { WorldView } from './status/view.ts';
 import type { LookOptions } from './status/watch.ts';

@@ -1,21 +1,20 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { saveCopies } from '../../src/host/checkpoints/restoring.ts';
+import { saveCopies } from '../../src/host/repair/save-copies.ts';
 import type { NodeProcess } from '../../src/host/node-process.ts';
-import { viewOf, type WorldView } from '../../src/host/status/view.ts';
+import { type NodeFacts, viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 
 /** The copies of `eu`, of which each has applied 50 entries and saved so many. */
-function worldWith(saved: number, down?: string): WorldView {
-  const nodes = factsOf().map((facts) => (facts.name === down ? { ...facts, condition: 'down' as const } : facts));
-  const around = { upMs: 0, nodes, leaderChanges: 0, linkFaults: [], crowd: undefined };
+function worldWith(saved: number, absent?: string, how: Partial<NodeFacts> = { condition: 'down' }): WorldView {
+  const around = { upMs: 0, nodes: factsOf(), leaderChanges: 0, linkFaults: [], crowd: undefined };
   const view = viewOf(topology, sampleOf({}), undefined, around);
   const regions = view.regions.map((region) => ({
     ...region,
-    copies: region.copies.map((copy) => ({ ...copy, applied: 50, saved })),
+    copies: region.copies.map((copy) => (copy.name === absent ? copy : { ...copy, applied: 50, saved })),
   }));
-  return { ...view, regions };
+  return { ...view, regions, nodes: view.nodes.map((node) => (node.name === absent ? { ...node, ...how } : node)) };
 }
 
 function saving(views: (reported: number) => WorldView): {
@@ -58,3 +57,27 @@ test('who was saving already is told again, and who never has is named', async (
   );
   assert.ok(reported.length > 2 && !reported.includes('asia'));
 });
+
+for (const how of [{ condition: 'silent' }, { condition: 'starting' }, { condition: 'away', isSlow: true }] as const) {
+  const unheard = worldWith(50, 'asia', how);
+  const cases = [
+    ['saves once it answers', worldWith(50), true, 'asia has saved its copy of eu'],
+    ['must still save all that it has applied', worldWith(49), false, "asia didn't save its copy of eu within 10 s"],
+    [
+      "hasn't saved a copy that has moved away",
+      { ...worldWith(50), regions: [] },
+      false,
+      "asia didn't save its copy of eu within 10 s",
+    ],
+    ['is called down if it dies', worldWith(50, 'asia'), false, 'asia is down, so it saves nothing'],
+    ['is named if it never answers', unheard, false, `asia is ${how.condition}, so it saves nothing`],
+  ] as const;
+  for (const [behaviour, later, done, text] of cases) {
+    test(`a busy node that is ${how.condition} at the first poll ${behaviour}`, async () => {
+      const { clock, world } = saving(() => (clock.monotonicMs() < 2_000 ? unheard : later));
+      const saved = saveCopies(world, unheard, 'eu');
+      await clock.live(20_000);
+      assert.deepEqual((await saved).at(-1), { node: 'asia', done, text });
+    });
+  }
+}

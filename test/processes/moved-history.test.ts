@@ -28,7 +28,7 @@ test(
     const run = (line: string) => operator.run(...line.split(' '), '--data', 'keys/operator');
     const done = async (line: string): Promise<string> => {
       const { code, out, err } = await run(line);
-      assert.equal(code, 0, `${line}: ${err}`);
+      assert.equal(code, 0, `${line}: ${out}${err}`);
       return out;
     };
     const joining = async (host: string, ...words: string[]): Promise<Computer> => {

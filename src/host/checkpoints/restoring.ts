@@ -1,4 +1,4 @@
-// Saves, lists and restores the checkpoints of regions for an operator.
+// Lists and restores the checkpoints of regions for an operator.
 //
 // The CLI and the supervisors call it. Listing only reads, and works while the world runs. A restore needs the nodes
 // with the region's copies to be down. It claims their folders, writes the chosen state into all of them, and keeps the
@@ -25,7 +25,7 @@ import {
   type RestoreTarget,
   writeRestored,
 } from '../../runtime/copy-restore.ts';
-import type { Clock, ReadDisk } from '../../runtime/ports.ts';
+import type { ReadDisk } from '../../runtime/ports.ts';
 import type { RegionName } from '../../runtime/stored-log.ts';
 import { serviceCommand, serviceValue } from '../../wire/calls/command.ts';
 import { regionRestored, REPLIES } from '../../wire/events/requests.ts';
@@ -41,12 +41,9 @@ import { noteWentBack } from '../../world/region-rewinds.ts';
 import { settlingCalls, type WaitingJobs } from '../../world/settling-calls.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { codeOf } from '../code/remembered-code.ts';
-import type { NodeControl } from '../node-process.ts';
 import { changeOf } from '../../services/changes/unfinished-changes.ts';
 import { withKeptTopologies } from '../logged-topology.ts';
 import { notThere } from '../refusals.ts';
-import type { WorldView } from '../status/view.ts';
-import { pauseUntil } from '../waits.ts';
 import { findWorld, isHere, type World } from '../world-folder.ts';
 import { keepMovedGoods, type KeptRows } from './keep-moved-goods.ts';
 import { type EventCounts, exchangingFeatures } from './later-exchanges.ts';
@@ -440,75 +437,4 @@ function regionIn({ topology }: Pick<World, 'topology'>, name: string): RegionPl
   if (plan !== undefined) return plan;
   const names = topology.regions.map((region) => region.name);
   throw new StartError(notThere('region', name, names));
-}
-
-/** A state of a million entities takes two seconds. */
-const SAVE_MS_MAX = 10_000;
-const SAVE_AGAIN_MS = 1_000;
-
-interface SavedCopies {
-  readonly node: string;
-  /** False if the node isn't running, or didn't finish in time. */
-  readonly done: boolean;
-  readonly text: string;
-}
-
-interface SavingWorld {
-  readonly clock: Clock;
-  view(): Promise<WorldView>;
-  nodeControl(name: string): NodeControl | undefined;
-}
-
-/**
- * `bluemarble checkpoint`: makes all running copies of one region, or of all regions, save their state, and waits. A
- * copy that is already saving ignores the request. So the request is repeated until the copy's durable checkpoint
- * covers what it had applied at the start. Returns one answer for each node that holds copies, in node order.
- */
-export async function saveCopies(
-  world: SavingWorld,
-  before: WorldView,
-  region: string | undefined,
-): Promise<readonly SavedCopies[]> {
-  const { clock } = world;
-  const asked = copiesIn(before, region);
-  const holders = before.nodes.filter(({ name }) => asked.some((copy) => copy.node === name));
-  const running = holders.filter(({ condition }) => condition === 'up').map(({ name }) => name);
-  const missing = new Set(running);
-  const look = async (): Promise<boolean> => {
-    const now = copiesIn(await world.view(), region);
-    for (const name of missing) {
-      const isSaved = asked.every(({ node, of, applied }) => {
-        const copy = now.find((each) => each.node === node && each.of === of);
-        return node !== name || (copy !== undefined && copy.saved >= applied);
-      });
-      if (isSaved) missing.delete(name);
-    }
-    return missing.size === 0;
-  };
-  const untilMs = clock.monotonicMs() + SAVE_MS_MAX;
-  do {
-    for (const name of missing) world.nodeControl(name)?.notify({ kind: 'checkpoint', region: region ?? '' });
-  } while (!(await pauseUntil(clock, SAVE_AGAIN_MS, look)) && clock.monotonicMs() < untilMs);
-  const what = region === undefined ? 'its copies' : `its copy of ${region}`;
-  return holders.map(({ name, condition }): SavedCopies => {
-    const silent = `${name} is ${condition}, so it saves nothing`;
-    if (condition !== 'up') return { node: name, done: false, text: silent };
-    const done = !missing.has(name);
-    const text = done ? `has saved ${what}` : `didn't save ${what} within ${SAVE_MS_MAX / 1_000} s`;
-    return { node: name, done, text: `${name} ${text}` };
-  });
-}
-
-interface HeldCopy {
-  readonly node: string;
-  readonly of: string;
-  readonly applied: number;
-  readonly saved: number;
-}
-
-function copiesIn({ regions }: WorldView, region: string | undefined): readonly HeldCopy[] {
-  const meant = regions.filter((each) => region === undefined || each.region === region);
-  return meant.flatMap(({ region: of, copies }) =>
-    copies.map(({ name: node, applied = 0, saved = 0 }) => ({ node, of, applied, saved })),
-  );
 }
