@@ -10,6 +10,7 @@ import { valueOf } from '../support/players.ts';
 import { until } from '../support/real-world.ts';
 import { TIPS_CALLS, TIPS_WORLD } from '../support/tips-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
+import { backUpAllNodes } from '../support/whole-backup.ts';
 import { isWhole, ONLY } from '../support/world-on-machines.ts';
 
 const skip = whyNoLoopbackMachines || untilNight;
@@ -20,7 +21,7 @@ test('after a backup of 418a08b is restored on three machines, no newcomer has a
   const ann = await player('ann', TIPS_CALLS);
   const annsNumber = ann.player;
   const backup = join(operator.project, 'monday');
-  await waitUntil('the backup is taken', async () => (await machines[0].run('backup', backup)).code === 0);
+  await backUpAllNodes(machines[0], backup);
   const lost = await player('ben', TIPS_CALLS);
   const lostNumber = lost.player;
   await Promise.all(machines.map((machine) => machine.stop()));

@@ -16,6 +16,7 @@ import { type Computer, loopbackWorld, NODES, TODAY, whyNoLoopbackMachines } fro
 import type { Ending } from '../support/players.ts';
 import { until } from '../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
+import { backUpAllNodes } from '../support/whole-backup.ts';
 import { isWhole } from '../support/world-on-machines.ts';
 
 const RELEASE = 'a7ee562';
@@ -93,7 +94,7 @@ test(
 
     const backup = join(operator.project, 'backup');
     const roundsBefore = await players.goOn('the start');
-    await done(first, 'backup', backup);
+    await backUpAllNodes(first, backup);
     const roundsAfter = await players.goOn('the backup');
 
     await change(first, TODAY, onlyWaits);
