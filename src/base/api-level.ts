@@ -9,7 +9,7 @@ export const FIRST_API_LEVEL = 1;
 /** New code loads at this level, and keeps it unless it names another. A named level is in the source, and so in the digest. */
 export const API_LEVEL: number = 2;
 /** The highest level that this release can run. */
-export const NEWEST_API_LEVEL = 3;
+export const NEWEST_API_LEVEL = 4;
 
 /** Each behaviour that depends on the level, with the first level that has it. Never change a released number. */
 export const FIRST_LEVELS = {
