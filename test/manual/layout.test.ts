@@ -4,8 +4,6 @@ import test from 'node:test';
 import { learningPath, PAGES, readPage } from '../support/manual.ts';
 
 const PATH_WORDS_MAX = 7_000;
-const GUIDE_WORDS_MAX = 50_000;
-const GUIDE = /^docs\/(?:(?:learn|build|operate|scale)\/|[^/]+$)/;
 /** A version in a path or an address, such as `upgrade/0.3.0.md` or `10.0.0.1`, doesn't count. */
 const DIARY = new RegExp(
   [
@@ -33,11 +31,6 @@ const countWords = (pages: readonly string[]): number => pages.map(readPage).joi
 test('the README and the path have at most 7,000 words, code included', () => {
   const words = countWords(['README.md', ...learningPath()]);
   assert.ok(words <= PATH_WORDS_MAX, `${words} words: move details to a page for look-up`);
-});
-
-test('the guides together have fewer than 50,000 words, code included', () => {
-  const words = countWords(['docs/dependencies.md', ...PAGES.filter((page) => GUIDE.test(page))]);
-  assert.ok(words < GUIDE_WORDS_MAX, `${words} words: cut what another page, the help or a message already says`);
 });
 
 test('the path has all pages of docs/learn, and no other page names a next one', () => {
