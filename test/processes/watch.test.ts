@@ -42,7 +42,10 @@ test(
     await order(running, { kind: 'kill', nodes: ['leader:economy'] });
     await bob.auction.open({ title: 'a lamp' }).orThrow();
     await Promise.all([sees('ann', [...titles, 'a lamp']), sees('bob', [...titles, 'a lamp'])]);
+    const sent = sentToAnn.length;
     await order(running, { kind: 'kill', nodes: ['west'] });
+    // If the list changed first, a gateway that never saw ann's version would have to send it whole.
+    await waitUntil('ann watches again', () => sentToAnn.length > sent);
     await bob.auction.open({ title: 'a map' }).orThrow();
     await Promise.all([sees('ann', [...titles, 'a lamp', 'a map']), sees('of bob', ['a lamp', 'a map'])]);
     const whole = sentToAnn.flatMap(({ value }, place) => (value === undefined ? [] : [place]));
