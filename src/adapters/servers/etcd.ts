@@ -68,6 +68,7 @@ export async function startEtcd(
         file: findProgram('etcd') ?? 'etcd',
         args: Object.entries(settings).map(([flag, value]) => `--${flag}=${value}`),
         folder,
+        logName: `${name}.log`,
         isReady: () => answers(`etcd://${HOST}:${client}`),
       });
     }),

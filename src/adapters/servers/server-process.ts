@@ -19,6 +19,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { takenPort } from '../node/http/listen.ts';
 import { StartError } from '../node/start-error.ts';
 import type { LostServer, StartedEngine } from './engine.ts';
+import { reservePorts } from './reserve-ports.ts';
 
 /** A machine that is busy with all else lets a server wait. */
 const START_MS_MAX = 120_000;
@@ -39,6 +40,8 @@ export interface ServerStart {
   readonly args: readonly string[];
   /** Where it runs, with what it says in `server.log`. */
   readonly folder: string;
+  /** Another name for that file, where several servers share the folder. */
+  readonly logName?: string;
   /** For those that refuse to run as root. */
   readonly user?: User | undefined;
   /** How it is asked to end in order. */
@@ -91,14 +94,16 @@ export function makeServerFolder(folder: string, user?: User): void {
 }
 
 /**
- * Ports that nobody listens on now; they are below those that the system hands out by itself. `above`: so much higher
- * another one must be free for each.
+ * Reserves unused ports below those that the system hands out by itself. With `above`, each also gets the port that
+ * much higher.
  */
 export async function freePorts(count: number, above: number = 0): Promise<readonly number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
     const port = 10_000 + Math.floor(Math.random() * (20_000 - above));
-    if (!ports.includes(port) && (await takenPort('127.0.0.1', portsFrom(port, above))) === undefined) ports.push(port);
+    const needed = portsFrom(port, above);
+    // The probe listens for a moment, so it must not touch a port that another server is about to take.
+    if ((await reservePorts(needed)) && (await takenPort('127.0.0.1', needed)) === undefined) ports.push(port);
   }
   return ports;
 }
@@ -145,7 +150,7 @@ export function runOnce({ name, file, args, folder, user }: Omit<ServerStart, 'i
 /** Resolves when it answers. Throws `StartError` with its last words where it does not. */
 export async function startServer(start: ServerStart): Promise<Server> {
   const { name, file, args, folder, user, endBy = 'TERM', isReady } = start;
-  const log = join(folder, 'server.log');
+  const log = join(folder, start.logName ?? 'server.log');
   const output = openSync(log, 'a');
   const child = spawn('sh', ['-c', GUARD, 'sh', endBy, file, ...args], {
     cwd: folder,
