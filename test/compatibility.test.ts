@@ -26,13 +26,13 @@ const rows = (read(PAGE).match(/^\|.*/gm) ?? []).slice(2).map((line) => {
 function needsRow(path: string, source: string): boolean {
   if (path.includes('/frozen/')) return true;
   if (/^src\/(sim|chaos)\//.test(path)) return false;
-  return /\bis(World)?Revised\(/.test(source) || NAMES_A_RELEASE.test(commentsIn(source));
+  return /\b(is(World)?Revised|revisionHas)\(/.test(source) || NAMES_A_RELEASE.test(commentsIn(source));
 }
 
 test('each behaviour for the past has a kind, a release, and files and tests that exist', () => {
   for (const { kind, behaviour, release, files, tests } of rows) {
     assert.match(kind, /^(bytes|entries|clients|nodes)$/, behaviour);
-    assert.match(release, kind === 'nodes' ? /^0\.2\.0$/ : /^(\d+\.\d+\.\d+|[0-9a-f]{7})$/, behaviour);
+    assert.match(release, kind === 'nodes' ? /^0\.[23]\.0$/ : /^(\d+\.\d+\.\d+|[0-9a-f]{7})$/, behaviour);
     assert.ok(files.length > 0 && tests.length > 0 && tests.every((path) => path.endsWith('.test.ts')), behaviour);
   }
   const paths = rows.flatMap(({ files, tests }) => [...files, ...tests]);

@@ -59,7 +59,7 @@ export class AbsentGoods {
   }
 
   get #isChecked(): boolean {
-    return this.#call.author !== undefined && isRevised(this.#call.here);
+    return this.#call.author !== undefined && isRevised(this.#call.here, 'absent-goods');
   }
 
   #isAbsent(player: number): boolean {

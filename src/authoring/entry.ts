@@ -302,7 +302,7 @@ export class Call implements CallUnderWay {
 
   /** Lets later rules see the player at this place. In a region with zones, that news travels with the player's rows. */
   moved(player: number, place: Place, isOnMap: boolean = false): void {
-    if (!isRevised(this.here) || !Number.isSafeInteger(player) || player < 1) return;
+    if (!isRevised(this.here, 'kept-moves') || !Number.isSafeInteger(player) || player < 1) return;
     this.zoned?.guard?.touches(player);
     movesOf(this)?.note(player, place, isOnMap);
   }

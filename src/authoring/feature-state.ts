@@ -448,7 +448,7 @@ function followingOf(
       return call.tap?.id(id) ?? id;
     },
     // Release 0.2.0 refused every number.
-    isNextId: (id) => isRevised(call.here) && id === idIn(call.here, (reached.of(names)?.count ?? 0) + 1),
+    isNextId: (id) => isRevised(call.here, 'next-ids') && id === idIn(call.here, (reached.of(names)?.count ?? 0) + 1),
     skipIds(count) {
       if (count > (reached.of(names)?.count ?? 0)) reached.set(part, { count, key: null });
     },

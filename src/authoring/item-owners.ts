@@ -16,7 +16,7 @@ const NO_ITEM = 0;
 export function ownerIn(further: readonly unknown[], call?: CallUnderWay): number | Bag | undefined {
   if (further.length === 1 && isBag(further[0])) return further[0];
   if (further.length !== 1 || typeof further[0] !== 'number') return undefined;
-  return call === undefined || isRevised(call.here) ? further[0] : undefined;
+  return call === undefined || isRevised(call.here, 'item-owners') ? further[0] : undefined;
 }
 
 /** Returns the item of `setProps`, unless it's destroyed or belongs to another player than `owner`. */

@@ -263,7 +263,8 @@ function fromOwnRow({ plan }: Described, { at, run }: DueRun): DueRun['run'] {
 export function seeTo(state: FeatureState, entry: Entry, task: DueTask): boolean {
   const { zoned } = state.call;
   const guard = zoned?.follow(entry, true);
-  if (zoned === undefined || guard === undefined || !isRevised(entry.here)) return runDue(state, entry, task, guard);
+  if (zoned === undefined || guard === undefined || !isRevised(entry.here, 'steady-reruns'))
+    return runDue(state, entry, task, guard);
   const { due, rule, work } = task;
   // A turn waits for its primary's look in any log, so calls may come before it.
   const isTimer = work instanceof DueRows;

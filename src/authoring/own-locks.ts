@@ -41,7 +41,7 @@ interface RecordedClaim extends Claim {
 /** Throws if the goods are another feature's. They must be locked. */
 export function mustOwnLocks(unlocking: Unlocking, player: number, stake: Stake): void {
   const { ledger, call, held } = unlocking;
-  if (call.author === undefined || !isRevised(call.here)) return;
+  if (call.author === undefined || !isRevised(call.here, 'lock-owners')) return;
   for (const wanted of wantedIn(ledger, player, stake)) {
     const { item, amount, text } = wanted;
     const locked = isAmount(wanted) ? lockedAmount(ledger, wanted) : 1;

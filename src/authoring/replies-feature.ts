@@ -211,7 +211,7 @@ function doubtOpenRequests(
   { nowMs, here }: CommandContext,
 ): Decision<number, never> {
   // A passed request has its reply, and must still travel with its player.
-  const requests = [...open].filter(({ id }) => !id.startsWith(PASSED) || !isRevised(here));
+  const requests = [...open].filter(({ id }) => !id.startsWith(PASSED) || !isRevised(here, 'passed-replies'));
   for (const request of requests) {
     open.delete(request.id);
     doubtful.put({ ...request, daysLeft: RESTORED_WAIT_DAYS, nextDayMs: nowMs + DAY_MS });

@@ -119,7 +119,7 @@ const withoutPlaces = (): never => {
 };
 const withoutCaller = ({ here }: Seen): never => {
   // Entries before the revision keep their replies.
-  const advice = isRevised(here)
+  const advice = isRevised(here, 'positions-advice')
     ? ". For a helper, import positions, and write feature('regional', { positions })"
     : '';
   throw new InvalidInputError(

@@ -55,7 +55,7 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
       const due = rule && dueRow(state, rule, JSON.parse(key) as Value, context.nowMs);
       if (rule?.sees === undefined || due === undefined) continue;
       // Release 0.2.0 knows only the first rule for a column.
-      if (names[place] !== rule.at && !isRevised(context.here)) continue;
+      if (names[place] !== rule.at && !isRevised(context.here, 'all-meetings')) continue;
       const work = rule.metres === undefined ? state.turns : UNTIMED;
       const located = named?.flatMap((each) => people[each] ?? []);
       const checked = withLocatesChecked(state, withPlayer(o, rule, near[0]), located, context.nowMs);

@@ -243,5 +243,5 @@ function awaitedLedger(context: EntryContext): Ledger | undefined {
     ({ feature }) => Object.hasOwn(feature.commands, JOINED) && feature.needs.includes(HOLDINGS),
   );
   const ledger = parts.find(({ feature }) => feature.name === HOLDINGS)?.state;
-  return isUsed && isRevised(context.here) && ledger instanceof Ledger ? ledger : undefined;
+  return isUsed && isRevised(context.here, 'welcome-gifts') && ledger instanceof Ledger ? ledger : undefined;
 }

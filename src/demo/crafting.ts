@@ -233,7 +233,7 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
       // If the job still waits, its question or its answer is lost. A claim must not be sent again.
       .onEvent(lastWordSaid, (state, { player, job: waiting, state: waits }) => {
         if (waits === 'claiming') claimed(state, player, { job: waiting, reason: WENT_BACK });
-        else if (isRevised(state.here)) deliverAgain(state, player, waiting);
+        else if (isRevised(state.here, 'recovered-jobs')) deliverAgain(state, player, waiting);
         else settleDelivery(state, player, waiting, (each) => ({ ...each, state: 'made', reason: WENT_BACK }));
       })
   );

@@ -64,7 +64,7 @@ export function forbiddenIn(setting: NodeSetting, from: NodeId, message: PeerMes
   if (findNode(setting.topology, from)?.isGateway !== true || from === setting.node) return undefined;
   const beyond = beyondGateway(message);
   if (beyond === undefined || isLimitedGateway(setting, from)) return beyond;
-  return beyond === `${TOPOLOGY_FEATURE}.write` && isWorldRevised(setting) ? beyond : undefined;
+  return beyond === `${TOPOLOGY_FEATURE}.write` && isWorldRevised(setting, 'revocations') ? beyond : undefined;
 }
 
 function beyondGateway(message: PeerMessage): string | undefined {

@@ -305,7 +305,7 @@ function sharedParts(
     adopt: (topology) => later.adopt(topology) !== undefined,
     faultsOf: (topology) => validateTopology(topology, featuresNow(given)),
     file: given.topologyFile ?? given.topology,
-    mayFound: () => (isWorldRevised({ releases }) && !keepsTopologyFile) || isSparse(known.now),
+    mayFound: () => (isWorldRevised({ releases }, 'logged-topology') && !keepsTopologyFile) || isSparse(known.now),
     leads: () => later.groups().some(({ group, role }) => role === 'leader' && group === worldGroupOf(known.now)?.name),
   });
   const reconciler = new Reconciler({ ...ports, troubles, isActive: () => isInLog(known.now) });
@@ -373,7 +373,7 @@ function statusOf(
     ...links.status(),
     replaced: ageOf(now),
     revision: now.revision,
-    isRevised: isWorldRevised(setting),
+    isRevised: isWorldRevised(setting, 'logged-topology'),
     staleLogIns: role.staleLogIns?.() ?? 0,
     groups: role.groups(),
     gateway: role.gateway(),

@@ -6,10 +6,11 @@ import { HIDDEN_MESSAGE } from '../runtime/troubles.ts';
 import { CROWDED_SESSIONS, FIRST_LIMITS } from '../protocols/sessions.ts';
 import type { FeatureRegistry } from '../world/feature-versions.ts';
 import { holdersIn } from '../world/removed-stock.ts';
+import { FIRST_REVISIONS } from '../world/revision.ts';
 import { forgetFailures } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
 import { Opening } from './opening.ts';
-import { isWorldRevised } from './releases.ts';
+import { worldRevision } from './releases.ts';
 import { logRules } from './topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology/topology.ts';
 import { nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from './topology/homes.ts';
@@ -66,7 +67,7 @@ export function openRules(
   return logRules(plan, setting, {
     mayChange,
     ...engineGoals(setting, plan.number),
-    revised: () => releases?.upgrade.finish(),
+    revised: (revision) => releases?.upgrade.reach(revision),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     watchSkips: (skipped) => setting.studio?.live?.watchSkips(opening.whileOpen(skipped)),
     entropy: (count) => ports.entropy.bytes(count),
@@ -100,7 +101,7 @@ function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, 
 function engineGoals(
   setting: NodeSetting,
   log: number,
-): Pick<FeatureRegistry, 'mayRevise' | 'nearbyHomes' | 'acceptedLoss' | 'rewind'> {
+): Pick<FeatureRegistry, 'commonRevision' | 'nearbyHomes' | 'acceptedLoss' | 'rewind'> {
   let known: Topology | undefined;
   let nearby: readonly number[] | undefined;
   const nearbyHomes = (): typeof nearby => {
@@ -118,8 +119,10 @@ function engineGoals(
     const last = setting.topology.rewind;
     return last && { id: last.id, atMs: last.atMs, isLoss: last.cause === 'loss' };
   };
-  // No older node can read a topology with homes.
-  return { nearbyHomes, acceptedLoss, rewind, mayRevise: () => isWorldRevised(setting) || nearbyHomes() !== undefined };
+  // Every node that can read a topology with homes knows their revision.
+  const commonRevision = () =>
+    Math.max(worldRevision(setting), nearbyHomes() === undefined ? 0 : FIRST_REVISIONS.homes);
+  return { nearbyHomes, acceptedLoss, rewind, commonRevision };
 }
 
 /** A gateway that starts now lacks the removed feature's calls, so players may be unable to take their goods out. */

@@ -20,6 +20,7 @@ import type { PlacedRegion } from '../wire/topology/placement.ts';
 import type { CopyStatus } from '../wire/status/status.ts';
 import type { Feature } from '../world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
+import { revisionHas } from '../world/revision.ts';
 import { spawns } from '../system/spawns.ts';
 import { callOf } from '../world/named-calls.ts';
 import { shownNotice } from '../world/shown-rows.ts';
@@ -336,7 +337,8 @@ export class RegionCopies {
     const opening = this.#openings.get(number) ?? new Opening();
     this.#openings.set(number, opening);
     const rules = Object.assign(openRules(setting, plan, opening), { forcedEpoch: (): number => notes.forcedEpoch });
-    const write = this.#auditLogs.get(name) ?? ports.openBooks?.(name, () => isWorldRevised(setting));
+    const write =
+      this.#auditLogs.get(name) ?? ports.openBooks?.(name, () => isWorldRevised(setting, 'audit-checksums'));
     this.#auditLogs.set(name, write);
     const storage = ports.openCopy(name);
     const held = write && new HeldLines(write, storage.disk);
@@ -413,7 +415,7 @@ export class RegionCopies {
     return {
       // Gateways of 0.2.0 can't read a stamped move.
       onEntry: (entry, notices, isPrimary) =>
-        machine.revision() > 0 ? moves.applied(entry, notices, isPrimary) : notices,
+        revisionHas(machine.revision(), 'kept-moves') ? moves.applied(entry, notices, isPrimary) : notices,
       onNotices: (notices) => this.#asked.notify(this.#space?.ofLog(log, notices) ?? notices),
       shown: () => this.#shownIn(machine),
       onInstall(mark, shared) {

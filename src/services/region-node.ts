@@ -383,7 +383,8 @@ function openAccounts(
     secrets,
     rewind: () => setting.topology.rewind,
     room: setting.playerRoom,
-    shortensSessions: () => isWorldRevised(setting) && authoredWith(featuresNow(setting), 'joint-sessions'),
+    shortensSessions: () =>
+      isWorldRevised(setting, 'joint-sessions') && authoredWith(featuresNow(setting), 'joint-sessions'),
     // Clients send regional calls there until their player has entered. A publish may bring maps.
     get region() {
       return mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) })?.name ?? parts.region;

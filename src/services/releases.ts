@@ -11,6 +11,7 @@ import type { LinkNews } from '../wire/peers/link-news.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import { isAskedAlike } from '../world/feature-versions.ts';
+import { type RevisedBehaviour, REVISION, revisionHas } from '../world/revision.ts';
 import { networkOf } from './topology/network.ts';
 import { AnnouncedRules, listedLogFor } from './announced-rules.ts';
 import { ReleaseSurvey } from './release-survey.ts';
@@ -65,10 +66,10 @@ export class Releases {
     this.upgrade = new WorldUpgrade({
       ...options,
       topology: () => options.topology,
-      finished: () => this.#sayToLinked(),
+      raised: () => this.#sayToLinked(),
     });
     options.studio?.live?.watch(() => this.#renew());
-    if (this.#isTogether) this.upgrade.finish();
+    if (this.#isTogether) this.upgrade.reach(REVISION);
   }
 
   get #others(): readonly NodePlan[] {
@@ -229,7 +230,16 @@ export class Releases {
   }
 }
 
-/** Whether every node of the world knows the newest revision. Nodes that one supervisor starts together always do. */
-export function isWorldRevised({ releases }: { readonly releases?: Pick<Releases, 'upgrade'> | undefined }): boolean {
-  return releases?.upgrade.isFinished ?? true;
+interface WithReleases {
+  readonly releases?: Pick<Releases, 'upgrade'> | undefined;
+}
+
+/** Returns the highest revision that every node knows. Nodes that one supervisor starts together know the newest. */
+export function worldRevision({ releases }: WithReleases): number {
+  return releases?.upgrade.common ?? REVISION;
+}
+
+/** Whether every node of the world knows the behaviour. */
+export function isWorldRevised(setting: WithReleases, behaviour: RevisedBehaviour): boolean {
+  return revisionHas(worldRevision(setting), behaviour);
 }

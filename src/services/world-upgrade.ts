@@ -1,8 +1,8 @@
-// Finds out when the last node of a world knows the newest revision of the engine.
+// Finds the common revision of a world: the highest revision of the engine that all its nodes know.
 //
-// `releases.ts` has one. Each node appends its revision to the name of its release, which older nodes only display.
-// The upgrade is finished once one node is linked to all others, and all have that revision. That node tells the others.
-// Invariant: a finished upgrade stays finished. After a restart, nodes learn it again from their revised logs.
+// `releases.ts` has one. Each node appends its own revision and the common one to the name of its release.
+// A node that is linked to all others takes the lowest of their revisions, and tells them. The newest finishes the upgrade.
+// Invariant: the common revision never falls. After a restart, nodes learn it again from their logs and from each other.
 import type { NodeId } from '../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../runtime/ports.ts';
 import type { Troubles } from '../runtime/troubles.ts';
@@ -24,16 +24,16 @@ export interface WorldUpgradeOptions {
   readonly peers: Pick<Peers, 'send' | 'flush' | 'connected' | 'linked'>;
   readonly troubles?: Pick<Troubles, 'report' | 'end'> | undefined;
   topology(): Topology;
-  /** Called once, when the upgrade is finished. */
-  finished(): void;
+  /** Called when the common revision has risen. */
+  raised(): void;
 }
 
 export class WorldUpgrade {
   readonly #o: WorldUpgradeOptions;
   readonly #timers: Timers;
-  /** Whether each node has announced the newest revision over its current link. */
-  readonly #isNew = new Map<NodeId, boolean>();
-  #isFinished = false;
+  /** The revision that each node has announced over its current link. */
+  readonly #announced = new Map<NodeId, number>();
+  #common = 0;
   #isGathering = false;
 
   constructor(options: WorldUpgradeOptions) {
@@ -41,40 +41,45 @@ export class WorldUpgrade {
     this.#timers = new Timers(options.clock);
   }
 
-  get isFinished(): boolean {
-    return this.#isFinished || this.#o.topology().nodes.length === 1;
+  get common(): number {
+    return this.#isFinished || this.#o.topology().nodes.length === 1 ? REVISION : this.#common;
+  }
+
+  get #isFinished(): boolean {
+    return this.#common === REVISION;
   }
 
   /** Follows the name of this node's release in its announcements. */
   get suffix(): string {
-    return `+r${REVISION}.${this.#isFinished ? REVISION : 0}`;
+    return `+r${REVISION}.${this.#common}`;
   }
 
   /** Notes a node's announcement, and returns the name of its release. */
   heard(node: NodeId, announced: string): string {
     const [, own = 0, common = 0] = SUFFIX.exec(announced)?.map(Number) ?? [];
-    this.#isNew.set(node, own >= REVISION);
-    if (common >= REVISION) this.finish();
+    this.#announced.set(node, own);
+    this.reach(common);
     this.review();
     return announced.replace(SUFFIX, '');
   }
 
-  /** The node's link has changed, and the node may come back with a release before 0.3.0. */
+  /** The node's link has changed, and the node may come back with a lower revision. */
   forget(node: NodeId): void {
-    if (this.#isNew.delete(node)) this.review();
+    if (this.#announced.delete(node)) this.review();
   }
 
-  finish(): void {
-    if (this.#isFinished) return;
-    this.#isFinished = true;
-    this.#timers.stop();
+  /** Notes that every node knows this revision. */
+  reach(revision: number): void {
+    if (this.#isFinished || revision <= this.#common) return;
+    this.#common = Math.min(revision, REVISION);
+    if (this.#isFinished) this.#timers.stop();
     this.#report();
-    this.#o.finished();
+    this.#o.raised();
   }
 
   /** Call it when the world's nodes have changed. */
   review(): void {
-    if (!this.#isFinished && this.#awaited().length === 0) return this.finish();
+    if (!this.#isFinished) this.reach(Math.min(...this.#o.topology().nodes.map(({ id }) => this.#revisionOf(id))));
     this.#report();
     if (!this.#isFinished && !this.#isGathering) this.#gather();
   }
@@ -83,9 +88,14 @@ export class WorldUpgrade {
     this.#timers.stop();
   }
 
+  /** A silent node counts as 0, because it may have gone back. */
+  #revisionOf(node: NodeId): number {
+    if (node === this.#o.self) return REVISION;
+    return isLinked(this.#o.peers, node) ? (this.#announced.get(node) ?? 0) : 0;
+  }
+
   #awaited(): readonly NodePlan[] {
-    const { self, peers, topology } = this.#o;
-    return topology().nodes.filter(({ id }) => id !== self && (this.#isNew.get(id) !== true || !isLinked(peers, id)));
+    return this.#o.topology().nodes.filter(({ id }) => this.#revisionOf(id) < REVISION);
   }
 
   get #isInWorldGroup(): boolean {
@@ -115,8 +125,8 @@ export class WorldUpgrade {
   }
 
   #trouble(): string | undefined {
-    if (!this.#isInWorldGroup || this.#isNew.values().every((isNew) => isNew)) return undefined;
-    const isOld = ({ id }: NodePlan): boolean => this.#isNew.get(id) === false;
+    if (!this.#isInWorldGroup || this.#announced.values().every((own) => own >= REVISION)) return undefined;
+    const isOld = ({ id }: NodePlan): boolean => (this.#announced.get(id) ?? REVISION) < REVISION;
     const names = listed(
       this.#awaited()
         .filter((node) => isOld(node) || !this.#isFinished)

@@ -33,7 +33,7 @@ const calls = feature('regional', {
   .commands({
     /** Sets the player's look. Omitted fields get their defaults. */
     look: call({ takes: look, refuses: ['region-full'], ack: 'one' }, ({ avatars, player, here }, looks) => {
-      const isFull = !isRevised(here) && avatars.count >= UNREVISED_AVATARS_MAX;
+      const isFull = !isRevised(here, 'unlimited-avatars') && avatars.count >= UNREVISED_AVATARS_MAX;
       if (isFull && avatars.get(player) === undefined) return reject('region-full');
       avatars.put({ player, ...looks });
     }),

@@ -486,10 +486,11 @@ function settle(
   const { guild, player, gold, reason } = answer;
   const found = guilds.get(guild);
   // An accepted loss may have taken the guild, or only its request.
-  if (found === undefined && isRevised(here)) return noteLimit('lost-guilds', `player ${player} with ${gold} gold`);
+  if (found === undefined && isRevised(here, 'rewinds'))
+    return noteLimit('lost-guilds', `player ${player} with ${gold} gold`);
   invariant(found !== undefined, 'a guild that waits for gold stays');
   const { treasury } = found;
-  const reserved = isRevised(here) ? Math.min(gold, treasury[way]) : gold;
+  const reserved = isRevised(here, 'rewinds') ? Math.min(gold, treasury[way]) : gold;
   const free = treasury.gold - (way === 'leaving' ? gold - reserved : 0);
   const isOurs = (reason === '') === (way === 'arriving');
   guilds.update(guild, {

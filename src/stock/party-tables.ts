@@ -84,7 +84,7 @@ export function reviewLeader(state: PartyState, player: number): void {
 
 /** Before its log's revision, a party kept an absent leader. */
 function withPresentLeader({ absent, here }: PartyState, party: readonly number[]): readonly number[] {
-  const leader = isRevised(here) ? party.find((player) => !absent.get(player)) : undefined;
+  const leader = isRevised(here, 'present-leaders') ? party.find((player) => !absent.get(player)) : undefined;
   return leader === undefined || leader === party[0] ? party : [leader, ...party.filter((each) => each !== leader)];
 }
 

@@ -150,7 +150,7 @@ const calls = office
     erased: call(
       { takes: { log: progress.log, upTo: progress.upTo }, returns: { upTo: t.int } },
       (state, { log, upTo }) => {
-        if (isRevised(state.here)) noteIfLate(state, log, upTo);
+        if (isRevised(state.here, 'late-erasures')) noteIfLate(state, log, upTo);
         return state.logs.put({ log, upTo, atMs: state.now });
       },
     ),

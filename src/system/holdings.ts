@@ -98,7 +98,7 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
       if (ledger.others?.fetch({ player, items: [item] }, consumeItem, request, context.origin) === true) return;
       bookedAs(context, 'crafting.start', request);
       const reason = consumptionRefusal(ledger, { player, item, kind });
-      const claim = isRevised(context.here) ? nameOfJob(request, context) : undefined;
+      const claim = isRevised(context.here, 'recovered-jobs') ? nameOfJob(request, context) : undefined;
       if (reason === '') ledger.consume(item, claim);
       answer(context, itemConsumed, { player, job, reason });
     }),
@@ -125,7 +125,8 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
       const holder = ledger.holder(player);
       const refusal = holder === undefined ? 'not-open' : ledger.roomRefusal(holder, { gold, items: 0 });
       // An accepted loss may have taken the deposit out of the vault.
-      const reason = refusal ?? (isRevised(context.here) && ledger.vault().balance < gold ? 'not-enough-gold' : '');
+      const reason =
+        refusal ?? (isRevised(context.here, 'rewinds') && ledger.vault().balance < gold ? 'not-enough-gold' : '');
       if (holder !== undefined && reason === '') ledger.move(ledger.vault(), holder.gold, gold);
       answer(context, goldPaid, { ...request, reason });
     }),

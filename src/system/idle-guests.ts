@@ -70,7 +70,7 @@ const calls = desk
     remove: call({ takes: asked, returns: guestNumbers }, (state, { guests, days }) =>
       guests.filter((guest) => {
         if (!isIdle(state, guest, days) || !state.accounts.remove(guest)) return false;
-        if (isRevised(state.here)) state.devices.keepUntil(guest, state.now + FORGOTTEN_AFTER_MS);
+        if (isRevised(state.here, 'returning-guests')) state.devices.keepUntil(guest, state.now + FORGOTTEN_AFTER_MS);
         else state.devices.forget(guest);
         return true;
       }),
@@ -112,7 +112,7 @@ function onceRevised(command: Command): Command {
   return {
     ...command,
     apply: (state, args, context) =>
-      isRevised(context.here) ? command.apply(state, args, context) : rejected('unknown-call'),
+      isRevised(context.here, 'returning-guests') ? command.apply(state, args, context) : rejected('unknown-call'),
   };
 }
 

@@ -159,7 +159,7 @@ function liftAlone({ list, now, tell }: Desk, of: Lifted): boolean {
 
 /** Adds, changes or lifts a player's tombstone, so that it says whether they are deleted or erased. */
 export function updateTombstone(state: Desk, player: number): void {
-  if (!isRevised(state.here) || hasRightTombstone(state, player)) return;
+  if (!isRevised(state.here, 'tombstones') || hasRightTombstone(state, player)) return;
   const departure = departureOf(state, player);
   if (departure === undefined) return void liftAlone(state, tombstoneOf(player));
   const { reason, atMs } = departure;
@@ -204,7 +204,7 @@ export function signOutAlone(state: SigningOut, player: number, by: string): voi
 
 /** Before its revision, a log with a full list ignored players' own sign-outs. */
 export function maySignOut({ list, here }: Desk): boolean {
-  return list.count < SANCTIONS_MAX || isRevised(here);
+  return list.count < SANCTIONS_MAX || isRevised(here, 'whole-sign-outs');
 }
 
 /** An earlier sign-out stays as it is if it ends more sessions. */
@@ -309,7 +309,7 @@ const imposeUnlessShorter: Impose = (state, said) => {
 };
 
 function imposeOnPlayer(state: Imposer, said: Parameters<Impose>[1], how: Impose) {
-  if (said.kind === 'hold' && isBagNumber(said.player) && isRevised(state.here)) return how(state, said);
+  if (said.kind === 'hold' && isBagNumber(said.player) && isRevised(state.here, 'staff-bags')) return how(state, said);
   return state.accounts.of(said.player) === undefined ? reject('no-such-player') : how(state, said);
 }
 
@@ -397,7 +397,7 @@ const firstCalls = moderationDefinition
     /** The search stays at its start until the log is revised, because nodes of 0.2.0 lack `addTombstones`. */
     missingTombstones: call({ takes: searchStart, returns: searchedPage }, (state, start) => {
       const log: InLog & typeof state = state;
-      if (!isRevised(log.here)) return { players: [], next: start };
+      if (!isRevised(log.here, 'tombstones')) return { players: [], next: start };
       const { players, next } = searchGone(log, start);
       return { players: players.filter((player) => !hasRightTombstone(log, player)), next };
     }),

@@ -69,7 +69,7 @@ export const placement: Feature<Placement> = {
     found: command('service', foundRegions, (state: Placement, { version, witnesses, regions }, context) => {
       if (state.hasEnlisted) return done(null);
       const isNewer = state.witnesses.length === 0 || version > state.version;
-      if (isNewer && state.witnesses.length > 0 && isRevised(context.here))
+      if (isNewer && state.witnesses.length > 0 && isRevised(context.here, 'audited-topology'))
         state.noted.push(changeOfNodes(state, { version, witnesses, regions }, context.nowMs));
       if (isNewer) {
         state.version = version;
@@ -166,9 +166,11 @@ export const placement: Feature<Placement> = {
         const isBlank = (copy: NodeId): boolean =>
           region.search?.promises.some((promise) => promise.node === copy && promise.isBlank) === true;
         const living = copies.filter((copy) => !state.hasFailed(copy) && !isBlank(copy)).length;
-        const needed = isRevised(context.here) ? copiesNeeded(copies, region.search) : majority(copies.length);
+        const needed = isRevised(context.here, 'careful-elections')
+          ? copiesNeeded(copies, region.search)
+          : majority(copies.length);
         if (living >= needed) return rejected('majority-lives');
-        if (isRevised(context.here)) state.noted.push(forcedPrimary(region, to, context.nowMs));
+        if (isRevised(context.here, 'audited-topology')) state.noted.push(forcedPrimary(region, to, context.nowMs));
       } else {
         if (region.search !== null) return rejected('being-fenced');
         if (to === primary) return rejected('is-primary');
@@ -302,7 +304,7 @@ function exchangeReplaced(
   if (copies.every((node, at) => node === region.copies[at])) return;
   const exchanged = { ...region, copies: [...new Set(copies)] };
   // A step under way began from other copies, so it becomes a plain election.
-  const staysRecount = isRevised(context.here) && isRecount(region.search);
+  const staysRecount = isRevised(context.here, 'careful-elections') && isRecount(region.search);
   const isStep = region.search !== null && isCopyStep(region.search) && !staysRecount;
   change(state, isStep ? search(exchanged, { cause: 'failed', to: null }, context.nowMs) : exchanged, context);
 }
@@ -340,7 +342,7 @@ function settle(state: Placement, context: CommandContext): void {
     const isHeadless = hasFailed(primary) || !copies.includes(primary);
     const sought =
       region.search === null && isHeadless ? search(region, { cause: 'failed', to: null }, context.nowMs) : region;
-    const next = succeeded(sought, hasFailed, context.nowMs, isRevised(context.here)) ?? sought;
+    const next = succeeded(sought, hasFailed, context.nowMs, isRevised(context.here, 'careful-elections')) ?? sought;
     if (next !== region) change(state, next, context);
   }
 }

@@ -232,7 +232,7 @@ const calls = desk
         const [again, seenAtMs] = [sessionOf(state, known.player), state.now];
         // The retry may come weeks later. The guest then plays, and must not look idle.
         const seen = { seenAtMs, endsAtMs: endOf(known, seenAtMs), sessions: openedBy(known, again) };
-        if (isRevised(state.here)) state.devices.update(known.number, seen);
+        if (isRevised(state.here, 'returning-guests')) state.devices.update(known.number, seen);
         return again;
       }
       const player = state.accounts.open()?.player;
@@ -277,7 +277,7 @@ const calls = desk
         devices.update(number, { isEnded: true });
         // The device may have opened more sessions than it remembers.
         const oldest = device.sessions[SESSIONS_MAX - 1];
-        if (oldest !== undefined && isRevised(here)) sessions.endBefore(player, oldest);
+        if (oldest !== undefined && isRevised(here, 'whole-sign-outs')) sessions.endBefore(player, oldest);
         for (const each of device.sessions) sessions.endSession(player, each);
       },
     ),

@@ -66,7 +66,7 @@ export function keepReceipt(
   if (others.length >= BUCKET_RECEIPTS_MAX) return false;
   const endDay = Math.ceil(ended.forgottenAtMs / DAY_MS);
   const isDone = ended.state === 'done';
-  const stamp = stampIn(isDone && isRevised(state.here) ? ended.reason : '');
+  const stamp = stampIn(isDone && isRevised(state.here, 'stamped-receipts') ? ended.reason : '');
   const all = [...others, { low, high, sum: checksumOf(ended), staffCall: ended.staffCall, isDone, endDay, ...stamp }];
   const bytes = pack(all);
   if (bytes.length > BUCKET_BYTES_MAX) return false;

@@ -180,7 +180,8 @@ function recording(room: Room) {
         : reject('key-reused');
     const recalled = room.recall?.(state, { ...asked, argsSum });
     if (recalled !== undefined) return recalled === 'key-reused' ? reject(recalled) : repeated(state, recalled);
-    if (asked.keyNumber !== 0 && isRevised(state.here) && needsWorldKey(state, asked)) return reject('not-in-key');
+    if (asked.keyNumber !== 0 && isRevised(state.here, 'guarded-callers') && needsWorldKey(state, asked))
+      return reject('not-in-key');
     if (restoresErased(state, asked)) return reject('already-erased');
     if (!room.toRecord(state, asked)) return reject('too-many-calls');
     const isTooMuch = spend(state, asked);
@@ -210,7 +211,8 @@ function recording(room: Room) {
 
 /** Returns the outcome for a repeat. This log's own calls are certain, because it loses their answers first. */
 function repeated(state: Office, first: Remembered): Remembered {
-  if (first.state !== 'done' || first.log === state.here.number || !isRevised(state.here)) return first;
+  if (first.state !== 'done' || first.log === state.here.number || !isRevised(state.here, 'stamped-receipts'))
+    return first;
   if (predatesLoss(state, first)) return { ...first, reason: BEFORE_LOSS };
   return { ...first, reason: `${DONE_IN} ${first.log} ${stampIn(first.reason).mark}` };
 }
@@ -235,7 +237,7 @@ function needsWorldKey({ callers }: Office, { call: name, args }: WantedCall): b
 
 /** An erasure that begins after this entry waits for the call's answer. So no restore brings erased data back. */
 function restoresErased({ here }: Office, { call: name, players }: WantedCall): boolean {
-  if (!name.endsWith(`.${RESTORE}`) || !isRevised(here)) return false;
+  if (!name.endsWith(`.${RESTORE}`) || !isRevised(here, 'row-corrections')) return false;
   return players.some((player) => departureOf({ here }, player)?.reason === 'erased');
 }
 
@@ -278,7 +280,9 @@ const common = office
         if (recorded === undefined) continue;
         // The survivors gave this answer, so an earlier loss casts no doubt on it.
         const stamped =
-          said !== 'refused' && isRevised(here) ? withStamp(reason, { loss: rewinds.lastLoss().number }) : reason;
+          said !== 'refused' && isRevised(here, 'stamped-receipts')
+            ? withStamp(reason, { loss: rewinds.lastLoss().number })
+            : reason;
         all.update(asked.staffCall, {
           state: said === 'refused' ? 'refused' : 'done',
           value,

@@ -344,7 +344,9 @@ function lockOf({ offer: number, give: { gold, items, stacks } }: KeptOffer): Lo
 
 /** Gold from other shards can take a player above the limit, and no gateway could read that answer. */
 function goldLeft(gold: number, here: Surroundings): GoldLeft {
-  return { gold: gold > GOLD_MAX && isRevised(here) ? amountWithin(gold, GOLD_MAX, 'shown-gold') : gold };
+  return {
+    gold: gold > GOLD_MAX && isRevised(here, 'sendable-answers') ? amountWithin(gold, GOLD_MAX, 'shown-gold') : gold,
+  };
 }
 
 function tellSettled(tell: Tell, player: number, settled: TradePushes['settled']): void {

@@ -110,8 +110,8 @@ export class EntryWork {
   #nestedFault: Pick<Fault, 'at' | 'cause'> | undefined;
   /** Earlier entries are done again: what threw in them was left out then. */
   #isAgain = false;
-  /** It's true while a scope repeats a step from before the log's revision. */
-  repeatsUnrevised = false;
+  /** It's set while a scope repeats a step, which may be older than the log's revision. */
+  repeatedRevision: number | undefined;
   /** It's set while a scope repeats a step, which must get the same numbers again. */
   repeatedRewindMs: number | undefined;
   /** Where the watched command has sent events whose handlers might take a held player's goods. */
@@ -245,7 +245,7 @@ export class EntryWork {
     this.#isAgain = true;
     scope.goBack(this.#o.rules, (before) => {
       this.moves.undo(0);
-      this.repeatsUnrevised = before.reduced === undefined;
+      this.repeatedRevision = before.revision;
       this.repeatedRewindMs = before.rewoundMs;
       this.#attempt(scope, before);
       // Shards look at all moves of an entry, and would take these for moves of the next one.
@@ -255,7 +255,7 @@ export class EntryWork {
     scope.dropReports();
     this.moves.undo(0);
     this.#isAgain = false;
-    this.repeatsUnrevised = false;
+    this.repeatedRevision = undefined;
     this.repeatedRewindMs = undefined;
     undoEffects();
   }
@@ -552,7 +552,7 @@ export class EntryWork {
   }
 
   #welcome(opening: NestedCommand, context: CommandContext): void {
-    if (isRevised(context.here)) this.effects.attribution.movedBy(opening, this.#moved());
+    if (isRevised(context.here, 'welcome-gifts')) this.effects.attribution.movedBy(opening, this.#moved());
     welcomeOwner(this.#parts, opening.player, context);
   }
 

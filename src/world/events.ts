@@ -240,7 +240,7 @@ function takeAll(
     if (homes === undefined && isRouted(body)) break;
     // A zone may write before its region's log has `$zones`. Its letters must wait, because nobody could repeat them.
     if (zones === undefined ? isLetterPiece(body) : !zones.takesFrom(origin)) break;
-    if (!isRevised(taking.here) && isWidePiece(nameOf(body))) break;
+    if (!isRevised(taking.here, 'whole-transfers') && isWidePiece(nameOf(body))) break;
     state.cursors.put({ origin, upTo: number });
     takeOrKeep(takers, state, body, taking);
   }
@@ -328,7 +328,7 @@ function takeInZone(
 
 function takeHere(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
   const { event } = bound.taker;
-  const read = readEvent(body, () => (isRevised(context.here) ? wideFormOf(event) : event));
+  const read = readEvent(body, () => (isRevised(context.here, 'whole-transfers') ? wideFormOf(event) : event));
   if (read.kind === 'read') {
     // An event that waits in a zone or goes on to another has no number any more. So its bytes name it.
     enterMessage(LOG_SENDERS + context.origin, crc32c(body));

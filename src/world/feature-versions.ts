@@ -117,10 +117,10 @@ export interface FeatureRegistry {
   mayChange?(): boolean;
   /** The log's revision before an entry raises it (`revision.ts`). The default is the newest. */
   readonly foundingRevision?: number;
-  /** Whether every node knows the newest revision, so that a leader may raise its log to it. */
-  mayRevise?(): boolean;
-  /** Called when an entry or a snapshot has raised the log to the newest revision. */
-  revised?(): void;
+  /** Returns the highest revision that every node knows. A leader raises its log to it. */
+  commonRevision?(): number;
+  /** Called when an entry or a snapshot has set the log's revision. */
+  revised?(revision: number): void;
   /** Bytes that nobody can guess, for the secret of a log whose features draw chance; absent where no log is led. */
   readonly entropy?: ((count: number) => Uint8Array) | undefined;
   /** Told when this log refuses rules, with the reason; of the same again when a process replays it. */

@@ -6,7 +6,7 @@
 // decided refusal; so is a call at which a feature throws. Bytes of a snapshot: the sessions, the log's
 // secret, if it has one, what has thrown of late, if anything has, then each feature's name, version, length and
 // state, in the group's order; each feature answers for the order within its own.
-import { ByteWriter, isEqual } from '../base/bytes.ts';
+import { ByteWriter } from '../base/bytes.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import { KEY_BYTES } from '../base/keyed-hash.ts';
 import {
@@ -67,7 +67,7 @@ import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
 import { checkStockChange, takenOverBy, withStockRule } from './removed-stock.ts';
-import { isRevised, REVISE, REVISION, revisionIn, withRevision } from './revision.ts';
+import { isRevised, reviseTo, REVISION, revisionHas, revisionIn, revisionRaisedBy, withRevision } from './revision.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
@@ -262,7 +262,7 @@ class FeatureMachine implements StateMachine {
     this.#revision = this.#foundingRevision;
     const lent = { ...lendSanctions(() => this.#work.sanctions()), ...lendMoves(() => this.#work.moves) };
     const rewound = withRewind({ ...here, homeOf, ...lent }, () => this.#work.repeatedRewindMs ?? this.#rewinds.atMs);
-    const revised = withRevision(rewound, () => (this.#work.repeatsUnrevised ? 0 : this.#revision));
+    const revised = withRevision(rewound, () => this.#work.repeatedRevision ?? this.#revision);
     const decided = withRunningFeatures(
       withHomeHooks(withGuard(revised, this.#zones), this.#homes),
       () => this.#parts.all,
@@ -338,8 +338,8 @@ class FeatureMachine implements StateMachine {
 
   /** The entry that must come before any other command, if there is one. */
   get #firstEntry(): Uint8Array | undefined {
-    const isRevisionDue = this.#revision < REVISION && this.#rules.mayRevise?.() === true;
-    return this.dueToggle ?? (isRevisionDue ? REVISE : this.#lossOpening);
+    const common = this.#revision < REVISION ? (this.#rules.commonRevision?.() ?? 0) : 0;
+    return this.dueToggle ?? (common > this.#revision ? reviseTo(common) : this.#lossOpening);
   }
 
   /** The log's own state chooses a home's features, because a node's topology may be outdated. */
@@ -369,7 +369,15 @@ class FeatureMachine implements StateMachine {
   }
 
   #isNews(rewind: KnownRewind | undefined): rewind is KnownRewind {
-    return rewind !== undefined && !this.#rewinds.ids.includes(rewind.id) && this.#revision > 0;
+    return rewind !== undefined && !this.#rewinds.ids.includes(rewind.id) && revisionHas(this.#revision, 'rewinds');
+  }
+
+  /** Returns the further work of a log's first revising entry. That work needs the corrections, so this raises the log. */
+  #takeFirstRevision(bytes: Uint8Array, order: number): ReturnType<typeof strandedGoodsIn> {
+    const revision = revisionRaisedBy(bytes);
+    const recovery = revision === 0 ? undefined : strandedGoodsIn(this.#parts.all);
+    if (recovery !== undefined) this.#revise(revision, order);
+    return recovery;
   }
 
   /** Records a rewind, and returns the entry's further work. */
@@ -480,9 +488,7 @@ class FeatureMachine implements StateMachine {
     const command = this.#commandIn(bytes);
     if (command?.call === TOGGLE_RULES) return { reply: this.#toggleRules(command, index), notices: NO_NOTICES };
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
-    const recovery = this.#revision < REVISION && isEqual(bytes, REVISE) ? strandedGoodsIn(this.#parts.all) : undefined;
-    // The recovery needs the corrections in this very entry.
-    if (recovery !== undefined) this.#revise(REVISION, index);
+    const recovery = revisionHas(this.#revision, 'whole-transfers') ? undefined : this.#takeFirstRevision(bytes, index);
     const wanted = command && editsIn(command);
     const gathering = wanted && this.#homes.hooks && inPlaceOfEdits(this.#homes.hooks.shard, wanted);
     const special = release ?? recovery ?? gathering ?? this.#takeRewind(command);
@@ -497,7 +503,8 @@ class FeatureMachine implements StateMachine {
       edits: undefined,
       isFaulty: command !== undefined && this.#faults.isTooOften(command, timeMs),
       idle: this.#skipped.idleAt(index, timeMs),
-      reduced: this.#revision > 0 ? this.#faults.reducedRules(timeMs) : undefined,
+      revision: this.#revision,
+      reduced: revisionHas(this.#revision, 'step-budgets') ? this.#faults.reducedRules(timeMs) : undefined,
       rewoundMs: this.#rewinds.atMs,
       secret: this.#secret?.bytes,
       lost: NO_EVENTS,
@@ -614,7 +621,8 @@ class FeatureMachine implements StateMachine {
   #answerItself(command: CommandEnvelope | undefined, { order, atMs }: Pick<AuditLine, 'order' | 'atMs'>): Uint8Array {
     if (command === undefined) return refusal('unreadable-command', order);
     if (command.call === NEW_SECRET) return this.#takeSecret(command, { order, atMs });
-    if (command.call === ARRIVED.name && this.#revision > 0) return this.#takeArrivals(command, order);
+    if (command.call === ARRIVED.name && revisionHas(this.#revision, 'kept-moves'))
+      return this.#takeArrivals(command, order);
     if (command.call === REWOUND && this.#rewinds.atMs > 0) return valueReply(nothing, done(null), order);
     const isChange = command.call === RULES_CHANGE || command.call === RULES_JOIN;
     return isChange ? this.#change(command, order) : refusal('unknown-call', order);
@@ -661,7 +669,7 @@ class FeatureMachine implements StateMachine {
       checkZonedChange(before, next, this.#here);
       checkOwnedChange(before, next, this.#here);
       checkHomesChange(before, next);
-      if (isRevised(this.#here)) checkMapEdits(before, next, this.#rules);
+      if (isRevised(this.#here, 'map-edits')) checkMapEdits(before, next, this.#rules);
       this.#parts = next;
       this.#scopes.close();
       prepareZones(before, next, { here: this.#here, order, atMs: this.#timeMs, sessions: this.#sessions() });
@@ -701,7 +709,7 @@ class FeatureMachine implements StateMachine {
    * later, and would delete their states. The leader writes another once it has caught up.
    */
   #isOutdated(to: FeatureVersions): boolean {
-    if (!isRevised(this.#here)) return false;
+    if (!isRevised(this.#here, 'outdated-changes')) return false;
     const whole = wantedOf(to, takenOverBy(to, this.#parts, this.#rules), this.featureVersions);
     return whole.slice(to.length).some(({ isAsleep }) => isAsleep);
   }
@@ -710,7 +718,7 @@ class FeatureMachine implements StateMachine {
     const isChanged = revision > this.#revision;
     if (isChanged) {
       this.#setRevision(revision);
-      // A scope that can't save keeps its older steps. After an exception, it repeats them unrevised.
+      // A scope that can't save keeps its older steps. After an exception, it repeats each at its own revision.
       for (const scope of this.#scopes.all) unlessUnsaved(() => scope.replaced());
     }
     return valueReply(changeRules.value, done({ isChanged }), order);
@@ -719,7 +727,7 @@ class FeatureMachine implements StateMachine {
   #setRevision(revision: number): void {
     this.#raisedRevision = revision;
     this.#revision = Math.max(this.#foundingRevision, revision);
-    if (revision === REVISION) this.#rules.revised?.();
+    this.#rules.revised?.(revision);
   }
 
   get #knownSanctions(): SanctionList | undefined {

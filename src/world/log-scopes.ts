@@ -130,6 +130,7 @@ function stepOf(entry: Step, isAsked: boolean, edits: readonly RowEdit[]): Step 
     edits: edits.length === 0 ? undefined : edits,
     isFaulty: entry.isFaulty,
     idle: entry.idle,
+    revision: entry.revision,
     reduced: entry.reduced,
     rewoundMs: entry.rewoundMs,
     secret: entry.secret,

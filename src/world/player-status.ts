@@ -46,7 +46,7 @@ export function sanctionsLentTo(holder: object): object {
 
 /** Returns the sanction that keeps a player out. Entries before the revision find none, so they replay as decided. */
 export function exclusionOf({ here, now }: RuleMoment, player: number): Sanction | undefined {
-  return isRevised(here) ? exclusionAmong(sanctionsOf(here, player), now) : undefined;
+  return isRevised(here, 'tombstones') ? exclusionAmong(sanctionsOf(here, player), now) : undefined;
 }
 
 export function isActive(moment: RuleMoment, player: number): boolean {

@@ -144,7 +144,7 @@ function giveBack(
   here: Surroundings,
 ): { readonly given: number; readonly kept: number } {
   if (!isAmount(row)) return { given: goods.giveBack(keeperState, row), kept: 0 };
-  const knowsOwners = keeperState instanceof Ledger && isRevised(here);
+  const knowsOwners = keeperState instanceof Ledger && isRevised(here, 'lock-owners');
   const ofStock = knowsOwners ? claimedBy(stockClaims(keeperState, here, row.player, row.item)) : 0;
   const locked = goods.lockedAmount(keeperState, row) - ofStock;
   const certain = Math.max(0, Math.min(locked, row.held - doubtful));

@@ -68,7 +68,7 @@ export function replyOf(
 
 /** Throws for a command's reply that no node could send. The command is then rolled back, so its refusal is true. */
 export function sendable(reply: Uint8Array, here: Surroundings): Uint8Array {
-  if (reply.length <= COMMAND_REPLY_BYTES_MAX || !isRevised(here)) return reply;
+  if (reply.length <= COMMAND_REPLY_BYTES_MAX || !isRevised(here, 'sendable-answers')) return reply;
   throw new InvalidInputError(
     `its answer has ${reply.length} bytes, and may have ${COMMAND_REPLY_BYTES_MAX}: return less`,
   );

@@ -40,7 +40,9 @@ export interface Step {
   isFaulty: boolean;
   /** Features that are not advanced, by name. */
   idle: ReadonlySet<string>;
-  /** The rules with a reduced budget of steps. It's `undefined` before the log is revised, when no rule has a limit. */
+  /** The log's revision at that entry. It's `undefined` for a trial, which uses the current one. */
+  readonly revision: number | undefined;
+  /** The rules with a reduced budget of steps. It's `undefined` at revision 0, when no rule has a limit. */
   readonly reduced: ReadonlySet<string> | undefined;
   /** The time of the last rewind that the log knew at that entry. */
   readonly rewoundMs: number | undefined;
@@ -133,7 +135,7 @@ export class RollbackScope {
     if (isMoved) this.#reschedule();
     if (!this.isReloaded) return;
     // A studio's `advance(...args)` has no length, but may have work. A log forgets that work until it's revised.
-    const mayHaveAdvanced = this.#hasDueWork || (this.advanced.length > 0 && isRevised(here));
+    const mayHaveAdvanced = this.#hasDueWork || (this.advanced.length > 0 && isRevised(here, 'kept-advance'));
     if (step.asked !== undefined || step.edits !== undefined || mayHaveAdvanced) this.#since.push(step);
   }
 

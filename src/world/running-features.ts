@@ -155,7 +155,7 @@ export class RunningFeatures {
     // The log saves these states right after the change, when it can't refuse any more.
     // Release 0.2.0 took a change without saving a state with an undo log, and its entries must replay.
     for (const part of parts.filter(({ feature }) => isHandWritten(feature)))
-      if (part.feature.undoLog === undefined || isRevised(o.here)) refusing(() => savedWhole(part));
+      if (part.feature.undoLog === undefined || isRevised(o.here, 'tried-saves')) refusing(() => savedWhole(part));
     const disabled = to.filter(({ isAsleep }) => isAsleep).map((featureVersion) => this.#putToSleep(featureVersion));
     recordCatalogue(parts);
     continueBags(this.all, parts);

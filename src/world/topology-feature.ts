@@ -51,7 +51,7 @@ export const topologyFeature: Feature<TopologyState> = {
   commands: {
     write: command('service', writeTopology, (state: TopologyState, write, { here, nowMs }) => {
       if (write.from !== state.revision || write.to <= write.from) return rejected('outdated');
-      if (isRevised(here)) state.noted.push(factOf(state, write, nowMs));
+      if (isRevised(here, 'audited-topology')) state.noted.push(factOf(state, write, nowMs));
       applyWrite(state, write);
       return done(null);
     }),

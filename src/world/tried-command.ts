@@ -28,6 +28,7 @@ export function unhindered(tried: TriedCommand): Step {
     edits: undefined,
     isFaulty: false,
     idle: NONE,
+    revision: undefined,
     reduced: NONE,
     rewoundMs: undefined,
     secret: undefined,

@@ -4,6 +4,7 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { WorldUpgrade } from '../../src/services/world-upgrade.ts';
+import { REVISION } from '../../src/world/revision.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 const topology = seedTopology({ world: 'mine' });
@@ -18,7 +19,7 @@ function firstNode() {
     peers: { connected: (node) => !silent.has(node), send: () => true, flush() {} },
     troubles: { report: (about, text) => void troubles.set(about, text), end: (about) => void troubles.delete(about) },
     topology: () => topology,
-    finished() {},
+    raised() {},
   });
   const { suffix } = upgrade;
   const hearNew = (node: NodeId) => upgrade.heard(node, `0.3.0${suffix}`);
@@ -28,18 +29,18 @@ function firstNode() {
 
 test('an upgrade waits for its last node, and status names that node', () => {
   const { upgrade, hearNew, trouble } = firstNode();
-  assert.equal(upgrade.isFinished, false);
+  assert.equal(upgrade.common === REVISION, false);
   upgrade.heard(LAST, '0.2.0');
   assert.match(trouble(), /^upgrade in progress.* Waiting for \S+ \(older release\)$/);
   assert.equal(hearNew(LAST), '0.3.0');
-  assert.deepEqual([upgrade.isFinished, trouble()], [true, '']);
+  assert.deepEqual([upgrade.common === REVISION, trouble()], [true, '']);
 });
 
 test('a node that has lost its link must announce its release again', () => {
   const { upgrade, hearNew } = firstNode();
   upgrade.forget(SECOND);
   hearNew(LAST);
-  assert.equal(upgrade.isFinished, false);
+  assert.equal(upgrade.common === REVISION, false);
 });
 
 test('an upgrade finishes once a node that paused during the last announcement speaks again', () => {
@@ -47,10 +48,10 @@ test('an upgrade finishes once a node that paused during the last announcement s
   silent.add(SECOND);
   hearNew(LAST);
   clock.advance(10_000);
-  assert.equal(upgrade.isFinished, false, 'a silent node may have gone back to the older release');
+  assert.equal(upgrade.common === REVISION, false, 'a silent node may have gone back to the older release');
   silent.clear();
   clock.advance(2_000);
-  assert.deepEqual([upgrade.isFinished, clock.timers], [true, 0]);
+  assert.deepEqual([upgrade.common === REVISION, clock.timers], [true, 0]);
 });
 
 test('status calls a node unreachable only while it is silent', () => {
@@ -71,6 +72,6 @@ test('a restarted node learns of a finished upgrade from any other, and reports 
   finished.hearNew(LAST);
   restarted.upgrade.heard(SECOND, `0.3.0${finished.upgrade.suffix}`);
   restarted.upgrade.heard(LAST, '0.2.0');
-  assert.equal(restarted.upgrade.isFinished, true);
+  assert.equal(restarted.upgrade.common === REVISION, true);
   assert.match(restarted.trouble(), /can't go back/);
 });

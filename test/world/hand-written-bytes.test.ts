@@ -135,7 +135,7 @@ test('an unrevised log takes such code if it has an undo log, as 0.2.0 did', () 
 
 test("a log that can't save is revised, and an exception repeats each entry at its own revision", () => {
   const doubling = command('operator', ADD.shape, (purse: Purse, more, { here }) =>
-    done((purse.coins += isRevised(here) ? 2 * more : more)),
+    done((purse.coins += isRevised(here, 'tried-saves') ? 2 * more : more)),
   );
   const rules = { ...rulesOf({ ...badSave, commands: { add: doubling } }), foundingRevision: 0 };
   const { machine } = createVersionedMachine(rules, HERE);

@@ -33,7 +33,7 @@ type Rules = Pick<Correctable, 'plans' | 'editFault'>;
 export function correctCommand(rules: Rules, options: RuleOptions): Command<FeatureState> {
   const apply = (state: FeatureState, edit: RowCorrection, context: CommandContext): Decision<unknown> => {
     // Copies of 0.2.0 give this answer too.
-    if (!isRevised(context.here)) return rejected('unknown-call');
+    if (!isRevised(context.here, 'row-corrections')) return rejected('unknown-call');
     const rows = state.parts[edit.table];
     if (!(rows instanceof WrittenRows)) return refusal(`there is no table ${edit.table}`);
     return runRule(state, context, options, () =>

@@ -41,7 +41,7 @@ export function restoreCommand(o: Described, rules: Rules, options: RuleOptions)
   const staying = { ...options, staysHere: true } as const;
   const apply = (state: FeatureState, { table, rows }: RowsRestore, context: CommandContext): Decision<unknown> => {
     // Copies of 0.2.0 give this answer too.
-    if (!isRevised(context.here)) return rejected('unknown-call');
+    if (!isRevised(context.here, 'row-corrections')) return rejected('unknown-call');
     const features = runningFeaturesOf(context).map(({ feature }) => feature);
     const fault = rules.tableFault(table, features);
     if (fault !== undefined) return refusal(fault);

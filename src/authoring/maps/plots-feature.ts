@@ -81,7 +81,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
         plots.register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
         plots.copies.tellMaps();
       }
-      plots.instances.advance({ nowMs, isRevised: isRevised(context.here) });
+      plots.instances.advance({ nowMs, isRevised: isRevised(context.here, 'vacated-plots') });
       openMaps(plots, hearers, context);
     },
     after(plots, context) {

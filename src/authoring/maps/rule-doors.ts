@@ -20,7 +20,7 @@ export function groundsOf(plots: Plots, call: Call, seen?: Spot | null): Grounds
       const map = plots.mapAt(place);
       if (map === undefined) return undefined;
       const { tiles, closed, gates } = map;
-      if (!isRevised(call.here)) return { tiles, closed: map.closedByRows };
+      if (!isRevised(call.here, 'whole-gates')) return { tiles, closed: map.closedByRows };
       const target = seen ? tiles.tileAt(placeAt(seen, call.nowMs)) : -1;
       if (!gates.closes(target)) return map;
       return { tiles, closed: { has: (tile) => closed.has(tile) && !gates.closes(tile, target) } };
@@ -30,7 +30,7 @@ export function groundsOf(plots: Plots, call: Call, seen?: Spot | null): Grounds
 
 /** Only a move into a doorway needs the map's doors. Otherwise no portal could lead to another zone. */
 export function isDoorInWay(plots: Plots, call: Call, map: LaidMap, place: LatLon): boolean {
-  if (plots.doorColumns.length === 0 || !isRevised(call.here)) return false;
+  if (plots.doorColumns.length === 0 || !isRevised(call.here, 'whole-gates')) return false;
   const tile = map.tiles.tileAt(place);
   const isClosed = map.closed.has(tile);
   if (isClosed || map.gates.isDoorway(tile)) ground.usesMap("a map's doors", place);

@@ -118,7 +118,7 @@ function openInstance(
   if (blueprint?.isInstanced !== true)
     throw new InvalidInputError(`"${name}" is no instanced map: list it under instanced in tilemaps()`);
   if (lastsMs !== undefined) mustBeSpan(lastsMs, 'lastsMs', 1);
-  const moment = { nowMs: call.nowMs, isRevised: isRevised(call.here) };
+  const moment = { nowMs: call.nowMs, isRevised: isRevised(call.here, 'vacated-plots') };
   // Release 0.2.0 ignores the option.
   const floor = moment.isRevised && partOf !== undefined ? Number(partOf?.id) : undefined;
   if (floor !== undefined && register.open(floor)?.isInstance !== true)
@@ -167,7 +167,7 @@ export function onMapOfStay(plots: Plots, entry: Entry): Entry {
   const placed = own === undefined ? entry : { ...entry, at: own };
   if (look === undefined) return placed;
   const onOwnMap = (each: NearPlayer): NearPlayer => ({ ...each, ...corrected(each.player, each) });
-  const isNearOutdated = hasAnyLeft(plots, look.near) && isRevised(entry.here);
+  const isNearOutdated = hasAnyLeft(plots, look.near) && isRevised(entry.here, 'kept-moves');
   if (!isNearOutdated && !look.located?.some((each) => corrected(each.player, each))) return placed;
   const near = look.near.map((each) => (isNearOutdated && each !== look.comer ? onOwnMap(each) : each));
   return { ...placed, look: { ...look, near, located: look.located?.map(onOwnMap) } };

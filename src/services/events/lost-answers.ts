@@ -7,6 +7,7 @@ import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { DOUBTFUL_REQUESTS, regionRestored, REPLIES } from '../../wire/events/requests.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
+import { revisionHas } from '../../world/revision.ts';
 import { settlingCalls } from '../../world/settling-calls.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { NodeSetting } from '../node-role.ts';
@@ -55,7 +56,7 @@ export class LostAnswers {
     }
     if (!this.#machine.features().some(({ name }) => name === REPLIES)) return;
     // Before its revision, a log would also strand the replies that are following their players to other zones.
-    while (this.#machine.revision() === 0) yield;
+    while (!revisionHas(this.#machine.revision(), 'rewinds')) yield;
     yield* this.#steps.commit(regionRestored, null);
     for (let waitedMs = 0; waitedMs < REPLY_MS_MAX; waitedMs += LOOK_MS) yield;
     this.#nameRequests();

@@ -82,7 +82,7 @@ export class GroupOpener {
   #hold(plan: GroupPlan): Held {
     const opening = new Opening();
     const rules = openRules(this.#setting, plan, opening);
-    const write = this.#setting.ports.openBooks?.(plan.name, () => isWorldRevised(this.#setting));
+    const write = this.#setting.ports.openBooks?.(plan.name, () => isWorldRevised(this.#setting, 'audit-checksums'));
     opening.atClose(() => write?.close?.());
     this.#held.set(plan.number, { rules, write, opening });
     return { rules, write, opening };

@@ -82,14 +82,16 @@ export class HistoryKeeper {
     this.#cancel();
     if (this.#isStopped) return;
     this.#cancel = ports.clock.wakeAt(ports.clock.monotonicMs() + this.#pauseMs, () => void this.#work());
-    const isAwaited = !isWorldRevised(this.#setting) || topology.nodes.some(({ handsOver }) => handsOver !== undefined);
+    const isAwaited =
+      !isWorldRevised(this.#setting, 'history-exchange') ||
+      topology.nodes.some(({ handsOver }) => handsOver !== undefined);
     this.#pauseMs = Math.min(2 * this.#pauseMs, isAwaited ? AWAITED_MS_MAX : PAUSE_MS_MAX);
   }
 
   async #work(): Promise<void> {
     [this.#isWorking, this.#isWoken] = [true, false];
     const problems: string[] = [];
-    let isDone = isWorldRevised(this.#setting);
+    let isDone = isWorldRevised(this.#setting, 'history-exchange');
     const steps = [
       () => this.#recordLosses(),
       () => this.#fillGaps(),

@@ -29,7 +29,8 @@ export class IssuedKeys {
   }
 
   async note(args: unknown): Promise<Outcome<unknown>> {
-    if (!isWorldRevised(this.#setting)) return refused('not-allowed', "the upgrade to 0.3.0 isn't finished");
+    if (!isWorldRevised(this.#setting, 'issued-keys'))
+      return refused('not-allowed', "the upgrade to 0.3.0 isn't finished");
     try {
       const key = noteKey.args.parse(args, 'args');
       const joined = await askWorldGroup(this.#way, 'command', JOIN, ISSUED_KEYS);

@@ -337,7 +337,7 @@ function openFolder(
     life: 1 + new ByteReader(entropy.bytes(4)).u32(),
     drawReplica: () => self * REPLICAS_PER_NODE + (randomNumber(entropy.bytes(6)) % REPLICAS_PER_NODE),
     limits: tuning.limits,
-    sharesAnswers: () => isWorldRevised(setting),
+    sharesAnswers: () => isWorldRevised(setting, 'shared-answers'),
     onChanged,
     onNotices: (notices) => notifyPlayers(notices, sender, regionNodesOf(setting.topology)),
     fail: (cause) => ports.fail(cause),

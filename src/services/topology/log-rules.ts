@@ -118,7 +118,7 @@ export type RulesListener = Pick<
   | 'acceptedLoss'
   | 'rewind'
   | 'mayChange'
-  | 'mayRevise'
+  | 'commonRevision'
   | 'revised'
   | 'entropy'
   | 'refused'

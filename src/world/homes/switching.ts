@@ -99,7 +99,7 @@ export function takeStep(state: HomeState, { kind, round, further }: SwitchStep,
 function isIdle(context: EntryContext, others: readonly number[]): boolean {
   const { shards, events } = statesOf(context);
   return (
-    isRevised(context.here) &&
+    isRevised(context.here, 'homes') &&
     shards.tables.waiting.size === 0 &&
     !events.skipped.counts().some(({ event }) => isOlderEvent(event)) &&
     others.every((log) => events.outboxes.count(log, (body) => isOlderEvent(openEvent(body).name)) === 0)

@@ -53,12 +53,16 @@ export function catalogueRefusal(
     return "this world has a catalogue, and can't go back to having none: keep holdings.with() in one of your features";
   }
   const after = new CatalogueIndex(catalogue);
-  const props = ledger instanceof ItemLedger ? propFaults(ledger.catalogue.data, catalogue, isRevised(here)) : [];
-  const isAmongShards = here !== undefined && isRevised(here) && hasOtherShards(parts, here);
+  const props =
+    ledger instanceof ItemLedger
+      ? propFaults(ledger.catalogue.data, catalogue, isRevised(here, 'catalogue-changes'))
+      : [];
+  const isAmongShards = here !== undefined && isRevised(here, 'catalogue-changes') && hasOtherShards(parts, here);
   const faults = isAmongShards
     ? props
     : [...itemFaults(ledger, after), ...(ledger instanceof ItemLedger ? laterFaults(ledger, after, props, here) : [])];
-  const more = faults.length > NAMED_MAX && isRevised(here) ? ` (and ${faults.length - NAMED_MAX} more)` : '';
+  const more =
+    faults.length > NAMED_MAX && isRevised(here, 'catalogue-changes') ? ` (and ${faults.length - NAMED_MAX} more)` : '';
   return faults.length === 0 ? undefined : faults.slice(0, NAMED_MAX).join('. ') + more;
 }
 
@@ -93,7 +97,7 @@ function laterFaults(
   const before = ledger.catalogue;
   const stacks = kindsIn(before)
     // A stack that an earlier change has left over must not block every later one.
-    .filter((kind) => !isRevised(here) || before.isStack(kind) || !after.has(kind))
+    .filter((kind) => !isRevised(here, 'catalogue-changes') || before.isStack(kind) || !after.has(kind))
     .filter((kind) => ledger.stacks.minted(kind) > 0 && !after.isStack(kind))
     .map((kind) =>
       after.has(kind) ? `players hold stacks of "${kind}", so it must still stack: add a new kind` : dropped(kind),

@@ -168,7 +168,7 @@ export class Ledger {
 
   /** Returns the holder of a player or a bag. Never pass it a number that a player has chosen. */
   holderForStaff(owner: number, here: Surroundings | undefined): Holder | undefined {
-    return isBagNumber(owner) && isRevised(here) ? this.bag(owner) : this.holder(owner);
+    return isBagNumber(owner) && isRevised(here, 'staff-bags') ? this.bag(owner) : this.holder(owner);
   }
 
   isFilled(bag: number): boolean {

@@ -36,7 +36,7 @@ export function claimedBy(claims: readonly Claim[]): number {
  * rule could free them. A feature that changes the ledger directly still can.
  */
 export function stillLocked(lock: Lock, player: number, here: Surroundings | undefined): Stake {
-  if (here === undefined || !isRevised(here)) return lock;
+  if (here === undefined || !isRevised(here, 'lock-owners')) return lock;
   const ledger = runningFeaturesOf({ here }).find(({ state }) => state instanceof Ledger)?.state;
   if (!(ledger instanceof Ledger)) return lock;
   const { rows } = ledger;

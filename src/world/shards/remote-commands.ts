@@ -117,7 +117,7 @@ function carryOn(state: Shards, of: CommandOf, carried: CarriedCommand, context:
   // It may be sent on, with other totals.
   if (
     !state.hasLongEvents &&
-    !isRevised(context.here) &&
+    !isRevised(context.here, 'whole-transfers') &&
     !isEvent(remoteCommand, { ...remote, goldBefore: Number.MAX_SAFE_INTEGER, itemsBefore: Number.MAX_SAFE_INTEGER })
   ) {
     const reply = refused('invalid-input', 'the command is too long for another shard');
@@ -190,7 +190,8 @@ function missingOf(
   { session, number, player, command: carried }: RemoteCommand,
   context: EventContext,
 ): CarriedCommand | undefined {
-  if (namesGoods(state, carried) && !(isRevised(context.here) && isStudios(carried, context))) return undefined;
+  if (namesGoods(state, carried) && !(isRevised(context.here, 'absent-goods') && isStudios(carried, context)))
+    return undefined;
   const travel = wholeIfRevised(
     nestedContextOf(context).travelOf({ session, number, player, ...carried }),
     context.here,
@@ -203,7 +204,7 @@ function missingOf(
     items.every((id) => carried.items.includes(id)) &&
     stacks.every(({ kind, count }) => named.some((each) => each.kind === kind && each.count >= count));
   if (isCovered) return undefined;
-  const isAtMost = isRevised(context.here) ? Boolean(travel.isAtMost) : carried.isAtMost;
+  const isAtMost = isRevised(context.here, 'absent-goods') ? Boolean(travel.isAtMost) : carried.isAtMost;
   return { ...carried, log: context.here.number, gold, isAtMost, items, stacks };
 }
 
@@ -254,14 +255,15 @@ function answerTo(
   const { reply, isAll } = fate.kind === 'decided' ? fate : { reply: refused('too-many-outstanding'), isAll: false };
   const partner = command.log === 0 && home !== 0 ? command.partner : 0;
   const whole = { entry, session, number, player, reply, isUndone: fate.kind === 'no-room', isAll, partner };
-  const answer = isRevised(context.here) || isEvent(answered, whole) ? whole : { ...whole, reply: TOO_LONG };
+  const answer =
+    isRevised(context.here, 'whole-transfers') || isEvent(answered, whole) ? whole : { ...whole, reply: TOO_LONG };
   const to = home === 0 ? entry : home;
   if (to === context.here.number) takeAnswer(state, answer, context);
   else sendAnswer(state, answer, to, context);
 }
 
 function sendAnswer(state: Shards, answer: Answer, to: number, context: EntryContext): void {
-  if (isRevised(context.here)) state.send(answered, answer, { to, context });
+  if (isRevised(context.here, 'whole-transfers')) state.send(answered, answer, { to, context });
   else nestedContextOf(context).emitSurely(answered, answer, to);
 }
 

@@ -428,7 +428,7 @@ export class Shards implements OtherShards {
   /** Returns whether the event is on its way. In a revised log, no amount and no length is too much for it. */
   send<Args>(plain: EventShape<Args>, args: Args, sending: Sending): boolean {
     const event = this.versionOf(plain);
-    if (!isRevised(sending.context.here)) return this.sendWithinLimits(event, args, sending);
+    if (!isRevised(sending.context.here, 'whole-transfers')) return this.sendWithinLimits(event, args, sending);
     const bytes = encodeWith(event.args, args);
     // Reading it back fills in absent fields.
     const read = argsOf(event.args, bytes);
@@ -506,7 +506,7 @@ export class Shards implements OtherShards {
 
   /** If a loss has doubled an item, the one that is here stays, because an offer may have locked it. */
   admit(holder: Holder, goods: Purse, here: Surroundings): void {
-    const doubles = goods.items.filter(({ id }) => this.ledger.isHere(id) && isRevised(here));
+    const doubles = goods.items.filter(({ id }) => this.ledger.isHere(id) && isRevised(here, 'rewinds'));
     if (doubles.length === 0) return this.ledger.admit(holder, goods);
     for (const item of doubles) noteDouble(item, holder.player);
     this.ledger.admit(holder, { ...goods, items: goods.items.filter((item) => !doubles.includes(item)) });

@@ -136,7 +136,7 @@ function send(state: Shards, to: number, coming: Omit<Returned, keyof Before>, c
 
 /** Taken where the player lives, or lived: then it is sent on. */
 export function takeReturned(state: Shards, coming: Returned, context: EventContext): void {
-  if (isRevised(context.here) && state.isOvertaken(context.origin, coming))
+  if (isRevised(context.here, 'rewinds') && state.isOvertaken(context.origin, coming))
     return takeOvertaken(state, coming, context);
   state.taken(context.origin, coming);
   const { player, log, goldStands: gold, stands: items, stacksStand: stacks, isAnew, isMoving, isMore } = coming;
@@ -196,11 +196,11 @@ export function waitsForGoods(
 ): boolean {
   const named = wholeIfRevised(travel, here);
   const { player = 0, gold = 0, items = [], stacks, furtherStacks = NO_STACKS, furtherGold = 0 } = named;
-  const needed = isRevised(here)
+  const needed = isRevised(here, 'whole-transfers')
     ? { player, gold: gold + furtherGold, items, furtherStacks }
     : { player, gold: Math.min(gold, GOLD_MAX), items: items.slice(0, CARRIED_ITEMS_MAX) };
   if (!state.fetch({ ...needed, stacks: state.stacksOf({ stacks }) }, commandDue, { order }, undefined)) return false;
-  if (furtherStacks.length > 0 && !isRevised(here)) noteLimit('refund-kinds', command.call);
+  if (furtherStacks.length > 0 && !isRevised(here, 'whole-transfers')) noteLimit('refund-kinds', command.call);
   const { session, number, call, args } = command;
   state.tables.waiting.insert({ order, session, number, call, args, sinceMs });
   return true;

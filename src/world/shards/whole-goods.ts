@@ -25,7 +25,7 @@ export function wholeGoods({ gold, items, stacks }: Named): WholeGoods {
 
 /** Returns the goods unchanged in a log that isn't revised. */
 export function wholeIfRevised<Given extends Named>(given: Given, here: Surroundings): Given {
-  return isRevised(here) ? { ...given, ...wholeGoods(given ?? {}) } : given;
+  return isRevised(here, 'whole-transfers') ? { ...given, ...wholeGoods(given ?? {}) } : given;
 }
 
 function wholeStacks(stacks: NonNullable<Named['stacks']>): Stacks {

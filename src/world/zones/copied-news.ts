@@ -13,7 +13,7 @@ import type { ZoneLink } from './zoning.ts';
 export function linkOf(zone: Zone): ZoneLink {
   return {
     get isRevised() {
-      return isRevised(zone.here);
+      return isRevised(zone.here, 'vacated-plots');
     },
     number: zone.number,
     region: zone.region,

@@ -83,7 +83,9 @@ export function endEntry(zone: Zone, watch: RuleWatch, events: WaitingEvents): v
 }
 
 function hasDueTimers({ here, zoned, nowMs }: Zone): boolean {
-  return isRevised(here) && zoned.some(({ feature, state }) => (feature.due?.(state) ?? Infinity) <= nowMs);
+  return (
+    isRevised(here, 'steady-reruns') && zoned.some(({ feature, state }) => (feature.due?.(state) ?? Infinity) <= nowMs)
+  );
 }
 
 function readLetters(zone: Zone): void {

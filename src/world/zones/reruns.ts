@@ -38,13 +38,15 @@ export class Reruns implements RerunHooks {
   newSeed(work: string): string | undefined {
     const { here, number, index, nowMs, means } = this.#zone;
     // The count of draws is undone with its work, so an entry that is done again finds the same names.
-    return isRevised(here) ? `entry ${number} ${index} ${nowMs} ${means.chance().drawn++} ${work}` : undefined;
+    return isRevised(here, 'steady-reruns')
+      ? `entry ${number} ${index} ${nowMs} ${means.chance().drawn++} ${work}`
+      : undefined;
   }
 
   seeded<Result>(name: string | undefined, run: () => Result, timer?: number): Result {
     const zone = this.#zone;
     // A preview must show no draw of a real rule.
-    if (name === undefined || !isRevised(zone.here) || this.#watch.isReading) return run();
+    if (name === undefined || !isRevised(zone.here, 'steady-reruns') || this.#watch.isReading) return run();
     return this.#watch.behindTimers(timer, () => zone.means.chance().seeded({ secret: sharedSecret(zone), name }, run));
   }
 

@@ -19,7 +19,13 @@ export function sharedSecret({ state, number, nowMs, secret }: Zone): Uint8Array
 /** Sends the region's secret to each zone that lacks it. */
 export function shareSecret(zone: Zone): void {
   const { secret, state } = zone;
-  if (!zone.isRegion || secret === undefined || zone.head.movedAt !== zone.index || !isRevised(zone.here)) return;
+  if (
+    !zone.isRegion ||
+    secret === undefined ||
+    zone.head.movedAt !== zone.index ||
+    !isRevised(zone.here, 'steady-reruns')
+  )
+    return;
   for (const log of [zone.number, ...Array.from(state.peers, (peer) => peer.log)]) {
     const known = state.secrets.get(log);
     if (known !== undefined && isEqual(known.bytes, secret)) continue;

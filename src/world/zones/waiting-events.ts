@@ -63,7 +63,7 @@ export class WaitingEvents {
     const takeBack = zone.markTry();
     const hops = retried?.hops ?? 0;
     // A zone knows only some other zones, so the region's log goes on with its search.
-    const seeks = hops === 0 || (hops === 1 && zone.isRegion && isRevised(zone.here));
+    const seeks = hops === 0 || (hops === 1 && zone.isRegion && isRevised(zone.here, 'sought-rows'));
     // A handler may throw for want of a row that another log has made. That is no fault, because the event goes there.
     this.#watch.begin(zone, seeks ? { mode: 'command' } : undefined);
     const result = this.#reruns.seeded(seed, run);
