@@ -122,8 +122,8 @@ Exit codes: 0 or what the program ends with; 2 there is no such file.`,
       if (process.env[VARIABLE] === '' && command.getOptionValueSource('data') === 'cli')
         openTerminal().note(`${data} holds no world, so connect() tries the default ports. Check --data.\n`);
       process.argv.splice(1, process.argv.indexOf(file, 2), path);
-      const { registerDataImports } = await import('../adapters/node/code/data-imports.ts');
-      registerDataImports();
+      const { registerStudioImports } = await import('../adapters/node/code/studio-imports.ts');
+      registerStudioImports();
       Module.runMain();
     });
 }

@@ -4,7 +4,7 @@
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 import { WebSocket } from 'ws';
-import { registerDataImports } from '../adapters/node/code/data-imports.ts';
+import { registerStudioImports } from '../adapters/node/code/studio-imports.ts';
 import { openParentLink } from '../adapters/node/processes/children.ts';
 import { watchOwnUsage } from '../adapters/node/processes/usage.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -25,7 +25,7 @@ export function runBots(file: string, missing: string): void {
   });
   const gateways = worldAddresses(undefined, process.env);
   const send = (message: BotsMessage): void => void parent.deliver(message);
-  registerDataImports();
+  registerStudioImports();
   const runner = import(pathToFileURL(file).href).then((module: BotsModule) => {
     if (typeof module.startBot !== 'function') throw new StartError(missing);
     return new BotRunner(module, {

@@ -1,12 +1,13 @@
 // Makes a studio's module count its steps: one for each round of a loop, and one for each call of a function.
 //
 // The loaders of world files and of kept code pass each module through here. Files on disk and digests don't change.
-// It only inserts text within lines. So line numbers stay, and stack traces get their columns corrected.
-import { createRequire, type LoadFnOutput } from 'node:module';
+// It only inserts text within lines. Stack traces get their places corrected, also those of compiled modules.
+import type { LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import type * as Parser from '@babel/parser';
 import { countStep, countWaitingStep } from '../../../base/step-budget.ts';
 import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
+import { loadParser, treeOf } from './syntax-tree.ts';
+import { type WrittenSource, writtenSource } from './written-source.ts';
 
 const COUNTER = '$bluemarbleStep';
 /** It's always falsy. A function's text also runs where the counter is missing, such as in a worker or a browser. */
@@ -39,32 +40,37 @@ interface SyntaxNode {
 
 interface Insertion extends Position {
   readonly text: string;
-  /** The last line of the async function that begins here. */
-  readonly asyncUntil?: number;
+  /** The end of the async function that begins here. */
+  readonly asyncUntil?: Position;
 }
 
-/** Changes the result of a load hook. */
-export type CountSteps = (url: string, loaded: LoadFnOutput) => LoadFnOutput;
+/** Changes the result of a load hook. A module that isn't counted only gets its stack traces corrected. */
+export type CountSteps = (url: string, loaded: LoadFnOutput, isCounted?: boolean) => LoadFnOutput;
 
 /** By the name that a module has in stack traces. */
 const inserted = new Map<string, readonly Insertion[]>();
-let parser: typeof Parser | undefined;
+const origins = new Map<string, WrittenSource>();
+let areStacksCorrected = false;
 
 /** Call it before you register a load hook, because it loads the parser. Worlds without a studio's code never do. */
 export function stepCounter(): CountSteps {
-  if (parser === undefined) correctStacks();
-  const { parse } = (parser ??= createRequire(import.meta.url)('@babel/parser') as typeof Parser);
+  if (!areStacksCorrected) correctStacks();
+  areStacksCorrected = true;
+  loadParser();
   Object.defineProperty(globalThis, COUNTER, { value: countStep, configurable: true });
   Object.defineProperty(globalThis, WAITING_COUNTER, { value: countWaitingStep, configurable: true });
-  return (url, loaded) => {
+  return (url, loaded, isCounted = true) => {
     const { format, source } = loaded;
     if (!source || !CODE_FORMAT.test(format ?? 'module') || DATA_FILE.test(url)) return loaded;
     const text = typeof source === 'string' ? source : new TextDecoder().decode(source);
-    const insertions = insertionsIn(treeOf(text, /\.[cm]?ts(?:\?|$)/.test(url), parse));
+    const origin = writtenSource(text);
+    if (origin !== undefined) origins.set(url, origin);
+    if (!isCounted) return loaded;
+    const insertions = insertionsIn(treeOf(text, origin === undefined && /\.[cm]?ts(?:\?|$)/.test(url)));
     if (insertions.length === 0) return loaded;
     inserted.set(url, insertions).set(fileURLToPath(url), insertions);
     const pieces = insertions.map(({ index, text: step }, at) => step + text.slice(index, insertions[at + 1]?.index));
-    const map = isDebugged ? sourceMapComment(url, text, insertions) : '';
+    const map = isDebugged ? sourceMapComment(url, text, insertions, origin) : '';
     return { ...loaded, source: text.slice(0, insertions[0]?.index) + pieces.join('') + map };
   };
 }
@@ -75,7 +81,12 @@ export function isFromAsyncCode(cause: unknown): cause is Error {
   return String(cause.stack)
     .matchAll(STACK_FRAME)
     .some(([, , name = '', at]) =>
-      inserted.get(name)?.some(({ line, asyncUntil = 0 }) => line <= Number(at) && Number(at) <= asyncUntil),
+      inserted
+        .get(name)
+        ?.some(
+          ({ asyncUntil: end, ...start }) =>
+            end && writtenPlace(name, start).line <= Number(at) && Number(at) <= writtenPlace(name, end).line,
+        ),
     );
 }
 
@@ -88,31 +99,13 @@ export function isFromCallback(cause: unknown): boolean {
   return inserted.has(files.findLast((name) => !name.startsWith('node:')) ?? '');
 }
 
-/** Returns `undefined` for a syntax error, which Node then reports in the author's own text. */
-function treeOf(text: string, isTyped: boolean, parse: typeof Parser.parse): object | undefined {
-  try {
-    return parse(text, {
-      sourceType: 'unambiguous',
-      plugins: isTyped ? ['typescript'] : [],
-      allowReturnOutsideFunction: true,
-      allowUndeclaredExports: true,
-      attachComment: false,
-      createParenthesizedExpressions: true,
-      errorRecovery: true,
-    }).program;
-  } catch (cause) {
-    if (cause instanceof SyntaxError || cause instanceof RangeError) return undefined;
-    throw cause;
-  }
-}
-
 function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const insertions: Insertion[] = [];
   for (const node of nodesIn(tree)) {
     const insertion = insertionFor(node);
     if (insertion === undefined) continue;
     if (isDebugged && FUNCTION.test(node.type) && node.async !== true) insertions.push(...stopsFor(node, insertion));
-    else insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end.line } : insertion);
+    else insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end } : insertion);
   }
   return insertions.sort((one, other) => one.index - other.index);
 }
@@ -162,9 +155,17 @@ function correctStacks(): void {
     if (typeof stack !== 'string') return stack;
     return stack.replace(STACK_FRAME, (...groups: readonly string[]) => {
       const [, head, name = '', line, column, tail] = groups;
-      return `${head}${name}:${line}:${writtenColumn(name, Number(line), Number(column))}${tail}`;
+      const uncounted = writtenColumn(name, Number(line), Number(column));
+      const written = writtenPlace(name, { line: Number(line), column: uncounted - 1 });
+      return `${head}${name}:${written.line}:${written.column + 1}${tail}`;
     });
   };
+}
+
+/** The parser counts lines from 1, and source maps from 0. */
+function writtenPlace(name: string, { line, column }: Omit<Position, 'index'>): Omit<Position, 'index'> {
+  const written = origins.get(name)?.placeOf({ line: line - 1, column });
+  return written === undefined ? { line, column } : { line: written.line + 1, column: written.column };
 }
 
 /** Stack traces count columns from 1, and the parser from 0. */

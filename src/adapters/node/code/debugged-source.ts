@@ -4,6 +4,7 @@
 // a conditional `debugger`. Steps count as always, so the replay stays exact. A source map hides the inserted text.
 import { countStep } from '../../../base/step-budget.ts';
 import { StartError } from '../start-error.ts';
+import type { WrittenSource } from './written-source.ts';
 
 const STOPPER = '$bluemarbleStops';
 /** Counts a step, and perhaps stops. */
@@ -48,18 +49,24 @@ interface Inserted {
   readonly text: string;
 }
 
-/** Returns the comment that maps each word and sign back to the written text (ECMA-426). Lines don't move. */
-export function sourceMapComment(url: string, written: string, insertions: readonly Inserted[]): string {
+/** Returns the comment that maps each word and sign back to the written text (ECMA-426). A compiled module has an `origin`. */
+export function sourceMapComment(
+  url: string,
+  uncounted: string,
+  insertions: readonly Inserted[],
+  origin?: WrittenSource,
+): string {
   const byLine = Map.groupBy(insertions, ({ line }) => line - 1);
   const last = { line: 0, column: 0 };
-  const mappings = written.split(/\r\n|[\n\r\u2028\u2029]/).map((text, line) => {
+  const mappings = uncounted.split(/\r\n|[\n\r\u2028\u2029]/).map((text, line) => {
     const ahead = (byLine.get(line) ?? []).toReversed();
     let [shift, lastShown] = [0, 0];
     const segments = Array.from(text.matchAll(/[\w$]+|\S/g), ({ index: column }) => {
       // Text that was inserted right before a word counts as a part of it.
       while ((ahead.at(-1)?.column ?? Infinity) < column) shift += ahead.pop()?.text.length ?? 0;
-      const steps = [column + shift - lastShown, 0, line - last.line, column - last.column];
-      [lastShown, last.line, last.column] = [column + shift, line, column];
+      const written = origin?.placeOf({ line, column }) ?? { line, column };
+      const steps = [column + shift - lastShown, 0, written.line - last.line, written.column - last.column];
+      [lastShown, last.line, last.column] = [column + shift, written.line, written.column];
       return steps.map(vlq).join('');
     });
     return segments.join(',');
@@ -68,7 +75,7 @@ export function sourceMapComment(url: string, written: string, insertions: reado
   const map = JSON.stringify({
     version: 3,
     sources,
-    sourcesContent: [written],
+    sourcesContent: [origin?.text ?? uncounted],
     names: [],
     mappings: mappings.join(';'),
   });

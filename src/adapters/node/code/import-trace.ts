@@ -6,6 +6,8 @@ import { readFileSync } from 'node:fs';
 import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { BundlerImports, withEndings } from './bundler-imports.ts';
+import { compiledSource, packagePlaces } from './compiled-source.ts';
 import { type CountSteps, stepCounter } from './counted-source.ts';
 import type { DataImports, DataModule } from './data-imports.ts';
 import { decodeUnicode, encodingOf } from '../files/text-files.ts';
@@ -78,12 +80,14 @@ export class ImportTrace {
   readonly #addresses = new Map<string, string>();
   readonly #found: (path: string) => void;
   readonly #data: DataImports;
+  readonly #imports: BundlerImports;
   readonly #countSteps: CountSteps = stepCounter();
 
   /** `found` gets the path of each module, and the paths at which a missing one could appear. */
   constructor(url: string, found: (path: string) => void, data: DataImports) {
     this.#found = found;
     this.#data = data;
+    this.#imports = new BundlerImports(found);
     this.isFirst = !lastTraced.has(url);
     this.entry = this.#add(url);
   }
@@ -93,7 +97,7 @@ export class ImportTrace {
     const parent = this.#theirs.get(parentUrl);
     let imported: ReturnType<ResolveHookSync>;
     try {
-      imported = withReader(undefined, () => next(specifier, context));
+      imported = withReader(undefined, () => this.#imports.resolve(specifier, context, next));
     } catch (cause) {
       if (parent !== undefined) for (const path of placesOfMissing(specifier, parentUrl)) this.#found(path);
       throw cause;
@@ -119,6 +123,11 @@ export class ImportTrace {
       if (data !== undefined) {
         lastTraced.set(url, Object.assign(source, { data: data.kept }));
         return { format: 'module', source: data.source, shortCircuit: true };
+      }
+      const compiled = compiledSource(url, this.#imports);
+      if (compiled !== undefined) {
+        lastTraced.set(url, Object.assign(source, { text: Buffer.from(compiled), format: 'module' }));
+        return this.#countSteps(address, { format: 'module', source: compiled, shortCircuit: true });
       }
       const bytes = readFileSync(fileURLToPath(url));
       // Node takes UTF-8 alone, and some editors and shells of Windows save UTF-16.
@@ -183,8 +192,6 @@ function untraced(): Traced {
 }
 
 function placesOfMissing(specifier: string, parentUrl: string): readonly string[] {
-  if (specifier.startsWith('.')) return [fileURLToPath(new URL(specifier, parentUrl))];
-  const name = specifier.split('/').slice(0, specifier.startsWith('@') ? 2 : 1);
-  const folders = createRequire(parentUrl).resolve.paths(specifier) ?? [];
-  return folders.flatMap((folder) => [join(folder, ...name), join(folder, ...name, 'package.json')]);
+  if (specifier.startsWith('.')) return withEndings(fileURLToPath(new URL(specifier, parentUrl)));
+  return packagePlaces(specifier, parentUrl).flatMap((folder) => [folder, join(folder, 'package.json')]);
 }

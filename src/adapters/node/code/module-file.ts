@@ -67,7 +67,10 @@ export async function loadModule(file: string, absent: string, options: LoadOpti
   const load = lastLoad.then(() => loadTraced(path, options));
   lastLoad = Promise.allSettled([load]);
   return load.catch((cause: unknown) => {
-    throw new StartError(`${file} can't be loaded: ${withoutLoadSuffix(String(cause) + placeIn(cause))}`, { cause });
+    throw new StartError(
+      `${file} can't be loaded: ${withoutLoadSuffix(String(cause) + placeIn(cause))}${adviceFor(cause)}`,
+      { cause },
+    );
   });
 }
 
@@ -146,6 +149,13 @@ function placeIn(cause: unknown): string {
   const places = withoutLoadSuffix(before).match(/file:\/\/\S+:\d+/g) ?? [];
   const place = places.find((each) => !each.startsWith(OURS)) ?? places[0];
   return place === undefined ? '' : ` (${place})`;
+}
+
+/** V8 gives a missing export no error code. */
+function adviceFor(cause: unknown): string {
+  if (!(cause instanceof SyntaxError)) return '';
+  const [, name] = /(?:export named|Named export) '(.+?)'/.exec(cause.message) ?? [];
+  return name === undefined ? '' : `. If ${name} is a type, write { type ${name} } there.`;
 }
 
 let areGuarded = false;

@@ -5,10 +5,11 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { stripTypeScriptTypes } from 'node:module';
 import { extname, join, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
+import { BundlerImports, withEndings } from '../code/bundler-imports.ts';
+import { compiledSource, strippedTypes } from '../code/compiled-source.ts';
 import { http } from './listen.ts';
 import { isFromHere, listenSomewhere } from './page-server.ts';
 import { isSameToken } from '../keys/world-key.ts';
@@ -61,6 +62,7 @@ interface Reply {
   readonly code: number;
   readonly type: string;
   readonly body: string | Uint8Array;
+  readonly location?: string;
 }
 
 /** Throws `StartError` where the folder has no `index.html`. */
@@ -109,16 +111,23 @@ function fileAt(path: string, { folder, gateways }: GamePageOptions): Reply {
   if (built !== undefined && BUILT_PATH.test(built))
     return { code: 200, type: SCRIPT, body: readFileSync(join(BUILT, built)) };
   const file = fileIn(folder, path);
-  if (file === undefined) return refusal(404, `There is no file ${path} in the folder of the page.`);
+  if (file === undefined) return redirectToModule(folder, path);
   if (statSync(file).size > FILE_BYTES_MAX)
     return refusal(
       413,
       `${path} has over ${FILE_BYTES_MAX / 2 ** 20} MiB. Split it, or serve it with another web server.`,
     );
   const type = TYPES[extname(file)] ?? 'application/octet-stream';
-  if (extname(file) === '.ts') return { code: 200, type, body: withoutTypes(path, readFileSync(file, 'utf8')) };
+  if (extname(file) === '.ts') return { code: 200, type, body: withoutTypes(path, file) };
   if (extname(file) === '.html') return { code: 200, type, body: withWorld(readFileSync(file, 'utf8'), gateways()) };
   return { code: 200, type, body: readFileSync(file) };
+}
+
+/** An import may lack its ending. A redirect lets the browser resolve that module's own imports from its real place. */
+function redirectToModule(folder: string, path: string): Reply {
+  const meant = withEndings(path).find((each) => fileIn(folder, each) !== undefined);
+  if (meant === undefined) return refusal(404, `There is no file ${path} in the folder of the page.`);
+  return { code: 307, type: SCRIPT, body: '', location: encodeURI(meant.replace(/^\/+/, '/')) };
 }
 
 /** `undefined` for what is no path. */
@@ -145,16 +154,11 @@ function fileIn(folder: string, path: string): string | undefined {
 }
 
 /** A file that can't be read as TypeScript says so in the browser's console. */
-function withoutTypes(path: string, source: string): string {
-  // Node warns at the first call that this function may change. Who writes a page can do nothing about it.
-  const { emitWarning } = process;
-  process.emitWarning = () => undefined;
+function withoutTypes(path: string, file: string): string {
   try {
-    return stripTypeScriptTypes(source);
+    return compiledSource(pathToFileURL(file).href, new BundlerImports()) ?? strippedTypes(readFileSync(file, 'utf8'));
   } catch (cause) {
     return `throw new SyntaxError(${JSON.stringify(`${path}: ${cause instanceof Error ? cause.message : String(cause)}`)});`;
-  } finally {
-    process.emitWarning = emitWarning;
   }
 }
 
@@ -170,8 +174,9 @@ function refusal(code: number, sentence: string): Reply {
   return { code, type: 'text/plain; charset=utf-8', body: `${sentence}\n` };
 }
 
-function send(request: IncomingMessage, response: ServerResponse, { code, type, body }: Reply): void {
+function send(request: IncomingMessage, response: ServerResponse, { code, type, body, location }: Reply): void {
   response.writeHead(code, {
+    ...(location && { Location: location }),
     'Content-Type': type,
     'Content-Length': Buffer.byteLength(body),
     'Cache-Control': 'no-store',

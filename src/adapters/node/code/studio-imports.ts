@@ -1,0 +1,44 @@
+// Lets a whole process import the same TypeScript and data files as a world file can.
+//
+// Tests, bots and `bluemarble run` call it.
+import { registerHooks } from 'node:module';
+import { BundlerImports } from './bundler-imports.ts';
+import { compiledSource } from './compiled-source.ts';
+import { stepCounter } from './counted-source.ts';
+import { registerDataImports } from './data-imports.ts';
+import { OURS } from './import-trace.ts';
+
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+/** In older versions of Node.js, a load hook may take `require.cache` from all CommonJS packages. */
+const IS_LOAD_HOOK_HARMLESS: boolean = major >= 26 || (major === 24 && minor >= 24);
+
+/** `isCounted` chooses the modules whose steps count. */
+export function registerStudioImports(isCounted?: (url: string) => boolean): void {
+  const imports = new BundlerImports();
+  const compiled = (url: string): string | undefined =>
+    url.startsWith(OURS) ? undefined : compiledSource(url, imports);
+  const registerLoad = (): void => {
+    const countSteps = stepCounter();
+    registerHooks({
+      load(url, context, next) {
+        const source = compiled(url);
+        if (source !== undefined)
+          return countSteps(url, { format: 'module', source, shortCircuit: true }, isCounted?.(url) === true);
+        return isCounted?.(url) === true ? countSteps(url, next(url, context)) : next(url, context);
+      },
+    });
+  };
+  let hasLoadHook = IS_LOAD_HOOK_HARMLESS && isCounted !== undefined;
+  if (hasLoadHook) registerLoad();
+  registerHooks({
+    resolve(specifier, context, next) {
+      const resolved = imports.resolve(specifier, context, next);
+      if (!hasLoadHook && compiled(resolved.url) !== undefined) {
+        hasLoadHook = true;
+        registerLoad();
+      }
+      return resolved;
+    },
+  });
+  registerDataImports();
+}

@@ -1,0 +1,36 @@
+// Parses a studio's module, for counting its steps and for finding its imports.
+import { createRequire } from 'node:module';
+import type * as Parser from '@babel/parser';
+
+type Program = ReturnType<typeof Parser.parse>['program'];
+
+let parser: typeof Parser | undefined;
+
+export function loadParser(): typeof Parser {
+  return (parser ??= createRequire(import.meta.url)('@babel/parser') as typeof Parser);
+}
+
+/** Returns `undefined` for a syntax error, which Node then reports in the author's own text. */
+export function treeOf(text: string, isTyped: boolean): Program | undefined {
+  try {
+    return loadParser().parse(text, {
+      sourceType: 'unambiguous',
+      plugins: isTyped ? ['typescript'] : [],
+      allowReturnOutsideFunction: true,
+      allowUndeclaredExports: true,
+      attachComment: false,
+      createParenthesizedExpressions: true,
+      errorRecovery: true,
+    }).program;
+  } catch (cause) {
+    if (cause instanceof SyntaxError || cause instanceof RangeError) return undefined;
+    throw cause;
+  }
+}
+
+/** Lists what a module of JavaScript imports before it runs. */
+export function importsIn(script: string): readonly string[] {
+  return (treeOf(script, false)?.body ?? []).flatMap((each) =>
+    'source' in each && each.source ? [each.source.value] : [],
+  );
+}
