@@ -1,8 +1,7 @@
-// The checks of the whole tree, as tests: types, linter, formatter, documents.
+// The checks of the whole tree, as tests: linter, formatter, documents.
 //
-// `npm test -- --checks` runs only these.
+// `npm test -- --checks` runs these and the type checks.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
@@ -14,27 +13,12 @@ import { changedCodeFiles, NO_HISTORY, runFormatter } from '../tools/format.ts';
 import { referencePages } from '../tools/reference.ts';
 import { withoutComment } from '../tools/reference/exports.ts';
 import { readTree } from '../tools/tree.ts';
+import { runTool } from './support/run-tool.ts';
 
 const root = join(import.meta.dirname, '..');
 
-function run(tool: string, words: readonly string[], folder = root) {
-  const script = join(root, 'node_modules', tool);
-  return spawnSync(process.execPath, [script, ...words], { cwd: folder, encoding: 'utf8' });
-}
-
-for (const project of ['.', 'src/dashboard', 'examples/quest/page', 'examples/homestead/page']) {
-  test(`every file type-checks in ${project}`, () => {
-    // What has not changed since the last run is not checked again.
-    const info = join(root, 'node_modules/.cache', `types-${project.replace(/\W/g, '')}.json`);
-    const words = ['--noEmit', '--pretty', 'false', '--incremental', '--tsBuildInfoFile', info, '-p', project];
-    // Each further thread would infer the features' types again, and other tests fill the cores anyway.
-    const { status, stdout } = run('typescript/bin/tsc', [...words, '--singleThreaded']);
-    assert.equal(status, 0, stdout);
-  });
-}
-
 test('the linter finds nothing', () => {
-  const { status, stdout, stderr } = run('oxlint/bin/oxlint', []);
+  const { status, stdout, stderr } = runTool('oxlint/bin/oxlint', []);
   assert.equal(status, 0, stdout + stderr);
 });
 
@@ -164,7 +148,7 @@ test('the linter finds imports against the architecture, and what differs from r
     writeFileSync(join(folder, path), `${code}\n`);
   }
   const { diagnostics }: { diagnostics: { filename: string; code: string }[] } = JSON.parse(
-    run('oxlint/bin/oxlint', ['--format=json'], folder).stdout,
+    runTool('oxlint/bin/oxlint', ['--format=json'], folder).stdout,
   );
   const found = diagnostics.map(({ filename, code }) => `${filename} ${code.replace(/.*\(|\)/g, '')}`);
   assert.deepEqual(found.sort(), faults.map(([path, , rule]) => `${path} ${rule}`).sort());

@@ -1,33 +1,36 @@
 // Divides the test files into the quick set of `npm test` and the long set of `npm test -- --long`. CI runs both.
 //
-// To move a file, add or remove its line here. `npm test -- --times PATTERN` prints what it costs.
+// `npm test -- --unit --times` measures the pure files, and lists the slow ones in `slow-files.txt`.
 // The quick set may need only Node.js, because CI installs Debian's packages while it runs.
+import { existsSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { crc32 } from 'node:zlib';
 
 export type TestSet = 'quick' | 'long';
 
 export const PROCESSES = 'test/processes/';
 
-/** Files with real processes are in the long set, except these. */
-export const QUICK_PROCESSES: readonly string[] = [
-  'test/processes/client.test.ts',
-  'test/processes/disk.test.ts',
-  'test/processes/planted.test.ts',
-  'test/processes/traces.test.ts',
-  'test/processes/typed-client.test.ts',
-];
+/** The checks of the whole tree. Each has a process of its own. */
+export const CHECKS: readonly string[] = ['test/types.test.ts', 'test/checks.test.ts', 'test/page-types.test.ts'];
 
-/** All other files are in the quick set, except those whose path begins with one of these. */
-export const LONG_PURE: readonly string[] = [
+/** The quick set has these whatever they cost: a real world through a kill, and a simulated game. */
+export const ALWAYS_QUICK: readonly string[] = ['test/processes/typed-client.test.ts', 'examples/auction.test.ts'];
+
+/** The long set has each other file whose path begins with one of these. */
+export const ALWAYS_LONG: readonly string[] = [
+  PROCESSES,
+  'test/page-types.test.ts',
   'examples/homestead/',
   // It needs Mono.
   'test/host/catalogue-calls.test.ts',
-  'test/services/gateway/home-calls.test.ts',
-  'test/sim/agreement.test.ts',
+  // The commit's hash picks their cases, so their times vary.
   'test/sim/backup/',
   'test/sim/every-part/',
   'test/sim/failed-plans.test.ts',
 ];
+
+export const SLOW_LIST: string = join(import.meta.dirname, 'slow-files.txt');
+export const SLOW_FILES: ReadonlySet<string> = new Set(readFileSync(SLOW_LIST, 'utf8').match(/\S+/g));
 
 /** Each of these takes up to three minutes on a slow machine. So the long set runs only one of them for a commit. */
 export const SAMPLED_FILES: readonly string[] = [
@@ -51,8 +54,25 @@ export function skippedFiles(sample: string): readonly string[] {
 
 /** `path` begins at the project's root, and has slashes. */
 export function setOf(path: string): TestSet {
-  if (path.startsWith(PROCESSES)) return QUICK_PROCESSES.includes(path) ? 'quick' : 'long';
-  return LONG_PURE.some((start) => path.startsWith(start)) ? 'long' : 'quick';
+  if (ALWAYS_QUICK.includes(path)) return 'quick';
+  return SLOW_FILES.has(path) || ALWAYS_LONG.some((start) => path.startsWith(start)) ? 'long' : 'quick';
+}
+
+/** Returns the test file or the folder of tests that `--changed` adds for a changed file. */
+export function testsOf(changed: string): string {
+  if (changed.endsWith('.test.ts')) return changed;
+  if (changed.startsWith('docs/')) return 'test/manual/';
+  const folders = posix.dirname(changed).split('/');
+  if (folders[0] === 'examples') return `${folders.slice(0, 2).join('/')}/`;
+  if (folders[0] !== 'src' || folders.length === 1) return changed;
+  // Not every subfolder has a folder of tests.
+  while (folders.length > 2 && !existsSync(join(import.meta.dirname, ...folders.slice(1)))) folders.pop();
+  return `test/${folders.slice(1).join('/')}/`;
+}
+
+/** Whether a run has this file. `chosen` has names of sets, and results of `testsOf`. */
+export function isChosen(path: string, chosen: readonly string[]): boolean {
+  return chosen.some((each) => each === setOf(path) || path.startsWith(each));
 }
 
 /** `--part` divides the chosen files further. Parts count from 1. */

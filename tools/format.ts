@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { changedSince } from './changed-files.ts';
 
 /** The last commit without a formatter. */
 const LAST_UNFORMATTED = '418a08bb';
@@ -18,10 +19,7 @@ export const NO_HISTORY = `git doesn't know commit ${LAST_UNFORMATTED} here. Use
 
 /** Returns `undefined` where git or the history is missing, as in an archive or a shallow clone. */
 export function changedCodeFiles(): readonly string[] | undefined {
-  const changed = askGit(['diff', '--name-only', '--no-renames', '-z', LAST_UNFORMATTED]);
-  const added = askGit(['ls-files', '--others', '--exclude-standard', '-z']);
-  if (changed === undefined || added === undefined) return undefined;
-  return [...changed, ...added].filter(
+  return changedSince(LAST_UNFORMATTED)?.filter(
     (path) => CODE.test(path) && !path.startsWith(FROZEN) && existsSync(join(ROOT, path)),
   );
 }
@@ -37,11 +35,6 @@ export function runFormatter(
     encoding: 'utf8',
   });
   return { isOk: status === 0, output: stdout + stderr };
-}
-
-function askGit(words: readonly string[]): readonly string[] | undefined {
-  const { status, stdout } = spawnSync('git', words, { cwd: ROOT, encoding: 'utf8' });
-  return status === 0 ? stdout.split('\0').filter((path) => path !== '') : undefined;
 }
 
 if (import.meta.main) {

@@ -2,9 +2,9 @@
 //
 // With `npm test -- --times`, `test.ts` has each such file load this first, and prints what they noted. Processes that outlive
 // the tests aren't counted. Without /proc, only the file's own process is.
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { noteTime } from './test-times.ts';
 
 const STAT = '/proc/self/stat';
 /** Linux counts in this unit on every machine. */
@@ -12,7 +12,7 @@ const TICKS_PER_SECOND = 100;
 /** Behind the name in parentheses: user and system time of this process, then those of its children. */
 const TIMES = [11, 12, 13, 14] as const;
 
-function secondsSoFar(): number {
+export function secondsSoFar(): number {
   const { user, system } = process.cpuUsage();
   if (!existsSync(STAT)) return (user + system) / 1e6;
   const fields = readFileSync(STAT, 'latin1').replace(/.*\) /s, '').split(' ');
@@ -22,6 +22,5 @@ function secondsSoFar(): number {
 // What the tests start takes over these flags.
 process.execArgv = process.execArgv.filter((flag) => !flag.includes(import.meta.url));
 
-const notes = join(tmpdir(), 'processor-times');
-const file = relative(process.cwd(), process.argv[1] ?? '');
-process.on('exit', () => appendFileSync(notes, `${secondsSoFar().toFixed(1).padStart(7)} s  ${file}\n`));
+const path = relative(process.cwd(), process.argv[1] ?? '');
+process.on('exit', () => noteTime({ path, seconds: secondsSoFar(), isShared: false }));

@@ -3,17 +3,21 @@
 // `launch.cjs` starts it. The checks of the whole tree, all pure tests in two processes, and each file that
 // starts processes of its own; some files side by side, since worlds of processes mostly wait. The closing
 // lines are the runner's. Exit code 0 only when tests ran and all passed.
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { parseArgs } from 'node:util';
-import { isInPart, type Part, partOf, PROCESSES, setOf, skippedFiles, type TestSet } from '../test/sets.ts';
+import { CHECKS, isChosen, isInPart, type Part, partOf, PROCESSES, skippedFiles, testsOf } from '../test/sets.ts';
+import { changedSince } from './changed-files.ts';
 import { commitHash } from './commit-hash.ts';
 import { endLeft, markStarted } from './end-left.ts';
+import { hideNightTests } from './hide-night-tests.ts';
+import { notedTimes, saveSlowFiles } from './test-times.ts';
 
-const USAGE = `npm test                      the quick set: the checks, most pure tests and a few real processes
+const USAGE = `npm test                      the quick set: the checks, the fast pure tests, and a real world through a kill
+npm test -- --changed         the quick set, and the slow tests of the folders with unpushed changes
 npm test -- --long            the long set, which CI runs next; test/sets.ts divides the files
 npm test -- --nightly         the whole suite: both sets, whole samples, and the tests marked untilNight
 npm test -- PATTERN           the files of both sets whose path has PATTERN in it, such as peers or raft/election
@@ -22,10 +26,9 @@ npm test -- --unit            the tests of both sets that need no processes of t
 npm test -- --processes       the tests of both sets that start processes
 npm test -- --sample HASH     picks samples as that run did; "all" takes every case
 npm test -- --part 2/12       the second of twelve parts of the chosen files
-npm test -- --times           also prints the processor time of each file
+npm test -- --times           prints the processor time of each file, and updates test/slow-files.txt
 npm test -- -t WORDS          the tests of both sets whose name matches WORDS`;
 
-const CHECKS = 'test/checks.test.ts';
 const UNIT: readonly string[] = ['test/together/simulator.ts', 'test/together/others.ts'];
 /** The longest, which begin early so that none of them is left alone at the end. */
 const LONGEST: readonly string[] = ['world-life', 'sim', 'machines', 'chaos', 'upgrade', 'released', 'restore'].map(
@@ -42,7 +45,8 @@ const FILE_MS_MAX: number = 85 * 60_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 interface Wanted {
-  readonly sets: readonly TestSet[];
+  /** See `isChosen`. */
+  readonly sets: readonly string[];
   readonly sample: string | undefined;
   readonly samplesFiles: boolean;
   readonly checks: boolean;
@@ -60,6 +64,7 @@ async function main(): Promise<number> {
   if (wanted === undefined) return 2;
   process.chdir(join(import.meta.dirname, '..'));
   if (wanted.nightly) process.env['NIGHTLY'] = 'yes';
+  if (wanted.times) process.env['TEST_TIMES'] = 'yes';
   const sample = wanted.sample ?? process.env['TEST_SAMPLE'] ?? commitHash('.');
   process.env['TEST_SAMPLE'] = sample;
   process.env['TEST_SETS'] = wanted.sets.join();
@@ -97,6 +102,7 @@ function readOptions(): Wanted | undefined {
         unit: { type: 'boolean', default: false },
         processes: { type: 'boolean', default: false },
         long: { type: 'boolean', default: false },
+        changed: { type: 'boolean', default: false },
         sample: { type: 'string' },
         nightly: { type: 'boolean', default: false },
         times: { type: 'boolean', default: false },
@@ -106,8 +112,9 @@ function readOptions(): Wanted | undefined {
     });
     const all = !values.checks && !values.unit && !values.processes;
     const isOneSet = all && !values.nightly && positionals.length === 0 && values.name === undefined;
+    const sets = values.long ? ['long'] : isOneSet ? ['quick'] : ['quick', 'long'];
     return {
-      sets: values.long ? ['long'] : isOneSet ? ['quick'] : ['quick', 'long'],
+      sets: values.changed ? ['quick', ...changedTests()] : sets,
       sample: values.sample,
       samplesFiles: isOneSet && values.long,
       checks: all || values.checks,
@@ -125,31 +132,38 @@ function readOptions(): Wanted | undefined {
   }
 }
 
+function changedTests(): ReadonlySet<string> {
+  const changed = changedSince('@{upstream}') ?? changedSince('main');
+  if (changed === undefined)
+    throw new Error('--changed needs a clone with an upstream branch, or with the branch main');
+  return new Set(changed.map(testsOf));
+}
+
 /** In the order in which they begin. */
 function chooseFiles({ sets, checks, unit, processes, patterns }: Wanted): readonly string[] {
   const all = ['test', 'examples']
     .filter((folder) => existsSync(folder))
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`))
     .map((path) => path.replaceAll('\\', '/'))
-    .filter((path) => path.endsWith('.test.ts') && sets.includes(setOf(path)))
+    .filter((path) => path.endsWith('.test.ts') && isChosen(path, sets))
     .filter((path) => patterns.length === 0 || patterns.some((pattern) => path.includes(pattern)))
     .sort();
-  const isPure = (path: string): boolean => path !== CHECKS && !path.startsWith(PROCESSES);
+  const isPure = (path: string): boolean => !CHECKS.includes(path) && !path.startsWith(PROCESSES);
   const pure = all.filter(isPure);
   return [
     // These two take longer than any other file.
     ...(unit ? (patterns.length === 0 ? UNIT : pure) : []),
     ...(processes ? all.filter((path) => LONGEST.includes(path)) : []),
-    ...(checks ? all.filter((path) => path === CHECKS) : []),
+    ...(checks ? CHECKS.filter((path) => all.includes(path)) : []),
     ...(processes ? all.filter((path) => path.startsWith(PROCESSES) && !LONGEST.includes(path)) : []),
   ];
 }
 
 function describe(files: readonly string[]): string {
   const withProcesses = files.filter((file) => file.startsWith(PROCESSES)).length;
-  const pure = files.filter((file) => ![CHECKS, ...UNIT].includes(file)).length - withProcesses;
+  const pure = files.filter((file) => ![...CHECKS, ...UNIT].includes(file)).length - withProcesses;
   return [
-    ...(files.includes(CHECKS) ? ['types, layers and tidiness'] : []),
+    ...(files.some((file) => CHECKS.includes(file)) ? ['checks of the tree'] : []),
     ...(files.some((file) => UNIT.includes(file)) ? ['pure tests'] : []),
     ...(pure > 0 ? [`files of pure tests: ${pure}`] : []),
     ...(withProcesses > 0 ? [`files with real processes: ${withProcesses}`] : []),
@@ -189,18 +203,20 @@ async function runTests(
       const isFile = file !== undefined && file.endsWith(title);
       if (details.type !== 'suite' && skip === undefined && !isFile) passed += 1;
     });
-    for await (const text of events.compose(spec)) process.stdout.write(String(text));
+    for await (const text of events.compose(hideNightTests).compose(spec)) process.stdout.write(String(text));
   }
   await ended;
-  if (times) printTimes(join(home, 'processor-times'));
+  if (times) reportTimes(home, name === undefined && !nightly);
   rmSync(home, { recursive: true, force: true });
   return { passed, failed };
 }
 
-/** The dearest file first. None was noted if the run was stopped at once. */
-function printTimes(notes: string): void {
-  const lines = existsSync(notes) ? readFileSync(notes, 'utf8').trimEnd().split('\n') : [];
-  console.log(`\nprocessor time of each file, with what it started:\n${lines.sort().reverse().join('\n')}`);
+/** `isUsual` says that each file ran the tests that it runs in CI. */
+function reportTimes(home: string, isUsual: boolean): void {
+  const times = notedTimes(home);
+  const lines = times.map(({ seconds, path }) => `${seconds.toFixed(2).padStart(8)} s  ${path}`);
+  console.log(`\nprocessor time of each file, with what it started:\n${lines.join('\n')}`);
+  if (isUsual) saveSlowFiles(times);
 }
 
 process.exitCode = await main();

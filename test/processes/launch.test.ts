@@ -280,7 +280,10 @@ writeFileSync('draft', JSON.stringify({ home, pid }));
 renameSync('draft', 'started');
 `,
   });
-  for (const path of ['tools/test.ts', 'tools/end-left.ts', 'tools/commit-hash.ts', 'test/sets.ts'])
+  const tools = ['test', 'end-left', 'commit-hash', 'changed-files', 'hide-night-tests', 'test-times'].map(
+    (name) => `tools/${name}.ts`,
+  );
+  for (const path of [...tools, 'test/sets.ts', 'test/slow-files.txt', 'test/support/nightly.ts'])
     cpSync(join(root, path), join(folder, path));
   const launcher = spawn(process.execPath, [join(folder, 'tools/launch.cjs'), 'test', 'world'], {
     // Or the runner would take itself for a file of this one's.

@@ -5,11 +5,12 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { isInPart, partOf, setOf } from '../sets.ts';
+import { noteTime } from '../../tools/test-times.ts';
+import { CHECKS, isChosen, isInPart, partOf } from '../sets.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 /** The tests of quest register import hooks, which would stay. `test/processes` runs them. */
-const APART = ['test/checks.test.ts', 'test/processes/', 'examples/quest/'];
+const APART = [...CHECKS, 'test/processes/', 'examples/quest/'];
 /** `tools/test.ts` names the sets and the part that run. */
 const SETS = (process.env['TEST_SETS'] ?? 'quick,long').split(',');
 const PART = partOf(process.env['TEST_PART'] ?? '1/1');
@@ -19,16 +20,24 @@ export async function importTests(isWanted: (path: string) => boolean): Promise<
   const paths = ['test', 'examples']
     .flatMap((folder) => namesIn(folder).map((name) => `${folder}/${name.replaceAll('\\', '/')}`))
     .filter((path) => path.endsWith('.test.ts') && !APART.some((start) => path.startsWith(start)))
-    .filter((path) => SETS.includes(setOf(path)));
+    .filter((path) => isChosen(path, SETS));
   for (const path of paths.filter(isWanted).filter((_, at) => isInPart(at, PART))) {
     try {
-      await import(join(ROOT, path));
+      await (process.env['TEST_TIMES'] === 'yes' ? importTimed(path) : import(join(ROOT, path)));
     } catch (error) {
       test(`${path} can be loaded`, () => {
         throw error;
       });
     }
   }
+}
+
+/** Tests run in the order of their files, so one more test marks the end of this file. */
+async function importTimed(path: string): Promise<void> {
+  const { secondsSoFar } = await import('../../tools/processor-time.ts');
+  const before = secondsSoFar();
+  await import(join(ROOT, path));
+  await test(`${path} is timed`, () => noteTime({ path, seconds: secondsSoFar() - before, isShared: true }));
 }
 
 /** Many tests of services run in simulated worlds, too. With them, both processes take about as long. */
