@@ -106,7 +106,8 @@ test('a file that Node.js runs is kept as written, even beside a damaged tsconfi
 
 for (const [what, files, sentence] of [
   ['a missing file', { 'world.ts': "import './gone';" }, /Cannot find module .*gone/],
-  ['a damaged tsconfig.json', { ...GAME, 'base.json': '{ "a' }, /tsconfig\.json of .* can't be read.*base\.json/],
+  ['a damaged tsconfig.json', { ...GAME, 'tsconfig.json': '{ "a' }, /tsconfig\.json of .* can't be read/],
+  ['a damaged base of tsconfig.json', { ...GAME, 'base.json': '{ "a' }, /'@\/dice'.*check the paths/],
   ['a decorator', { 'world.ts': '@sealed\nclass A {}' }, /Call its function instead/],
   ['a decorator beside an enum', { 'world.ts': 'enum B {}\n@sealed class A {}' }, /Call its function instead/],
   [

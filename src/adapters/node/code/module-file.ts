@@ -153,6 +153,9 @@ function placeIn(cause: unknown): string {
 
 /** V8 gives a missing export no error code. */
 function adviceFor(cause: unknown): string {
+  // Only a missing file has a `url`.
+  if (Object(cause).code === 'ERR_MODULE_NOT_FOUND' && Object(cause).url === undefined)
+    return '. Install that package, or check the paths in tsconfig.json and in the files that it extends.';
   if (!(cause instanceof SyntaxError)) return '';
   const [, name] = /(?:export named|Named export) '(.+?)'/.exec(cause.message) ?? [];
   return name === undefined ? '' : `. If ${name} is a type, write { type ${name} } there.`;
