@@ -12,7 +12,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 
 const BLOCK_BYTES = 512;
@@ -46,7 +46,8 @@ export function filesOf(world: string): Files {
     const field = (from: number, to: number): string => tar.toString('utf8', at + from, at + to).replace(/\0.*$/s, '');
     const size = Number.parseInt(field(124, 136), 8) || 0;
     const start = at + BLOCK_BYTES;
-    if (field(156, 157) === FILE) files.set(field(0, 100).replace(/^\.\//, ''), tar.subarray(start, start + size));
+    if (field(156, 157) === FILE)
+      files.set(posix.join(field(345, 500), field(0, 100)), tar.subarray(start, start + size));
     at = start + Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES;
   }
   return files;

@@ -10,12 +10,15 @@ import { readCheckpoint } from '../../src/runtime/checkpoints.ts';
 import { stateWithoutHead } from '../../src/runtime/copy-journal.ts';
 import { nextSector, readChanges, recordAt } from '../../src/runtime/journal-record.ts';
 import { digestWith } from '../../src/runtime/applied-state.ts';
+import { changesChecksum } from '../../src/runtime/outcomes/checksum.ts';
 import { logRules } from '../../src/services/topology/log-rules.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { decodeCommand, encodeCommand } from '../../src/wire/calls/command.ts';
-import type { FeatureVersions } from '../../src/world/feature-versions.ts';
+import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
+import { type FeatureVersions, RULES_CHANGE } from '../../src/world/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
+import { RULES_JOIN } from '../../src/world/joined-features.ts';
 import { type Files, filesOf } from './archive.ts';
 import { codeOfWorld } from './world-code.ts';
 
@@ -37,15 +40,17 @@ export interface LogEnd {
   readonly garbled: Readonly<Record<string, number>>;
 }
 
-/** The log of a group or region, out of a copy that still has all of it. */
+/** The log of a group or region, out of the copy that reaches back furthest. */
 export interface ReleasedLog {
   readonly number: number;
   readonly name: string;
   readonly entries: readonly Entry[];
+  /** The checkpoint before the first entry. It's `undefined` if the log is whole. */
+  readonly start: Saved | undefined;
   /** The checkpoints of all copies. */
   readonly saved: readonly Saved[];
-  /** A machine that has applied nothing. It decides by the rules of the release, unless others are named. */
-  open(founding?: FeatureVersions): VersionedMachine;
+  /** A machine before the first entry. It decides by the rules of the release, unless others are named. */
+  open(founding?: FeatureVersions, auditLog?: (line: AuditLine) => void): VersionedMachine;
   /** By which today's code would decide it. */
   readonly today: FeatureVersions;
 }
@@ -59,9 +64,19 @@ interface Saved {
 
 /** By group and region. Each checkpoint on the way must be what the release saved there. */
 export function logEndsOf(files: Files): Readonly<Record<string, LogEnd>> {
-  return Object.fromEntries(
-    logsOf(files).map(({ name, entries, saved, open }) => [name, replayed(open().machine, entries, saved)]),
-  );
+  return Object.fromEntries(logsOf(files).map((log) => [log.name, replayed(log)]));
+}
+
+/** Sums the goods and rows that each log's entries have changed. Nodes compare these during an upgrade. */
+export function changesOf(files: Files): Readonly<Record<string, number>> {
+  const sums = logsOf(files).map(({ name, entries, open }) => {
+    let sum = 0;
+    const { machine } = open(undefined, (line) => (sum = (Math.imul(sum, 31) + changesChecksum(line)) | 0));
+    for (const { index, timeMs, kind, data: command } of entries)
+      if (kind === 'command') machine.apply({ index, timeMs, command });
+    return [name, sum] as const;
+  });
+  return Object.fromEntries(sums);
 }
 
 export function logsOf(files: Files): readonly ReleasedLog[] {
@@ -81,23 +96,36 @@ export function logsOf(files: Files): readonly ReleasedLog[] {
       journals.set(each, journal);
       return journal.get(number) ?? [];
     });
-    const entries = copies.find(([first]) => first?.index === 1);
-    assert.ok(entries !== undefined, `a copy still has all of ${name}`);
-    const rules = logRules(plan, { ...code, topology });
-    const open = (founding: FeatureVersions = code.featureVersionsOf(plan) ?? rules.founding): VersionedMachine => {
-      return createVersionedMachine({ ...rules, founding }, surroundingsOf(topology, number));
-    };
     const saved = folders.flatMap((each) => checkpointsIn(files, each, { name, topology }));
-    return { number, name, entries, saved, open, today: rules.wanted ?? [] };
+    const whole = copies.find(([first]) => first?.index === 1);
+    const entries = whole ?? copies[0] ?? [];
+    const start = saved.find(({ index }) => index + 1 === entries[0]?.index);
+    assert.ok(whole ?? start, `a copy has all of ${name}, or all since a checkpoint`);
+    const rules = logRules(plan, { ...code, topology });
+    const open: ReleasedLog['open'] = (
+      founding = code.featureVersionsOf(plan) ?? rules.founding,
+      auditLog = () => {},
+    ) => {
+      const opened = createVersionedMachine(
+        { ...rules, founding },
+        surroundingsOf(topology, number),
+        () => {},
+        auditLog,
+      );
+      if (start !== undefined) opened.machine.restore(start.state);
+      return opened;
+    };
+    return { number, name, entries, start, saved, open, today: rules.wanted ?? [] };
   });
 }
 
-function replayed(machine: StateMachine, entries: readonly Entry[], saved: readonly Saved[]): LogEnd {
+function replayed({ open, start, entries, saved }: ReleasedLog): LogEnd {
+  const { machine } = open();
   const replies: number[] = [];
-  let digest = 0;
+  let digest = start?.digest ?? 0;
   for (const { index, timeMs, kind, data: command } of entries) {
     if (kind === 'command') digest = digestWith(digest, machine.apply({ index, timeMs, command }).reply);
-    if (index % NOTED_EVERY === 0 || index === entries.length) replies.push(digest);
+    if (index % NOTED_EVERY === 0 || index === entries.at(-1)?.index) replies.push(digest);
     for (const { path, ...there } of saved.filter((each) => each.index === index)) {
       assert.equal(digest, there.digest, `the replies up to ${path}`);
       assert.ok(Buffer.from(machine.snapshot()).equals(there.state), `the state in ${path}`);
@@ -115,7 +143,8 @@ function answersToGarbled(machine: StateMachine, entries: readonly Entry[]): Log
   const digests: Record<string, number> = {};
   let index = last;
   for (const command of firsts.values()) {
-    if (WIDENED.has(command.call)) continue;
+    // A log stops at rules that its release doesn't know.
+    if (WIDENED.has(command.call) || [RULES_CHANGE, RULES_JOIN].includes(command.call)) continue;
     let digest = 0;
     const all = Buffer.from(command.args);
     for (let at = 0; at < Math.min(all.length, GARBLED_BYTES_MAX); at++) {
@@ -159,7 +188,8 @@ function checkpointsIn(
   folder: string,
   { name: log, topology }: { readonly name: string; readonly topology: Topology },
 ): readonly Saved[] {
-  return namesIn(files, folder, `checkpoint-${log}-`).map((path) => {
+  // The term begins with a zero, unlike the number in `economy-2`.
+  return namesIn(files, folder, `checkpoint-${log}-0`).map((path) => {
     const disk = { names: () => [path], path: () => path, read: () => files.get(path) ?? new Uint8Array(0) };
     const { index, digest, state } = readCheckpoint(disk, path, topology.world);
     return { path, index, digest, state: folder.includes('regions/') ? stateWithoutHead(state) : state };
@@ -175,5 +205,6 @@ function textOf(files: Files, name: string): string {
 }
 
 if (import.meta.main) {
-  for (const world of process.argv.slice(2)) console.log(JSON.stringify(logEndsOf(filesOf(world))));
+  for (const world of process.argv.slice(2))
+    console.log(JSON.stringify({ logs: logEndsOf(filesOf(world)), changes: changesOf(filesOf(world)) }));
 }

@@ -4,10 +4,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { keptFeatures } from '../../src/host/code/kept-code.ts';
-import type { WorldCode } from '../../src/services/topology/log-rules.ts';
+import { keptDigests, keptFeatures } from '../../src/host/code/kept-code.ts';
+import type { StudioCode, WorldCode } from '../../src/services/topology/log-rules.ts';
 import type { GroupPlan, RegionPlan } from '../../src/services/topology/topology.ts';
-import { worldFeatures } from '../../src/presets/registry.ts';
+import { findOtherVersion, worldFeatures } from '../../src/presets/registry.ts';
 import { asOwn } from '../../src/world/stock-mark.ts';
 import { type FeatureVersions, versionOfFeature } from '../../src/world/feature-versions.ts';
 import { type Files, unpackFiles } from './archive.ts';
@@ -24,7 +24,12 @@ export interface ReleasedCode extends WorldCode {
 
 export function codeOfWorld(files: Files): ReleasedCode {
   const { own, stock } = JSON.parse(Buffer.from(files.get('world.json') ?? []).toString()) as Remembered;
-  const features = own === undefined ? [] : keptIn(files, own.digest);
+  const kept = keptIn(files);
+  const features = kept.get(own?.digest ?? '') ?? [];
+  const former: StudioCode['former'] = ({ name, version, code }) =>
+    code === ''
+      ? findOtherVersion(name, version)
+      : kept.get(code)?.find((each) => each.name === name && each.version === version);
   const ruled = (name: string): FeatureVersions[number] => {
     const version = own?.versions[name];
     return version === undefined
@@ -33,17 +38,17 @@ export function codeOfWorld(files: Files): ReleasedCode {
   };
   return {
     features: worldFeatures(features),
-    ...(own === undefined ? {} : { studio: { digest: own.digest, former: () => undefined } }),
-    featureVersionsOf: ({ features: names }) => (stock === undefined ? undefined : names.map(ruled)),
+    ...(own === undefined ? {} : { studio: { digest: own.digest, former, featuresOf: (code) => kept.get(code) } }),
+    featureVersionsOf: ({ began, features: names }) => began ?? (stock === undefined ? undefined : names.map(ruled)),
   };
 }
 
-/** Loaded at once, so that nothing needs the files afterwards. */
-function keptIn(files: Files, digest: string): WorldCode['features'] {
+/** Loads each version at once, by its digest, so that nothing needs the files afterwards. */
+function keptIn(files: Files): ReadonlyMap<string, WorldCode['features']> {
   const folder = mkdtempSync(join(tmpdir(), 'bm-released-'));
   try {
     unpackFiles(new Map([...files].filter(([path]) => path.startsWith('code/'))), folder);
-    return keptFeatures(folder, digest).map(asOwn);
+    return new Map(keptDigests(folder).map((digest) => [digest, keptFeatures(folder, digest).map(asOwn)]));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -9,15 +9,34 @@ import test from 'node:test';
 import { filesOf, worldNames, WORLDS } from '../released/archive.ts';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { nextSector, recordAt, writeRecord } from '../../src/runtime/journal-record.ts';
+import { REVISE, REVISION } from '../../src/world/revision.ts';
 import { journalEnd } from '../released/journal-end.ts';
-import { logEndsOf } from '../released/logs.ts';
+import { changesOf, logEndsOf, logsOf } from '../released/logs.ts';
 
 for (const name of worldNames()) {
   test(`the logs of ${name} come to the replies and states that they came to`, () => {
-    const facts = JSON.parse(readFileSync(join(WORLDS, `${name}.json`), 'utf8')) as { readonly logs: unknown };
-    assert.deepEqual(logEndsOf(filesOf(name)), facts.logs);
+    const facts = JSON.parse(readFileSync(join(WORLDS, `${name}.json`), 'utf8')) as {
+      readonly logs: unknown;
+      readonly changes?: unknown;
+    };
+    const files = filesOf(name);
+    assert.deepEqual(logEndsOf(files), facts.logs);
+    if (facts.changes !== undefined) assert.deepEqual(changesOf(files), facts.changes);
   });
 }
+
+test('a log of 0.3.0 keeps revision 1 until an entry raises it, and a checkpoint keeps the new one', () => {
+  for (const { name, entries, open } of logsOf(filesOf('4922014-killed'))) {
+    const [log, restarted] = [open(), open()];
+    for (const { index, timeMs, kind, data: command } of entries)
+      if (kind === 'command') log.machine.apply({ index, timeMs, command });
+    assert.equal(log.revision(), 1, name);
+    const { index, timeMs } = entries.at(-1) ?? assert.fail();
+    log.machine.apply({ index: index + 1, timeMs, command: REVISE });
+    restarted.machine.restore(log.machine.snapshot());
+    assert.deepEqual([restarted.revision(), restarted.states()], [REVISION, log.states()], name);
+  }
+});
 
 test('a journal that is packed keeps its last record, which may end with zeros, and a torn one behind it', () => {
   const entry = { index: 1, term: 1, kind: 'command', timeMs: 5, data: new Uint8Array(600) } as const;
