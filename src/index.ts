@@ -39,6 +39,7 @@ export {
   type Stake,
 } from './authoring/holdings.ts';
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';
+export type { Deal } from './world/trade-limits.ts';
 export type { MoveOptions, Owner } from './authoring/bags/goods-moves.ts';
 export type { Bag } from './wire/economy/bags.ts';
 export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';

@@ -90,6 +90,26 @@ export function runRule(
   return call.tap.run(entry, o, work, runAtomically.bind(undefined, call, entry, o, work));
 }
 
+/** Runs a linearizable rule for a player, as a part of the rule of `outer`. If it rejects, so does the outer rule. */
+export function runInnerRule(
+  outer: Call,
+  { call, player }: { readonly call: Call; readonly player: number },
+  options: RuleOptions,
+  work: (context: object) => unknown,
+): void {
+  const o = { ...options, heedsOwners: outer.heedsOwners };
+  const resume = outer.suspend();
+  let decision: Decision<unknown>;
+  try {
+    decision = decideRule(call, call.begin({ ...outer.entry, player }, o), o, work);
+  } finally {
+    resume();
+  }
+  if (decision.kind === 'done') return;
+  if (decision.reason === TOO_BUSY) outer.isCrowded = true;
+  else outer.restricted ??= decision as Decision<never>;
+}
+
 function runAtomically(
   call: Call,
   entry: Entry,
@@ -162,7 +182,7 @@ const UNDECLARED_POSITION: PropertyDescriptor = { enumerable: false, get: () => 
  */
 export class Call implements CallUnderWay {
   refused: string | undefined;
-  /** The refusal for the first restricted owner whose goods the rule took. */
+  /** The refusal for the first restricted owner whose goods the rule took, or that of an inner rule. */
   restricted: Decision<never> | undefined;
   /** Whether an event found no room. */
   isCrowded = false;
@@ -243,6 +263,16 @@ export class Call implements CallUnderWay {
     if (o.isStock) return context;
     const own = flatCopy(context);
     return this.#refusesStandsAt ? Object.defineProperty(own, 'standsAt', UNDECLARED_POSITION) : own;
+  }
+
+  /** Another rule may use this call or its lenders, until you call the result. */
+  suspend(): () => void {
+    const { refused, restricted, isCrowded, lacking, bagChecks } = this;
+    const [entry, o] = [this.#now, this.#rule];
+    return () => {
+      this.begin(entry, o);
+      Object.assign(this, { refused, restricted, isCrowded, lacking, bagChecks });
+    };
   }
 
   /** Tables of another feature are changed in this call, too: `call` is that feature's. */

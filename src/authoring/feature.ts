@@ -6,6 +6,7 @@ import { loadingApiLevel, NAMED_API_LEVEL, needApiLevel } from '../base/api-leve
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import type { Call, FeatureOffer, Rejection } from '../wire/calls/offer.ts';
+import type { Deal } from '../world/trade-limits.ts';
 import type { Faults, Fitting, Supported } from './fitting.ts';
 import type {
   CommandContext,
@@ -263,6 +264,25 @@ export interface Feature<
       ? (context: SightContext<P>) => PlayerGroups
       : 'players stand in regions: make the feature regional',
   ): Feature<K, P, C & { readonly '~joined': true }, Q>;
+  /**
+   * Adds a rule that reads each gift, offer and acceptance of `trade` first. If it rejects, the player gets `call-closed`,
+   * with your reason as its `detail`. It changes nothing, and needs API level 4.
+   */
+  trading(
+    run: K extends 'linearizable'
+      ? (context: QueryContext<P>, deal: Deal) => Rejection<string> | undefined | void
+      : 'trade runs in the economy: make the feature linearizable',
+  ): Feature<K, P, C, Q>;
+  /**
+   * Adds a rule that runs just before `endOffers: 'all'` takes the goods of `player`. Free what this feature holds for
+   * them, and delete those rows. A refused move undoes this rule, and a rejection here rejects the rule that moves.
+   * It needs API level 4.
+   */
+  endOffers(
+    run: K extends 'linearizable'
+      ? (context: CommandContext<K, P>) => Answer
+      : 'only a linearizable feature holds goods',
+  ): Feature<K, P, C, Q>;
   /** Names the feature's former name. The feature keeps its tables, and calls under the former name still work. */
   was(
     name: K extends Merging ? 'copies that change apart find a feature by its name alone' : string,
@@ -395,6 +415,8 @@ interface Steps extends SomeFeature {
   changed(part: string, run: Run, options?: PerZone): Steps;
   opened(run: OpenedRun, options?: PerZone): Steps;
   sight(run: Run): Steps;
+  trading(run: Run): Steps;
+  endOffers(run: Run): Steps;
   was(name: string): Steps;
   savedAs(version: number, tables: SavedState['tables'], duePerEntry?: number): Steps;
   at(at: string, run: DueRun['run'], options?: LookOptions & PerZone): Steps;
@@ -457,6 +479,8 @@ function built(plan: FeaturePlan): Steps {
     opened: (run, options) => built({ ...plan, opened: [...(plan.opened ?? []), withPerZone(run, options)] }),
     // An empty `joined` makes the log track its players, and keep their rows in the zone where they stand.
     sight: (run) => built({ ...plan, sight: [...(plan.sight ?? []), run], joined: [...plan.joined, () => {}] }),
+    trading: (run) => built({ ...plan, trading: [...(plan.trading ?? []), run] }),
+    endOffers: (run) => built({ ...plan, endOffers: [...(plan.endOffers ?? []), run] }),
     was: (formerly) => built({ ...plan, formerly }),
     savedAs: (version, tables, duePerEntry) => built({ ...plan, saved: { version, tables, duePerEntry } }),
     at: (at, run, options = {}) =>

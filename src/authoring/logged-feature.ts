@@ -31,6 +31,8 @@ import { rowKeeping } from './row-keeping.ts';
 import { rulesWithoutSpends, uncheckedRules } from './rules-without-spends.ts';
 import { reachOf, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
+import { hasTradeRules, tradeHooks } from './trade-rules.ts';
+import { HOLDINGS } from '../world/homes/home-features.ts';
 import { lookingRules, turnCommands } from './turns.ts';
 import { forVisitors, hearing, outsideTest, visitNeeds } from './visits.ts';
 import { watchedQueries } from './watched.ts';
@@ -106,7 +108,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     ...(hasEvents(plan) ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
     keeping: rowKeeping,
-    ...(plan.isStock === true ? {} : ofStudios(plan, tables)),
+    ...(plan.isStock === true ? {} : { ...ofStudios(plan, tables), ...tradeHooks(o) }),
     rulesWithoutSpends: () => rulesWithoutSpends(name, plan),
     uncheckedRules: () => uncheckedRules(name, plan),
     pushes: pushesOf(parts),
@@ -228,6 +230,7 @@ function needsOf({ name, plan, names }: Described): readonly string[] {
     return part.kind === 'feature' ? [names.of(part as never, name)] : [];
   });
   if (plan.maps !== undefined) needed.push(PLOTS);
+  if (hasTradeRules(plan)) needed.push(HOLDINGS);
   return [...new Set(needed), ...visitNeeds(plan)];
 }
 

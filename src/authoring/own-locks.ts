@@ -106,7 +106,12 @@ function recordedClaims({ ledger, call, held }: Unlocking, wanted: Wanted): read
   });
 }
 
-function onRecord(ledger: Ledger, rows: HeldTable | undefined, { player, item }: Wanted): number {
+/** Returns how much of a player's gold, item or stack a feature has on record. */
+export function onRecord(
+  ledger: Ledger,
+  rows: HeldTable | undefined,
+  { player, item }: Pick<Wanted, 'player' | 'item'>,
+): number {
   const row = rows?.get(heldKey(player, item));
   if (row === undefined) return 0;
   return isAmount(row) ? row.held : Number(ledger.rows.item(item)?.lockedIn === row.held);

@@ -139,6 +139,8 @@ export interface FeaturePlan {
   readonly reported?: readonly ReportedRun[];
   readonly finished?: ReadonlyMap<string, FinishedRun>;
   readonly opened?: readonly OpenedRun[];
+  readonly trading?: readonly Run[];
+  readonly endOffers?: readonly Run[];
   /** It holds the rules of `.sight`. `world()` refuses more than one. */
   readonly sight?: readonly Run[];
   /** `world()` sets it for the regional features of a world with maps. */

@@ -6,10 +6,18 @@ import { CHARACTERS_MAX } from '../wire/accounts/character-calls.ts';
 import { type Catalogue, CatalogueIndex } from '../wire/economy/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
-import { type ListedFeature, listedWith, type NewPlayers, setupFeature, withCharacters } from '../world/world-setup.ts';
+import {
+  type ListedFeature,
+  listedWith,
+  type NewPlayers,
+  setupFeature,
+  type TradeLimits,
+  withCharacters,
+} from '../world/world-setup.ts';
 import type { MadeStock } from './made-stock.ts';
 import { isTopologyName, type TopologyName } from '../wire/topology/topology-names.ts';
-import { NAMED_API_LEVEL, needApiLevel } from '../base/api-level.ts';
+import { FIRST_LEVELS, NAMED_API_LEVEL, needApiLevel, supports } from '../base/api-level.ts';
+import type { SomeFeature } from './plan.ts';
 
 /** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */
 export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedFeature> {
@@ -19,8 +27,13 @@ export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedF
   readonly newPlayers?: Partial<NewPlayers>;
   /** How many characters an account may have, from 1 to 16. A world that has this option must keep it. */
   readonly characters?: number;
-  /** Opts into the stricter checks of an API level. The newest is 3, and the default is 2. */
+  /** Opts into the stricter checks of an API level. The newest is 4, and the default is 2. */
   readonly apiLevel?: number;
+  /**
+   * Says how players may trade. With `'offers'`, the default, the recipient must accept. `'gifts'` also lets players
+   * give without asking, and `false` turns `trade` off. It needs API level 4, and lower levels allow gifts.
+   */
+  readonly trade?: false | 'offers' | 'gifts';
   /** With `false`, rules have no findings, and the world can't get zones or further shards. */
   readonly divisible?: boolean;
   /** A new world starts with three nodes (`small`) or nine (`standard`, the default). An existing world keeps its nodes. */
@@ -43,7 +56,7 @@ export function isOptions(value: unknown): boolean {
 }
 
 /** `own` holds the names of the studio's features. Throws `InvalidInputError`. */
-export function setupBy(options: unknown, own: readonly string[], catalogue?: Catalogue): Feature {
+export function setupBy(options: unknown, own: readonly string[], catalogue?: Catalogue, trade?: TradeLimits): Feature {
   if (!isFields(options)) {
     throw new InvalidInputError('the options of world() must be an object: write world({ … }, { stock: [chat] })');
   }
@@ -52,7 +65,11 @@ export function setupBy(options: unknown, own: readonly string[], catalogue?: Ca
       "retired isn't an option of world(): write export const retired = ['…'] on its own line in the world file",
     );
   }
-  refuseUnknownKeys(options, ['stock', 'newPlayers', 'characters', 'apiLevel', 'topology', 'divisible'], 'world()');
+  refuseUnknownKeys(
+    options,
+    ['stock', 'newPlayers', 'characters', 'apiLevel', 'topology', 'divisible', 'trade'],
+    'world()',
+  );
   const listed = readStock(options['stock']);
   refuseDoubleNames(listed, own);
   refuseMissingNeeds(listed, own);
@@ -60,7 +77,7 @@ export function setupBy(options: unknown, own: readonly string[], catalogue?: Ca
   if (catalogue !== undefined) refuseUnlistedKinds(new CatalogueIndex(catalogue), newPlayers?.items ?? []);
   const { characters, topology } = options;
   const setup = {
-    ...setupFeature(listed, newPlayers, catalogue),
+    ...setupFeature(listed, newPlayers, catalogue, trade),
     ...(topology !== undefined && { topology: readTopologyName(topology) }),
   };
   return (characters === undefined ? setup : withCharacters(setup, readCharacters(characters))) as Feature;
@@ -76,6 +93,29 @@ export function catalogueIn(parts: readonly object[], hasOptions: boolean): Cata
   }
   if (catalogue === undefined || hasOptions) return catalogue;
   throw new InvalidInputError('a world with holdings.with() needs options: write world({ … }, { stock: [] })');
+}
+
+/** `options` is `undefined` for a world without any. Throws `InvalidInputError`. */
+export function tradeLimitsBy(
+  options: unknown,
+  features: Readonly<Record<string, SomeFeature>>,
+  apiLevel: number | undefined,
+): TradeLimits | undefined {
+  const guards = Object.keys(features).filter((name) => features[name]?.['~plan']?.trading !== undefined);
+  const level = `apiLevel: ${FIRST_LEVELS['guarded-trade']}`;
+  if (!isFields(options)) {
+    if (guards.length === 0) return undefined;
+    throw new InvalidInputError(`a world with .trading() needs options: write world({ … }, { ${level}, stock: [] })`);
+  }
+  if (!supports({ apiLevel }, 'guarded-trade')) {
+    if (options['trade'] === undefined) return undefined;
+    throw new InvalidInputError(`the option trade needs a newer API level: write { ${level} } in world()`);
+  }
+  const { trade: allows = 'offers' } = options;
+  if (allows === false || allows === 'offers' || allows === 'gifts') return { allows, guards };
+  throw new InvalidInputError(
+    "trade must be false, 'offers' or 'gifts'. To decide each trade, give a linearizable feature a .trading() rule",
+  );
 }
 
 function refuseUnlistedKinds(catalogue: CatalogueIndex, first: readonly string[]): void {

@@ -23,8 +23,9 @@ import type { SomeFeature } from './plan.ts';
 import { repliesFeature } from './replies-feature.ts';
 import { requestsFeature } from './requests-feature.ts';
 import { Requests } from './requests.ts';
+import { refuseTradeRules } from './trade-rules.ts';
 import { refuseHearing, visitFeatures } from './visits.ts';
-import { catalogueIn, isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
+import { catalogueIn, isOptions, refuseMisplaced, setupBy, tradeLimitsBy, type WorldOptions } from './world-options.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
 import { bagStaff } from './bags/bag-staff.ts';
@@ -64,12 +65,22 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
 ): World<WithMadeStock<F, Listed>, Listed['name']> {
   const { isDivisible, options: rest } = takeDivisible(options);
   const all = takeNamedLevel({ ...takeMadeStock(features, rest), others }, isDivisible);
-  const listed = worldFrom(isDivisible ? withFindings(all.features) : all.features, all.options, all.others);
+  const listed = worldFrom(
+    isDivisible ? withFindings(all.features) : all.features,
+    all.options,
+    all.others,
+    all.apiLevel,
+  );
   const built = withCarriedLevel(listed, all.apiLevel);
   return (isDivisible ? built : built.map(asIndivisible)) as World<WithMadeStock<F, Listed>, Listed['name']>;
 }
 
-function worldFrom(features: Features, options: unknown, others: readonly Feature[]): readonly Feature[] {
+function worldFrom(
+  features: Features,
+  options: unknown,
+  others: readonly Feature[],
+  apiLevel?: number,
+): readonly Feature[] {
   const hasOptions = isOptions(options);
   const further = hasOptions || options === undefined ? others : [options as Feature, ...others];
   refuseMisplaced([...Object.values(features), ...further]);
@@ -77,7 +88,8 @@ function worldFrom(features: Features, options: unknown, others: readonly Featur
   const own = [...Object.keys(features), ...further.map((feature) => feature?.name)];
   const parts = Object.values(features).flatMap((feature) => Object.values(feature?.parts ?? {}));
   const catalogue = catalogueIn(parts as readonly object[], hasOptions);
-  const setup = hasOptions ? [setupBy(options, own, catalogue)] : [];
+  const trade = tradeLimitsBy(hasOptions ? options : undefined, features, apiLevel);
+  const setup = hasOptions ? [setupBy(options, own, catalogue, trade)] : [];
   const names = new Names(features);
   refuseAudiences(features);
   const requests = Requests.of(features, names);
@@ -136,6 +148,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   }
   refuseHearing(name, plan);
   refuseLooks(name, plan);
+  refuseTradeRules(name, plan);
   refuseOwners(name, plan);
   refuseBags(name, plan);
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';

@@ -78,6 +78,8 @@ export const FIRST_LEVELS = {
   layers: 3,
   /** A feature can't release the locks of another feature. */
   'own-locks': 3,
+  /** A world file limits trade, gifts need consent, senders share a player's letterbox, and features have `.endOffers`. */
+  'guarded-trade': 4,
   /** Tables and event handlers may name an owner. */
   owners: 3,
   /** Rows and players may be shown only to some groups. */

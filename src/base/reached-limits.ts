@@ -25,6 +25,8 @@ export type Limit =
   | 'link-queue'
   | 'relayed-pushes'
   | 'edge-players'
+  | 'kept-holds'
+  | 'unended-holds'
   | 'shown-gold'
   | 'unfilled-stacks'
   | 'delayed-requests'

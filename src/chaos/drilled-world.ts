@@ -6,6 +6,7 @@ import { isConvergent } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';
 import { hasMaps } from '../world/maps/plots.ts';
 import { includesStock, studioFeatures } from '../world/stock-mark.ts';
+import { allowsGifts } from '../world/trade-limits.ts';
 
 /** Describes what a drill checks with each of these stock features. */
 const CHECKED_WITH: Readonly<Record<string, string>> = {
@@ -37,6 +38,9 @@ export function uncheckedIn(files: Files): readonly string[] {
     .map(([name, what]) => `${what}, because ${who} lacks the stock feature ${name}`);
   if (!hasStock('chat') && !hasStock('crafting') && !own.some(({ promise }) => promise === 'regional')) {
     unchecked.push('writes and reads in regions, because none of your features is regional');
+  }
+  if (!files.every(({ features }) => allowsGifts(features))) {
+    unchecked.push(`the order of gifts between players, because ${who} lacks the option trade: 'gifts'`);
   }
   if (!own.some(isConvergent)) {
     unchecked.push('the CRDT store, because none of your features is convergent or tunable');

@@ -38,6 +38,7 @@ export class Neighbours {
   readonly #topology: Topology;
   readonly #giftsMs: number[] = [];
   readonly #leaderlessMs: number[] = [];
+  #isRefused = false;
 
   constructor({ topology, seed }: { readonly topology: Topology; readonly seed: number }) {
     this.#topology = topology;
@@ -57,7 +58,9 @@ export class Neighbours {
   }
 
   judge(): Check {
-    return homesWentOn(this.#giftsMs, this.#leaderlessMs);
+    const judged = homesWentOn(this.#giftsMs, this.#leaderlessMs);
+    if (!this.#isRefused) return judged;
+    return { ...judged, result: 'unknown', sentences: ["the world refused gifts: drill a file with trade: 'gifts'"] };
   }
 
   async #give(random: Random): Promise<void> {
@@ -66,6 +69,7 @@ export class Neighbours {
     const [from, to] = shuffled(outside, random);
     const outcome = to && (await from?.call('trade.give', { to: to.number, gold: 1, items: [] }));
     if (outcome?.kind === 'done') this.#giftsMs.push(performance.now());
+    this.#isRefused ||= outcome?.kind === 'rejected' && outcome.reason === 'call-closed';
   }
 }
 

@@ -20,6 +20,7 @@ import { GOLD_MAX } from '../wire/calls/calls.ts';
 import { type ObjectOf, schemaOf, t } from '../wire/columns.ts';
 import { CLAIM_GOLD, DAY_MS } from '../wire/calls/land-calls.ts';
 import { integer, type Schema } from '../wire/schema.ts';
+import { giftRefusal } from '../world/trade-limits.ts';
 
 /** An owner pays this for each parcel every day. */
 export const TAX_GOLD = 5;
@@ -111,7 +112,9 @@ const calls = lands
     ),
     give: call(
       { takes: { at, to: t.int }, refuses: ['not-yours', 'no-such-player', 'too-many-parcels'] },
-      ({ holdings, parcels, player, tell }, { at: { cell }, to }) => {
+      ({ holdings, parcels, player, tell, here }, { at: { cell }, to }) => {
+        const closed = giftRefusal(here);
+        if (closed) return closed;
         if (parcels.get(cell)?.owner !== player) return reject('not-yours');
         if (!holdings.has(to)) return reject('no-such-player');
         if (isFull(parcels, to)) return reject('too-many-parcels');

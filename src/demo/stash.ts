@@ -24,6 +24,7 @@ import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } f
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from '../stock/held-goods.ts';
 import { keptStashes } from './restored-goods.ts';
+import { giftRefusal } from '../world/trade-limits.ts';
 
 /** After a restore, a stash may hold stale items on top of the most that a player can own. */
 const STASHED_MAX = 1_000_000;
@@ -57,6 +58,8 @@ const calls = store
         refuses: ['not-here', 'is-leaving', 'unknown-region', 'already-here', 'too-busy'],
       },
       ({ stashes, player, here, send }, { item, region, to }) => {
+        const closed = (to ?? player) === player ? undefined : giftRefusal(here);
+        if (closed) return closed;
         const sent = stashes.get(player)?.items.find((each) => each.item === item);
         if (sent === undefined) return reject('not-here');
         if (sent.isLeaving) return reject('is-leaving');

@@ -29,10 +29,13 @@ import type { Lock } from '../world/ledger/stake.ts';
 import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
 import { isGone } from '../world/player-status.ts';
+import { hasUsedShare, tradeLimitsOf } from '../world/trade-limits.ts';
 
 export const TEXT_MAX = 400;
 /** A letterbox holds this many letters, and a player can have as many sent letters waiting. */
 export const LETTERS_MAX = 100;
+/** From API level 4, players can't fill these last places, so the studio's letters still arrive. */
+const STUDIO_PLACES = 10;
 /** A page has at most 50 KB, so that a phone loads it in a second or two. */
 const LETTERS_PER_PAGE = 20;
 /** After this time, unclaimed goods go back and the letter is deleted. */
@@ -105,7 +108,7 @@ function callsOf(goods: CarriedGoods) {
           if (!holdings.has(player)) return reject('not-open');
           if (to === player) return reject('same-player');
           if (!holdings.has(to) || isGone(here, to)) return reject('no-such-player');
-          if (letters.by('from', player).length >= LETTERS_MAX || letters.by('to', to).length >= LETTERS_MAX)
+          if (letters.by('from', player).length >= LETTERS_MAX || isFullFor(player, letters.by('to', to), here))
             return reject('letterbox-full');
           const refused = holdings.hold(player, { gold, items, stacks });
           if (refused) return reject(refused);
@@ -195,6 +198,11 @@ function mailOf(goods: CarriedGoods): StockFeature<Calls> {
       personal: { tables: { mail: { marks: { from: PLAYER_MARK, to: PLAYER_MARK, text: TEXT_MARK } } } },
     },
   };
+}
+
+function isFullFor(sender: number, waiting: readonly Sent[], here: Office['here']): boolean {
+  if (tradeLimitsOf(here) === null) return waiting.length >= LETTERS_MAX;
+  return waiting.length >= LETTERS_MAX - STUDIO_PLACES || hasUsedShare(sender, waiting, LETTERS_MAX);
 }
 
 function hasGoods(sent: Sent): boolean {

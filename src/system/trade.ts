@@ -50,6 +50,7 @@ import { isRevised } from '../world/revision.ts';
 import { forgetOffer, isHere, offerSlots } from './offer-slots.ts';
 import type { Guests, Withdrawal } from '../world/stock-traits.ts';
 import { isGone } from '../world/player-status.ts';
+import { dealRefusal, hasUsedShare, tradeLimitsOf } from '../world/trade-limits.ts';
 
 /** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;
@@ -135,7 +136,8 @@ type Rule<Call> =
     ? (state: Trade, args: Args, context: CommandContext) => Decision<Value, Refusal>
     : never;
 
-export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & Stake, { player, tell, here }) => {
+export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & Stake, context) => {
+  const { player, tell, here } = context;
   const { to, gold, items } = stake;
   const partners = partnersOf(ledger, player, to, stake);
   if (typeof partners === 'string') return rejected(partners);
@@ -143,6 +145,8 @@ export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & St
   const { giver, taker } = partners;
   const refusal = terms.stakeRefusal(giver, stake) ?? terms.roomRefusal(taker, stake, NOTHING);
   if (refusal !== undefined) return rejected(refusal);
+  const closed = dealRefusal('give', { from: player, to, give: stake, want: NOTHING }, context);
+  if (closed !== undefined) return closed;
   terms.stacks?.give(player, to, stake.stacks);
   ledger.move(giver.gold, taker.gold, gold);
   for (const id of items) ledger.pass(id, taker);
@@ -151,11 +155,8 @@ export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & St
   return done(goldLeft(ledger.goldOf(giver), here));
 };
 
-export const applyOffer: Rule<typeof makeOffer> = (
-  { ledger, offers, terms },
-  { to, give: stake, want },
-  { player, order, nowMs, tell, here },
-) => {
+export const applyOffer: Rule<typeof makeOffer> = ({ ledger, offers, terms }, { to, give: stake, want }, context) => {
+  const { player, order, nowMs, tell, here } = context;
   const partners = partnersOf(ledger, player, to, stake);
   if (typeof partners === 'string') return rejected(partners);
   if (isGone(here, to)) return rejected('no-such-player');
@@ -163,8 +164,11 @@ export const applyOffer: Rule<typeof makeOffer> = (
   const refusal = terms.stakeRefusal(giver, stake);
   if (refusal !== undefined) return rejected(refusal);
   const isFull = offers.count('from', player) >= OPEN_OFFERS_MAX || offers.count('to', to) >= OPEN_OFFERS_MAX;
-  if (isFull) return rejected('too-many-offers');
+  if (isFull || (tradeLimitsOf(here) !== null && hasUsedShare(player, offers.by('to', to), OPEN_OFFERS_MAX)))
+    return rejected('too-many-offers');
   const offer: KeptOffer = { offer: order, from: player, to, give: stake, want, expiresAtMs: nowMs + OFFER_OPEN_MS };
+  const closed = dealRefusal('offer', offer, context);
+  if (closed !== undefined) return closed;
   ledger.move(giver.gold, giver.goldLocked, stake.gold);
   for (const id of stake.items) ledger.lock(id, order);
   terms.stacks?.lock(player, offer.give.stacks);
@@ -173,11 +177,8 @@ export const applyOffer: Rule<typeof makeOffer> = (
   return done({ offer: order });
 };
 
-export const applyAccept: Rule<typeof acceptOffer> = (
-  { ledger, offers, terms },
-  { offer: number },
-  { player, nowMs, tell, here },
-) => {
+export const applyAccept: Rule<typeof acceptOffer> = ({ ledger, offers, terms }, { offer: number }, context) => {
+  const { player, nowMs, tell, here } = context;
   const offer = openOffer({ ledger, offers }, number, { player, nowMs });
   if (offer === undefined) return rejected('no-such-offer');
   if (offer.to !== player) return rejected('not-for-you');
@@ -189,6 +190,8 @@ export const applyAccept: Rule<typeof acceptOffer> = (
     terms.roomRefusal(taker, offer.give, offer.want) ??
     terms.roomRefusal(giver, offer.want, offer.give);
   if (refusal !== undefined) return rejected(refusal);
+  const closed = dealRefusal('accept', offer, context);
+  if (closed !== undefined) return closed;
   offers.delete(number);
   ledger.move(giver.goldLocked, taker.gold, offer.give.gold);
   ledger.move(taker.gold, giver.gold, offer.want.gold);

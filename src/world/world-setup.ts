@@ -25,6 +25,15 @@ export interface WorldSetup {
   /** How many characters an account may have. */
   readonly characters?: number;
   readonly catalogue?: Catalogue;
+  /** It's absent below API level 4. */
+  readonly trade?: TradeLimits;
+}
+
+export interface TradeLimits {
+  /** The option `trade`. */
+  readonly allows: false | 'offers' | 'gifts';
+  /** Names the features that have `.trading` rules. */
+  readonly guards: readonly string[];
 }
 
 /** A stock feature that a world can list. Import these from `bluemarble/stock`. */
@@ -76,11 +85,13 @@ export function setupFeature(
   listed: readonly ListedFeature[],
   newPlayers?: NewPlayers,
   catalogue?: Catalogue,
+  trade?: TradeLimits,
 ): SetupFeature {
   const setup = {
     stock: listed.map(({ name }) => name),
     ...(newPlayers === undefined ? {} : { newPlayers }),
     ...(catalogue === undefined ? {} : { catalogue }),
+    ...(trade === undefined ? {} : { trade }),
   };
   return { ...WITHOUT_RULES, setup, listed, unlisted: [] };
 }

@@ -13,6 +13,7 @@ import { stillLocked } from '../../world/ledger/locks.ts';
 import { runningFeaturesOf } from '../../world/log-features.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
+import { endStudioHolds } from './studio-holds.ts';
 import type { CallUnderWay } from '../capability.ts';
 import type { DroppedBag } from './row-bags.ts';
 import type { Stacks } from '../../wire/economy/goods.ts';
@@ -25,7 +26,7 @@ export type MoveRefusal = 'not-open' | 'untradeable' | Restriction | GiveRefusal
 export interface MoveOptions {
   /**
    * First withdraws the trade offers that the giving player has made, so that those goods count too. `'all'` also
-   * returns their unclaimed letters with goods, and cancels their lots without a bid.
+   * returns their unclaimed letters with goods, cancels their lots without a bid, and runs your `.endOffers` rules.
    */
   readonly endOffers?: boolean | 'all';
 }
@@ -118,6 +119,13 @@ export function endOffers(tools: Tools, player: Owner, options: MoveOptions | un
     ledger.move(holder.goldLocked, holder.gold, gold);
     for (const id of items) ledger.lock(id, 0);
     ledger.stacks.unlock(player, stacks);
+  }
+  try {
+    if (isAll) endStudioHolds(ledger, call, player);
+  } catch (cause) {
+    // The rule may catch this and go on.
+    takeBack();
+    throw cause;
   }
   return takeBack;
 }

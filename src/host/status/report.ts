@@ -177,7 +177,9 @@ function tradesInvariant({ trades, calls }: CrowdResult['stats'], ownNothing: bo
     .reduce((sum, { unavailable, uncertain }) => sum + unavailable + uncertain, 0);
   const name = 'players traded';
   if (trades === 0 && unanswered === 0) {
-    const detail = ownNothing ? 'they have no gold or items' : 'the run ended before the first trade';
+    const isRefused = calls.some(({ call, rejected }) => call === 'trade.give' && rejected > 0);
+    const why = isRefused ? 'the world refused their gifts' : 'the run ended before the first trade';
+    const detail = ownNothing ? 'they have no gold or items' : why;
     return { name, held: true, isUnshown: true, detail };
   }
   return { name, held: trades > 0, detail: `${grouped(trades)} trades were acknowledged` };

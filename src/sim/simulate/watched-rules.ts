@@ -9,6 +9,7 @@ import { JOINED, LEFT } from '../../wire/accounts/visit-calls.ts';
 import type { GroupRefusal } from '../../wire/calls/command.ts';
 import type { CommandContext, Feature, QueryContext } from '../../world/feature.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
+import type { GuardsTrade } from '../../world/trade-limits.ts';
 import type { Fault } from '../../world/entry-work.ts';
 import { isError } from './story.ts';
 import { guarded } from './this-process.ts';
@@ -72,8 +73,20 @@ export class WatchedRules {
         },
       }),
       ...(feature.advance.length > 0 && watchedDueWork(feature)),
+      ...this.#watchedGuard(feature),
     }) as Feature;
   };
+
+  /** A `.trading` rule runs inside a stock call, so that call's player gets its error. */
+  #watchedGuard({ '~trading': guard }: Feature & GuardsTrade): PropertyDescriptorMap {
+    if (guard === undefined) return {};
+    const value: typeof guard = (state, deal, context) => {
+      const call = `trade.${deal.call}`;
+      this.#calls.add(call);
+      return this.#run(call, String(context.order - this.#behind), () => guard(state, deal, context));
+    };
+    return { '~trading': { value } };
+  }
 
   /** Notes a fault that a log reports. Returns `true` if it's new, and has no caller who gets the error. */
   failed(fault: Fault): boolean {

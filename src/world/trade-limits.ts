@@ -1,0 +1,104 @@
+// Applies a world file's limits on trade: its option `trade`, and its `.trading` rules.
+//
+// Stock features ask here before they pass goods from one player to another.
+// 1. The limits are part of the code in force, so old entries replay with their own.
+// 2. Nothing here stops a withdrawal or an expiry. So an offer that is open at a publish always frees its goods.
+import { rejected } from '../base/errors.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
+import { type StackCounts, stackCounts } from '../wire/economy/goods.ts';
+import type { SanctionRefusal } from '../wire/staff/sanction-calls.ts';
+import type { CommandContext, Feature, Surroundings } from './feature.ts';
+import { homeHooksOf } from './homes/home-hooks.ts';
+import type { Stake } from './ledger/stake.ts';
+import { runningFeaturesOf } from './log-features.ts';
+import type { RunningFeature } from './running-features.ts';
+import { setupOf, type TradeLimits } from './world-setup.ts';
+
+/** Describes a trade to a `.trading` rule. */
+export interface Deal {
+  /** The command of `trade` that the player has called. */
+  readonly call: 'give' | 'offer' | 'accept';
+  /** The player who has made the gift or the offer. */
+  readonly from: number;
+  /** The player who gets it. */
+  readonly to: number;
+  /** The goods that go to `to`. */
+  readonly give: { readonly gold: number; readonly items: readonly number[]; readonly stacks: StackCounts };
+  /** The goods that go to `from`. */
+  readonly want: Deal['give'];
+}
+
+/** A feature with `.trading` rules has this method. It returns the reason of the first rule that rejects. */
+export interface GuardsTrade<State = unknown> {
+  '~trading'?(state: State, deal: Deal, context: CommandContext): string | undefined;
+}
+
+type Sides = Pick<Deal, 'from' | 'to'> & Record<'give' | 'want', Stake>;
+
+/** One sender may fill one part in so many of a player's offers or letters. */
+const SENDER_SHARES = 8;
+
+/** Every trade asks, and a log's list of features changes only as a whole. */
+const known = new WeakMap<readonly RunningFeature[], TradeLimits | null>();
+
+/** Returns `null` below API level 4, and for a world file without the option `stock`. */
+export function tradeLimitsOf(here: Surroundings): TradeLimits | null {
+  const parts = runningFeaturesOf({ here });
+  let limits = known.get(parts);
+  if (limits === undefined) known.set(parts, (limits = setupOf(parts.map(({ feature }) => feature))?.trade ?? null));
+  return limits;
+}
+
+/** Returns whether a world's players may give goods to others without asking. */
+export function allowsGifts(features: readonly Feature[]): boolean {
+  return (setupOf(features)?.trade?.allows ?? 'gifts') === 'gifts';
+}
+
+/** Refuses a call that hands something to a player who hasn't agreed. */
+export function giftRefusal(here: Surroundings): Rejection<never> | undefined {
+  if ((tradeLimitsOf(here)?.allows ?? 'gifts') === 'gifts') return undefined;
+  return closed("this world allows no gifts: make an offer, or give world() the option trade: 'gifts'");
+}
+
+/** Refuses a trade that the world file forbids. */
+export function dealRefusal(call: Deal['call'], sides: Sides, context: CommandContext): Rejection<never> | undefined {
+  const limits = tradeLimitsOf(context.here);
+  if (limits === null) return undefined;
+  if (limits.allows === false) return closed('this world has no trade');
+  let refusal = call === 'give' ? giftRefusal(context.here) : undefined;
+  for (const name of limits.guards) {
+    const { from, to, give, want } = sides;
+    refusal ??= guardRefusal(name, { call, from, to, give: copyOf(give), want: copyOf(want) }, context);
+  }
+  return refusal;
+}
+
+/**
+ * Returns whether a sender may add no more to the offers or letters that wait for a player. Once half of the `max`
+ * places are taken, the rest are for new senders. So a few accounts can't shut the others out.
+ */
+export function hasUsedShare(sender: number, waiting: readonly { readonly from: number }[], max: number): boolean {
+  const share = waiting.length < max / 2 ? Math.floor(max / SENDER_SHARES) : 1;
+  return waiting.filter(({ from }) => from === sender).length >= share;
+}
+
+function guardRefusal(name: string, deal: Deal, context: CommandContext): Rejection<never> | undefined {
+  const part = runningFeaturesOf(context).find(({ feature }) => feature.name === name);
+  const guard = (part?.feature as GuardsTrade | undefined)?.['~trading'];
+  if (guard === undefined) {
+    homeHooksOf(context)?.guard.needsHub(`${name} trading`);
+    return closed(`"${name}" guards trade, which needs shards with homes: see docs/upgrade/older-shards.md`);
+  }
+  const reason = guard(part?.state, deal, context);
+  return reason === undefined ? undefined : closed(reason);
+}
+
+/** A rule must not be able to change the offer itself. */
+function copyOf({ gold, items, stacks = [] }: Stake): Deal['give'] {
+  return { gold, items: [...items], stacks: stackCounts(stacks) };
+}
+
+/** Any call may get this refusal, so released clients know it, and no call's shape lists it. */
+function closed(detail: string): Rejection<never> {
+  return rejected<SanctionRefusal>('call-closed', detail) as Rejection<never>;
+}

@@ -1,0 +1,232 @@
+// A world file limits trade, and a death reaches the goods that a studio's features hold.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { type Deal, feature, holdings, push, reject, t, table, takes, world } from 'bluemarble';
+import { freight, land, mail, stash } from 'bluemarble/stock';
+import { simulate } from 'bluemarble/test';
+import bazaar from '../../examples/bazaar.ts';
+import { takeReachedLimits } from '../../src/base/reached-limits.ts';
+import { LinkedHomes, type Loose } from '../support/linked-homes.ts';
+import { olderShards } from '../support/older-shards.ts';
+
+const goods = holdings.with({ kinds: [{ kind: 'sword' }, { kind: 'ore', stack: 9 }] });
+const options = {
+  apiLevel: 4,
+  topology: 'small',
+  stock: [],
+  newPlayers: { gold: 100, items: ['sword', 'ore'] },
+} as const;
+const coins = (gold: number) => ({ gold, items: [], stacks: [] });
+const offerTo = (to: number) => ({ to, give: coins(1), want: coins(0) });
+const reasonOf = (outcome: { kind: string; reason?: string }) => outcome.reason ?? outcome.kind;
+const unless = <Reason extends string>(refused: Reason | undefined) => refused && reject(refused);
+const plain = feature('linearizable', { goods });
+
+function opened(game: ConstructorParameters<typeof LinkedHomes>[0], shards = 1, players = 3) {
+  const homes = new LinkedHomes(game, shards);
+  for (let player = 1; player <= players; player++) homes.enter(player);
+  const play = (player: number, call: string, args: object | null = null): Loose =>
+    homes.play(player, call, args, homes.routes.get(player) ?? homes.hub);
+  return { homes, play };
+}
+
+for (const shards of [1, 3]) {
+  test(`the option trade decides on gifts and offers, in ${shards} logs`, () => {
+    const choices = [{ apiLevel: 3 }, { trade: 'gifts' }, {}, { trade: false }] as const;
+    for (const features of [{}, { plain }]) {
+      const seen = choices.map((choice) => {
+        const { homes, play } = opened(world(features as {}, { ...options, ...choice }), shards);
+        const answers = [play(1, 'trade.give', { to: 2, ...coins(5) }), play(1, 'trade.offer', offerTo(2))];
+        return [...answers.map(reasonOf), homes.goodsOf(1).gold].join();
+      });
+      assert.deepEqual(seen, ['done,done,94', 'done,done,94', 'call-closed,done,99', 'call-closed,call-closed,100']);
+    }
+  });
+
+  test(`the manual's bazaar judges an offer again when it's accepted, and ends orders at death, in ${shards} logs`, () => {
+    const { homes, play } = opened(bazaar, shards);
+    const { offer } = play(1, 'trade.offer', offerTo(2)).value;
+    play(2, 'bazaar.block', { others: [1] });
+    for (const answer of [play(1, 'trade.offer', offerTo(2)), play(2, 'trade.accept', { offer, stacks: [] })])
+      assert.partialDeepStrictEqual(answer, { reason: 'call-closed', detail: 'blocked' });
+    assert.equal(play(3, 'trade.offer', offerTo(2)).kind, 'done');
+    assert.equal(play(1, 'bazaar.order', { gold: 60 }).kind, 'done');
+    play(1, 'bazaar.die');
+    assert.partialDeepStrictEqual(homes.goodsOf(1), { gold: 0, goldLocked: 0 });
+    assert.equal(play(1, 'bazaar.order', { gold: 1 }).reason, 'not-enough-gold');
+  });
+}
+
+test('offers that are open when a publish turns trade off return their goods, and level 3 trades again', async () => {
+  const before = world({ plain }, { ...options, apiLevel: 3 });
+  await simulate(before, { shards: 3 }, async (game) => {
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    const to = bob.session.player;
+    const first = await ann.trade.offer(offerTo(to)).orThrow();
+    await ann.trade.offer(offerTo(to)).orThrow();
+    await game.publish(world({ plain }, { ...options, trade: false }));
+    assert.equal(reasonOf(await bob.trade.accept(first)), 'call-closed');
+    await bob.trade.withdraw(first).orThrow();
+    await game.pass('61 s');
+    assert.partialDeepStrictEqual(await ann.holdings.mine().orThrow(), { gold: 100, goldLocked: 0 });
+    await game.publish(before);
+    await ann.trade.give({ to, ...coins(1) }).orThrow();
+  });
+});
+
+test('a published guard reads a shared table from every shard, and a wrong guard lets nothing through', async () => {
+  const laws = feature('linearizable', { bans: table({ kind: t.text(9).key }) }).commands({
+    ban: ({ bans }) => bans.put({ kind: 'ore' }),
+  });
+  const guarded = laws.trading(({ bans }, { give }: Deal) => {
+    if (give.gold === 2) return false as never;
+    if (give.gold === 3) (bans as Loose).delete('ore');
+    return Object.keys(give.stacks).some((kind) => bans.get(kind)) ? reject('contraband') : undefined;
+  });
+  await simulate(world({ laws, plain }, options), { shards: 3 }, async (game) => {
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    await ann.laws.ban().orThrow();
+    await game.publish(world({ laws: guarded, plain }, { ...options, trade: 'gifts' }));
+    const give = (more: object) => ann.trade.give({ to: bob.session.player, ...coins(1), ...more });
+    assert.partialDeepStrictEqual(await give({ stacks: [{ kind: 'ore', count: 1 }] }), { detail: 'contraband' });
+    await give({}).orThrow();
+    await assert.rejects(give({ gold: 2 }), /laws trading returned a value/);
+    await assert.rejects(give({ gold: 3 }), /only reads/);
+    assert.equal((await bob.holdings.mine().orThrow()).gold, 101);
+  });
+});
+
+test('shards without homes let no trade pass a guard', async () => {
+  const laws = feature('linearizable', {}).trading(() => reject('never'));
+  await simulate(world({ laws }, { ...options, trade: 'gifts' }), olderShards(2), async (game) => {
+    const all = [await game.player('ann'), await game.player('bob'), await game.player('cid')];
+    for (const me of all) {
+      for (const { session } of all.filter((other) => other !== me))
+        assert.equal(reasonOf(await me.trade.give({ to: session.player, gold: 1, items: [] })), 'call-closed');
+    }
+    await game.pass('2 s');
+    for (const me of all) assert.equal((await me.holdings.mine().orThrow()).gold, 100);
+  });
+});
+
+test('a few senders fill neither the offers nor the letterbox of a player, and staff always get through', () => {
+  const { homes, play } = opened(world({}, { ...options, stock: [mail] }), 1, 50);
+  const flood = (call: string, args: object): number[] =>
+    Array.from({ length: 49 }, (_, at) => {
+      let count = 0;
+      while (play(at + 2, call, args).kind === 'done') count++;
+      return count;
+    }).filter((count) => count > 0);
+  assert.deepEqual(flood('trade.offer', offerTo(1)), [4, 4, 4, 4, ...Array(16).fill(1)]);
+  assert.deepEqual(flood('mail.send', { to: 1, text: 'hi', ...coins(1) }), [12, 12, 12, 12, 2, ...Array(40).fill(1)]);
+  assert.equal(homes.goodsOf(1).gold, 100);
+  assert.equal(play(1, 'trade.offer', offerTo(2)).kind, 'done');
+  assert.equal(homes.hub.serve('mail.post', { player: 1, text: 'sorry', ...coins(0) }).kind, 'done');
+});
+
+test('nobody gets a parcel or a stashed item without their consent', async () => {
+  await simulate(world({}, { ...options, stock: [land, freight, stash] }), {}, async (game) => {
+    const [ann, to] = [await game.player('ann'), (await game.player('bob')).session.player];
+    assert.equal(reasonOf(await ann.land.give({ at: { lat: 488_566_000, lon: 23_522_000 }, to })), 'call-closed');
+    assert.equal(reasonOf(await ann.stash.send({ item: 1, region: null, to })), 'call-closed');
+    assert.equal(reasonOf(await ann.stash.send({ item: 1, region: null, to: null })), 'not-here');
+  });
+});
+
+test('a wrong option or rule says what to write', () => {
+  const regional: Loose = feature('regional', {});
+  const wrong: readonly (readonly [Loose, Loose, RegExp])[] = [
+    [plain, { ...options, trade: true }, /trade must be false, 'offers' or 'gifts'/],
+    [plain, { ...options, apiLevel: 3, trade: false }, /option trade .* apiLevel: 4/],
+    [plain.endOffers(() => {}), { ...options, apiLevel: 3 }, /endOffers.* apiLevel: 4/],
+    [plain.trading(false as never), options, /needs a rule/],
+    [regional.trading(() => {}), options, /move it to a linearizable feature/],
+    [feature('linearizable', {}).trading(() => {}), { apiLevel: 4 }, /needs options/],
+  ];
+  for (const [own, given, message] of wrong) assert.throws(() => world({ own }, given), message);
+});
+
+const pledged = { gold: t.int, items: t.items(1), ore: t.int };
+const pawn = feature('linearizable', { goods, pledges: table({ player: t.player.key, ...pledged }), ended: push({}) })
+  .commands({
+    pledge: takes(pledged, ({ goods, pledges, player }, stake) =>
+      unless(goods.hold(player, { ...pledges.insert({ player, ...stake }), stacks: { ore: stake.ore } })),
+    ),
+    die: ({ goods, player }) => unless(goods.take(player, 'all', { endOffers: 'all' })),
+    fine: ({ goods, player }) => goods.try.take(player, { gold: 999 }, { endOffers: 'all' }),
+  })
+  .queries({ has: ({ pledges, player }) => pledges.get(player) !== undefined });
+const ending = pawn.endOffers(({ goods, pledges, player, tell }) => {
+  const pledge = pledges.get(player);
+  if (!pledge) return;
+  goods.free(player, { ...pledge, stacks: { ore: pledge.ore } });
+  pledges.delete(player);
+  tell(player, 'ended', {});
+});
+const life = feature('regional', {
+  goods,
+  graves: table({ player: t.player.key, urn: goods.bag(1), bag: goods.bag(9) }),
+})
+  .commands({
+    dig: ({ graves, player }) => void graves.insert({ player }),
+    die: takes({ into: t.word('urn', 'bag') }, ({ goods, graves, player }, { into }) =>
+      goods.move(player, (graves.get(player) ?? assert.fail())[into], 'all', { endOffers: 'all' }),
+    ),
+  })
+  .queries({ look: ({ goods, graves, player }) => goods.of((graves.get(player) ?? assert.fail()).bag) });
+
+for (const how of [{}, { shards: 3 }, { twin: true }]) {
+  test(`a death in a region takes held goods through a kill, and a refused one ends no hold: ${JSON.stringify(how)}`, () =>
+    simulate(world({ pawn: ending, life }, options), how, async (game) => {
+      const ann = await game.player('ann');
+      const items = (await ann.holdings.mine().orThrow()).items.map(({ id }) => id);
+      let pushes = 0;
+      ann.pawn.ended.on(() => pushes++);
+      await ann.pawn.pledge({ gold: 60, items, ore: 1 }).orThrow();
+      await ann.life.dig().orThrow();
+      assert.equal(reasonOf(await ann.life.die({ into: 'urn' })), 'bag-full');
+      assert.equal(await ann.pawn.fine().orThrow(), 'not-enough-gold');
+      const kept = async () => [await ann.pawn.has().orThrow(), (await ann.holdings.mine().orThrow()).goldLocked];
+      assert.deepEqual([await kept(), pushes], [[true, 60], 0]);
+
+      const death = ann.life.die({ into: 'bag' });
+      game.kill('leader of economy');
+      await game.heal();
+      await death.orThrow();
+      assert.deepEqual(await kept(), [false, 0]);
+      const grave = await ann.life.look().orThrow();
+      assert.partialDeepStrictEqual(grave, { gold: 100, items: [{ kind: 'sword' }], stacks: { ore: 1 } });
+    }));
+}
+
+test('a real world reports the gold, item or stack that a feature without the rule saves, and takes the rest', () => {
+  for (const [apiLevel, limit] of [
+    [3, 'kept-holds'],
+    [4, 'unended-holds'],
+  ] as const) {
+    const { homes, play } = opened(world({ pawn }, { ...options, apiLevel }), 3, 4);
+    takeReachedLimits();
+    for (const [at, stake] of [{ gold: 60 }, { items: [homes.goodsOf(2).items[0].id] }, { ore: 1 }, {}].entries()) {
+      play(at + 1, 'pawn.pledge', { gold: 0, items: [], ore: 0, ...stake });
+      play(at + 1, 'pawn.die');
+    }
+    assert.partialDeepStrictEqual(homes.goodsOf(1), { gold: 0, goldLocked: 60 });
+    assert.deepEqual(takeReachedLimits(), [{ limit, at: 'pawn.die, with the holds of "pawn",', times: 3 }]);
+  }
+});
+
+test('a test fails for a missing or endless rule, and a rejection undoes the whole death', () =>
+  simulate(world({ pawn, life }, options), {}, async (game) => {
+    const ann = await game.player('ann');
+    await ann.pawn.pledge({ gold: 60, items: [], ore: 0 }).orThrow();
+    await assert.rejects(ann.pawn.die(), /pawn.die passes endOffers.*Give "pawn" a rule/);
+    const publish = (next: typeof pawn) => game.publish(world({ pawn: next, life }, options));
+    await publish(pawn.endOffers((it) => void it.goods.take(it.player, 'all', { endOffers: 'all' })));
+    await assert.rejects(ann.pawn.die(), /would run it again/);
+    await publish(ending.endOffers(() => reject('insured')));
+    assert.equal(reasonOf(await ann.pawn.die()), 'insured');
+    assert.partialDeepStrictEqual(await ann.holdings.mine().orThrow(), { gold: 40, goldLocked: 60 });
+    await publish(pawn.endOffers(() => {}));
+    await ann.pawn.die().orThrow();
+    assert.partialDeepStrictEqual(await ann.holdings.mine().orThrow(), { gold: 0, goldLocked: 60 });
+  }));
