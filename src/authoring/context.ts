@@ -207,3 +207,7 @@ export type CommandContext<K, P> = Shown<
 export type OutsideQueryContext<P> = Shown<ReadParts<P> & { readonly now: number }>;
 /** The first argument of a player's query: the feature's parts for reading, `player` and `now`. */
 export type QueryContext<P> = Shown<ReadParts<P> & { readonly player: number; readonly now: number }>;
+/** From API level 4, a regional feature's query also has `isNear` and `standsAt`. */
+export type QueryContextIn<K, P> = K extends 'regional'
+  ? Shown<QueryContext<P> & Omit<Pick<OwnSight, 'isNear' | 'standsAt'>, keyof P>>
+  : QueryContext<P>;

@@ -17,7 +17,7 @@ import type {
   OutsideQueryContext,
   Parts,
   PartsThatAre,
-  QueryContext,
+  QueryContextIn,
   ReadParts,
   ToldIn,
 } from './context.ts';
@@ -161,7 +161,7 @@ export interface Feature<
    * Adds queries: calls by which players only read. Clients can watch them. With `maxAgeMs`, a watch of these queries runs
    * at most once in that time, so its result may be that old. A plain call always runs the query.
    */
-  queries<More extends Calls<QueryContext<P>>>(
+  queries<More extends Calls<QueryContextIn<K, P>>>(
     calls: More,
     options?: { readonly maxAgeMs?: number } & PerZone,
   ): Feature<K, P, C, Q & { [Name in keyof More]: CallOf<More[Name]> }>;

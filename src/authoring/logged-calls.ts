@@ -50,6 +50,7 @@ import { runCostly, withCost } from './region-goods/costs.ts';
 import { bagRefusalsOf, listsGoods } from './region-goods/region-part.ts';
 import { readerOf } from './event-schema.ts';
 import { withoutBags } from '../wire/economy/bags.ts';
+import { querySight } from './query-sight.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
 /** How many due rows one entry of the log sees to: the next entry goes on. */
@@ -147,6 +148,7 @@ export function queryOf(o: Described, call: string, run: Run): Query<FeatureStat
   const by = plan.callers[call] ?? 'player';
   const isOutside = by === 'player' ? outsideTest(feature, plan) : undefined;
   const checked = { at: name, findings: plan.findings, hasCaller: true };
+  const sight = by === 'player' ? querySight(plan) : undefined;
   const read = (state: FeatureState, args: unknown, asked: QueryContext): Decision<unknown> => {
     const { player, nowMs, here } = asked;
     const { reading } = state;
@@ -157,12 +159,9 @@ export function queryOf(o: Described, call: string, run: Run): Query<FeatureStat
     const context =
       plan.isStock === true ? { here, ...reading, player, now: nowMs } : { ...reading, player, now: nowMs };
     beginQuery(checked, state, asked);
-    return reach.run(() =>
-      answerOf(
-        run,
-        decide(name, () => (isOutside?.(state, player) ? runForOutsider(run, context, args) : run(context, args))),
-      ),
-    );
+    const work = (): unknown => (isOutside?.(state, player) ? runForOutsider(run, context, args) : run(context, args));
+    const seeing = sight === undefined ? work : () => sight(state, asked, context, work);
+    return reach.run(() => answerOf(run, decide(name, seeing)));
   };
   const described = asDescribed(run, query(by, shapeFor(o, by, run), read));
   return isOutside === undefined ? described : withNotHere(described);

@@ -24,6 +24,7 @@ import {
 } from './logged-calls.ts';
 import { withGates } from './maps/rule-doors.ts';
 import { pushesOf } from './push.ts';
+import { querySight } from './query-sight.ts';
 import { sightHooks } from './audiences/sight-rule.ts';
 import { asRequest } from './requests-feature.ts';
 import { correctable } from './row-edits.ts';
@@ -175,6 +176,7 @@ function watchingQueries({ name, plan }: Described): Feature<FeatureState>['quer
     begin: (state, context, call) =>
       beginQuery({ at: `${name}.${call}`, findings: plan.findings, hasCaller: true }, state, context),
     isOutside: outsideTest(name, plan),
+    sight: querySight(plan),
   });
 }
 

@@ -176,6 +176,11 @@ function placeIn(
   return found && { lat: found.lat, lon: found.lon };
 }
 
+/** A player who stands nowhere is near nothing. */
+export function standsNear(at: Place | undefined, place: Spot, metres: number, nowMs: number): boolean {
+  return at !== undefined && distanceMm(at, placeAt(place, nowMs)) <= metres * 1_000;
+}
+
 function sightOf(entry: () => Seen, moved: Moved): Omit<OwnSight, 'standsAt' | 'placeOf'> {
   const near = new NearestFirst();
   return {
@@ -186,7 +191,7 @@ function sightOf(entry: () => Seen, moved: Moved): Omit<OwnSight, 'standsAt' | '
     },
     isNear(place, metres) {
       const { at, nowMs } = entry();
-      return at !== undefined && distanceMm(at, placeAt(place, nowMs)) <= metres * 1_000;
+      return standsNear(at, place, metres, nowMs);
     },
     near(place, metres) {
       const { look, nowMs } = entry();

@@ -19,6 +19,8 @@ import { runForOutsider } from './outsider-query.ts';
 import type { FeaturePlan } from './plan.ts';
 import { decide } from './rule.ts';
 import { sanctionsLentTo } from '../world/player-status.ts';
+import { playerId } from '../base/id.ts';
+import type { QuerySight } from './query-sight.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -35,6 +37,7 @@ export interface WatchedOptions<State> {
   readonly begin?: (state: State, context: QueryContext, call: string) => void;
   /** Only a regional feature with `joined` has it. */
   readonly isOutside?: ((state: State, player: number) => boolean) | undefined;
+  readonly sight?: QuerySight<State> | undefined;
 }
 
 export function watchedQueries<State extends object>(o: WatchedOptions<State>): Readonly<Record<string, Query<State>>> {
@@ -62,7 +65,7 @@ export function watchedQueries<State extends object>(o: WatchedOptions<State>): 
 }
 
 function lookAt<State>(
-  { name, plan, reading, isOutside }: WatchedOptions<State>,
+  { name, plan, reading, isOutside, sight }: WatchedOptions<State>,
   state: State,
   {
     player,
@@ -92,12 +95,9 @@ function lookAt<State>(
   begin();
   const at = `${name}.${call}`;
   noteCall(at, player, said, shape.args);
-  const result = reach.run(() =>
-    answerOf(
-      run,
-      decide(at, () => (isOutsider ? runForOutsider(run, noted, said) : run(noted, said))),
-    ),
-  );
+  const work = (): unknown => (isOutsider ? runForOutsider(run, noted, said) : run(noted, said));
+  const seeing = sight === undefined ? work : () => sight(state, { ...context, player: playerId(player) }, noted, work);
+  const result = reach.run(() => answerOf(run, decide(at, seeing)));
   // The result passes the schema of an answer, which leaves out undescribed fields and refuses too long a text.
   // Rows that come one by one may read on until then.
   const encode = plan.isStock === true ? encodeWith : encodeExactly;

@@ -57,6 +57,8 @@ export const FIRST_LEVELS = {
   'one-timer-rule': 3,
   /** A feature declares that it needs positions. */
   positions: 3,
+  /** A regional query has `isNear` and `standsAt`. */
+  'placed-queries': 4,
   /** `shard add` judges rules by their `spends` alone, and doesn't read their source. */
   'declared-spends': 3,
   /** An event handler that needs no goods may declare an empty `spends`, without a player. */

@@ -85,6 +85,11 @@ export interface ReplicaSetOptions {
   readonly look?: (command: Uint8Array) => Uint8Array | Extract<GroupAnswer, { kind: 'unavailable' }>;
   /** Returns `undefined` if any copy may answer this query now. */
   readonly holdQuery?: (request: Uint8Array) => QueryHold | undefined;
+  /** Does for a query what `look` does for a command, if its first reply asks for that. Only the primary answers it. */
+  readonly lookForQuery?: {
+    readonly isAsked: (reply: Uint8Array) => boolean;
+    readonly look: NonNullable<ReplicaSetOptions['look']>;
+  };
   /** An entry was applied or committed, the audit log got a mark, or the copy's role changed. */
   readonly onProgress?: () => void;
   /** The primary's state at `mark` is about to replace this copy's. Both contain the entries up to `shared`. */
@@ -550,7 +555,13 @@ export class ReplicaSet implements Group, RuledLog {
     const hold = this.#options.holdQuery?.(read.request);
     if (hold !== undefined && !this.#copy.isPrimary) return read.answer(this.#moved());
     if (hold?.retryAfterMs !== undefined) return read.answer({ kind: 'unavailable', retryAfterMs: hold.retryAfterMs });
-    const query = this.#state.query(read.request);
+    let query = this.#state.query(read.request);
+    const { lookForQuery } = this.#options;
+    if (lookForQuery?.isAsked(query.asked.reply) === true) {
+      const looked = this.#copy.isPrimary ? lookForQuery.look(read.request) : this.#moved();
+      if ('kind' in looked) return read.answer(looked);
+      query = this.#state.query(looked);
+    }
     this.#options.tap?.(this.name, query);
     read.answer({ kind: 'answered', reply: query.asked.reply, epoch: query.epoch });
   }

@@ -60,6 +60,8 @@ import { type RegionPlan, regionNodesOf, type Topology } from './topology/topolo
 import { RewindNotes } from './events/rewind-notes.ts';
 import { RouteLessons } from './events/route-lessons.ts';
 import { isWorldRevised } from './releases.ts';
+import { needsPlace } from '../world/query-place.ts';
+import { placedQuery } from './space/placed-query.ts';
 
 const appearsAt = callOf<{ readonly place: Place }, Place | null>(spawns, 'appearsAt');
 
@@ -330,6 +332,24 @@ export class RegionCopies {
     return encodeCommand(placed);
   }
 
+  /** Returns the options through which calls learn where their players stand. */
+  #lookHooks(
+    plan: RegionPlan,
+    copy: () => ReplicaSet,
+    machine: VersionedMachine,
+  ): Pick<ReplicaSetOptions, 'look' | 'lookForQuery' | 'holdQuery'> {
+    const { number } = plan;
+    const log = { number, moves: machine.moves, holds: ({ lon }: Place) => within(plan, lon) };
+    return {
+      look: (command) => this.#look(copy(), machine, command),
+      lookForQuery: {
+        isAsked: needsPlace,
+        look: (query) => placedQuery(this.#space, { ...log, nowMs: copy().timeMs() }, query),
+      },
+      holdQuery: (request) => this.#arrivals.get(number)?.holdQuery(request),
+    };
+  }
+
   #openFolder(setting: NodeSetting, plan: RegionPlan): ReplicaSet {
     const { topology, node: self, ports, moment, backup } = setting;
     const { clock, entropy, logger, peers } = ports;
@@ -369,8 +389,7 @@ export class RegionCopies {
       timing: topology.lagEntriesMax === undefined ? {} : { lagEntriesMax: topology.lagEntriesMax },
       lease: 'granted',
       ...this.#noticeHooks(number, () => set, versionedMachine, held),
-      look: (command) => this.#look(set, versionedMachine, command),
-      holdQuery: (request) => this.#arrivals.get(number)?.holdQuery(request),
+      ...this.#lookHooks(plan, () => set, versionedMachine),
       onProgress: () => {
         held?.release(() => set.standing);
         reports.release(set);

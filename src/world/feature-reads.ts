@@ -41,6 +41,7 @@ import type { SessionMachine } from '../protocols/sessions.ts';
 import { WENT_BACK } from '../wire/staff/staff-calls.ts';
 import { rewindMark } from './region-rewinds.ts';
 import { searchReply } from './rows/search-rows.ts';
+import { PLACE_NEEDED, PLACE_NEEDED_REPLY } from './query-place.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
 const UNSAID_DUE_MS = 1_000;
@@ -103,6 +104,10 @@ export class FeatureReads {
     try {
       return withinBudget(query.call, () => this.#read(query, index, timeMs));
     } catch (cause) {
+      if (cause === PLACE_NEEDED) {
+        undoOutput(0);
+        return PLACE_NEEDED_REPLY;
+      }
       if ((zoneHooksOf(this.#o) ?? homeHooksOf(this.#o))?.isLacking === true) return refusal('faulty-call', index);
       this.#report(callerOf(query).call, cause, this.#o.parts().query(query.call)?.part);
       const lacksCode = [FIND_PERSONAL, FIND_PLAYED].includes(query.call) && cause instanceof ForeignDataError;
@@ -134,7 +139,7 @@ export class FeatureReads {
     if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
     const home = call.isAtHome === true ? this.#homeOf(query.player) : undefined;
     if (home !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(home)), order: index });
-    const context = { player: playerId(query.player), nowMs: timeMs, order: index, here: this.#o.here };
+    const context = { player: playerId(query.player), nowMs: timeMs, order: index, here: this.#o.here, at: query.at };
     noteCall(query.call, query.player, args, call.args);
     const decision = runQueryRule(caller, () => call.read(part.state, args, context));
     return replyOf(found, decision, index);

@@ -133,6 +133,8 @@ export interface QueryContext {
    * The log's current time in Unix milliseconds. It advances even without commands, and never goes back on one copy.
    */
   readonly nowMs: number;
+  /** BlueMarble sets it for a query that uses `isNear` or `standsAt`. It's `null` if the player isn't in this region. */
+  readonly at?: Place | null | undefined;
   /** The position of this copy's last entry. */
   readonly order?: number;
   /** Describes this log and the world's other logs. It's absent in convergent and tunable features. */

@@ -16,6 +16,8 @@ const COMMAND_VERSION = 1;
 const PLACED_VERSION = 2;
 /** Ends with a flag, the caller's place if the flag is 1, and the places of other players. */
 const LOOKING_VERSION = 3;
+/** Follows a query's arguments. Then come a flag, and the player's place if the flag is 1. */
+const PLACED_QUERY = Uint8Array.of(PLACED_VERSION);
 const CALL_NAME_MAX = 64;
 const REASON_MAX = 64;
 export const DETAIL_MAX = 512;
@@ -167,10 +169,14 @@ export interface QueryEnvelope {
   readonly player: number;
   readonly call: string;
   readonly args: Uint8Array;
+  /** A region's primary adds the player's place for its own log, if the rule asks. `null`: they aren't in the region. */
+  readonly at?: Place | null;
 }
 
-export function encodeQuery(query: QueryEnvelope): Uint8Array {
-  return new ByteWriter(32 + query.args.length).varint(query.player).text(query.call).bytes(query.args).finish();
+export function encodeQuery({ player, call, args, at }: QueryEnvelope): Uint8Array {
+  const writer = new ByteWriter(32 + args.length).varint(player).text(call).bytes(args);
+  if (at !== undefined) writer.raw(PLACED_QUERY).u8(at === null ? 0 : 1);
+  return (at ? writer.i32(at.lat).i32(at.lon) : writer).finish();
 }
 
 export function decodeQuery(bytes: Uint8Array): QueryEnvelope {
@@ -180,8 +186,10 @@ export function decodeQuery(bytes: Uint8Array): QueryEnvelope {
     call: reader.text(CALL_NAME_MAX),
     args: reader.view(COMMAND_BYTES_MAX),
   };
+  if (reader.remaining === 0) return query;
+  const at = reader.skipIfNext(PLACED_QUERY) && reader.u8() === 1 ? { lat: reader.i32(), lon: reader.i32() } : null;
   reader.end();
-  return query;
+  return { ...query, at };
 }
 
 /** What a state machine decided; the value still in the bytes of its call's schema. */

@@ -84,10 +84,7 @@ export class EntryMoves {
   placeOf(player: number, seen: Place, seenAtMs: number = Infinity): Place | undefined {
     const { move, isPending } = this.of(player) ?? {};
     if (move === undefined || (seenAtMs === Infinity ? !isPending : move.timeMs < seenAtMs)) return seen;
-    // Another zone's move may be long over.
-    const mayBeOver = seenAtMs === Infinity && !move.isOwn && !move.isOnMap;
-    if (mayBeOver && isWalkable(move.place, seen, this.#now().step.timeMs - move.timeMs)) return seen;
-    return move.isOnMap || this.#here.holds?.(move.place) !== false ? { ...move.place } : undefined;
+    return placeAfter(move, seen, this.#here, seenAtMs === Infinity ? this.#now().step.timeMs : undefined);
   }
 
   /** Does the same for a list of players. */
@@ -117,6 +114,19 @@ export class EntryMoves {
     this.changes.push([sent.player, this.#fresh.get(sent.player)]);
     this.#fresh.set(sent.player, { move: { ...sent, index, untilMs, isOwn }, isPending: true });
   }
+}
+
+/** Returns where rules see a player after a move. Pass `nowMs` if the primary has found them at `seen` just now. */
+export function placeAfter(
+  move: KeptMove['move'],
+  seen: Place,
+  region: Pick<Surroundings, 'holds'>,
+  nowMs: number | undefined,
+): Place | undefined {
+  // Another zone's move may be long over.
+  const mayBeOver = nowMs !== undefined && !move.isOwn && !move.isOnMap;
+  if (mayBeOver && isWalkable(move.place, seen, nowMs - move.timeMs)) return seen;
+  return move.isOnMap || region.holds?.(move.place) !== false ? { ...move.place } : undefined;
 }
 
 /** A symbol keeps the moves out of the type that studios see. */

@@ -62,6 +62,7 @@ export class RuleWatch implements ZoneGuard {
   /** Whether the key of the unknown row may come from a player's row. */
   #hasReadPlayer = false;
   #isInsisting = false;
+  #fetched = 0;
   /** It's set within `behindTimers`. A time limit can cut a query off, so queries must not set it. */
   #heedsTimers = false;
   /** A timer has this place among those that wait. Other rules have none. */
@@ -160,6 +161,10 @@ export class RuleWatch implements ZoneGuard {
     this.#isInsisting = true;
   }
 
+  fetches(player: number): void {
+    this.#fetched = player;
+  }
+
   found(): void {
     this.#hasFound = true;
   }
@@ -191,7 +196,7 @@ export class RuleWatch implements ZoneGuard {
       lacksPlayers: this.#lacksPlayers,
       pointer: this.#pointer,
       hasFound: this.#hasFound,
-      hasLooked: this.#place !== undefined,
+      hasLooked: this.#place !== undefined || this.#players.has(this.#fetched),
       placeAt: owner === this.#zone?.number ? undefined : owner,
       unknownRow: this.#unknownRow,
       knownAt: this.#knownAt,
@@ -226,5 +231,6 @@ export class RuleWatch implements ZoneGuard {
     this.#unknownRow = undefined;
     this.#hasReadPlayer = false;
     this.#isInsisting = false;
+    this.#fetched = 0;
   }
 }

@@ -85,6 +85,8 @@ export interface ZoneGuard {
   missed(table: string, key: string): void;
   /** The missed row must not look deleted. A query then follows it, even if it has read a player's rows before. */
   insists?(): void;
+  /** The query may ask where this player stands. So it fetches their rows, and doesn't follow them to another log. */
+  fetches?(player: number): void;
   /** The rule found such a row by its key. It's then about a thing of this log, wherever its caller stands. */
   found(): void;
   /** The rule asks for this row by its key, or has it in a list. It must wait if a timer holds the row. */

@@ -16,8 +16,6 @@ export const woods = feature('regional', { herbs })
   })
   .queries({
     // A query asks where its player stands.
-    here: ({ standsAt }) => standsAt,
-    //! Property 'standsAt' does not exist on type '{ readonly player: number; readonly now: number; readonly herbs: ToRead<{ id: number; place: Spot; kind: string; until: number; }, "id", "until">; }'.
 
     // A query finds rows by place.
     close: takes({ place: t.place }, ({ herbs }, { place }) => herbs.near(place, 30)),
