@@ -1,7 +1,6 @@
 // Applies the option `divisible` of `world()`: the studio's features get findings, or the mark that forbids dividing.
 //
 // `world.ts` calls it before it builds the features.
-import { NAMED_API_LEVEL, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Feature } from '../world/feature.ts';
 import { extended } from '../world/findings/checked-feature.ts';
@@ -16,7 +15,6 @@ export function takeDivisible(options: unknown): { readonly isDivisible: boolean
   const { divisible, ...others } = options as { readonly divisible: unknown };
   if (typeof divisible !== 'boolean')
     throw new InvalidInputError('divisible must be true or false: write divisible: false, or leave it out');
-  needApiLevel(NAMED_API_LEVEL, 'the option divisible');
   return { isDivisible: divisible, options: Object.keys(others).length === 0 ? undefined : others };
 }
 

@@ -2,7 +2,7 @@
 //
 // `merged-table.ts` and `merging-feature.ts` call it. The store takes texts and numbers from 0 up as keys. Other values
 // lie there as JSON, and the column's type says which is meant.
-import { NAMED_API_LEVEL, needApiLevel, supports } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { type Key, TEXT_LENGTH_MAX } from '../protocols/crdt/scalars.ts';
 import type { ColumnFacts, Columns } from '../wire/columns.ts';
@@ -37,8 +37,6 @@ export function mustBeMergeable(table: string, columns: Columns, apiLevel: numbe
     if (fault === undefined) continue;
     const isMisread = facts.traits.includes('counter') && (facts.initial ?? 0) !== 0;
     if (isMisread || supports({ apiLevel }, 'strict-tables')) throw new InvalidInputError(`${table}.${name} ${fault}`);
-    // Release 0.2.0 refuses the column.
-    needApiLevel(NAMED_API_LEVEL, `the convergent column ${table}.${name}`);
   }
 }
 

@@ -29,7 +29,7 @@ export function takeNamedLevel(given: GivenWorld, isDivisible: boolean): GivenWo
   if (!Object.hasOwn(Object(given.options), 'apiLevel')) return given;
   const { apiLevel: named, ...others } = given.options as { readonly apiLevel: unknown };
   const apiLevel = readLevel(named);
-  needApiLevel(NAMED_API_LEVEL, 'the option apiLevel');
+  needApiLevel(apiLevel, `apiLevel: ${apiLevel}`);
   // A later check reports entries that aren't features.
   const levelled = Object.entries(given.features).map(([name, feature]) => [
     name,

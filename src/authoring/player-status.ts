@@ -1,7 +1,6 @@
 // `playerStatus` as a part of a feature: it says whether a player is banned, deleted or erased.
 //
 // It reads the sanctions, of which every log has a copy. So it needs no other log, in a shard or a zone either.
-import { NAMED_API_LEVEL, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
 import { exclusionAmong, type PlayerStatus, statusBy } from '../world/player-status.ts';
@@ -28,7 +27,6 @@ export const playerStatus: Capability<PlayerStatuses, 'linearizable' | 'regional
 /** Throws `InvalidInputError` if a feature without a log has `playerStatus`. */
 export function checkStatus(guarantee: string, parts: Parts): void {
   if (!Object.values(parts).includes(playerStatus)) return;
-  needApiLevel(NAMED_API_LEVEL, 'playerStatus');
   if (guarantee === 'linearizable' || guarantee === 'regional') return;
   throw new InvalidInputError(`a ${guarantee} feature can't read playerStatus: make it linearizable or regional`);
 }

@@ -2,7 +2,6 @@
 //
 // The region's primary adds the caller's position to each command of such a feature, and newcomers' commands wait for it.
 // Other features don't pay for that.
-import { NAMED_API_LEVEL, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 
 /** The type of `positions`. */
@@ -25,7 +24,6 @@ export function declaresPositions(parts: Parts): boolean {
 /** Throws `InvalidInputError` if a feature lists `positions`, but can't have them. */
 export function checkPositions(guarantee: string, parts: Parts): void {
   if (!declaresPositions(parts)) return;
-  needApiLevel(NAMED_API_LEVEL, 'the part positions');
   if (guarantee === 'regional') return;
   throw new InvalidInputError(`a ${guarantee} feature lists positions, but players stand in regions: make it regional`);
 }

@@ -1,7 +1,6 @@
 // Checks the options of `holdings.with()`, and turns them into a catalogue.
 //
 // `holdings.ts` calls it while a world file loads. Each error says what to write.
-import { FIRST_LEVELS, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import type { AnyColumn, Columns } from '../wire/columns.ts';
@@ -75,7 +74,6 @@ export function readCatalogue(options: CatalogueOptions): Catalogue {
 }
 
 function withUntradeable(catalogue: Catalogue, names: readonly string[]): Catalogue {
-  needApiLevel(FIRST_LEVELS.bags, 'the option untradeable');
   if (!Array.isArray(names)) throw fault("needs a list of untradeable kinds: write untradeable: ['gems']");
   const known = new CatalogueIndex(catalogue);
   for (const name of names)

@@ -16,7 +16,7 @@ import {
 } from '../world/world-setup.ts';
 import type { MadeStock } from './made-stock.ts';
 import { isTopologyName, type TopologyName } from '../wire/topology/topology-names.ts';
-import { FIRST_LEVELS, NAMED_API_LEVEL, needApiLevel, supports } from '../base/api-level.ts';
+import { FIRST_LEVELS, needApiLevel, supports } from '../base/api-level.ts';
 import type { SomeFeature } from './plan.ts';
 
 /** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */
@@ -210,7 +210,6 @@ function readCharacters(given: unknown): number {
 }
 
 function readTopologyName(given: unknown): TopologyName {
-  needApiLevel(NAMED_API_LEVEL, 'the option topology');
   if (isTopologyName(given)) return given;
   throw new InvalidInputError(
     "topology must be 'small' or 'standard'. Give a topology file to `up --topology` instead",

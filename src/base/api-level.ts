@@ -10,6 +10,8 @@ export const FIRST_API_LEVEL = 1;
 export const API_LEVEL: number = 2;
 /** The highest level that this release can run. */
 export const NEWEST_API_LEVEL = 4;
+/** The highest level of 0.3.0. Every machine that can run beside this release has it. */
+export const ASSURED_API_LEVEL = 3;
 
 /** Each behaviour that depends on the level, with the first level that has it. Never change a released number. */
 export const FIRST_LEVELS = {
@@ -98,8 +100,8 @@ export const FIRST_LEVELS = {
   'private-messages': 3,
   /** A character's session ends with its account's. */
   'joint-sessions': 3,
-  /** The engine has revisions, and a world file may name its level. Supervisors ask this about machines. */
-  revisions: 3,
+  /** The code runs only in logs that have revision 2, so its behaviours needn't ask `isRevised`. */
+  'revision-2': 4,
 } as const;
 
 /** Whether code at this level has the behaviour. Without a level, it has none. */
@@ -118,7 +120,7 @@ export function authoredWith(
   return features.some(({ authoredLevel: apiLevel = API_LEVEL }) => supports({ apiLevel }, behaviour));
 }
 
-/** From this level on, a world file must name its level to get it. Release 0.2.0 can't load such a file. */
+/** From this level on, a world file must name its level to get it. */
 export const NAMED_API_LEVEL = 3;
 
 let levelOfLoad = API_LEVEL;
@@ -130,11 +132,11 @@ export function loadingApiLevel(): number {
 }
 
 /**
- * Notes that the loading code uses something that releases before this level lack, so that `publish` waits for them.
+ * Notes that the loading code uses something that releases before this level lack, so `publish` and `up` wait for them.
  * It doesn't throw, because a node reads a file at level 1 to find its digest.
  */
 export function needApiLevel(level: number, what: string): void {
-  if (levelOfLoad < level) tooNewOfLoad?.add(what);
+  if (level > ASSURED_API_LEVEL) tooNewOfLoad?.add(what);
 }
 
 /** Runs `load`, so that each feature that it makes has this level. */

@@ -2,7 +2,7 @@
 //
 // `run.ts` answers the control socket with it, the CLI's commands ask. Questions come from outside: a
 // malformed one gets a sentence, never an exception.
-import { NAMED_API_LEVEL, NEWEST_API_LEVEL } from '../base/api-level.ts';
+import { NEWEST_API_LEVEL } from '../base/api-level.ts';
 import { canPauseProcesses } from '../adapters/node/processes/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
@@ -101,8 +101,8 @@ export interface Operated extends SagaSources {
   readonly gameAddress?: string | undefined;
   /** Absent in a world on one machine. */
   readonly machines?: Pick<Machines, 'notifyAll' | 'apiLevel'> | undefined;
-  /** Whether the last node has been upgraded to 0.3.0. */
-  isRevised?(): boolean;
+  /** Whether the last node has been upgraded to this release. */
+  isUpgraded?(): boolean;
   /** Absent where members stay as they are, as in a drill. */
   readonly changeable?: ChangeableWorld;
 }
@@ -125,11 +125,11 @@ export const READINGS: ReadonlyMap<string, Answering<Readable>> = new Map(
 
 const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
   Object.entries<Answering<Operated>>({
-    status: async ({ view, machines, isRevised }) => ({
+    status: async ({ view, machines, isUpgraded }) => ({
       kind: 'status',
       view: await view(),
-      // After the upgrade, a machine that is down can't come back with a release before 0.3.0.
-      apiLevel: Math.max(machines?.apiLevel ?? NEWEST_API_LEVEL, isRevised?.() === true ? NAMED_API_LEVEL : 0),
+      // After the upgrade, a machine that is down can't come back with 0.3.0.
+      apiLevel: machines === undefined || isUpgraded?.() === true ? NEWEST_API_LEVEL : machines.apiLevel,
     }),
     page,
     'game-page': gamePage,

@@ -6,6 +6,7 @@
 import { type Child, type ChildListener, startChild } from '../adapters/node/processes/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { NEWEST_API_LEVEL } from '../base/api-level.ts';
+import { type RevisedBehaviour, revisionHas } from '../world/revision.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
 import { isOfRules } from '../services/open-rules.ts';
@@ -244,7 +245,7 @@ export class Run {
         pageAddress: this.#page?.operatorAddress,
         gameAddress: this.#options.gameAddress,
         machines: this.#apart?.machines,
-        isRevised: () => isRevised(watch),
+        isUpgraded: () => allKnow(watch, 'api-level-4'),
         changeable: this.#changeable(watch),
       },
       question,
@@ -304,7 +305,9 @@ export class Run {
       membersOf: (group) => watch.membersOf(group),
       nodeControl: (name) => this.#nodeControl(name),
       adopt: (replaced, retired) => {
-        const topology = isRevised(watch) ? withMovedRevoked(this.#world.topology, replaced, retired.name) : replaced;
+        const topology = allKnow(watch, 'revocations')
+          ? withMovedRevoked(this.#world.topology, replaced, retired.name)
+          : replaced;
         this.#local.home.publish(topology);
         return this.#announceReplaced(topology, retired);
       },
@@ -632,6 +635,7 @@ export class Run {
   }
 }
 
-function isRevised({ statuses }: Watch): boolean {
-  return statuses.values().some((status) => status.isRevised === true);
+/** Whether any node has heard that all nodes know the behaviour. */
+function allKnow({ statuses }: Watch, behaviour: RevisedBehaviour): boolean {
+  return statuses.values().some(({ engineRevision = 0 }) => revisionHas(engineRevision, behaviour));
 }

@@ -6,7 +6,7 @@
 import { supervisorOf } from '../adapters/node/processes/control.ts';
 import { hasFile } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { authoredWith, supports } from '../base/api-level.ts';
+import { authoredWith } from '../base/api-level.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { contradictionsOf, withGatewaysOf } from '../services/topology/file-edits.ts';
@@ -15,8 +15,6 @@ import { withHistory } from '../services/topology/lineage.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
 import { EXIT_USAGE } from './ask.ts';
-import { catalogueChanges } from './code/catalogue-change.ts';
-import { mapChanges } from './code/map-changes.ts';
 import { onceBooted, requireHosts } from './machines/booting.ts';
 import {
   type ChangeToTry,
@@ -47,8 +45,6 @@ import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts
 import { ALL_DRAINED } from './growth/local-world.ts';
 import { editedOffline, hereAtStart, namedHere, withKeptTopologies } from './logged-topology.ts';
 import { byteCount, printResult } from './lines.ts';
-import { formerFeaturesOf } from './publish/publishing.ts';
-import { checkDuringUpgrade } from './publish/unfinished-upgrade.ts';
 import { toType, unknownName } from './refusals.ts';
 import { rememberedFile } from './code/remembered-code.ts';
 import { Run, type RunPorts, type RunOptions } from './run.ts';
@@ -304,7 +300,6 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   if (reported !== undefined && addsShards(reported, world))
     notes.push(...checkUnseenMachines(reported, authoredWith(file?.features ?? [], 'seen-machines')));
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
-  if (isTaken && reported !== undefined && file !== undefined) checkStartDuringUpgrade(reported, file);
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };
   const untried = logs.filter((log) => !isLogHere(world, log));
   const toTry = { folder, topology: world.topology, logs: logs.filter((log) => !untried.includes(log)), own: code };
@@ -330,15 +325,6 @@ function historyChanges(former: World | undefined, { regionHistoryBytes: bytes }
   if (former === undefined || former.regionHistoryBytes === bytes) return [];
   if (bytes === undefined) return ["each node keeps all of its regions' audit logs"];
   return [`each node keeps ${byteCount(bytes)} of its regions' audit logs, and deletes older parts`];
-}
-
-/** Throws `StartError` as `publish` does. A machine may always start with the code that all others have. */
-function checkStartDuringUpgrade(world: KnownWorld, { digest, features }: WorldFile): void {
-  const { others = [] } = world;
-  if (others.every((other) => supports(other, 'revisions')) || others.every(({ own }) => own?.digest === digest))
-    return;
-  const former = formerFeaturesOf(world);
-  checkDuringUpgrade(mapChanges(former, features), catalogueChanges(former, features));
 }
 
 /** Returns the world in the folder, with the latest topology that this machine knows. */

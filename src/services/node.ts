@@ -27,7 +27,7 @@ import { listenToPeers } from './peer-listener.ts';
 import { PlayerRoom } from './player-room.ts';
 import { Preparations } from './preparations.ts';
 import { networkOf } from './topology/network.ts';
-import { isWorldRevised, Releases, type ReleasesOptions } from './releases.ts';
+import { isWorldRevised, Releases, type ReleasesOptions, worldRevision } from './releases.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { GivenSetting, NodeRole, NodeSetting, SettingWithDoors } from './node-role.ts';
 import { NodeLinks, type NodeLinksOptions } from './links/node-links.ts';
@@ -374,6 +374,7 @@ function statusOf(
     replaced: ageOf(now),
     revision: now.revision,
     isRevised: isWorldRevised(setting, 'logged-topology'),
+    engineRevision: worldRevision(setting),
     staleLogIns: role.staleLogIns?.() ?? 0,
     groups: role.groups(),
     gateway: role.gateway(),

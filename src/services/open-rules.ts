@@ -6,12 +6,12 @@ import { HIDDEN_MESSAGE } from '../runtime/troubles.ts';
 import { CROWDED_SESSIONS, FIRST_LIMITS } from '../protocols/sessions.ts';
 import type { FeatureRegistry } from '../world/feature-versions.ts';
 import { holdersIn } from '../world/removed-stock.ts';
-import { FIRST_REVISIONS } from '../world/revision.ts';
+import { FIRST_REVISIONS, revisionNeededBy } from '../world/revision.ts';
 import { forgetFailures } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
 import { Opening } from './opening.ts';
 import { worldRevision } from './releases.ts';
-import { logRules } from './topology/log-rules.ts';
+import { featuresNow, logRules } from './topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology/topology.ts';
 import { nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from './topology/homes.ts';
 
@@ -53,7 +53,7 @@ export function openRules(
     else troubles.report(about, `${name}: new rules apply in a moment, and calls that they change wait`);
   };
   const mayChange = (): boolean => {
-    if (releases?.areAlike === false) return false;
+    if (releases?.areAlike === false || awaitsRevision(setting)) return false;
     const isAwaited = preparation?.isAwaited === true;
     if (isAwaited !== isPreparing) {
       isPreparing = isAwaited;
@@ -87,6 +87,11 @@ export function openRules(
       troubles.report(about, `${name}${REFUSED}${why}${wayBackAfter(why)}`, `${name}${REFUSED}${HIDDEN_MESSAGE}`);
     },
   });
+}
+
+/** Nodes may agree on new code a moment before they agree on the revision that it relies on. */
+function awaitsRevision(setting: NodeSetting): boolean {
+  return worldRevision(setting) < revisionNeededBy(featuresNow(setting));
 }
 
 function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, since: number): void {

@@ -2,7 +2,7 @@
 //
 // `node.ts` has one where machines are upgraded one by one. Nodes that one supervisor starts together announce nothing.
 // A node announces the rules for every log over each new link, and again after a publish. Leaders keep the current
-// rules until all nodes announce the same. An announcement ends with its link, because a node may come back with 0.2.0.
+// rules until all nodes announce the same. An announcement ends with its link, because a node may come back with 0.3.0.
 // `release-survey.ts` asks the unlinked nodes.
 import type { NodeId } from '../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../runtime/ports.ts';

@@ -67,7 +67,16 @@ import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
 import { checkStockChange, takenOverBy, withStockRule } from './removed-stock.ts';
-import { isRevised, reviseTo, REVISION, revisionHas, revisionIn, revisionRaisedBy, withRevision } from './revision.ts';
+import {
+  isRevised,
+  reviseTo,
+  REVISION,
+  revisionHas,
+  revisionIn,
+  revisionNeededBy,
+  revisionRaisedBy,
+  withRevision,
+} from './revision.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
@@ -223,6 +232,8 @@ class FeatureMachine implements StateMachine {
   #raisedRevision = 0;
   /** The higher of the two. */
   #revision: number;
+  /** The code in force relies on this revision. */
+  #neededRevision = 0;
   readonly #offer: SecretOffer;
   /** The digest of the studio's code that decides here. It's empty if none does. */
   #code = '';
@@ -338,8 +349,14 @@ class FeatureMachine implements StateMachine {
 
   /** The entry that must come before any other command, if there is one. */
   get #firstEntry(): Uint8Array | undefined {
-    const common = this.#revision < REVISION ? (this.#rules.commonRevision?.() ?? 0) : 0;
-    return this.dueToggle ?? (common > this.#revision ? reviseTo(common) : this.#lossOpening);
+    return this.dueToggle ?? this.#dueRevision ?? this.#lossOpening;
+  }
+
+  /** A new world's code may need a revision before all nodes have started. */
+  get #dueRevision(): Uint8Array | undefined {
+    if (this.#revision === REVISION || this.#rules.commonRevision === undefined) return undefined;
+    const due = Math.max(this.#rules.commonRevision(), this.#neededRevision);
+    return due > this.#revision ? reviseTo(due) : undefined;
   }
 
   /** The log's own state chooses a home's features, because a node's topology may be outdated. */
@@ -746,6 +763,7 @@ class FeatureMachine implements StateMachine {
     this.#homes.settle(this.#here, this.#parts.all, this.#work.homeMeans);
     this.#code = studioCodeOf(this.featureVersions);
     this.#own = this.#code === '' ? undefined : this.#rules.allBy?.(this.#code);
+    this.#neededRevision = revisionNeededBy(this.#own ?? this.features);
     for (const { state } of this.#parts.all) if (state instanceof SagaStates) state.knows(this.#rules);
     this.#wanted = this.#unlessInForce(this.#goal.wanted);
     this.#settleSkips();

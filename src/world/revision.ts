@@ -4,12 +4,13 @@
 // Each leader appends that entry once all nodes know the revision (`services/world-upgrade.ts`).
 // The entry and the saved bytes name the revision like a feature. Releases before 0.3.0 then refuse the log with a
 // sentence, and don't take it for damaged.
+import { authoredWith } from '../base/api-level.ts';
 import { type ByteReader, ByteWriter, isEqual } from '../base/bytes.ts';
 import { ForeignDataError } from '../base/errors.ts';
 import { encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
 import { encodeWith } from '../wire/schema.ts';
 import { changeRules, type FeatureVersions, RULES_CHANGE, versionOfFeature } from './feature-versions.ts';
-import type { Surroundings } from './feature.ts';
+import type { Feature, Surroundings } from './feature.ts';
 
 /** The newest revision. Release 0.3.0 has revision 1, and the releases before it have 0. */
 export const REVISION = 2;
@@ -140,6 +141,11 @@ export function revisionRaisedBy(bytes: Uint8Array): number {
 
 export function revisionHas(revision: number, behaviour: RevisedBehaviour): boolean {
   return revision >= FIRST_REVISIONS[behaviour];
+}
+
+/** Returns the revision that these features rely on. Every node that can load them knows it. */
+export function revisionNeededBy(features: readonly Feature[]): number {
+  return authoredWith(features, 'revision-2') ? FIRST_REVISIONS['api-level-4'] : 0;
 }
 
 /** A symbol keeps the revision out of the type that studios see. */

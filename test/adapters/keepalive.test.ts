@@ -8,7 +8,7 @@ const TICKS = 22;
 /** Both ends of a link that carries nothing else. Frames are under way for `delay` ticks. */
 function link(delay: number = 0) {
   const end = () => ({
-    keepalive: new Keepalive(true),
+    keepalive: new Keepalive(),
     muteMs: 0,
     silentMs: -delay * TICK_MS,
     sent: Array.from<Uint8Array | undefined>({ length: delay }),
@@ -52,7 +52,7 @@ test('no gap comes unannounced, however changes of use cross on a slow link', ()
 });
 
 test('a link with other frames carries a keepalive only to announce a change, and again after a fault', () => {
-  const keepalive = new Keepalive(true);
+  const keepalive = new Keepalive();
   const uses = ['used', 'unused', 'unused', 'faulty', 'faulty', 'used', 'used'] as const;
   const isSent = uses.map((use) => keepalive.due(use, 0) !== undefined);
   assert.deepEqual(isSent, [false, true, false, true, true, true, false]);

@@ -56,6 +56,7 @@ function statusesOf(topology: Topology, logs: Logs): ReadonlyMap<string, NodeSta
             replaced: ageOf(topology),
             revision,
             staleLogIns: 0,
+            isRevised: true,
             peersConnected: [],
           } as unknown as NodeStatus,
         ];
@@ -68,7 +69,7 @@ interface Told {
   /** Of those that do not answer; else `away`. */
   readonly conditions?: Readonly<Record<string, NodeCondition>>;
   readonly before?: Topology;
-  /** Runs a release before 0.2.0. */
+  /** Runs a release before 0.3.0. */
   readonly older?: string;
   /** What another machine has in hand, as a look tells. */
   readonly elsewhere?: string;
@@ -86,7 +87,7 @@ async function rescue(
   const statusesNow = (): ReadonlyMap<string, NodeStatus> => {
     const statuses = [...statusesOf(topology, logs)];
     return new Map(
-      statuses.map(([name, status]) => [name, name === older ? { ...status, staleLogIns: undefined } : status]),
+      statuses.map(([name, status]) => [name, name === older ? { ...status, isRevised: undefined } : status]),
     );
   };
   const view = (): WorldView => {
@@ -213,12 +214,12 @@ test('a group that lost a second member before the first one had a successor goe
   assert.deepEqual([topology.lost, topology.nodes.some((node) => node.id === id)], [[2], true]);
 });
 
-test('nothing is given up while a node runs a release before 0.2.0', async () => {
+test('nothing is given up while a node runs a release before 0.3.0', async () => {
   const { text, topology } = await rescue({ acceptLoss: true }, { ...TWO_LEFT, older: 'global-5' });
-  assert.match(text, /^global-5 runs a release before 0\.2\.0.*upgrade each to 0\.2\.0 first\.$/);
+  assert.match(text, /^global-5 runs a release before 0\.3\.0.*upgrade each to 0\.3\.0 first\.$/);
   assert.equal(topology, founded);
   const statuses = statusesOf({ ...founded, lost: [1, 2, 3].map(nodeId) }, TWO_LEFT.logs);
-  const older = new Map([...statuses].map(([name, status]) => [name, { ...status, staleLogIns: undefined }]));
+  const older = new Map([...statuses].map(([name, status]) => [name, { ...status, isRevised: undefined }]));
   assert.deepEqual(takeOversIn({ ...founded, lost: [1, 2, 3].map(nodeId) }, older), []);
 });
 

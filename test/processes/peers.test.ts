@@ -440,7 +440,7 @@ test('an unused node rests beside another, ends its rest when it is used, and gi
   const node = await start(t, { port: 0 });
   let isUnused = true;
   node.peers.restWhile?.(() => isUnused);
-  const [other, reader] = [new Keepalive(true), new FrameReader()];
+  const [other, reader] = [new Keepalive(), new FrameReader()];
   const socket = await dialByHand(node.peers.port, { keepalive: other });
   t.after(() => socket.destroy());
   await until(() => node.events.length === 1);

@@ -10,8 +10,6 @@ import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { tryChange } from '../../src/host/publish/change-trial.ts';
 import { changeInPlace } from '../../src/host/publish/publishing.ts';
 import { planRollback, rollbackLines, triedRollback } from '../../src/host/publish/rollback.ts';
-import { checkDuringUpgrade } from '../../src/host/publish/unfinished-upgrade.ts';
-import { planUp } from '../../src/host/up.ts';
 import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -66,34 +64,8 @@ test("a trial that can't read a log's entries refuses the change", async (t) => 
   assert.match(refusal ?? '', /^economy: no copy of its rows could be read/);
 });
 
-test('during an upgrade, no map or property is removed, and a new property has no way back yet', () => {
-  const none = { added: [], changed: [], renamed: [], removed: [] };
-  const check = (maps: object, props: object) =>
-    checkDuringUpgrade({ ...none, ...maps }, { kinds: none, props: { ...none, ...props } });
-  assert.deepEqual(check({ changed: ['town'] }, {}), []);
-  assert.deepEqual(check({}, { added: ['wear'] }), ['a machine runs 0.2.0']);
-  assert.throws(() => check({ removed: ['cave'] }, {}), /delete players' rows with the map "cave"/);
-  assert.throws(() => check({}, { removed: ['wear'] }), /can't drop the property "wear"/);
-});
-
 test('a larger map warns that a row on a new tile prevents the rollback', async (t) => {
   const town = (more: string) => land(`town: { ...grid(''), rows: ['...${more}', '...${more}'] }`);
   const { warning } = await tried(t, town(''), town('##'));
   assert.match(warning, /but not while:\n.*a row stands on a new tile of the map "town"/);
-});
-
-test('a start removes no map while another machine runs 0.2.0', async (t) => {
-  const after = land("town: grid('...')").replace('start:', "removed: ['cave'], start:");
-  const { world, next } = await tried(t, land("town: grid('...'), cave: grid('...')"), after);
-  const request = {
-    folder: world.folder,
-    worldFile: next.file,
-    only: ['eu'],
-    topologyFile: undefined,
-    basePort: undefined,
-  };
-  const beside = (apiLevel: number) =>
-    planUp(request, entropy, async () => ({ ...world, others: [{ ...world, apiLevel }] }));
-  await assert.rejects(beside(2), /delete players' rows with the map "cave"/);
-  await beside(3);
 });

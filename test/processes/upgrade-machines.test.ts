@@ -1,4 +1,4 @@
-// A studio's world on three machines is upgraded as the manual says: from 0.2.0 one by one, from 418a08b together.
+// A studio's world on three machines is upgraded as the manual says: from 0.3.0 one by one, from 0.2.0 together.
 //
 // Both releases are real, with their own `up`: `test/released/nodes/` has their sources.
 import assert from 'node:assert/strict';
@@ -44,8 +44,8 @@ async function tip(ann: Client, bob: Client, tipping: Tipping): Promise<void> {
   }
 }
 
-test('machines go back to 0.2.0 under play until the last one is upgraded', { skip }, async (t) => {
-  const former = packageOf('a7ee562');
+test('machines go back to 0.3.0 under play until the last one is upgraded', { skip }, async (t) => {
+  const former = packageOf('4922014');
   const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
   const [first, second, third] = machines;
   for (const world of machines.map(start)) await until(world, isWell);
@@ -63,10 +63,8 @@ test('machines go back to 0.2.0 under play until the last one is upgraded', { sk
   };
 
   await change(first, TODAY, onlyWaits);
-  // Machines of 0.2.0 take no request to write their audit lines, and the command says only that.
   const history = await first.run('audit', 'player', String(ann.player));
   assert.match(history.out, /tips\.give/, history.err);
-  assert.match(history.err, /0\.2\.0 can't confirm their writes/);
   assert.doesNotMatch(history.err, /Resume or restart/);
   await change(second, TODAY, onlyWaits);
   // New leaders write entries and new nodes write checkpoints, which the former release must read.
@@ -86,13 +84,11 @@ test('machines go back to 0.2.0 under play until the last one is upgraded', { sk
 
   await change(first, TODAY, onlyWaits);
   await change(second, TODAY, onlyWaits);
-  assert.ok(!machines.some(hasTopologyInLog));
   await change(third, TODAY, isWell);
-  await waitUntil('the log has the topology', () => machines.every(hasTopologyInLog));
   // The way back is closed now, and trying it does no harm.
   await first.stop();
   first.install(former);
-  assert.match(await start(first).err, /of another release of BlueMarble/);
+  assert.match(await start(first).err, /of a newer release of BlueMarble/);
   await change(first, TODAY, isWell);
   tipping.isOver = true;
   await tipped;
@@ -103,11 +99,11 @@ test('machines go back to 0.2.0 under play until the last one is upgraded', { sk
 });
 
 test(
-  'a machine of 418a08b is refused, and its world is upgraded all at once',
+  'a machine of 0.2.0 is refused, and its world is upgraded all at once',
   { skip: untilNight || whyNoLoopbackMachines },
   async (t) => {
-    const advice = /runs a release before 0\.2\.0.* upgrade them together, or upgrade each to 0\.2\.0 first/;
-    const former = packageOf('418a08b');
+    const advice = /runs a release before 0\.3\.0.* upgrade them together, or upgrade each to 0\.3\.0 first/;
+    const former = packageOf('a7ee562');
     const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
     const [first, second, third] = machines;
     for (const world of machines.map(start)) await until(world, isWell);
@@ -140,19 +136,19 @@ test(
     third.install(TODAY);
     await until(start(third), isWell);
     assert.equal(await give(), 3);
+    await waitUntil('the log has the topology', () => machines.every(hasTopologyInLog));
     await Promise.all(machines.map((machine) => machine.stop()));
   },
 );
 
-test('a world that 0.2.0 has grown opens its links on demand between both releases', { skip }, async (t) => {
-  const former = packageOf('a7ee562');
+test('a world that 0.3.0 has given a second shard is upgraded, with a step back', { skip }, async (t) => {
+  const former = packageOf('4922014');
   const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
   const [first, second, third] = machines;
   for (const world of machines.map(start)) await until(world, isWell);
   const [ann, bob] = [await player('ann', TIPS_CALLS), await player('bob', TIPS_CALLS)];
   for (const each of [ann, bob]) valueOf(await each.call('holdings.open', null));
   await waitUntil('a shard is added', async () => (await first.run('shard', 'add', 'economy-2')).code === 0);
-  await waitUntil('the log has the topology', () => machines.every(hasTopologyInLog));
   const steps = [
     [first, TODAY],
     [second, TODAY],

@@ -1,4 +1,4 @@
-// Worlds are upgraded while players trade: one of 0.2.0 node by node, and an older one all at once.
+// Worlds are upgraded while players trade: one of 0.3.0 node by node, and an older one all at once.
 //
 // The former releases are real: `test/released/nodes/` has their sources. Each node runs by itself, as service managers do.
 import assert from 'node:assert/strict';
@@ -11,6 +11,7 @@ import { planChange, type FormerWorld } from '../../src/host/code/world-change.t
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { withOlderShards } from '../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
+import { REVISION } from '../../src/world/revision.ts';
 import { filesOf, packageOf, sourcesOf } from '../released/archive.ts';
 import { Fleet } from '../support/fleet.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
@@ -104,22 +105,25 @@ async function compareStates(fleet: Fleet<Release>, players: readonly Client[]):
 }
 
 test(
-  'a world of 0.2.0 is upgraded node by node while players trade, and can go back until the last',
+  'a world of 0.3.0 is upgraded node by node while players trade, and can go back until the last',
   { skip: untilNight },
   async (t) => {
     const basePort = await freeBasePort();
     const small = parseTopology(smallTopology({ basePort, gateways: 0 }));
-    const fleet = fleetOf(t, 'a7ee562', withOlderShards(withAllFeatures(small, []), 2));
+    const fleet = fleetOf(t, '4922014', withOlderShards(withAllFeatures(small, []), 2));
     await upgrade(t, fleet, basePort, async (players) => {
       for (const name of fleet.names.slice(1).toReversed()) await fleet.change(name, 'today');
       await compareStates(fleet, players);
       assert.match(await fleet.troubles(), /upgrade in progress, old rules still apply\. Waiting for global-1/);
+      assert.ok(
+        (await fleet.statuses()).every(({ isRevised, engineRevision = 1 }) => isRevised && engineRevision === 1),
+      );
       // Registers, then logs in.
       for (let times = 0; times < 2; times++) await player(t, { name: 'late', ports: [basePort + 4] });
       for (const name of ['global-2', 'west']) await fleet.change(name, 'former');
       for (const name of ['global-2', 'west', 'global-1']) await fleet.change(name, 'today');
       await waitUntil('the upgrade is finished', async () =>
-        (await fleet.statuses()).every(({ isRevised }) => isRevised),
+        (await fleet.statuses()).every(({ engineRevision }) => engineRevision === REVISION),
       );
       await fleet.change('west', 'today');
     });
@@ -141,7 +145,7 @@ test(
       await fleet.stop('global-1');
       fleet.start('global-1', 'today');
       await waitUntil('the new node says what to do', async () =>
-        /no link with global-2: .* before 0\.2\.0.* upgrade them together/.test(await fleet.troubles()),
+        /no link with global-2: .* before 0\.3\.0.* upgrade them together/.test(await fleet.troubles()),
       );
       assert.deepEqual((await fleet.statuses()).find(({ name }) => name === 'global-1')?.peersConnected, []);
       await Promise.all(fleet.names.map((name) => fleet.stop(name)));

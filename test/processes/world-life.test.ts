@@ -1,9 +1,9 @@
-// One real world of 0.2.0 on three machines is backed up, upgraded, grown and split, while two players play.
+// One real world of 0.3.0 on three machines is backed up, upgraded, grown and split, while two players play.
 //
 // The former release is real, with its own `up`: `test/released/nodes/` has its sources. Each reply must count exactly
 // one more than the last, so a lost or doubled command shows at once.
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, renameSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -19,7 +19,7 @@ import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
 import { backUpAllNodes } from '../support/whole-backup.ts';
 import { isWhole } from '../support/world-on-machines.ts';
 
-const RELEASE = 'a7ee562';
+const RELEASE = '4922014';
 const SOURCE = readFileSync(join(import.meta.dirname, '../support/life-world.ts'), 'utf8');
 const ROUND_EVERY_MS = 100;
 const GOLD = 1_000;
@@ -77,7 +77,7 @@ async function play(t: Ending, urls: readonly string[]) {
 }
 
 test(
-  'a world of 0.2.0 loses nothing in a backup, an upgrade, growth and a split',
+  'a world of 0.3.0 loses nothing in a backup, an upgrade, growth and a split',
   { skip: whyNoLoopbackMachines },
   async (t) => {
     const former = packageOf(RELEASE);
@@ -110,7 +110,12 @@ test(
     await waitUntil('all copies have saved', async () => (await first.run('checkpoint')).code === 0);
     await change(first, former, onlyWaits);
     await change(first, TODAY, onlyWaits);
+    const raised = join(first.project, 'raised.ts');
+    writeFileSync(raised, SOURCE.replace('apiLevel: 3', 'apiLevel: 4'));
+    assert.match((await first.run('publish', raised)).err, /uses apiLevel: 4, .* runs 0\.3\.0/);
     await change(third, TODAY, isWell);
+    await done(first, 'publish', raised);
+    await players.goOn('the publish at level 4');
 
     operator.install(TODAY);
     const fourth = another();

@@ -133,7 +133,7 @@ class WatchedLinks {
   }
 
   #end(from: number, to: number) {
-    const end = this.#ends.get(`${from} ${to}`) ?? { keepalive: new Keepalive(true), spokeMs: 0 };
+    const end = this.#ends.get(`${from} ${to}`) ?? { keepalive: new Keepalive(), spokeMs: 0 };
     this.#ends.set(`${from} ${to}`, end);
     return end;
   }

@@ -1,4 +1,4 @@
-// A studio's world file that counts each player's commands, in the economy and in a region. Version 0.2.0 runs it too.
+// A studio's world file that counts each player's commands, in the economy and in a region. Version 0.3.0 runs it too.
 import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 
 const wages = feature('linearizable', { holdings, paid: table({ player: t.player.key, count: t.counter }) }).commands({
@@ -16,4 +16,4 @@ const mine = feature('regional', { dug: table({ player: t.player.key, count: t.c
   dig: ({ dug, player }) => dug.add(player, { count: 1 }).count,
 });
 
-export default world({ wages, mine });
+export default world({ wages, mine }, { apiLevel: 3 });

@@ -1,7 +1,6 @@
 // Designers' data as rules have it: frozen rows, found by key and by index.
 //
 // `data-table.ts` describes it to the compiler. The rows are part of the code, so no log or snapshot has them.
-import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
 import { RowKey } from '../../world/tables/compound-key.ts';
@@ -82,7 +81,6 @@ export class DataRows {
   }
 
   #mustHave(references: readonly Reference[], further: readonly unknown[]): void {
-    needApiLevel(NAMED_API_LEVEL, 'a reference to a dataTable');
     if (this.#keys.length !== 1)
       throw new InvalidInputError(`nothing can refer to ${this.#origin.name}: write .key behind exactly one column`);
     refuseBroken(references, new Set([...this.#byKey.keys(), ...further]), this.#origin);

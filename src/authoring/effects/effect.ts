@@ -1,7 +1,6 @@
 // Defines an effect: work outside the world that a rule starts, and whose outcome returns to a rule.
 //
 // A studio lists it among a feature's parts. `effect-rules.ts` connects it to that feature's rules.
-import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Rejection } from '../../wire/calls/offer.ts';
 import { type Columns, keptSchema, type Named, type ObjectOf, type Shown } from '../../wire/columns.ts';
@@ -91,7 +90,6 @@ export function effect<
   options: EffectOptions<Takes, Returns, Reason, Secret>,
   run: EffectFunction<Shown<ObjectOf<Takes>>, ResultOf<Returns>, NoInfer<Reason>, NoInfer<Secret>>,
 ): Effect<GivenOf<Takes>, Shown<ObjectOf<Takes>>, ResultOf<Returns>, Reason> {
-  needApiLevel(NAMED_API_LEVEL, 'effect()');
   if (typeof run !== 'function' || typeof options !== 'object' || options === null)
     throw new InvalidInputError('an effect needs options and a function: write effect({ takes: { … } }, run)');
   const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));

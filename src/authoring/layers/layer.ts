@@ -1,7 +1,6 @@
 // `layer()`: checks a tile layer's columns and options, and describes the table that stores its edits.
 //
 // Each column of the layer is a column of that table. So publishes rename, add, check and drop them as in any table.
-import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import {
   bitsOf,
@@ -45,7 +44,6 @@ export function layer<C extends Columns>(
   columns: C,
   options?: NoInfer<LayerOptions<ObjectOf<C>, SaidOf<C>>>,
 ): Layer<{ [Name in keyof C]: ValueOf<C[Name]> }, Named<C, 'seen'>> {
-  needApiLevel(NAMED_API_LEVEL, 'layer()');
   const given = Object.entries(mustBeColumns(columns));
   const { generate, blocks, on } = checkedOptions(options ?? {}, Object.keys(columns));
   const fields = given.map(([name, each]) => fieldOf(name, each['~column'], blocks));

@@ -1,7 +1,6 @@
 // Checks a map that has only a size and objects, and prepares it for its plot. Tile layers give it its land.
 //
 // `tilemaps` calls it. Invariant: its work doesn't grow with the map's area.
-import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { BLANK_SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import type { Blueprint } from '../../world/maps/atlas.ts';
@@ -28,7 +27,6 @@ export function isBlankMap(given: unknown): given is BlankMap {
 export function blankBlueprintOf({ width, height, objects: listed = [] }: BlankMap, use: MapUse): Blueprint {
   const { name, isInstanced, metresPerTile, shift } = use;
   const file = `The map "${name}"`;
-  needApiLevel(NAMED_API_LEVEL, 'a map without rows');
   if (![width, height].every((tiles) => Number.isInteger(tiles) && tiles >= 1 && tiles <= BLANK_SIDE_TILES_MAX))
     throw new InvalidInputError(`${file} has ${width} by ${height} tiles: give each side 1 to ${BLANK_SIDE_TILES_MAX}`);
   const metres = Math.max(width, height) * metresPerTile;

@@ -1,5 +1,4 @@
 // Checks that a map can be played on, and prepares it for its plots. A refusal names the file and the object.
-import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { KEY_BYTES, keyedHash } from '../../base/keyed-hash.ts';
 import {
@@ -77,10 +76,9 @@ export function checkObjects({ file, objects }: MapData, grid: TileGrid, use: Ma
       throw new InvalidInputError(`${subject}: its ID is too high. Give it one below ${OBJECT_IDS}.`);
     if (object.type === 'door') mustBeGround(object, grid, subject);
     if (object.type !== 'spawn' || use.spawns !== undefined) continue;
-    // An area may be one for monsters, with a rock in its middle. Release 0.2.0 refuses that.
+    // An area may be one for monsters, with a rock in its middle.
     if (Math.max(object.width, object.height) <= 1)
       mustBeGround(object, grid, subject, " If it isn't for players, set spawns in the options of tilemaps().");
-    else if (tileUnder(object, grid) !== GROUND) needApiLevel(NAMED_API_LEVEL, 'a spawn area around a wall');
   }
 }
 

@@ -1,5 +1,4 @@
 // `tilemaps()`: checks a world's maps and their options, and returns the part by which regional features use them.
-import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { type BlocksOption, checkedBlocks, withBlocks } from '../../base/blocks-option.ts';
 import { UNITS_PER_METRE } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
@@ -16,9 +15,18 @@ import { mapDataOf, type PlainGrid } from './map-data.ts';
 import type { Maps } from './maps-api.ts';
 import { mapsApi, readMaps } from './rule-maps.ts';
 
-/** Releases before 0.3.0 refuse these options, so `publish` must wait for the last machine. */
-const NEW_OPTIONS = ['shifted', 'acceptedEdits', 'blocks', 'spawns'];
-const OPTIONS = ['start', 'instanced', 'metresPerTile', 'speed', 'formerly', 'removed', ...NEW_OPTIONS];
+const OPTIONS = [
+  'start',
+  'instanced',
+  'metresPerTile',
+  'speed',
+  'formerly',
+  'removed',
+  'shifted',
+  'acceptedEdits',
+  'blocks',
+  'spawns',
+];
 const NAME_BYTES_MAX = 64;
 const TILE_METRES_MIN = 0.25;
 const TILE_METRES_MAX = 100;
@@ -72,7 +80,6 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
     names,
     options,
   );
-  for (const option of NEW_OPTIONS) if (option in options) needApiLevel(NAMED_API_LEVEL, option);
   const shifts = checkedShifts(names, shifted, metresPerTile);
   const renamed = checkedRenames(names, formerly, removed);
   const [blocks, spawns] = [checkedBlocks(options.blocks), checkedSpawns(names, options.spawns)];

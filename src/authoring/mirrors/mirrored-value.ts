@@ -1,5 +1,4 @@
 // Makes one value for each player in a stock feature the source of a mirror, such as their name.
-import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { SENDER_PREFIX } from '../../wire/events/mirrors.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { MirrorSource, SourceRows } from './mirror-source.ts';
@@ -11,7 +10,6 @@ export function mirroredValue<Value>(
 ): MirrorSource<{ of(player: number): Value | null }> {
   return {
     senderIn() {
-      needApiLevel(NAMED_API_LEVEL, `a mirror of ${feature}`);
       const name = `${SENDER_PREFIX}${feature}`;
       return { name, needs: [feature], open: (needed) => open(needed.get(feature) as FeatureState) };
     },

@@ -1,11 +1,11 @@
 // Chooses the API level at which a world reads its world file, and the digest that identifies the result.
 //
 // `up.ts`, `publish.ts` and nodes without kept code call it. Files that a world already has keep their digest and
-// level. So a restart or an upgrade changes no rule, and a machine can go back to 0.2.0.
+// level. So a restart or an upgrade changes no rule, and a machine can go back to its release.
 import { markOfReads } from '../../adapters/node/code/file-reads.ts';
 import { keptLevel, keptReads } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { API_LEVEL, FIRST_API_LEVEL, NEWEST_API_LEVEL } from '../../base/api-level.ts';
+import { API_LEVEL, ASSURED_API_LEVEL, FIRST_API_LEVEL, NEWEST_API_LEVEL } from '../../base/api-level.ts';
 import { TOO_OLD } from '../../wire/peers/oldest-release.ts';
 import { codeFolder, isCodeKept } from './kept-code.ts';
 import type { FormerWorld } from './world-change.ts';
@@ -24,7 +24,7 @@ interface LevelledWorld extends Pick<FormerWorld, 'folder' | 'own'> {
 
 /** The highest level that this release and all these machines can run. `undefined` is a machine that doesn't answer. */
 export function commonLevel(others: readonly (LevelReport | undefined)[]): number {
-  return Math.min(NEWEST_API_LEVEL, ...others.map((other) => other?.apiLevel ?? API_LEVEL));
+  return Math.min(NEWEST_API_LEVEL, ...others.map((other) => other?.apiLevel ?? ASSURED_API_LEVEL));
 }
 
 /** The level of the code that the world runs; `undefined` if it has none. The first release kept no code. */
@@ -61,6 +61,7 @@ export async function fileForStart(
 ): Promise<WorldFile> {
   refuseNewDoubts(world, read);
   if (world === undefined || read.code === undefined) return read;
+  refuseTooNew(world, read, commonLevel(world.others ?? []), 'started');
   const apiLevel = levelForStart(world, read, isAlone);
   return asKnown(world, apiLevel === read.code.apiLevel ? read : await readAtLevel(read.file, apiLevel));
 }
@@ -74,20 +75,15 @@ export async function fileForPublish(
   file: string,
   common: number | undefined,
 ): Promise<WorldFile> {
-  if (common === undefined) throw new StartError(`Nothing was published: the world ${TOO_OLD}.`);
+  if (common === undefined || common < ASSURED_API_LEVEL)
+    throw new StartError(`Nothing was published: the world ${TOO_OLD}.`);
   if (world.own !== undefined && levelOf(world) === FIRST_API_LEVEL) {
     // A changed file may need a higher level to load.
     const [kept] = await Promise.allSettled([readAsInWorld(world, file)]);
     if (kept.status === 'fulfilled' && kept.value.digest === world.own.digest) return kept.value;
   }
   const read = await readWorldFile(file);
-  const { tooNew = [] } = read.code ?? {};
-  if (tooNew.length > 0 && common < NEWEST_API_LEVEL && read.digest !== world.own?.digest) {
-    throw new StartError(
-      `Nothing was published: ${file} uses ${tooNew.join(' and ')}, and a machine is unreachable or runs 0.2.0. ` +
-        'Publish again when all machines run this release.',
-    );
-  }
+  refuseTooNew(world, read, common, 'published');
   return levelOf(world) === API_LEVEL ? asKnown(world, read) : read;
 }
 
@@ -123,6 +119,23 @@ async function readAsReleased(file: string, wanted: string | undefined): Promise
 /** Reads a file that a world may run already. */
 function readAtLevel(file: string, apiLevel: number = API_LEVEL, absent?: string): Promise<WorldFile> {
   return readWorldFile(file, absent, { apiLevel, acceptsDoubts: true });
+}
+
+/** A machine that can't load the file would stop. A world may always go on with the files that it has. */
+function refuseTooNew(
+  { folder, own }: LevelledWorld,
+  read: WorldFile,
+  common: number,
+  done: 'started' | 'published',
+): void {
+  const { tooNew = [] } = read.code ?? {};
+  if (tooNew.length === 0 || common >= NEWEST_API_LEVEL) return;
+  if (own !== undefined && isSameFiles(folder, read, own.digest)) return;
+  const machine = done === 'started' ? 'runs 0.3.0' : 'is unreachable or runs 0.3.0';
+  throw new StartError(
+    `Nothing was ${done}: ${read.file} uses ${tooNew.join(' and ')}, and a machine ${machine}. ` +
+      'Keep the previous file, and publish this one when all machines run this release.',
+  );
 }
 
 /** A world of 0.2.0 starts with the walls that it has. Only new or changed files must say what blocks. */

@@ -57,7 +57,7 @@ export class Machines {
   #reports: ReadonlyMap<string, MachineReport> = new Map();
   #silences: ReadonlyMap<string, Silence> = new Map();
   readonly #misses = new Map<string, number>();
-  /** The hosts whose latest answer came from a release before 0.2.0. They have no report. */
+  /** The hosts whose latest answer came from a release before 0.3.0. They have no report. */
   readonly #tooOld = new Set<string>();
 
   constructor(options: MachinesOptions) {

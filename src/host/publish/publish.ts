@@ -4,7 +4,7 @@
 // supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
 import { askControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { API_LEVEL, supports } from '../../base/api-level.ts';
+import { API_LEVEL } from '../../base/api-level.ts';
 import { worldFeatures } from '../../presets/registry.ts';
 import { forgetGrids } from '../../world/maps/known-grids.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
@@ -24,7 +24,6 @@ import { StockChange } from '../../presets/changes/stock-change.ts';
 import { waitFor } from '../waits.ts';
 import { proveKept, unkeptNotes, type WorldFile } from '../code/world-file.ts';
 import { findWorld, type World } from '../world-folder.ts';
-import { checkDuringUpgrade } from './unfinished-upgrade.ts';
 import { zonedChangeFault } from './zoned-change.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import type { LogTrial, Rollback } from '../code/log-trial.ts';
@@ -89,8 +88,7 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
     );
   }
-  const obstacles = supports(status, 'revisions') ? [] : checkDuringUpgrade(maps, catalogue);
-  const change = { world, read, topology, logs: changing, view: status.view, obstacles };
+  const change = { world, read, topology, logs: changing, view: status.view };
   const { logs, rehearsed, rollback } = await runTrials(change, options, ports);
   const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
   const notify = (published?: Published): void => {
@@ -144,13 +142,11 @@ interface PlannedChange extends Pick<ChangeToTry, 'topology' | 'logs'> {
   readonly world: World;
   readonly read: WorldFile;
   readonly view: WorldView;
-  /** The obstacles to a rollback that no trial finds. */
-  readonly obstacles: readonly string[];
 }
 
 /** Runs all trials, and warns if the change can't be rolled back. Throws `StartError` if a trial fails. */
 async function runTrials(
-  { world, read, view, obstacles, ...change }: PlannedChange,
+  { world, read, view, ...change }: PlannedChange,
   { folder, file, isDryRun, trialMs: limitMs, rehearse }: PublishOptions,
   { terminal, clock }: PublishPorts,
 ): Promise<{ readonly logs: readonly LogTrial[]; readonly rehearsed: readonly string[]; readonly rollback: Rollback }> {
@@ -164,7 +160,7 @@ async function runTrials(
   const planned = planRollback(world, read, change.topology);
   const found = await withFetchedLogs(wanted, async (fetched) => {
     const logs = await tryOnRows({ ...toTry, fetched, back: planned.toTry });
-    const rollback = triedRollback({ ...planned, obstacles: [...obstacles, ...planned.obstacles] }, logs);
+    const rollback = triedRollback(planned, logs);
     for (const line of rollbackLines(rollback)) terminal.note(`${line}\n`);
     const rehearsed = change.logs.length === 0 ? [] : ((await rehearse?.({ ...toTry, fetched })) ?? []);
     return { logs, rehearsed, rollback };

@@ -332,6 +332,8 @@ export interface NodeStatus {
   readonly revision?: number | undefined;
   /** Whether this node knows that all nodes run release 0.3.0 or a later one. */
   readonly isRevised?: boolean | undefined;
+  /** The highest revision of the engine that all nodes know, as far as this node has heard. It's absent up to 0.3.0. */
+  readonly engineRevision?: number | undefined;
   /**
    * How many log-ins from before an accepted loss are still waiting. It's absent in releases whose sessions outlive a
    * loss.

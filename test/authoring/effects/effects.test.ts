@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { effect, feature, reject, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
-import { enterApiLevel } from '../../../src/base/api-level.ts';
 import { planFeatureChange } from '../../../src/presets/changes/feature-change.ts';
 import { remembered } from '../../../src/presets/changes/former-world.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
@@ -201,14 +200,6 @@ test('the plan of a publish names an effect that it removes', () => {
   const topology = withAllFeatures(seedTopology({ world: 'mine' }), fileWith('charge').features);
   const former = { folder: '', topology, own: remembered(fileWith('charge')) };
   assert.match(JSON.stringify(planFeatureChange(former, fileWith('bill'))), /the effect bank.charge is removed/);
-});
-
-test('a file with an effect waits until every node can load it', () => {
-  const tooNew = new Set<string>();
-  const leave = enterApiLevel(2, tooNew);
-  effect({ takes: {} }, () => {});
-  leave();
-  assert.deepEqual([...tooNew], ['effect()']);
 });
 
 test('the compiler and the loader refuse a wrong use', async () => {

@@ -85,7 +85,7 @@ for (const [what, layers, blocks, walls] of PICKED) {
     keepCode(project, file);
     for (const name of ['town.TMX', 'land.tsx']) rmSync(join(project, name));
     assert.deepEqual([file.features, keptFeatures(project, file.digest)].map(wallsOf), [walls, walls]);
-    assert.deepEqual([file.code?.tooNew, file.code?.reads.reads], [blocks === undefined ? [] : ['blocks'], []]);
+    assert.deepEqual([file.code?.tooNew, file.code?.reads.reads], [[], []]);
   });
 }
 

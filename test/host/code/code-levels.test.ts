@@ -81,15 +81,24 @@ test('a file that is published again keeps its level and its digest', async (t) 
   assert.deepEqual([again.digest, levelIn(again)], [digest, 1]);
 });
 
-test("a file that names its level isn't published while a machine runs 0.2.0", async (t) => {
-  const { world, file } = await releasedWorld(t);
-  writeFileSync(file, RULES.replace('{ notes })', '{ notes }, { apiLevel: 3 })'));
-  await assert.rejects(fileForPublish(world, file, commonLevel([{ apiLevel: 2 }])), /uses the option apiLevel/);
-  const { features } = await fileForPublish(world, file, commonLevel([{ apiLevel: 3 }]));
-  assert.deepEqual(
-    features.map(({ name }) => name),
-    ['notes'],
-  );
+test('beside 0.3.0, a file of level 3 is published or started, and one of level 4 waits', async (t) => {
+  const { world: first, file } = await releasedWorld(t);
+  const write = (apiLevel: number) => {
+    writeFileSync(file, RULES.replace('{ notes })', `{ notes }, { apiLevel: ${apiLevel} })`));
+    return readWorldFile(file);
+  };
+  const world = openWorld({ folder: first.folder, basePort: undefined, entropy, file: await write(2) });
+  publishWorld(world);
+  const start = (read: WorldFile, apiLevel: number) => fileForStart({ ...world, others: [{ apiLevel }] }, read, false);
+  const third = await write(3);
+  assert.equal((await fileForPublish(world, file, commonLevel([{ apiLevel: 3 }, undefined]))).digest, third.digest);
+  assert.equal((await start(third, 3)).digest, third.digest);
+  const fourth = await write(4);
+  for (const other of [{ apiLevel: 3 }, undefined])
+    await assert.rejects(fileForPublish(world, file, commonLevel([other])), /uses apiLevel: 4, .* runs 0\.3\.0/);
+  await assert.rejects(start(fourth, 3), /Nothing was started: .* Keep the previous file/);
+  assert.equal((await fileForPublish(world, file, commonLevel([{ apiLevel: 4 }]))).digest, fourth.digest);
+  assert.equal((await start(fourth, 4)).digest, fourth.digest);
 });
 
 test("publish raises the level of a changed file even while a machine doesn't answer", async (t) => {
@@ -97,7 +106,7 @@ test("publish raises the level of a changed file even while a machine doesn't an
   const changed = `${RULES}// changed`;
   const digest = releasedDigest(changed);
   writeFileSync(file, changed);
-  const upgraded = { apiLevel: API_LEVEL };
+  const upgraded = { apiLevel: 3 };
   const raised = await fileForPublish(world, file, commonLevel([upgraded, undefined]));
   assert.equal(levelIn(raised), API_LEVEL);
   assert.notEqual(raised.digest, digest);
@@ -105,7 +114,7 @@ test("publish raises the level of a changed file even while a machine doesn't an
   assert.equal((await readAsKept(world.folder, file)).digest, digest);
   publishWorld(next);
   assert.equal((await readAsKept(world.folder, file)).digest, raised.digest, 'a node without a digest follows');
-  assert.equal((await fileForPublish(next, file, 1)).digest, raised.digest, 'the level never falls');
+  assert.equal((await fileForPublish(next, file, 3)).digest, raised.digest, 'the level never falls');
   assert.equal(loadKept(codeFolder(world.folder), first)['level'], 1, 'old entries keep their level');
 });
 
@@ -115,8 +124,8 @@ test("designers' data can be published to a world from before 0.2.0", async (t) 
     file,
     `${RULES.replace('feature,', 'dataTable, feature,')}dataTable([{ price: 5 }], { price: t.int });`,
   );
-  await assert.rejects(fileForPublish(world, file, undefined), /the world runs a release before 0\.2\.0/);
-  assert.equal(levelIn(await fileForPublish(world, file, API_LEVEL)), API_LEVEL);
+  await assert.rejects(fileForPublish(world, file, 2), /the world runs a release before 0\.3\.0/);
+  assert.equal(levelIn(await fileForPublish(world, file, 3)), API_LEVEL);
   assert.equal(levelIn(await readAsKept(world.folder, file)), 1, 'a node without a digest still reads the file');
 });
 

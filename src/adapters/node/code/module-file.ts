@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { format, inspect } from 'node:util';
-import { API_LEVEL, enterApiLevel, NAMED_API_LEVEL, needApiLevel } from '../../../base/api-level.ts';
+import { API_LEVEL, enterApiLevel } from '../../../base/api-level.ts';
 import { guardsOf } from '../../../base/rule-guard.ts';
 import { outputGuards } from '../../../base/rule-output.ts';
 import { type CodeDigests, codeDigests } from './code-digest.ts';
@@ -27,7 +27,7 @@ export interface ModuleCode {
   readonly reads: RecordedReads;
   readonly apiLevel: number;
   readonly digests: CodeDigests;
-  /** Names what the code uses of a higher level than its own. Release 0.2.0 couldn't load it. */
+  /** Names what the code uses that 0.3.0 can't load. */
   readonly tooNew: readonly string[];
   /** Has a sentence for each map whose walls are in doubt. See `acceptsDoubts`. */
   readonly doubts?: readonly string[];
@@ -94,7 +94,6 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
     // An asynchronous read may lead to further reads.
     await nextTurn();
     const [sources, reads] = [trace.sources(), recorder.finish()];
-    if (sources.some(importsNoise)) needApiLevel(NAMED_API_LEVEL, 'noise()');
     const digests = codeDigests(sources, markOfReads(reads));
     const digest = digests.byLevel[apiLevel - 1] ?? '';
     return {
@@ -121,15 +120,6 @@ export function studioSourceLocation(stack: string): string | undefined {
   const places = withoutLoadSuffix(stack).match(/file:\/\/\S+:\d+:\d+/g) ?? [];
   const [, url, place] = /^(.+?)(:\d+:\d+)$/.exec(places.find((each) => !each.startsWith(OURS)) ?? '') ?? [];
   return url === undefined ? undefined : `${fileURLToPath(url)}${place}`;
-}
-
-/** Release 0.2.0 lacks this export. A file may call it only in its rules, so no call shows it during the load. */
-function importsNoise({ text, imports }: ModuleSource): boolean {
-  if (!imports.has('bluemarble')) return false;
-  const source = new TextDecoder().decode(text);
-  const whole = /\*\s*as\s+([\w$]+)\s+from\s*['"]bluemarble['"]/.exec(source)?.[1];
-  if (whole !== undefined && source.includes(`${whole}.noise`)) return true;
-  return /\bnoise\b[^{}()]*\}\s*from\s*['"]bluemarble['"]/.test(source);
 }
 
 /** Of a module that was loaded already: nothing of it runs again. */

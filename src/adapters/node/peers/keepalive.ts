@@ -22,14 +22,8 @@ const FRAMES: Readonly<Record<Use, Uint8Array>> = {
 export type NodeUse = 'used' | 'unused' | 'faulty';
 
 export class Keepalive {
-  readonly #canRest: boolean;
   #said: Use | undefined = 'used';
   #heard: Use = 'used';
-
-  /** A node of 0.2.0 can't rest, and knows only the empty frame. */
-  constructor(canRest: boolean) {
-    this.#canRest = canRest;
-  }
 
   /** How much longer than usual the other end may stay silent. */
   get excusedMs(): number {
@@ -53,7 +47,7 @@ export class Keepalive {
   }
 
   #useOf(node: NodeUse): Use {
-    if (node !== 'unused' || !this.#canRest) return 'used';
+    if (node !== 'unused') return 'used';
     return this.#heard === 'used' ? 'unused' : 'resting';
   }
 }

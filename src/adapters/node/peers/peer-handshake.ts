@@ -42,7 +42,7 @@ const UNPROVED: Readonly<Record<string, string>> = {
 };
 const MAGIC: Uint8Array = new TextEncoder().encode('BMPL');
 const VERSION = 3;
-/** It's part of the nonce, because 0.2.0 refuses any other `VERSION`. */
+/** Releases before 0.3.0 have the same `VERSION`, but lack this mark. */
 const RELEASE_MARK: Uint8Array = new TextEncoder().encode('BM-0.3.0');
 const DIGEST_BYTES = 32;
 const CLAIM_AT: number = 4 + 2 + 4 + 4 + DIGEST_BYTES;
@@ -53,7 +53,7 @@ const PROOF_DOMAIN = 'bluemarble peer 1\0';
 /**
  * - `garbage`: not this protocol.
  * - `other-version`, `other-world`: one of us, yet not one we can speak with.
- * - `too-old`: a release before 0.2.0.
+ * - `too-old`: a release before 0.3.0.
  * - `wrong-node`: an id the topology does not hold, our own, or not the one that was called.
  * - `wrong-key`: the proof does not fit the world's key.
  */
@@ -98,11 +98,6 @@ export class Handshake {
   constructor(options: HandshakeOptions) {
     this.#options = options;
     this.#world = new Uint8Array(createHash('sha256').update(options.world).digest());
-  }
-
-  /** Whether the other node runs 0.3.0 or later. Any other must pass a `ReleaseCheck`. */
-  get hasReleaseMark(): boolean {
-    return RELEASE_MARK.every((byte, at) => this.#otherHello?.[HELLO_BYTES - DIGEST_BYTES + at] === byte);
   }
 
   /** The node that the other side claims to be. It's `undefined` until its hello is accepted. */
@@ -156,7 +151,8 @@ export class Handshake {
     const to = reader.u32();
     if (!timingSafeEqual(reader.raw(DIGEST_BYTES), this.#world)) return 'other-world';
     if (from === self || to !== self || !knows(from)) return 'wrong-node';
-    return dialled === undefined || dialled === from ? undefined : 'wrong-node';
+    if (dialled !== undefined && dialled !== from) return 'wrong-node';
+    return hasReleaseMark(hello) ? undefined : 'too-old';
   }
 
   #helloTo(node: NodeId): Uint8Array {
@@ -198,6 +194,10 @@ function refused(cause: HandshakeRefusal, reply?: Uint8Array): HandshakeStep {
 
 function startsLikeHello(bytes: Uint8Array): boolean {
   return MAGIC.every((byte, i) => i >= bytes.length || bytes[i] === byte);
+}
+
+function hasReleaseMark(hello: Uint8Array): boolean {
+  return RELEASE_MARK.every((byte, at) => hello[HELLO_BYTES - DIGEST_BYTES + at] === byte);
 }
 
 function sender(hello: Uint8Array): NodeId {

@@ -3,9 +3,7 @@
 // `peers.ts` calls it for each connection that it dials or accepts.
 import type { Socket } from 'node:net';
 
-import type { NodeId } from '../../../base/id.ts';
 import type { Handshake, HandshakeRefusal, HandshakeStep } from './peer-handshake.ts';
-import { ReleaseCheck } from './release-check.ts';
 
 /** From connecting to proved: a stranger that says nothing is not kept longer. */
 const HANDSHAKE_MS_MAX = 2_000;
@@ -13,13 +11,11 @@ const HANDSHAKE_MS_MAX = 2_000;
 const LAST_WORDS_MS_MAX = 1_000;
 
 export type Introduction =
-  | (Extract<HandshakeStep, { kind: 'proved' }> & { readonly hasReleaseMark?: boolean })
+  | Extract<HandshakeStep, { kind: 'proved' }>
   | {
       readonly kind: 'refused';
       readonly cause: HandshakeRefusal | 'too-slow' | 'closed';
       readonly reply: Uint8Array | undefined;
-      /** The other node, if it had proved who it is. */
-      readonly node?: NodeId;
     };
 
 /** Ends a connection, after words that say why if there are any. */
@@ -48,42 +44,28 @@ export function introduce(
   ended: (introduction: Introduction) => void,
   greeted: (answer: () => void) => void = (answer) => answer(),
 ): void {
-  let check: ReleaseCheck | undefined;
   const end = (introduction: Introduction): void => {
     clearTimeout(deadline);
     socket.off('data', read);
-    socket.off('end', hungUp);
     socket.off('close', closed);
     if (introduction.kind === 'refused') dismiss(socket, introduction.reply);
-    ended(check === undefined ? introduction : { ...introduction, node: check.node });
+    ended(introduction);
   };
   const read = (chunk: Uint8Array): void => {
-    const step = (check ?? handshake).receive(chunk);
+    const step = handshake.receive(chunk);
     if (step.kind === 'refused') {
       end(step);
       return;
     }
     const { reply } = step;
-    if (step.kind === 'pending' && reply !== undefined && check === undefined)
-      return greeted(() => socket.write(reply));
+    if (step.kind === 'pending' && reply !== undefined) return greeted(() => socket.write(reply));
     if (reply !== undefined) socket.write(reply);
-    if (step.kind === 'pending') return;
-    const { hasReleaseMark } = handshake;
-    if (check !== undefined || hasReleaseMark) return end({ ...step, hasReleaseMark });
-    check = new ReleaseCheck(step);
-    deadline.refresh();
-    read(step.rest);
+    if (step.kind === 'proved') end(step);
   };
-  const hungUp = (): void => {
-    const lastWords = check?.lastWords();
-    if (lastWords !== undefined) end(lastWords);
-  };
-  const giveUp = (cause: 'closed' | 'too-slow'): void =>
-    end({ kind: 'refused', cause: check?.isUnanswered === true ? 'too-old' : cause, reply: undefined });
+  const giveUp = (cause: 'closed' | 'too-slow'): void => end({ kind: 'refused', cause, reply: undefined });
   const closed = (): void => giveUp('closed');
   const deadline = setTimeout(() => giveUp('too-slow'), HANDSHAKE_MS_MAX);
   socket.on('data', read);
-  socket.on('end', hungUp);
   socket.on('close', closed);
   // The close that follows says it all.
   socket.on('error', () => undefined);

@@ -19,8 +19,6 @@ export interface LinkPlan {
   /** Whether this side dialled. */
   readonly dialled: boolean;
   readonly socket: Socket;
-  /** Whether the other node knows resting links. */
-  readonly canRest: boolean;
   received(frame: Uint8Array): void;
   /** The link broke, or `close` was called; once, and nothing is received afterwards. */
   closed(link: PeerLink, cause: string): void;
@@ -32,7 +30,7 @@ export class PeerLink {
   readonly #socket: Socket;
   readonly #reader = new FrameReader();
   readonly #plan: LinkPlan;
-  readonly #keepalive: Keepalive;
+  readonly #keepalive = new Keepalive();
   #frames: Uint8Array[] = [];
   #framesBytes = 0;
   #heardMs: number = performance.now();
@@ -45,7 +43,6 @@ export class PeerLink {
     this.node = plan.node;
     this.dialled = plan.dialled;
     this.#plan = plan;
-    this.#keepalive = new Keepalive(plan.canRest);
     this.#socket = plan.socket;
     this.#socket.setNoDelay(true);
     // A machine that vanished without a word is noticed by the kernel's probes.

@@ -1,7 +1,7 @@
 // Keeps the authenticated, bounded links between a world's nodes, and redials broken ones.
 //
 // It implements the `Peers` port. Two nodes have at most one link, which carries frames both ways. If both dial, the
-// node with the lower ID lets only one call become a link. Beside 0.2.0, both may, and that node's call stays.
+// node with the lower ID lets only one call become a link.
 // A second link from the same dialler replaces the first, which that node must have lost.
 // Invariants: the listener gets nothing from a connection before its handshake succeeds. For each node, `up` and `lost`
 // alternate.
@@ -128,8 +128,6 @@ interface Peer {
   wasThere: boolean;
   /** Since when there is no link. */
   soughtSinceMs: number;
-  /** Its own call was refused for its release, and no link has stood since. */
-  isTooOld?: boolean;
 }
 
 class TcpPeers implements Peers {
@@ -373,8 +371,6 @@ class TcpPeers implements Peers {
         this.#unproved.delete(socket);
         if (introduction.kind === 'proved') return this.#join(spoken, introduction, false, wire);
         this.#refuse(introduction.cause, from);
-        const peer = introduction.node === undefined ? undefined : this.#peers.get(introduction.node);
-        if (peer !== undefined && introduction.cause === 'too-old') peer.isTooOld = true;
       };
       introduce(spoken, handshake, ended, (answer) => this.#answer(spoken, handshake, answer));
     };
@@ -385,9 +381,9 @@ class TcpPeers implements Peers {
    * A caller sends frames as soon as it has the answer. They would be lost if this node's own call replaced that link.
    * So the two calls take turns. A hello proves nothing, so it never ends this node's call, and delays it only once.
    */
-  #answer(socket: Socket, { claimed, hasReleaseMark }: Handshake, answer: () => void): void {
+  #answer(socket: Socket, { claimed }: Handshake, answer: () => void): void {
     const peer = claimed === undefined ? undefined : this.#peers.get(claimed);
-    if (peer === undefined || !hasReleaseMark || peer.id < this.#options.self) return answer();
+    if (peer === undefined || peer.id < this.#options.self) return answer();
     const takeTurn = (): void => {
       if (socket.destroyed) return;
       peer.answered ??= socket;
@@ -436,8 +432,7 @@ class TcpPeers implements Peers {
       if (introduction.kind === 'proved' || !peer.dialled) return;
       peer.failures += 1;
       if (this.#isOnDemand && !this.#closed) this.#listener?.missed?.(peer.id);
-      // While its own call is being checked, an old node hangs up on this one.
-      const cause = peer.isTooOld === true && introduction.node !== undefined ? 'too-old' : introduction.cause;
+      const { cause } = introduction;
       this.#missed(peer, obstacleTo(peer, { cause, errors, isConnected }));
       this.#redialLater(peer, performance.now() - begunMs);
     });
@@ -507,7 +502,6 @@ class TcpPeers implements Peers {
       node: peer.id,
       dialled,
       socket,
-      canRest: proved.hasReleaseMark === true,
       received: (frame) => this.#listener?.received(peer.id, frame),
       closed: (closed, cause) => this.#part(peer, closed, cause),
     });
@@ -515,7 +509,6 @@ class TcpPeers implements Peers {
     peer.answered = undefined;
     peer.stood = true;
     peer.wasThere = true;
-    peer.isTooOld = false;
     peer.failures = 0;
     clearTimeout(peer.redial);
     this.#options.logger.log(this.#isOnDemand ? 'debug' : 'info', 'peer-up', { peer: peer.id, dialled });
