@@ -43,6 +43,7 @@ export function applyAsking(
       if (asked === undefined || isRejection(result)) return result;
       if (result !== ASKED)
         throw new InvalidInputError(`${options.at} must return its ask(…): use .replied() to work with the result`);
+      state.call.orders?.mustAllowRequest();
       if (!openRequest(asked, context)) state.call.isCrowded = true;
       return null;
     });

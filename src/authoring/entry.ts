@@ -73,6 +73,8 @@ export interface SentAtEnd {
   readonly isAwaited: boolean;
   begin(): void;
   has(result: unknown): boolean;
+  /** Throws if the rule's orders can't go with its request. */
+  mustAllowRequest(): void;
   /** A refusal undoes the rule. */
   send(result: unknown, options: RuleOptions): Decision<never> | undefined;
 }

@@ -49,7 +49,7 @@ import type { Spending, Answer, SaidArgs } from './takes.ts';
 import { allWithPerZone, type PerZone, withPerZone } from './zones/per-zone.ts';
 import { checkStatus, type playerStatus } from './player-status.ts';
 import type { Columns, ObjectOf } from '../wire/columns.ts';
-import type { Order } from './region-goods/order-types.ts';
+import type { Order, OrderRefusal } from './region-goods/order-types.ts';
 import { withFinished } from './effects/effect-rules.ts';
 import type { InputOfEffect, OutcomeOfEffect } from './effects/effect.ts';
 
@@ -193,7 +193,11 @@ export interface Feature<
   reported<Values extends Columns>(
     name: K extends 'regional' ? string : 'only a regional feature orders goods',
     values: Values,
-    run: (context: DueContext<K, P>, outcome: Replied<Order['~asked']>, values: ObjectOf<Values>) => Answer,
+    run: (
+      context: DueContext<K, P>,
+      outcome: Replied<Order<OrderRefusal | 'other-order-refused'>['~asked']>,
+      values: ObjectOf<Values>,
+    ) => Answer,
     options?: PerZone,
   ): Feature<K, P, C, Q>;
   /**

@@ -45,9 +45,9 @@ import { decide } from './rule.ts';
 import { outsideTest, withNotHere } from './visits.ts';
 import { ownerIn } from './homes/owned-events.ts';
 import { NOT_HERE } from '../wire/accounts/region-visits.ts';
-import { AWAITS_REPLY } from '../wire/events/requests.ts';
-import { runCostly, withCost } from './region-goods/costs.ts';
-import { bagRefusalsOf, listsGoods } from './region-goods/region-part.ts';
+import { orderRefusals } from './region-goods/cost-types.ts';
+import { awaitingOrders, runCostly, withCost } from './region-goods/costs.ts';
+import { bagRefusalsOf, catalogueListedBy } from './region-goods/region-part.ts';
 import { readerOf } from './event-schema.ts';
 import { withoutBags } from '../wire/economy/bags.ts';
 import { querySight } from './query-sight.ts';
@@ -94,12 +94,13 @@ export function optionsOf({ name, plan, names, takersOf }: Described, at: string
   };
 }
 
-/** Lets a player's command return an order, or have a cost. */
-function withGoods(o: Described, run: Run, options: RuleOptions, made: Command<FeatureState>): Command<FeatureState> {
-  const awaiting = ({ call }: FeatureState, decision: Decision<unknown>): Decision<unknown> =>
-    decision.kind === 'done' && call.orders?.isAwaited === true ? AWAITS_REPLY : decision;
-  if (run.costs === undefined)
-    return { ...made, apply: (state, args, context) => awaiting(state, made.apply(state, args, context)) };
+/** Lets a player's command wait for its orders, or have a cost. */
+function withGoods(o: Described, run: Run, options: RuleOptions, bare: Command<FeatureState>): Command<FeatureState> {
+  const index = catalogueListedBy(o.plan);
+  if (index === undefined) return bare;
+  const listsRefusals = run.answered !== undefined && supports(o.plan, 'joined-orders');
+  const made = listsRefusals ? { ...bare, refusals: [...new Set([...bare.refusals, ...orderRefusals])] } : bare;
+  if (run.costs === undefined) return { ...made, apply: awaitingOrders(made.apply, options) };
   const isOutside = outsideTest(o.name, o.plan);
   const apply: typeof made.apply = (state, args, context) => {
     // The player may have left while the economy reserved the cost.
@@ -107,7 +108,7 @@ function withGoods(o: Described, run: Run, options: RuleOptions, made: Command<F
     noteCall(options.at, context.player, args, made.args);
     return runRule(state, context, options, (given) => runCostly(state, run, given, args));
   };
-  return withCost(made, { costs: run.costs, options, apply });
+  return withCost(made, { costs: run.costs, options, apply, index });
 }
 
 export function commandOf(o: Described, call: string, run: Run): Command<FeatureState> {
@@ -124,12 +125,7 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   const bare = command(by, shapeFor(o, by, run), asking ?? apply);
   const ofBags = run.answered === undefined ? [] : bagRefusalsOf(plan);
   const made = ofBags.length === 0 ? bare : { ...bare, refusals: [...new Set([...bare.refusals, ...ofBags])] };
-  const plainCommand = lookingCommand(
-    options.at,
-    plan,
-    run,
-    listsGoods(plan) ? withGoods(o, run, options, made) : made,
-  );
+  const plainCommand = lookingCommand(options.at, plan, run, withGoods(o, run, options, made));
   const { spends } = run;
   const brought =
     spends === undefined ? plainCommand : travelling((args) => withinBudget(options.at, spends, args), plainCommand);

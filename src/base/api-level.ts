@@ -90,6 +90,8 @@ export const FIRST_LEVELS = {
   audiences: 3,
   /** Rows may own goods, regions order them, rules have `move` and `try`, and kinds may be untradeable. */
   bags: 3,
+  /** The orders and the cost of a regional rule happen together, and its player waits for them. Costs may demand kinds. */
+  'joined-orders': 4,
   /** A difference in the twin test refuses `shard add`, `zone split` and `publish`. */
   'binding-twin': 3,
   /** A saga's idempotency keys have its start, so they differ from those of a lost saga with its number. */

@@ -31,6 +31,7 @@ import { hearFindings, withWayOut } from '../world/findings/findings.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { DevWorld } from './dev-world.ts';
 import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
+import { hearOrderAlerts } from '../world/findings/order-alerts.ts';
 
 const TICK_MS = 20;
 /** Any timer may be so late. */
@@ -167,6 +168,8 @@ export class Development {
       if (!isStrict) this.#showOnce(text, { kind: 'warning', text: withWayOut(text) });
     });
     this.#open.push(async () => void hearFindings(undefined));
+    hearOrderAlerts(({ text }) => this.#showOnce(text, { kind: 'warning', text }));
+    this.#open.push(async () => void hearOrderAlerts(undefined));
     return new DevWorld({
       ...this.#o,
       folder,

@@ -29,6 +29,7 @@ import { EDGES_MS } from './gateway/answer-times.ts';
 import { lossesOf, lostEntries } from './placement/placed-copy.ts';
 import { findRegion } from './topology/growth.ts';
 import { findNode, type Topology } from './topology/topology.ts';
+import type { RefusedOrders } from '../wire/status/order-counts.ts';
 
 type Value = number | boolean | undefined;
 type Row<Subject> = readonly [name: string, help: string, read: (subject: Subject) => Value];
@@ -53,7 +54,7 @@ export function metricsText(status: NodeStatus, topology: Topology): string {
   }));
   const listed = groups.some(({ role }) => role === 'leader') ? topology.nodes : [];
   return expositionText([
-    ...nodeFamilies(status),
+    ...nodeFamilies(status, topology),
     ...groupFamilies(groups, name),
     ...families(
       'gauge',
@@ -81,18 +82,36 @@ const INFO: Row<NodeStatus> = ['bluemarble_node_info', 'Always 1; the labels say
 
 const LISTED: Row<unknown> = ['bluemarble_topology_node', 'Always 1, for each node of the world.', () => 1];
 
-function nodeFamilies(status: NodeStatus): readonly MetricFamily[] {
+function nodeFamilies(status: NodeStatus, topology: Topology): readonly MetricFamily[] {
   const { name, kind, world, version } = status;
   const labels = { node: name, kind, world, version };
   const rules = (status.ruleCosts ?? []).map((subject) => ({ labels: { rule: subject.rule }, subject }));
+  const refused = (status.refusedOrders ?? []).map((subject) => ({
+    labels: { log: logName(topology, subject.log), rule: subject.rule, reason: subject.reason },
+    subject,
+  }));
   return [
     ...families('gauge', [INFO], [{ labels, subject: status }]),
     ...families('gauge', NODE_GAUGES, [{ labels: {}, subject: status }]),
     ...families('counter', NODE_COUNTERS, [{ labels: {}, subject: status }]),
     ...families('gauge', RULE_GAUGES, rules),
     ...families('counter', RULE_COUNTERS, rules),
+    ...families('counter', ORDER_COUNTERS, refused),
   ];
 }
+
+function logName({ groups, regions }: Topology, log: number): string {
+  return [...groups, ...regions].find(({ number }) => number === log)?.name ?? `log-${log}`;
+}
+
+const ORDER_COUNTERS: readonly Row<RefusedOrders>[] = [
+  ['bluemarble_orders_refused_total', "Refusals of a regional rule's orders.", ({ times }) => times],
+  [
+    'bluemarble_orders_unhandled_total',
+    'Such refusals that reached no caller and no rule.',
+    ({ unhandled }) => unhandled,
+  ],
+];
 
 const RULE_GAUGES: readonly Row<RuleCost>[] = [
   ['bluemarble_rule_slow_milliseconds', 'The last slow run of a rule that `status` names.', ({ slowMs }) => slowMs],
@@ -434,6 +453,7 @@ export const METRICS: readonly ListedMetrics[] = [
   { reportedBy: 'every node', labels: ['node', 'kind', 'world', 'version'], metrics: [INFO] },
   { reportedBy: 'every node', labels: [], metrics: [...NODE_GAUGES, ...NODE_COUNTERS] },
   { reportedBy: 'each node that runs rules', labels: ['rule'], metrics: [...RULE_GAUGES, ...RULE_COUNTERS] },
+  { reportedBy: 'each node that runs rules', labels: ['log', 'rule', 'reason'], metrics: ORDER_COUNTERS },
   { reportedBy: 'each member of a group', labels: ['group', 'role'], metrics: [GROUP_ROLE] },
   { reportedBy: 'each member of a group', labels: ['group'], metrics: [...GROUP_GAUGES, ...GROUP_COUNTERS] },
   { reportedBy: 'the leader of a group', labels: ['group', 'member'], metrics: MEMBER_GAUGES },

@@ -48,6 +48,7 @@ import { watchEngine } from './watch-engine.ts';
 import { HistoryKeeper } from './history/history-keeper.ts';
 import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 import { combineRoles } from './combined-node.ts';
+import { orderAlertsIn } from '../world/findings/order-alerts.ts';
 
 const READY_POLL_MS = 10;
 const LATENESS_PERIOD_MS = 100;
@@ -363,6 +364,7 @@ function statusOf(
     residentBytes: machine.residentBytes(),
     processorMs: machine.processorMs?.(),
     findings: findingsIn(featuresNow(setting)),
+    ...orderAlertsIn(featuresNow(setting)),
     ruleCosts: machine.ruleCosts?.(),
     heapBytes: heap?.liveBytes,
     heapBytesMax: heap?.limitBytes,

@@ -10,17 +10,19 @@ import {
   CONTENTS,
   contentsSent,
   decided,
+  joinedOrder,
+  NAME_CHARACTERS_MAX,
   type OrderOutcome,
   outcome,
   PIECE_CHARACTERS_MAX,
 } from '../../wire/economy/orders.ts';
-import { integer } from '../../wire/schema.ts';
+import { integer, text } from '../../wire/schema.ts';
 import type { EntryContext, Feature, NeededStates } from '../../world/feature.ts';
 import { isIdle, vouched } from '../../world/idle-promise.ts';
 import { type ItemLedger, itemLedgerOf } from '../../world/ledger/item-ledger.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import { hasSpareRoom } from '../../world/spare-room.ts';
-import { createTable } from '../../world/tables/of-tables.ts';
+import { createTable, ofTables, withLaterTables } from '../../world/tables/of-tables.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { readItems } from '../item-holdings.ts';
 import { homeHooksOf } from '../../world/homes/home-hooks.ts';
@@ -51,8 +53,17 @@ function create(needed: NeededStates) {
     { ...HIDDEN, name: 'versions', columns: { id: count, last: count }, key: 'id' },
     undoLog,
   );
+  // These orders wait for the rest of their set, which is in the same outbox or waits for a shard.
+  const waiting = { id: text(0, NAME_CHARACTERS_MAX), at: count, order: joinedOrder };
+  const gathered = createTable(
+    { ...HIDDEN, name: 'gathered', columns: waiting, key: ['id', 'at'], by: ['id'] },
+    undoLog,
+  );
   return {
     ledger,
+    undoLog,
+    gathered,
+    later: [gathered] as readonly unknown[] as readonly Table[],
     owed,
     outcomes,
     versions,
@@ -60,6 +71,19 @@ function create(needed: NeededStates) {
   };
 }
 export type Contents = ReturnType<typeof create>;
+
+const { save, load } = withLaterTables<Contents>(
+  {
+    ...ofTables(create),
+    // The usual `load` would make the ledger's undo log collect rows for the archive.
+    *load(reader, needed) {
+      const state = create(needed);
+      for (const table of state.tables) yield* table.load(reader);
+      return state;
+    },
+  },
+  ({ later }) => later,
+);
 
 export function contentsFeature(): Feature<Contents> {
   return vouched<Feature<Contents>>({
@@ -80,13 +104,9 @@ export function contentsFeature(): Feature<Contents> {
     due: ({ owed, outcomes }) => (outcomes.size > 0 ? 0 : owed.first('atMs')?.atMs),
     [isIdle]: () => true,
     undoLog: ({ ledger }) => ledger.undoLog,
-    tables: ({ tables }) => tables,
-    save: ({ tables }, writer) => tables.forEach((table) => table.save(writer)),
-    *load(reader, needed) {
-      const state = create(needed);
-      for (const table of state.tables) yield* table.load(reader);
-      return state;
-    },
+    tables: ({ tables, later }) => [...tables, ...later],
+    save,
+    load,
   });
 }
 

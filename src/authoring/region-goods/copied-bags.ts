@@ -11,7 +11,7 @@ import type { AnyRow } from '../../world/tables/row-form.ts';
 import { decodeCarried } from '../../world/zones/carried-values.ts';
 import { keyText, TableZoning, type ZonedState } from '../../world/zones/table-zoning.ts';
 import type { CarriedRow, Partition } from '../../world/zones/zoning.ts';
-import { copiesPlan, economyOf, type OrdersState, sendToEconomy } from './orders-state.ts';
+import { copiesPlan, economyOf, expectedPlan, type OrdersState, sendToEconomy } from './orders-state.ts';
 
 /** One entry doubts this many copies, and the next entry goes on. */
 const CHECKED_PER_ENTRY_MAX = 4_096;
@@ -21,10 +21,12 @@ export interface BagsState extends ZonedState {
   readonly orders?: OrdersState | undefined;
 }
 
+const CARRIED_PLANS = [copiesPlan, expectedPlan] as readonly object[] as readonly Plan<Fields>[];
+
 /** No partition has these rows by itself. `takeCopies` takes them one by one. */
-export const copiesZoning: TableZoning<OrdersState> = new TableZoning([
-  { name: copiesPlan.name, plan: copiesPlan as object as Plan<Fields>, home: { kind: 'row', column: 'bag', of: '' } },
-]);
+export const copiesZoning: TableZoning<ZonedState> = new TableZoning(
+  CARRIED_PLANS.map((plan) => ({ name: plan.name, plan, home: { kind: 'row', column: 'bag', of: '' } })),
+);
 
 /** Takes the copies of a row that leaves the log. */
 export function takeCopies(
@@ -36,7 +38,9 @@ export function takeCopies(
   if (orders === undefined || plan?.bags === undefined) return [];
   return bagsIn(plan, decodeCarried(bytes)?.row).flatMap((bag) => {
     if (partition.kind === 'player') orders.carried.put({ bag, player: partition.player });
-    const taken = copiesZoning.take(orders, { kind: 'row', table: copiesPlan.name, key: keyText(bag) });
+    const taken = CARRIED_PLANS.flatMap(({ name }) =>
+      copiesZoning.take(orders.whole, { kind: 'row', table: name, key: keyText(bag) }),
+    );
     return taken.map((copy) => (anchor === undefined ? copy : { ...copy, anchor }));
   });
 }
@@ -61,6 +65,7 @@ export function checkCopies(state: OrdersState): void {
   for (const { bag } of doubted) {
     // The question counts as the bag's only open order, because the answers to earlier ones may be lost.
     copies.update(bag, { openOrders: 1, isEmptying: false, trustedMs: beforeMs });
+    state.expected.delete(bag);
     state.review(bag, false);
   }
   if (doubted.length < CHECKED_PER_ENTRY_MAX) doubts.delete(0);

@@ -15,13 +15,24 @@ export const costRefusals = [
 /** The reasons for which a player can't pay a command's cost. */
 export type CostRefusal = (typeof costRefusals)[number];
 
+/** From API level 4, any command of a feature with goods may get these refusals for its orders or its cost. */
+export const orderRefusals = [
+  ...costRefusals,
+  'wrong-kind',
+  'bag-full',
+  'too-many-items',
+  'too-much-gold',
+  'untradeable',
+  'no-such-bag',
+] as const;
+
 /** The goods that a command costs. The player pays all of them, or none. */
 export interface Cost {
   /** The amount of gold. */
   readonly gold?: number;
-  /** The IDs of the items. */
-  readonly items?: readonly number[];
-  /** The amounts of stacks and currencies, such as `{ wood: 5 }`. */
+  /** The IDs of the items. From API level 4, `{ id, kind }` refuses an item of another kind with `wrong-kind`. */
+  readonly items?: readonly (number | { readonly id: number; readonly kind: string })[];
+  /** The amounts by kind, such as `{ wood: 5 }`. From API level 4, a kind may be one of numbered items. */
   readonly stacks?: StackCounts | Stacks | undefined;
 }
 
@@ -31,4 +42,9 @@ export interface Costing<Args, Paid> {
 }
 
 /** A command without `costs` has none of these refusals. */
-export type Unpaid<Paid> = Paid extends Cost ? Rejection<CostRefusal> : never;
+export type Unpaid<Paid> = Paid extends Cost ? Rejection<CostRefusal> | WrongKind<Paid['items']> : never;
+type WrongKind<Items> = Items extends readonly (infer Item)[]
+  ? Item extends object
+    ? Rejection<'wrong-kind'>
+    : never
+  : never;

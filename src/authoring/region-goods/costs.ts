@@ -4,11 +4,14 @@
 // 1. The rule runs once, and only while its cost is reserved. The same entry orders the payment or the refund.
 // 2. Only the region ends a reservation. It remembers its verdict until the economy has confirmed it.
 // 3. So a reservation that the region doesn't know has paid for nothing, and is refunded.
+// 4. From API level 4, a rule's orders take its payment along. Their outcome then ends the reservation and the command.
+import { supports } from '../../base/api-level.ts';
 import { octetsOf, octetText } from '../../base/bytes.ts';
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { decodeReply, encodeReply } from '../../wire/calls/command.ts';
 import {
+  type Caller,
   type Carried,
   GOODS_BYTES_MAX,
   ORDERS,
@@ -33,25 +36,36 @@ import type { Run } from '../plan.ts';
 import { TOO_BUSY } from '../reject.ts';
 import { answerCommand, partNamed } from '../replies-feature.ts';
 import { decide } from '../rule.ts';
-import { costRefusals } from './cost-types.ts';
-import { answerEconomy, economyOf, type OpenCost, type OrdersState, sendToEconomy } from './orders-state.ts';
+import { type Cost, costRefusals } from './cost-types.ts';
+import {
+  answerEconomy,
+  economyOf,
+  OPEN_COSTS_MAX,
+  type OpenCost,
+  type OrdersState,
+  sendToEconomy,
+} from './orders-state.ts';
 import { callerOf, checkedStake } from './rule-orders.ts';
 import { movesOf } from '../../world/space/entry-moves.ts';
 import { lookAfter } from '../sight.ts';
+import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
+import type { RunningFeature } from '../../world/running-features.ts';
+import type { ItemStake } from '../item-holdings.ts';
+import { demandOf } from './cost-kinds.ts';
+import type { Payment } from './order-types.ts';
 
-/** Further commands with a cost are `unavailable`. Their verdicts must all fit in the outbox's room for answers. */
-const OPEN_COSTS_MAX = 2_048;
-/** One player can't use up the log's room. */
-const PLAYER_COSTS_MAX = 64;
 /** A command waits this long for its reservation. After that, its position data is too old. */
 const RESERVING_MS_MAX = 20_000;
 const SETTLE_AGAIN_MS = 60_000;
+/** Only a loss keeps an outcome away for this long. The region then forgets the command, which refunds its cost. */
+const ORDERED_MS_MAX = 86_400_000;
 const FREE: string = JSON.stringify({ gold: 0, items: [], stacks: {} });
 
 interface Costly extends Command<FeatureState> {
   readonly paid?: {
     /** It changes if a publish changes the command's arguments. */
     readonly form: number;
+    readonly joins: boolean;
     stakeOf(args: unknown): string;
     readonly apply: Command<FeatureState>['apply'];
   };
@@ -68,29 +82,64 @@ interface Waiting {
 /** `apply` runs the rule once the cost is reserved. */
 export function withCost(
   command: Command<FeatureState>,
-  { costs, options, apply }: Required<Pick<Run, 'costs'>> & Pick<Costly, 'apply'> & { readonly options: RuleOptions },
+  {
+    costs,
+    options,
+    apply,
+    index,
+  }: Required<Pick<Run, 'costs'>> &
+    Pick<Costly, 'apply'> & { readonly options: RuleOptions; readonly index: CatalogueIndex },
 ): Costly {
   const form = describedVersion(JSON.stringify(formOf(command.args)));
-  const stakeOf = (args: unknown): string =>
-    fittingJson(checkedStake(decide(options.at, costs, args) ?? {}), `the cost of ${options.at} has`, GOODS_BYTES_MAX);
+  const [joins, what] = [supports(options.author, 'joined-orders'), `the cost of ${options.at} has`];
+  const stakeOf = (args: unknown): string => {
+    const cost: Cost = decide(options.at, costs, args) ?? {};
+    return joins ? demandOf(cost, index, what) : fittingJson(checkedStake(cost as ItemStake), what, GOODS_BYTES_MAX);
+  };
+  const applyFree = awaitingOrders(apply, options);
   return {
     ...command,
     ...(options.answered && { refusals: [...new Set([...command.refusals, ...costRefusals])] }),
-    paid: { form, stakeOf, apply },
+    paid: { form, joins, stakeOf, apply },
     apply(state, args, context) {
       const [bytes, stake] = [encodeWith(command.args, args), stakeOf(args)];
-      if (stake === FREE) return apply(state, args, context);
-      const { costs: open } = state.orders as OrdersState;
+      if (stake === FREE) return applyFree(state, args, context);
+      const orders = state.orders as OrdersState;
       const [{ player, nowMs }, { at, look }, by] = [context, context as Entry, callerOf(context, options)];
-      // A log that has lost entries may get the same command again.
-      const id = `${by.session}.${by.number}.${nowMs}`;
-      const hasRoom = open.size < OPEN_COSTS_MAX && open.count('player', player) < PLAYER_COSTS_MAX;
-      if (!hasRoom || !sendToEconomy(reserve, { id, by, stake }, context)) return rejected(TOO_BUSY);
+      const id = idOf(by, nowMs);
+      if (!orders.hasRoomFor(player) || !sendToEconomy(reserve, { id, by, stake }, context)) return rejected(TOO_BUSY);
       const kept = JSON.stringify({ form, args: octetText(bytes), stake, seen: { at, look } });
-      open.insert({ id, player, by, stage: 'reserving', kept, dueMs: nowMs + RESERVING_MS_MAX });
+      orders.costs.insert({ id, player, by, stage: 'reserving', kept, dueMs: nowMs + RESERVING_MS_MAX });
       return AWAITS_REPLY;
     },
   };
+}
+
+/** Lets a command without a cost wait for its orders. The log keeps its result meanwhile. */
+export function awaitingOrders(apply: Costly['apply'], options: RuleOptions): Costly['apply'] {
+  return (state, args, context) => {
+    const decision = apply(state, args, context);
+    if (decision.kind !== 'done' || state.call.orders?.isAwaited !== true) return decision;
+    if ((decision.value ?? null) === null) return AWAITS_REPLY;
+    const [{ player, nowMs }, by] = [context, callerOf(context, options)];
+    const kept = keptReply(commandNamed(options.at, context) as NamedCommand, decision, context);
+    state.orders?.costs.put({ id: idOf(by, nowMs), player, by, stage: 'ordered', kept, dueMs: nowMs + ORDERED_MS_MAX });
+    return AWAITS_REPLY;
+  };
+}
+
+/** Forgets a command whose orders are decided. Returns its rule's reply, if the log has kept one. */
+export function takeKeptReply({ costs }: OrdersState, by: Caller, context: EntryContext): Uint8Array | undefined {
+  const open = costs
+    .by('player', by.player)
+    .find((each) => each.stage === 'ordered' && each.by.session === by.session && each.by.number === by.number);
+  if (open !== undefined) costs.delete(open.id);
+  return open && replyAt(open.kept, context);
+}
+
+/** A log that has lost entries may get the same command again. */
+function idOf({ session, number }: Caller, nowMs: number): string {
+  return `${session}.${number}.${nowMs}`;
 }
 
 export function takeReserved(
@@ -100,6 +149,7 @@ export function takeReserved(
 ): void {
   state.zoned.follow(context)?.touches(by.player);
   const open = state.costs.get(id);
+  if (open?.stage === 'ordered') return;
   if (open?.stage !== 'reserving') {
     if (refusal === null) answerEconomy(settle, { id, by, isPaid: open?.stage === 'paid' }, context);
   } else if (refusal === null) runAndSettle(state, open, context);
@@ -109,7 +159,7 @@ export function takeReserved(
 export function takeSettled(state: OrdersState, { id, by }: Carried<typeof settled>, context: EntryContext): void {
   state.zoned.follow(context)?.touches(by.player);
   const open = state.costs.get(id);
-  if (open !== undefined && open.stage !== 'reserving') close(state, open, open.kept, context);
+  if (open?.stage === 'paid' || open?.stage === 'refunded') close(state, open, open.kept, context);
 }
 
 /** Gives up the commands whose reservation is overdue, and repeats verdicts that nobody has confirmed. */
@@ -117,6 +167,10 @@ export function pursueCosts(state: OrdersState, context: EntryContext): void {
   const { nowMs } = context;
   for (const open of state.costs.inOrder('dueMs', { below: nowMs + 1, max: OPEN_COSTS_MAX })) {
     const { id, by, stage } = open;
+    if (stage === 'ordered') {
+      state.costs.delete(id);
+      continue;
+    }
     if (stage === 'reserving') {
       close(state, open, refusedWith(rejected(TOO_BUSY)), context);
       continue;
@@ -134,8 +188,9 @@ function runAndSettle({ costs }: OrdersState, open: OpenCost, context: EntryCont
   const { id, by } = open;
   const within = nestedContextOf(context);
   const takeBack = within.mark();
-  // The payment goes ahead of the rule's orders, so that they find room in the player's bag.
-  answerEconomy(settle, { id, by, isPaid: true }, context);
+  const joins = commandNamed(by.call, context)?.call.paid?.joins === true;
+  // The payment goes ahead of single orders, so that they find room in the player's bag.
+  if (!joins) answerEconomy(settle, { id, by, isPaid: true }, context);
   let verdict: Verdict;
   try {
     verdict = runPaid(open, context);
@@ -146,8 +201,11 @@ function runAndSettle({ costs }: OrdersState, open: OpenCost, context: EntryCont
   if (verdict.stage === 'refunded') {
     takeBack();
     answerEconomy(settle, { id, by, isPaid: false }, context);
-  }
-  costs.update(id, { ...verdict, dueMs: context.nowMs + SETTLE_AGAIN_MS });
+  } else if (joins && verdict.stage === 'paid') answerEconomy(settle, { id, by, isPaid: true }, context);
+  costs.update(id, {
+    ...verdict,
+    dueMs: context.nowMs + (verdict.stage === 'ordered' ? ORDERED_MS_MAX : SETTLE_AGAIN_MS),
+  });
 }
 
 type Verdict = Pick<OpenCost, 'stage' | 'kept'>;
@@ -157,17 +215,35 @@ type Refused = Extract<Decision<never>, { readonly kind: 'rejected' }>;
 function runPaid(open: OpenCost, context: EntryContext): Verdict {
   const { by, kept } = open;
   const { form, args: bytes, stake, seen } = JSON.parse(kept) as Waiting;
-  const { feature, command } = namesIn(by.call);
-  const part = partNamed(feature, context);
-  const call = part?.feature.commands[command] as Costly | undefined;
+  const { part, call } = commandNamed(by.call, context) ?? {};
   if (part === undefined || call?.paid?.form !== form) return refunded(rejected(TOO_BUSY));
   const args = decodeWith(call.args, octetsOf(bytes));
   if (call.paid.stakeOf(args) !== stake) return refunded(rejected(TOO_BUSY));
   const within = nestedContext(nestedContextOf(context), by.session, by.number);
   const own = { ...context, ...seenNow(seen, open, context), origin: undefined, player: playerId(by.player), within };
-  const decision = call.paid.apply(part.state as FeatureState, args, own as CommandContext);
-  const reply = sendable(replyOf({ part, call }, decision, 0), context.here);
-  return { stage: decision.kind === 'done' ? 'paid' : 'refunded', kept: octetText(reply) };
+  const [state, payment] = [
+    part.state as FeatureState,
+    { kind: 'pay', id: open.id, cost: JSON.parse(stake) } satisfies Payment,
+  ];
+  const decision = call.paid.apply(state, args, { ...own, payment } as CommandContext);
+  const stage = state.call.orders?.isAwaited === true ? 'ordered' : 'paid';
+  return { stage: decision.kind === 'done' ? stage : 'refunded', kept: keptReply({ part, call }, decision, context) };
+}
+
+interface NamedCommand {
+  readonly part: RunningFeature;
+  readonly call: Costly;
+}
+
+function commandNamed(name: string, context: EntryContext): NamedCommand | undefined {
+  const { feature, command } = namesIn(name);
+  const part = partNamed(feature, context);
+  const call = part?.feature.commands[command] as Costly | undefined;
+  return part && call && { part, call };
+}
+
+function keptReply(command: NamedCommand, decision: Decision<unknown>, { here }: EntryContext): string {
+  return octetText(sendable(replyOf(command, decision, 0), here));
 }
 
 /** Rules may have moved players while the economy reserved the cost. */
@@ -183,12 +259,12 @@ export function namesIn(call: string): { readonly feature: string; readonly comm
   return { feature: call.slice(0, dot), command: call.slice(dot + 1) };
 }
 
-/** Runs the rule of a command with costs. It must answer by itself, because a later refusal couldn't undo it. */
+/** Runs the rule of a command with costs. Below API level 4 it must answer by itself, because a refusal refunds nothing. */
 export function runCostly({ call }: FeatureState, run: Run, context: object, args: unknown): unknown {
   const result = run(withoutAsk(context), args);
-  if (call.orders?.has(result) !== true) return result;
+  if (call.orders?.has(result) !== true || supports(call.author, 'joined-orders')) return result;
   throw new InvalidInputError(
-    "a command with costs can't return an order, because the player would pay for a refusal: swap goods in a request",
+    "a command with costs can't return an order, because the player would pay for a refusal: write { apiLevel: 4 } in world()",
   );
 }
 
@@ -209,9 +285,12 @@ function refusedWith(refusal: Refused): string {
   return octetText(encodeReply({ ...refusal, order: 0 }));
 }
 
-/** The answer gets this entry's place, so the player reads what the rule did. */
 function close({ costs }: OrdersState, { id, by }: OpenCost, kept: string, context: EntryContext): void {
   costs.delete(id);
-  const reply = encodeReply({ ...decodeReply(octetsOf(kept)), order: context.order });
-  answerCommand({ ...by, feature: ORDERS, reply }, context);
+  answerCommand({ ...by, feature: ORDERS, reply: replyAt(kept, context) }, context);
+}
+
+/** The answer gets this entry's place, so the player reads what the rule did. */
+function replyAt(kept: string, { order }: EntryContext): Uint8Array {
+  return encodeReply({ ...decodeReply(octetsOf(kept)), order });
 }

@@ -4,6 +4,7 @@
 // 1. An order is decided once, because its event is taken once. It gets one outcome, also if it throws.
 // 2. No time limit ends a reservation here, because its rule may have run. The hub asks the region again instead.
 // 3. Only staff destroy the goods of a bag whose row is gone, because a restore or a publish may bring the row back.
+// 4. One entry decides all joined orders of a rule, with its cost. If one is refused, none happens.
 import { FIRST_LEVELS } from '../../base/api-level.ts';
 import type { Decision } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
@@ -18,6 +19,8 @@ import {
   CONTENTS,
   GOODS,
   GOODS_BYTES_MAX,
+  joined,
+  type JoinedOrder,
   ordered,
   type Refusal,
   reserve,
@@ -37,7 +40,7 @@ import { barredBy, type SanctionList } from '../../world/sanctions.ts';
 import { hasSpareRoom } from '../../world/spare-room.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { CallUnderWay, Capability } from '../capability.ts';
-import { runRule } from '../entry.ts';
+import { type Call, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
 import { type ContextOf, feature } from '../feature.ts';
 import { itemHoldings } from '../holdings.ts';
@@ -49,8 +52,12 @@ import { reject } from '../reject.ts';
 import { table } from '../table.ts';
 import { takes } from '../takes.ts';
 import { type Contents, oweContents, oweOutcome } from './contents-feature.ts';
-import type { OrderedWork } from './order-types.ts';
+import type { OrderedWork, Payment } from './order-types.ts';
 import { type NotedRule, withNoteMarks } from './personal-notes.ts';
+import type { OrderAlerts } from '../../world/findings/order-alerts.ts';
+import { stakeFor } from './cost-kinds.ts';
+import { answerSet, gather, type SetOutcome } from './order-sets.ts';
+import { carryOut, ownersIn } from './order-work.ts';
 
 const ASK_AGAIN_MS = 60_000;
 const LISTED_MAX = 100;
@@ -109,21 +116,47 @@ const described: Described = {
   takersOf: () => [],
 };
 
-export function goodsFeature(catalogue: Catalogue, reports: readonly NotedRule[]): Feature<FeatureState> {
+export function goodsFeature(
+  catalogue: Catalogue,
+  reports: readonly NotedRule[],
+  alerts: OrderAlerts,
+): Feature<FeatureState> {
   const index = new CatalogueIndex(catalogue);
   // A region may get a new kind before the economy does. Its order then waits for the publish.
   const isUnderstood = (order: SentOrder): boolean => {
-    const work = JSON.parse(order.work) as OrderedWork;
+    const work = workOf(order);
     if (work.kind !== 'give') return true;
     const props = Object.keys(work.options?.props ?? {});
     return index.has(work.given) && props.every((prop) => catalogue.props.some(({ name }) => name === prop));
   };
   const spoiled = (state: FeatureState, order: SentOrder, { origin }: EventContext): void =>
     oweOutcome(contentsIn(state), { ...order, refusal: FAULTY }, origin);
+  const count = (orders: readonly (SentOrder | JoinedOrder)[], refusal: Refusal, { here }: EventContext): void => {
+    const [first] = orders;
+    if (refusal === null || first === undefined) return;
+    const refused = { rule: first.by.call, reason: refusal.reason };
+    // A player's answer doesn't undo the rule's rows.
+    const isAnswered = first.isAwaited && !('set' in first && first.set.hasChanges);
+    if (isAnswered || orders.some(({ report }) => report !== null)) alerts.count(here, refused, true);
+    else alerts.unhandled(here, refused, 'set' in first);
+  };
+  const takeSingle = (state: FeatureState, order: SentOrder, context: EventContext): void =>
+    count([order], takeOrder(state, order, context), context);
+  const takingSets = (decide: typeof decideSet) => (state: FeatureState, order: JoinedOrder, context: EventContext) => {
+    const orders = gather(contentsIn(state), order);
+    if (orders === undefined) return fetchPlayers(state, order);
+    const outcome = decide(state, orders, context);
+    answerSet(contentsIn(state), orders, outcome, context);
+    count(orders, outcome.refusal, context);
+  };
   return {
     ...loggedFeature(described),
     events: [
-      { ...taker({ ...withNoteMarks(ordered, reports), isUnderstood }, takeOrder), spoiled },
+      { ...taker({ ...withNoteMarks(ordered, reports), isUnderstood }, takeSingle), spoiled },
+      {
+        ...taker({ ...withNoteMarks(joined, reports), isUnderstood }, takingSets(decideSet)),
+        spoiled: takingSets(() => ({ refusal: FAULTY })),
+      },
       taker(reserve, takeReservation),
       taker(settle, takeVerdict),
       taker(reviewed, takeReview),
@@ -131,21 +164,80 @@ export function goodsFeature(catalogue: Catalogue, reports: readonly NotedRule[]
   };
 }
 
-function takeOrder(state: FeatureState, order: SentOrder, context: EventContext): void {
+function takeOrder(state: FeatureState, order: SentOrder, context: EventContext): Refusal {
   const { by, isAwaited, isByStaff } = order;
-  const work = JSON.parse(order.work) as OrderedWork;
   // A command that doesn't wait for its order has succeeded already, so a later ban doesn't concern it.
-  const decision =
+  const refusal = refusalIn(
     (isAwaited ? barred(by, context) : undefined) ??
-    runFor(state, { by, heedsOwners: !isByStaff }, context, ({ goods, abandoned }) => {
-      // A row has these bags. If it's gone by now, the region reports that again when it gets their contents.
-      for (const bag of order.bags) abandoned.delete(bag);
-      if (work.kind === 'move') return refusing(goods.move(work.from, work.to, work.stake, work));
-      return refusing(
-        work.kind === 'give' ? goods.give(work.to, work.given, work.options) : goods.take(work.from, work.stake, work),
-      );
-    });
-  oweOutcome(contentsIn(state), { ...order, refusal: refusalIn(decision) }, context.origin);
+      runFor(state, { by, heedsOwners: !isByStaff }, context, (given) => runOrder(given, order)),
+  );
+  oweOutcome(contentsIn(state), { ...order, refusal }, context.origin);
+  return refusal;
+}
+
+function decideSet(state: FeatureState, orders: readonly JoinedOrder[], context: EventContext): SetOutcome {
+  const [first] = orders as readonly [JoinedOrder];
+  const [{ by, isByStaff, set }, work] = [first, workOf(first)];
+  for (const order of orders) fetchPlayers(state, order);
+  let culprit: JoinedOrder | undefined;
+  const runAll = (given: Context): unknown => {
+    for (const order of orders) {
+      const refused = runOrder(given, order);
+      if (refused === undefined) continue;
+      culprit = order;
+      return refused;
+    }
+    return undefined;
+  };
+  const takeBack = nestedContextOf(context).mark();
+  // A rule that has changed rows has succeeded already, so a later ban doesn't concern it.
+  const ban = first.isAwaited && !set.hasChanges ? barred(by, context) : undefined;
+  const refusal = refusalIn(ban ?? runFor(state, { by, heedsOwners: !isByStaff }, context, runAll));
+  if (refusal !== null && work.kind === 'pay') {
+    // Otherwise the audit log would name the command twice.
+    takeBack();
+    runFor(state, { by, heedsOwners: false }, context, (given) => void release(given, work.id));
+  }
+  return { refusal, culprit };
+}
+
+/** Lets the hub borrow all players of a set at once. A try would stop at the first one who is absent. */
+function fetchPlayers(state: FeatureState, order: SentOrder): void {
+  const work = workOf(order);
+  for (const owner of work.kind === 'pay' ? [order.by.player] : ownersIn(work))
+    if (typeof owner === 'number') contentsIn(state).ledger.holder(owner);
+}
+
+/** Returns the order's refusal. */
+function runOrder(context: Context, order: SentOrder): unknown {
+  const [{ goods, abandoned }, { contents, call }, work] = [context, context.regions, workOf(order)];
+  if (work.kind === 'pay') return refusing(pay(context, order.by.player, work));
+  // A row has these bags. If it's gone by now, the region reports that again when it gets their contents.
+  for (const bag of order.bags) abandoned.delete(bag);
+  return refusing(carryOut(work, { goods, call, ledger: contents.ledger })) ?? (call as Call).restricted;
+}
+
+/** If a loss has ended the reservation, the player pays from their free goods. */
+function pay(context: Context, player: number, { id, cost }: Payment): string | undefined {
+  const stake = release(context, id) ?? stakeFor(JSON.stringify(cost), player, context.goods);
+  const refusal = typeof stake === 'string' ? stake : context.goods.take(player, stake);
+  // The rule has run, so a hold doesn't stop its payment.
+  (context.regions.call as Call).restricted = undefined;
+  return refusal;
+}
+
+/** Ends a reservation, and returns its goods. */
+function release({ goods, reservations }: Context, id: string): ItemStake | undefined {
+  const row = reservations.get(id);
+  if (row === undefined) return undefined;
+  const stake = JSON.parse(row.stake) as ItemStake;
+  reservations.delete(id);
+  goods.free(row.by.player, stake);
+  return stake;
+}
+
+function workOf({ work }: SentOrder): OrderedWork | Payment {
+  return JSON.parse(work) as OrderedWork | Payment;
 }
 
 function takeReservation(state: FeatureState, { id, by, stake }: Carried<typeof reserve>, context: EventContext): void {
@@ -155,21 +247,19 @@ function takeReservation(state: FeatureState, { id, by, stake }: Carried<typeof 
     runFor(state, { by, heedsOwners: false }, context, ({ goods, reservations, now }) => {
       // A guest may use goods up, though `hold` counts as giving.
       if (goods.restriction(by.player) === 'goods-held') return refusalOf('goods-held', by.player);
-      reservations.insert({ id, by, log, stake, asksAt: now + ASK_AGAIN_MS });
-      return refusing(goods.hold(by.player, JSON.parse(stake) as ItemStake));
+      const held = stakeFor(stake, by.player, goods);
+      if (typeof held === 'string') return refusing(held);
+      reservations.insert({ id, by, log, stake: JSON.stringify(held), asksAt: now + ASK_AGAIN_MS });
+      return refusing(goods.hold(by.player, held));
     });
   nestedContextOf(context).emitSurely(reserved, { id, by, refusal: refusalIn(decision) }, log);
 }
 
 /** The rule has run, so neither a ban nor a hold stops its payment. */
 function takeVerdict(state: FeatureState, { id, by, isPaid }: Carried<typeof settle>, context: EventContext): void {
-  runFor(state, { by, heedsOwners: false }, context, ({ goods, reservations }) => {
-    const row = reservations.get(id);
-    if (row === undefined) return;
-    const stake = JSON.parse(row.stake) as ItemStake;
-    reservations.delete(id);
-    goods.free(by.player, stake);
-    if (isPaid) goods.take(by.player, stake);
+  runFor(state, { by, heedsOwners: false }, context, (given) => {
+    const stake = release(given, id);
+    if (stake !== undefined && isPaid) given.goods.take(by.player, stake);
   });
   nestedContextOf(context).emitSurely(settled, { id, by }, context.origin);
 }

@@ -3,24 +3,34 @@
 // `region-goods.ts` adds it to a world whose regional features list the goods.
 // 1. An outcome runs its rule of `.reported()` and answers its player in one entry. So it takes effect once.
 // 2. The economy sends a bag's contents ahead of the outcome, and both follow the row. So a player reads their own move.
-import { type Decision, done, InvalidInputError } from '../../base/errors.ts';
+import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { noteCall } from '../../base/rule-call.ts';
 import { formOfColumns, OutcomeShape } from '../argument-shapes.ts';
 import { shape } from '../../wire/calls/call-shape.ts';
-import { contentsSent, decided, type OrderOutcome, ORDERS, reserved, settled } from '../../wire/economy/orders.ts';
+import {
+  contentsSent,
+  decided,
+  expectedEnded,
+  type OrderOutcome,
+  ORDERS,
+  OTHER_REFUSED,
+  reserved,
+  settled,
+} from '../../wire/economy/orders.ts';
 import { integer, nothing, object } from '../../wire/schema.ts';
 import { command, type EventContext, type Feature, taker } from '../../world/feature.ts';
 import { isIdle, vouched } from '../../world/idle-promise.ts';
-import { ofTables } from '../../world/tables/of-tables.ts';
+import { ofTables, withLaterTables } from '../../world/tables/of-tables.ts';
 import { playerTable, TableZoning } from '../../world/zones/table-zoning.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { ReportedRun } from '../plan.ts';
 import { answerCommand, partNamed, replyTo } from '../replies-feature.ts';
 import { checkCopies, sendReviews } from './copied-bags.ts';
-import { namesIn, pursueCosts, rejectionOf, takeReserved, takeSettled } from './costs.ts';
+import { namesIn, pursueCosts, rejectionOf, takeKeptReply, takeReserved, takeSettled } from './costs.ts';
 import { costsPlan, OrdersState } from './orders-state.ts';
 import { type NotedRule, withNoteMarks } from './personal-notes.ts';
+import type { HasOrderAlerts, OrderAlerts } from '../../world/findings/order-alerts.ts';
 
 export interface ReportRule extends ReportedRun, NotedRule {
   readonly options: RuleOptions;
@@ -29,15 +39,19 @@ export interface ReportRule extends ReportedRun, NotedRule {
 /** `settling-calls.ts` expects these counts. No job of a player waits here. */
 const wentBack = shape(nothing, object({ asked: integer(0, 0), unasked: integer(0, 0) }), []);
 
-export function ordersFeature(rules: readonly ReportRule[]): Feature<OrdersState> {
-  return vouched<Feature<OrdersState>>({
-    ...ofTables(() => new OrdersState()),
+export function ordersFeature(rules: readonly ReportRule[], alerts: OrderAlerts): Feature<OrdersState> {
+  return vouched<Feature<OrdersState> & HasOrderAlerts>({
+    ...withLaterTables(
+      ofTables(() => new OrdersState(alerts)),
+      ({ later }) => later,
+    ),
+    '~alerts': alerts,
     name: ORDERS,
     promise: 'regional',
     version: 1,
     needs: [],
     zoning: new TableZoning([playerTable(costsPlan.name, costsPlan)]),
-    tables: ({ tables }) => tables,
+    tables: ({ whole }) => whole.tables,
     commands: {
       wentBack: command('service', wentBack, (state: OrdersState, _none, { nowMs }) => {
         state.doubts.put({ id: 0, beforeMs: nowMs + 1 });
@@ -53,6 +67,10 @@ export function ordersFeature(rules: readonly ReportRule[]): Feature<OrdersState
       taker(withNoteMarks(decided, rules), (state: OrdersState, outcome, context) =>
         takeOutcome(state, outcome, rules, context),
       ),
+      taker(expectedEnded, (state: OrdersState, ended, context) => {
+        state.zoned.follow(context);
+        state.endExpected(ended);
+      }),
       taker(reserved, takeReserved),
       taker(settled, takeSettled),
     ],
@@ -96,6 +114,9 @@ function takeOutcome(
     if (own.call.isCrowded)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
   }
-  if (isAwaited)
-    answerCommand({ ...by, feature: ORDERS, reply: replyTo(namesIn(by.call), outcome(), context) }, context);
+  if (!isAwaited) return;
+  const kept = takeKeptReply(state, by, context);
+  const answer = refusal?.reason === OTHER_REFUSED ? rejected(refusal.detail) : outcome();
+  const reply = (refusal === null ? kept : undefined) ?? replyTo(namesIn(by.call), answer, context);
+  answerCommand({ ...by, feature: ORDERS, reply }, context);
 }

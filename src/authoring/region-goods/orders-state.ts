@@ -4,9 +4,16 @@
 // 1. A copy is only replaced by a whole one with a higher version.
 // 2. A copy is in the log of its row, and a waiting command is in the partition of its player.
 import { InvalidInputError } from '../../base/errors.ts';
-import { caller, type ContentsPiece, GOODS, ORDERS } from '../../wire/economy/orders.ts';
+import {
+  caller,
+  type Carried,
+  type ContentsPiece,
+  type expectedEnded,
+  GOODS,
+  ORDERS,
+} from '../../wire/economy/orders.ts';
 import type { EventShape } from '../../wire/events/events.ts';
-import { boolean, integer, list, object, oneOf, text } from '../../wire/schema.ts';
+import { boolean, type Infer, integer, list, nullable, object, oneOf, text } from '../../wire/schema.ts';
 import { eventStateIn } from '../../world/events.ts';
 import type { EntryContext } from '../../world/feature.ts';
 import { runningFeaturesOf } from '../../world/log-features.ts';
@@ -18,9 +25,17 @@ import type { Table } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
 import { keyText } from '../../world/zones/table-zoning.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
+import type { OrderAlerts } from '../../world/findings/order-alerts.ts';
+import { serialAfter } from '../../world/serials.ts';
 
 /** The limits of bags, commands and answers keep each text far shorter. */
 const TEXT_MAX: number = 2 ** 26;
+/** Further commands that wait with a cost or a result are `unavailable`. Their verdicts must fit in the room for answers. */
+export const OPEN_COSTS_MAX = 2_048;
+/** One player can't use up the log's room. */
+const PLAYER_COSTS_MAX = 64;
+/** Each read of a bag plays its expected orders. Further rules that order for the bag find no room. */
+const EXPECTED_MAX = 1_024;
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const anyText = text(0, TEXT_MAX);
 const HIDDEN = { told: [], isFrozen: false } as const;
@@ -47,11 +62,30 @@ export const copiesPlan = {
   ordered: ['trustedMs'],
 } as const;
 
+/** Describes what one set of joined orders will do to a bag. */
+const expected = object({
+  id: anyText,
+  orders: count,
+  isSure: boolean(),
+  /** Holds the JSON of a list of `BagChange`. */
+  changes: anyText,
+  /** Each copy with a higher version shows the set's outcome. */
+  decidedAfter: nullable(count),
+});
+export type Expected = Infer<typeof expected>;
+export const expectedPlan = {
+  ...HIDDEN,
+  name: `${ORDERS}.expected`,
+  columns: { bag: count, sets: list(expected, EXPECTED_MAX) },
+  key: 'bag',
+} as const;
+
 const costColumns = {
   id: anyText,
   player: count,
   by: caller,
-  stage: oneOf(['reserving', 'paid', 'refunded']),
+  /** A command is `ordered` while it waits for its joined orders. It may have no cost. */
+  stage: oneOf(['reserving', 'paid', 'refunded', 'ordered']),
   /** Holds what the rule needs, and after the rule its reply. */
   kept: anyText,
   dueMs: count,
@@ -93,6 +127,55 @@ export class OrdersState {
     this.reviews,
     this.doubts,
   ] as readonly unknown[] as readonly Table[];
+  /** A row stays with its bag's copy. */
+  readonly expected = createTable(expectedPlan, this.undoLog);
+  /** These tables take no saved bytes while they're empty. */
+  readonly later = [this.expected] as readonly unknown[] as readonly Table[];
+  readonly whole = { undoLog: this.undoLog, tables: [...this.tables, ...this.later] };
+  readonly alerts: OrderAlerts;
+
+  constructor(alerts: OrderAlerts) {
+    this.alerts = alerts;
+  }
+
+  /** Returns whether one more command of the player can wait here. */
+  hasRoomFor(player: number): boolean {
+    return this.costs.size < OPEN_COSTS_MAX && this.costs.count('player', player) < PLAYER_COSTS_MAX;
+  }
+
+  /** Counts one more open order for a bag of this log. */
+  open(bag: number, isEmptying: boolean): void {
+    this.copies.update(bag, { openOrders: (this.copies.get(bag)?.openOrders ?? 0) + 1, isEmptying });
+  }
+
+  expectedOf(bag: number): readonly Expected[] {
+    return this.expected.get(bag)?.sets ?? [];
+  }
+
+  /** Returns `false` if too many sets are under way for the bag. */
+  expect(bag: number, set: Expected): boolean {
+    const sets = [...this.expectedOf(bag), set];
+    if (sets.length <= EXPECTED_MAX) this.expected.put({ bag, sets });
+    return sets.length <= EXPECTED_MAX;
+  }
+
+  endExpected({ bag, id, version }: Carried<typeof expectedEnded>): void {
+    if (this.find(bag) === undefined) return;
+    this.#keepExpected(
+      bag,
+      this.expectedOf(bag).map((set) => (set.id === id ? { ...set, decidedAfter: version } : set)),
+    );
+  }
+
+  /** Keeps those sets whose outcome the copy doesn't show yet. */
+  #keepExpected(bag: number, all: readonly Expected[]): void {
+    const copy = this.copies.get(bag);
+    if (copy === undefined || all.length === 0) return;
+    const shown = copy.pieces.length === 0 ? copy.version : 0;
+    const sets = isBusy(copy) ? all.filter(({ decidedAfter }) => shown <= (decidedAfter ?? Infinity)) : [];
+    if (sets.length === 0) this.expected.delete(bag);
+    else this.expected.put({ bag, sets });
+  }
 
   add(bag: number, nowMs: number): void {
     this.copies.put({ bag, json: '', version: 0, pieces: [], openOrders: 0, isEmptying: false, trustedMs: nowMs });
@@ -108,8 +191,13 @@ export class OrdersState {
     return undefined;
   }
 
+  store(piece: ContentsPiece): void {
+    this.#addPiece(piece);
+    this.#keepExpected(piece.bag, this.expectedOf(piece.bag));
+  }
+
   /** Pieces that follow a row through zones may come in any order. */
-  store({ bag, version, finished, at, of, json }: ContentsPiece): void {
+  #addPiece({ bag, version, finished, at, of, json }: ContentsPiece): void {
     const copy = this.find(bag);
     if (copy === undefined) {
       // A report also takes a bag off the economy's list, once staff have emptied it.
@@ -131,6 +219,7 @@ export class OrdersState {
     if (copy === undefined) return;
     this.copies.delete(bag);
     this.carried.delete(bag);
+    this.expected.delete(bag);
     if (!isEmpty(copy)) this.review(bag, true);
   }
 
@@ -158,6 +247,12 @@ export function sendToEconomy<Args>(event: EventShape<Args>, args: Args, context
   const to = economyOf(context);
   if (eventStateIn(runningFeaturesOf(context))?.outboxes.hasRoom(to, ALWAYS_EVENTS_MAX) === false) return false;
   return context.emit(event, args, { to, keep: 'always', heedsOwners: true });
+}
+
+/** Names the log's next event to the economy. No other event of the world gets this name, even after a restore. */
+export function nextEventId(context: EntryContext): string {
+  const last = eventStateIn(runningFeaturesOf(context))?.outboxes.lastNumber(economyOf(context)) ?? 0;
+  return `${context.here.number}.${serialAfter(last, context.nowMs)}`;
 }
 
 /** Answers an event of the economy. An answer always finds room. */

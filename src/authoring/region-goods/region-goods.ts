@@ -10,6 +10,7 @@ import { contentsFeature } from './contents-feature.ts';
 import { goodsFeature } from './goods-feature.ts';
 import { ordersFeature } from './orders-feature.ts';
 import { hasBags, listsGoods } from './region-part.ts';
+import { OrderAlerts } from '../../world/findings/order-alerts.ts';
 
 const REPORT_NAME = /^\w{1,32}$/;
 
@@ -29,9 +30,10 @@ export function regionGoodsFeatures(
       options: optionsOf(o, `${o.name} reported ${rule.name}`),
     })),
   );
+  const alerts = new OrderAlerts();
   return {
-    first: [ordersFeature(rules) as Feature],
-    last: [contentsFeature(), goodsFeature(catalogue, rules)] as readonly Feature[],
+    first: [ordersFeature(rules, alerts) as Feature],
+    last: [contentsFeature(), goodsFeature(catalogue, rules, alerts)] as readonly Feature[],
   };
 }
 

@@ -3,8 +3,8 @@
 // Its methods read the region's copies of bags, and place orders. The goods themselves never leave the economy.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
-import { BAG_BUSY, BAG_NOT_EMPTY, bagNumber, isBag } from '../../wire/economy/bags.ts';
-import { stackList } from '../../wire/economy/goods.ts';
+import { type Bag, BAG_BUSY, BAG_NOT_EMPTY, bagNumber, isBag } from '../../wire/economy/bags.ts';
+import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 import { bagColumnsOf, type DroppedBag } from '../bags/row-bags.ts';
@@ -13,15 +13,17 @@ import type { Call } from '../entry.ts';
 import type { ItemStake } from '../item-holdings.ts';
 import type { FeaturePlan } from '../plan.ts';
 import type { RegionGoods } from './order-types.ts';
-import { type Copy, isBusy, isEmpty, type OrdersState } from './orders-state.ts';
+import { isBusy, isEmpty, type OrdersState } from './orders-state.ts';
 import { checkedStake, RuleOrders } from './rule-orders.ts';
 import type { Parts } from '../context.ts';
+import { UNNUMBERED } from './bag-forecast.ts';
+import { Foresight } from './foresight.ts';
 
 type Reading = Pick<RegionGoods, 'of' | 'item' | 'kind' | 'isEmpty'>;
 
 export function regionPart(
   catalogue: Catalogue,
-): Capability<RegionGoods, 'regional'> & { readonly catalogue: Catalogue } {
+): Capability<RegionGoods, 'regional'> & { readonly catalogue: Catalogue; readonly index: CatalogueIndex } {
   const index = new CatalogueIndex(catalogue);
   return {
     kind: 'capability',
@@ -29,19 +31,25 @@ export function regionPart(
     guarantee: 'regional',
     readsTables: true,
     catalogue,
+    index,
     open(needed, underWay) {
       const [state, call] = [needed as OrdersState, underWay as Call];
-      const orders = (call.orders ??= new RuleOrders(state, call)) as RuleOrders;
+      const orders = (call.orders ??= new RuleOrders(state, call, index)) as RuleOrders;
       call.onNewBag = (bag) => state.add(bag, call.nowMs);
       call.onDroppedBag = (dropped) => droppedRefusal(state, dropped);
-      return { ...reading(state, index), ...ordering(orders, index) };
+      return { ...reading(state, index, orders), ...ordering(orders, index) };
     },
     look: (state) => ({ ...ONLY_LOOKS, ...reading(state as OrdersState, index) }),
   };
 }
 
-export function listsGoods({ parts }: { readonly parts: Parts }): boolean {
-  return Object.values(parts).some((part) => part.kind === 'capability' && part.of === ORDERS);
+export function listsGoods(plan: { readonly parts: Parts }): boolean {
+  return catalogueListedBy(plan) !== undefined;
+}
+
+export function catalogueListedBy({ parts }: { readonly parts: Parts }): CatalogueIndex | undefined {
+  const goods = Object.values(parts).find((part) => part.kind === 'capability' && part.of === ORDERS);
+  return (goods as ReturnType<typeof regionPart> | undefined)?.index;
 }
 
 export function hasBags({ parts }: { readonly parts: Parts }): boolean {
@@ -65,44 +73,50 @@ function refusePlayer(): never {
   );
 }
 
+function refuseFits(): never {
+  throw new InvalidInputError("a query can't ask fits(): ask it in the rule that gives the goods");
+}
+
+function checkedBag(bag: unknown): Bag {
+  return isBag(bag) ? bag : refusePlayer();
+}
+
 const ONLY_LOOKS = {
   move: refuseChange,
   give: refuseChange,
   take: refuseChange,
+  earn: refuseChange,
+  fits: refuseFits,
   has: refusePlayer,
   kindsOf: refusePlayer,
   equipped: refusePlayer,
 };
 
-function reading(state: OrdersState, index: CatalogueIndex): Reading {
+/** A query has no `orders`. It leaves out items without a number, because no client could name them. */
+function reading(state: OrdersState, index: CatalogueIndex, orders?: RuleOrders): Reading {
   // A publish may have added properties since the economy sent a copy.
   const defaults = index.unpack('');
-  const copyOf = (bag: unknown): Copy | undefined => (isBag(bag) ? state.find(bagNumber(bag)) : refusePlayer());
   const of: Reading['of'] = (bag) => {
-    const json = copyOf(bag)?.json;
-    if (json === undefined) return undefined;
-    const {
-      gold = 0,
-      items = [],
-      stacks = {},
-    } = JSON.parse(json || '{}') as Partial<NonNullable<ReturnType<Reading['of']>>>;
+    const held = (orders?.foresight() ?? new Foresight(state, index)).of(checkedBag(bag))?.least;
+    if (held === undefined) return undefined;
+    const items = held.items.filter(({ id, kind }) => kind !== '' && (id !== UNNUMBERED || orders !== undefined));
     addSteps(STEPS_OF.read + items.length);
     const owned = items.map(({ id, kind, props }) => ({
       id,
       kind,
       props: { ...defaults, ...props },
       slot: null,
-      locked: false,
+      locked: id === UNNUMBERED,
     }));
-    return { gold, items: owned, stacks };
+    return { gold: held.gold, items: owned, stacks: stackCounts(held.stacks) };
   };
   return {
     of,
     item: (bag, item) => of(bag)?.items.find(({ id }) => id === item),
     kind: (name) => (index.isStack(name) ? 'stack' : index.has(name) ? 'item' : undefined),
     isEmpty(bag) {
-      const copy = copyOf(bag);
-      return copy !== undefined && isEmpty(copy);
+      const copy = state.find(bagNumber(checkedBag(bag)));
+      return copy !== undefined && isEmpty(copy) && orders?.foresight().changes.has(copy.bag) !== true;
     },
   };
 }
@@ -118,7 +132,19 @@ function ordering(orders: RuleOrders, index: CatalogueIndex): Omit<RegionGoods, 
     give(to, given, { count = 1, props } = {}) {
       stackList([{ kind: given, count }]);
       index.pack(props ?? {});
-      return orders.place({ kind: 'give', to, given, options: { count, props } }) as never;
+      if (orders.joins && index.isStack(given) && Object.keys(props ?? {}).length > 0)
+        throw new InvalidInputError(`"${given}" stacks, so it has no properties: leave props out`);
+      // The rule may change its own object later.
+      return orders.place({ kind: 'give', to, given, options: { count, props: props && { ...props } } }) as never;
+    },
+    earn(to, gold) {
+      orders.mustJoin('earn() in a region');
+      return orders.place({ kind: 'earn', to, gold: checkedStake({ gold: gold ?? NaN }).gold }) as never;
+    },
+    fits(bag, kind, { count = 1 } = {}) {
+      orders.mustJoin('fits() in a region');
+      addSteps(STEPS_OF.read);
+      return orders.foresight().fits(checkedBag(bag), kind, count);
     },
   };
 }

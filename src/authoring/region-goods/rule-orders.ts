@@ -2,10 +2,12 @@
 //
 // `region-part.ts` gives one to the call of each feature that lists the goods.
 // 1. The rule's changes and its orders belong to one entry. So the log keeps both, or neither.
-// 2. A player gets an order's refusal only if the rule has changed nothing else, or hears of the refusal first.
+// 2. From API level 4, `joined-orders.ts` sends them. Below it, the economy decides each order by itself.
+// 3. A player gets an order's refusal only if the rule has changed nothing else, or hears of the refusal first.
+import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
-import { bagNumber, isBag } from '../../wire/economy/bags.ts';
+import { isBag } from '../../wire/economy/bags.ts';
 import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import {
   type Caller,
@@ -20,16 +22,27 @@ import { fittingJson } from '../answer.ts';
 import type { Call, Entry, RuleOptions, SentAtEnd } from '../entry.ts';
 import type { ItemStake } from '../item-holdings.ts';
 import { wholeStake } from '../ledger-holdings.ts';
-import type { OrderedWork } from './order-types.ts';
+import type { OrderedWork, Payment } from './order-types.ts';
 import { type OrdersState, sendToEconomy } from './orders-state.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
+import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
+import { movesOf } from '../../world/space/entry-moves.ts';
+import { Foresight } from './foresight.ts';
+import { sendJoined } from './joined-orders.ts';
+import { bagsNamedBy, namesPlayer, ownersIn } from './order-work.ts';
 
 /** A rule with more orders might never find room in the outbox. */
 const RULE_ORDERS_MAX = 1_024;
 
+const NEWER_LEVEL = `write { apiLevel: ${FIRST_LEVELS['joined-orders']} } in world()`;
+
+/** The rule of a command with a cost runs in such an entry. */
+export type PaidEntry = Entry & { readonly payment?: Payment };
+
 interface Placed {
   readonly work: OrderedWork;
   readonly json: string;
+  isAlone: boolean;
   report?: { readonly name: string; readonly values: unknown };
 }
 
@@ -37,12 +50,18 @@ export class RuleOrders implements SentAtEnd {
   isAwaited = false;
   readonly #state: OrdersState;
   readonly #call: Call;
+  readonly #index: CatalogueIndex;
   /** Lists the orders under the objects that the rule got for them. */
   readonly #placed = new Map<unknown, Placed>();
   /** The entry had changed this many rows before the rule. */
   #changedBefore = 0;
+  #movedBefore = 0;
+  #foresight: Foresight | undefined;
+  /** The rule's reads haven't counted these orders yet. */
+  readonly #unplayed: Placed[] = [];
 
-  constructor(state: OrdersState, call: Call) {
+  constructor(state: OrdersState, call: Call, index: CatalogueIndex) {
+    this.#index = index;
     this.#state = state;
     this.#call = call;
   }
@@ -50,7 +69,40 @@ export class RuleOrders implements SentAtEnd {
   begin(): void {
     this.isAwaited = false;
     this.#changedBefore = nestedContextOf(this.#call.entry).changed();
+    this.#movedBefore = this.#moved;
+    this.#foresight = undefined;
+    this.#unplayed.length = 0;
     if (this.#placed.size > 0) this.#placed.clear();
+  }
+
+  get #moved(): number {
+    return movesOf(this.#call)?.changes.length ?? 0;
+  }
+
+  get #hasChangedRows(): boolean {
+    return nestedContextOf(this.#call.entry).changed() !== this.#changedBefore;
+  }
+
+  get joins(): boolean {
+    return supports(this.#call.author, 'joined-orders');
+  }
+
+  mustJoin(method: string): void {
+    if (!this.joins) throw new InvalidInputError(`${method} needs a newer API level: ${NEWER_LEVEL}`);
+  }
+
+  mustAllowRequest(): void {
+    if (!this.joins || this.#placed.values().every(({ isAlone }) => isAlone)) return;
+    throw new InvalidInputError(
+      "a command can't both ask and order, because only one of them might happen: move the goods in the request, or order in .replied()",
+    );
+  }
+
+  /** Returns the bags as the rule's orders so far will leave them. */
+  foresight(): Foresight {
+    const foresight = (this.#foresight ??= new Foresight(this.#state, this.#index));
+    for (const { work, isAlone } of this.#unplayed.splice(0)) foresight.play(work, !isAlone || !namesPlayer(work));
+    return foresight;
   }
 
   place(work: OrderedWork): object {
@@ -61,12 +113,18 @@ export class RuleOrders implements SentAtEnd {
       if (isBag(owner) || Number.isSafeInteger(owner)) continue;
       throw new InvalidInputError(`${work.kind}() got ${String(owner)} as an owner: pass a player, or a row's bag`);
     }
-    const placed: Placed = { work, json: fittingJson(work, `${work.kind}() has`, GOODS_BYTES_MAX) };
+    const placed: Placed = { work, isAlone: false, json: fittingJson(work, `${work.kind}() has`, GOODS_BYTES_MAX) };
     const reportTo = (name: string, values: unknown = {}): object => {
       placed.report = { name, values };
       return order;
     };
-    const order: object = Object.defineProperty({}, 'reportTo', { value: reportTo });
+    const alone = (): object => {
+      this.mustJoin('alone()');
+      placed.isAlone = true;
+      return order;
+    };
+    const order: object = Object.defineProperties({}, { reportTo: { value: reportTo }, alone: { value: alone } });
+    if (this.joins) this.#unplayed.push(placed);
     this.#placed.set(order, placed);
     return order;
   }
@@ -77,16 +135,36 @@ export class RuleOrders implements SentAtEnd {
 
   send(result: unknown, options: RuleOptions): Decision<never> | undefined {
     if (this.#placed.size === 0) return undefined;
+    return this.joins ? this.#sendJoined(result, options) : this.#sendSingly(result, options);
+  }
+
+  #sendJoined(result: unknown, options: RuleOptions): Decision<never> | undefined {
+    const [state, call] = [this.#state, this.#call];
+    const [by, { payment }] = [callerOf(call.entry, options), call.entry as PaidEntry];
+    if (by.player > 0 && this.#placed.get(result)?.isAlone === true)
+      throw new InvalidInputError(
+        `${by.call} returns an order that nobody waits for: remove .alone(), or don't return it`,
+      );
+    const all = Array.from(this.#placed.values(), (each) => ({ ...each, report: reportOf(each.report, options) }));
+    const isAwaited = by.player > 0 && (payment !== undefined || all.some(({ isAlone }) => !isAlone));
+    const keepsResult = isAwaited && payment === undefined && (result ?? null) !== null && !this.has(result);
+    if (keepsResult && !state.hasRoomFor(by.player)) call.isCrowded = true;
+    this.isAwaited = isAwaited;
+    const hasChanges = this.#hasChangedRows || this.#moved !== this.#movedBefore;
+    return sendJoined({ state, index: this.#index, call, options, by, hasChanges, isAwaited, payment }, all);
+  }
+
+  #sendSingly(result: unknown, options: RuleOptions): Decision<never> | undefined {
     const { entry } = this.#call;
     const by = callerOf(entry, options);
     if (options.hasCaller === true) this.#mustBeRefusable(result, by);
+    this.#warnOfRisk(options);
     for (const [order, { work, json, report }] of this.#placed) {
-      const bags = [...new Set(ownersIn(work).filter(isBag).map(bagNumber))];
+      const bags = bagsNamedBy(work);
       const isEmptying = work.kind === 'take' && work.stake === 'all';
       for (const bag of bags) {
-        const copy = this.#state.find(bag);
-        if (copy === undefined) return rejected('no-such-bag', 'no row of this region has the bag');
-        this.#state.copies.update(bag, { openOrders: copy.openOrders + 1, isEmptying });
+        if (this.#state.find(bag) === undefined) return rejected('no-such-bag', 'no row of this region has the bag');
+        this.#state.open(bag, isEmptying);
       }
       const isAwaited = order === result && by.player > 0;
       const sent = {
@@ -103,6 +181,19 @@ export class RuleOrders implements SentAtEnd {
     return undefined;
   }
 
+  #warnOfRisk({ at, hasCaller }: RuleOptions): void {
+    const { alerts } = this.#state;
+    const isUnchecked = ({ work, report }: Placed): boolean =>
+      report === undefined && (namesPlayer(work) || ('stake' in work && work.stake !== 'all'));
+    if (this.#placed.size > 1 || (this.#call.entry as PaidEntry).payment !== undefined)
+      alerts.risky(
+        at,
+        `moves goods in several steps, and the economy may refuse only some. To join them, ${NEWER_LEVEL}`,
+      );
+    else if (hasCaller === true && this.#hasChangedRows && this.#placed.values().some(isUnchecked))
+      alerts.risky(at, `changes rows that stay if its order is refused. Add .reportTo(name), or ${NEWER_LEVEL}`);
+  }
+
   /** Throws unless the economy's refusal of a returned order would be a true answer to the command. */
   #mustBeRefusable(result: unknown, { call, player }: Caller): void {
     const returned = this.#placed.get(result);
@@ -112,7 +203,7 @@ export class RuleOrders implements SentAtEnd {
         `${call} returns an order, but only a player can wait for one: add .reportTo(name), or use a linearizable feature`,
       );
     }
-    if (this.#placed.size === 1 && nestedContextOf(this.#call.entry).changed() === this.#changedBefore) return;
+    if (this.#placed.size === 1 && !this.#hasChangedRows) return;
     throw new InvalidInputError(
       `${call} returns an order, whose refusal wouldn't undo the rule's other changes: ` +
         'take a price with costs, or add .reportTo(name) and undo them in .reported(name, …)',
@@ -132,12 +223,11 @@ export function checkedStake(given: ItemStake): Required<ItemStake> {
   if (typeof given !== 'object' || given === null)
     throw new InvalidInputError('write goods as { gold, items, stacks }');
   const { gold, items } = wholeStake({ gold: given.gold ?? 0, items: given.items ?? [] });
-  if (!items.every(Number.isSafeInteger)) throw new InvalidInputError('name items by their IDs, as in { items: [id] }');
-  return { gold, items, stacks: stackCounts(stackList(given.stacks)) };
-}
-
-function ownersIn(work: OrderedWork): readonly unknown[] {
-  return work.kind === 'move' ? [work.from, work.to] : [work.kind === 'give' ? work.to : work.from];
+  if (!items.every(Number.isSafeInteger))
+    throw new InvalidInputError(
+      'name items by their IDs, as in { items: [id] }. Only a cost can demand a kind, from API level 4',
+    );
+  return { gold, items: [...items], stacks: stackCounts(stackList(given.stacks)) };
 }
 
 function reportOf(report: Placed['report'], { at, author, reports }: RuleOptions): SentOrder['report'] {

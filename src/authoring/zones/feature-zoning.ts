@@ -49,7 +49,7 @@ export class FeatureZoning extends TableZoning<BagsState> {
 
   override put(state: BagsState, row: CarriedRow): string | undefined {
     return state.orders !== undefined && copiesZoning.understands(row)
-      ? copiesZoning.put(state.orders, row)
+      ? copiesZoning.put(state.orders.whole, row)
       : super.put(state, row);
   }
 

@@ -36,6 +36,7 @@ import {
 import { gatewayLines, instanceLines, loadLines, lossLines, regionLines, storeLines } from './region-lines.ts';
 import { type GroupView, type NodeCondition, type NodeView, type WorldView } from './view.ts';
 import type { HoldingsTotals } from '../../wire/status/world-view.ts';
+import { orderSentences } from './orders-view.ts';
 
 /** The JSON lists all rules that need the hub. */
 const HUB_RULES_MAX = 3;
@@ -88,6 +89,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...warningLines(NOTE, view.hasOlderShards === true ? [SWITCH_ADVICE] : [], size),
     ...warningLines(RISK, presentRisks(view), size),
     ...warningLines(FINDING, view.findings?.map(({ text, times }) => `${text} (runs: ${times})`) ?? [], size),
+    ...warningLines(ORDERS, orderSentences(view), size),
     ...backupLines(view.backup),
     ...archiveLines(view),
     ...view.linkFaults.map((fault): Line => [piece('LINKS  ', 'faint'), piece(fault, 'bad')]),
@@ -390,6 +392,7 @@ function shortName(name: string): string {
 }
 
 const HEAD = 'TROUBLE  ';
+const ORDERS = 'ORDERS  ';
 const FINDING = 'FINDING  ';
 const RISK = 'RISK     ';
 const NOTE = 'NOTE     ';

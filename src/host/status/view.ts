@@ -46,6 +46,7 @@ import { hangingRules } from './hanging-rules.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import { homesIn, homeTroubles } from './homes-view.ts';
 import { hasOlderShards } from '../../services/topology/homes.ts';
+import { ordersView } from './orders-view.ts';
 
 export type * from '../../wire/status/world-view.ts';
 
@@ -117,7 +118,7 @@ export function viewOf(
       ),
       ...[...now.statuses].flatMap(([node, { troubles }]) => troubles.map((trouble) => ({ node, ...trouble }))),
     ],
-    findings: foundRules(now.statuses.values()),
+    ...rulesView(now),
     archive: [...now.statuses.values()].flatMap(({ archive }) => archive ?? []),
     ...(around.backup && { backup: around.backup }),
     linkFaults: around.linkFaults,
@@ -389,4 +390,8 @@ function farthest(region: string, statuses: Statuses): number {
   const copies = [...statuses.values()].flatMap(({ copies: held }) => held.filter((copy) => copy.region === region));
   const places = copies.flatMap((copy) => [copy, ...copy.copies]);
   return places.reduce((most, { last = 0 }) => Math.max(most, last), 0);
+}
+
+function rulesView({ statuses }: Sample): Pick<WorldView, 'findings' | 'refusedOrders' | 'riskyRules'> {
+  return { findings: foundRules(statuses.values()), ...ordersView([...statuses.values()]) };
 }

@@ -65,6 +65,7 @@ import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 import { readOwnedRows } from '../../services/outside/owned-rows.ts';
 import { openHomes } from '../../services/topology/homes.ts';
 import { type AnyStandIns, useStandIns } from './effect-stand-ins.ts';
+import type { OrderAlert } from '../../world/findings/order-alerts.ts';
 
 /** Long after even a region has its first primary. */
 const SERVE_MS_MAX = 30_000;
@@ -198,6 +199,7 @@ export class SimulatedGame implements Growth {
     // A rehearsal on a copy makes random calls, whose limits say nothing about the game.
     if (copy === undefined && !isDrawn) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
     if (copy === undefined && !isDrawn) this.#time.onFinding = this.#zones.note;
+    if (copy === undefined && !isDrawn) this.#time.onOrderAlert = (alert) => this.#noteAlert(alert);
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
     const [mustLive, relink] = [() => this.#mustLive(), () => this.#relink()];
@@ -581,6 +583,13 @@ export class SimulatedGame implements Growth {
         'this game is over: open another one with simulate(), and await all calls before its test ends',
       );
     return this.#story.addTo(new Error(describeViolation(first)));
+  }
+
+  /** Each copy of the economy reports the same refusal, so a test gets each sentence once. */
+  #noteAlert({ text, isStrict }: OrderAlert): void {
+    if (!isStrict) return this.#warnOnce(text);
+    if (!this.#warnings.has(text)) this.#noteUnasked({ log: '', at: 'an order', cause: new InvalidInputError(text) });
+    this.#warnings.add(text);
   }
 
   #noteUnasked(fault: Fault): void {

@@ -9,6 +9,7 @@ import { takeSteps } from '../machine/take-steps.ts';
 import { onceIdle, withRuleConsole } from './this-process.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type ReachedLimit, takeReachedLimits } from '../../base/reached-limits.ts';
+import { hearOrderAlerts } from '../../world/findings/order-alerts.ts';
 
 const UNITS = { ms: 1, s: 1_000, min: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 /** Logs would take a later time for a broken clock. */
@@ -27,6 +28,7 @@ export class VirtualTime {
   listeners = 0;
   /** Gets the limits that this world reaches. */
   onLimit: (reached: ReachedLimit) => void = () => {};
+  onOrderAlert: Parameters<typeof hearOrderAlerts>[0];
   onFinding: Parameters<typeof hearFindings>[0];
   readonly #judged: Pick<JudgedWorld, 'queue' | 'verdicts'>;
   readonly #whyEnded: () => Error;
@@ -150,7 +152,9 @@ export class VirtualTime {
   #withLimits(steps: () => boolean): boolean {
     takeReachedLimits();
     const outer = hearFindings(this.onFinding);
+    const outerAlerts = hearOrderAlerts(this.onOrderAlert);
     const result = withRuleConsole(steps);
+    hearOrderAlerts(outerAlerts);
     hearFindings(outer);
     for (const reached of takeReachedLimits()) this.onLimit(reached);
     return result;

@@ -11,6 +11,7 @@ import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { intercept } from './intercept.ts';
 import type { TwinDifference } from './twin-report.ts';
+import { joined, type JoinedOrder } from '../../wire/economy/orders.ts';
 
 const SHOWN_MAX = 300;
 /** A long value is shown from this many characters before its first difference. */
@@ -82,7 +83,10 @@ export class EffectWatch {
       emit: (event, args, how) => {
         const isSent = context.emit(event, args, how);
         const routed = event.name === routedEvent.name ? (args as RoutedEvent) : undefined;
-        if (isSent) this.#now?.events.push({ name: event.name, value: routed ? '' : textOf(args), to: how.to, routed });
+        // Each log names its sets of orders by its own outbox.
+        const compared = event.name === joined.name ? { ...args, set: (args as JoinedOrder).set.at } : args;
+        if (isSent)
+          this.#now?.events.push({ name: event.name, value: routed ? '' : textOf(compared), to: how.to, routed });
         return isSent;
       },
     };

@@ -15,6 +15,7 @@ import { PLOTS } from '../../world/maps/terrain.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
 import { GOODS, ORDERS } from '../../wire/economy/orders.ts';
+import { OrdersState } from '../../authoring/region-goods/orders-state.ts';
 
 /** The rows of these features depend on when messages arrive, at any size. The whole world gets them with each rule. */
 const SURROUNDINGS: ReadonlySet<string> = new Set([
@@ -45,7 +46,9 @@ export function isRepeated(feature: Feature): boolean {
 
 export function surroundingTables(parts: readonly Part[]): readonly Table[] {
   return parts.flatMap(({ feature, state }) =>
-    SURROUNDINGS.has(feature.name) ? (state as Pick<FeatureState, 'tables'>).tables : [],
+    SURROUNDINGS.has(feature.name)
+      ? (state instanceof OrdersState ? state.whole : (state as Pick<FeatureState, 'tables'>)).tables
+      : [],
   );
 }
 

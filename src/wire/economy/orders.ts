@@ -46,6 +46,22 @@ const order = object({ ...head, isByStaff: boolean(), work: text(0, GOODS_BYTES_
 export type SentOrder = Infer<typeof order>;
 export const ordered = shapeOf(GOODS, 'ordered', order);
 
+/** A payment has its reservation's ID besides its goods. It has no report, so its event still fits. */
+const WORK_BYTES_MAX = GOODS_BYTES_MAX + 128;
+/** Carries order `at` of a set that the economy decides as one. `hasChanges` says that its rule has done more than order. */
+export const joinedOrder = object({
+  ...head,
+  isByStaff: boolean(),
+  work: text(0, WORK_BYTES_MAX),
+  set: object({ id: name, at: count, of: count, hasChanges: boolean() }),
+});
+export type JoinedOrder = Infer<typeof joinedOrder>;
+export const joined = shapeOf(GOODS, 'joined', joinedOrder);
+/** The economy has decided a set. All contents of the bag after this version show its outcome. */
+export const expectedEnded = shapeOf(ORDERS, 'ended', object({ bag: count, id: name, version: count }));
+/** The other orders of a refused set report this reason. Its detail is the reason of the refused order. */
+export const OTHER_REFUSED = 'other-order-refused';
+
 export const outcome = object({ ...head, refusal });
 export type OrderOutcome = Infer<typeof outcome>;
 export const decided = shapeOf(ORDERS, 'decided', outcome);

@@ -6,6 +6,7 @@ import type { BackupStatus } from './backup-status.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { NodeStanding, PlacedRegion } from '../topology/placement.ts';
 import type { Finding } from './findings.ts';
+import type { RefusedInLog } from './order-counts.ts';
 
 /**
  * The roles of a group's member. A `healing` member's disk has lost entries, so it doesn't vote until it has them
@@ -308,6 +309,10 @@ export interface NodeStatus {
   readonly ruleCosts?: readonly RuleCost[] | undefined;
   /** The rules that zones or shards would break, since the node loaded their code. It's absent before 0.3.0. */
   readonly findings?: readonly Finding[] | undefined;
+  /** The orders that this node's logs have refused, since its start or the last publish. */
+  readonly refusedOrders?: readonly RefusedInLog[];
+  /** Has a sentence for each rule below API level 4 that may lose or double goods. */
+  readonly riskyRules?: readonly string[];
   /** The size of the JavaScript heap without garbage. It's absent before 0.2.0. */
   readonly heapBytes?: number | undefined;
   /** The limit of the JavaScript heap. It's absent before 0.2.0. */

@@ -6,6 +6,7 @@ import type { Finding } from './findings.ts';
 import type { ArchivedStatus, InstanceCount, LoadStage, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
 import type { Hang } from './hangs.ts';
 import type { HomesStanding } from '../economy/homes.ts';
+import type { RefusedOrders } from './order-counts.ts';
 
 /**
  * `silent`: the process is there and does not answer. `restarting`: it ended by itself and is started
@@ -145,6 +146,10 @@ export interface WorldView {
   readonly troubles: readonly TroubleView[];
   /** The rules that zones or shards would break. It's absent if the supervisor runs a release before 0.3.0. */
   readonly findings?: readonly Finding[];
+  /** The refused orders of regional rules, since the nodes' start or the last publish. */
+  readonly refusedOrders?: readonly RefusedOrders[];
+  /** Has a sentence for each rule below API level 4 that may lose or double goods. */
+  readonly riskyRules?: readonly string[];
   /** It's absent while the world has no continuous backup. */
   readonly backup?: BackupView | undefined;
   /** How far the archive has each log; empty where the world has none, or nobody has said. */

@@ -170,7 +170,7 @@ class RuleReach {
 }
 
 /** A run that lacked rows is undone. Their absence may have caused its finding, so only the last run counts. */
-function runsAgain(here: Log | undefined): boolean {
+export function runsAgain(here: Log | undefined): boolean {
   return (zoneHooksOf({ here }) ?? homeHooksOf({ here }))?.isLacking === true;
 }
 

@@ -1,0 +1,38 @@
+// Says whom an order names, and carries it out in the economy.
+//
+// `goods-feature.ts` runs it within a rule, so a refusal takes all of that rule's moves back.
+import { bagNumber, isBag } from '../../wire/economy/bags.ts';
+import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
+import { holderIn, type Owner } from '../bags/goods-moves.ts';
+import type { CallUnderWay } from '../capability.ts';
+import type { ItemHoldings } from '../item-holdings.ts';
+import type { OrderedWork } from './order-types.ts';
+
+interface Tools {
+  readonly goods: ItemHoldings;
+  readonly ledger: ItemLedger;
+  readonly call: CallUnderWay;
+}
+
+/** Returns the reason of a refusal. */
+export function carryOut(work: OrderedWork, tools: Tools): string | undefined {
+  const { goods, ledger } = tools;
+  if (work.kind === 'move') return goods.move(work.from, work.to, work.stake, work);
+  if (work.kind === 'give') return goods.give(work.to, work.given, work.options);
+  if (work.kind === 'take') return goods.take(work.from, work.stake, work);
+  const holder = holderIn(tools, work.to);
+  if (holder === undefined) return 'not-open';
+  return ledger.bagRefusal(holder, work) ?? void ledger.move(ledger.mint, holder.gold, work.gold);
+}
+
+export function ownersIn(work: OrderedWork): readonly Owner[] {
+  return work.kind === 'move' ? [work.from, work.to] : [work.kind === 'take' ? work.from : work.to];
+}
+
+export function bagsNamedBy(work: OrderedWork): readonly number[] {
+  return [...new Set(ownersIn(work).filter(isBag).map(bagNumber))];
+}
+
+export function namesPlayer(work: OrderedWork): boolean {
+  return !ownersIn(work).every(isBag);
+}

@@ -1,0 +1,72 @@
+// Counts the refused orders of one world file, and remembers its rules whose orders may end half done.
+//
+// `authoring/region-goods` reports here. Nodes show both in `status`, and `dev` and `simulate` listen.
+// Invariant: no decision of a log reads the counts. They belong to the loaded code, so a publish starts them again.
+import type { RefusedInLog, RefusedOrders } from '../../wire/status/order-counts.ts';
+import type { Surroundings } from '../feature.ts';
+import { runsAgain } from './rule-reach.ts';
+
+export interface OrderAlert {
+  readonly text: string;
+  /** A test fails for it. */
+  readonly isStrict: boolean;
+}
+
+type Listener = (alert: OrderAlert) => void;
+let listener: Listener | undefined;
+
+/** Sends each alert of this process to `next`. Returns the previous listener. */
+export function hearOrderAlerts(next: Listener | undefined): Listener | undefined {
+  const previous = listener;
+  listener = next;
+  return previous;
+}
+
+type Refused = Pick<RefusedOrders, 'rule' | 'reason'>;
+
+/** Both maps are bounded by the code, because no key has a player's text. */
+export class OrderAlerts {
+  readonly refused = new Map<string, RefusedInLog>();
+  readonly risks = new Map<string, string>();
+
+  count(here: Surroundings, { rule, reason }: Refused, isHandled: boolean): void {
+    if (runsAgain(here)) return;
+    const [log, key] = [here.number, `${here.number} ${rule} ${reason}`];
+    const { times = 0, unhandled = 0 } = this.refused.get(key) ?? {};
+    this.refused.set(key, { log, rule, reason, times: times + 1, unhandled: unhandled + Number(!isHandled) });
+  }
+
+  /** Counts a refusal that nobody gets, and alerts the listener. */
+  unhandled(here: Surroundings, refused: Refused, isStrict: boolean): void {
+    this.count(here, refused, false);
+    if (!runsAgain(here)) listener?.({ text: describeUnhandled(refused), isStrict });
+  }
+
+  /** Warns of a rule below the API level that would make it safe. `text` continues a sentence that begins with the rule. */
+  risky(rule: string, text: string): void {
+    this.risks.set(rule, `${rule} ${text}`);
+    listener?.({ text: `${rule} ${text}`, isStrict: false });
+  }
+}
+
+export function describeUnhandled({ rule, reason }: Refused): string {
+  return (
+    `An order of ${rule} was refused with "${reason}", so its goods haven't moved, and no rule has handled that. ` +
+    'Add .reportTo(name) to the order, and handle the refusal in .reported(name, …)'
+  );
+}
+
+/** One feature of a world with goods in regions has this mark. */
+export interface HasOrderAlerts {
+  readonly name: string;
+  readonly '~alerts'?: OrderAlerts;
+}
+
+/** Returns the fields of a node's status. */
+export function orderAlertsIn(features: readonly HasOrderAlerts[]): {
+  readonly refusedOrders?: readonly RefusedInLog[];
+  readonly riskyRules?: readonly string[];
+} {
+  const alerts = features.find((feature) => '~alerts' in feature)?.['~alerts'];
+  return alerts ? { refusedOrders: [...alerts.refused.values()], riskyRules: [...alerts.risks.values()] } : {};
+}
