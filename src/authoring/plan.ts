@@ -162,8 +162,6 @@ export interface FeaturePlan {
   readonly isStock?: boolean;
   /** By query: how old a result may be that players watch. */
   readonly maxAgesMs?: ReadonlyMap<string, number>;
-  /** Gateways of 0.2.0 ask this stock feature `$touched`. */
-  readonly wasWatchedByPlayer?: true;
 }
 
 /** Any feature of this form. */

@@ -26,7 +26,7 @@ type Context = Readonly<Record<string, unknown>>;
 
 export interface WatchedOptions<State> {
   readonly name: string;
-  readonly plan: Pick<FeaturePlan, 'queries' | 'callers' | 'isStock' | 'maxAgesMs' | 'wasWatchedByPlayer'>;
+  readonly plan: Pick<FeaturePlan, 'queries' | 'callers' | 'isStock' | 'maxAgesMs'>;
   /** What queries get of the state. */
   reading(state: State): Context;
   /** Describes each part of that. */
@@ -46,7 +46,6 @@ export function watchedQueries<State extends object>(o: WatchedOptions<State>): 
   return watchQueries<State>({
     partsOf: o.partsOf,
     rulesOf: () => o,
-    wasWatchedByPlayer: plan.wasWatchedByPlayer === true,
     maxAgeMsOf: (call) => plan.maxAgesMs?.get(call),
     zonesOf: (state, context) => guardOf?.(state, context) && zoneHooksOf(context),
     look(state, request, context, tracked) {

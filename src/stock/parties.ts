@@ -63,7 +63,7 @@ export function parties<Queue extends string = never>(options: PartyOptions<Queu
     guarantee,
     parts,
     name: 'parties',
-    '~plan': { ...plan, wasWatchedByPlayer: true },
+    '~plan': plan,
     '~stock': (own) => {
       if (sizes.queues.size > 0 && !own.some(takesMatches)) throw new InvalidInputError(NO_HANDLER);
     },

@@ -26,7 +26,6 @@ export function watchedHoldings<View>(
     // The shards' tables share the ledger's undo log. So a new home, or goods that are locked elsewhere, count too.
     partsOf: ({ undoLog }) => new Map([['ledger', { undoLog, readsTables: true }]]),
     rulesOf: ({ catalogue }) => catalogue,
-    wasWatchedByPlayer: true,
     look(ledger, { player, call }, { here }, tracked) {
       if (call !== 'mine') return rejected('unknown-call' satisfies GroupRefusal) as Decision<never, never>;
       const { others } = ledger;

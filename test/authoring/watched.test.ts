@@ -2,10 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type ContextOf, feature, holdings, t, table, takes, world } from 'bluemarble';
-import { parties } from 'bluemarble/stock';
-import { worldFeatures } from '../../src/presets/registry.ts';
 import { decodeReply, encodeQuery } from '../../src/wire/calls/command.ts';
-import { changes, type LookResult, type PartChange } from '../../src/wire/clients/live-queries.ts';
+import { type News, news, type RunResult } from '../../src/wire/clients/live-news.ts';
+import { topicName, topicNamed } from '../../src/world/watched/topics.ts';
 import { decodeWith, encodeWith, nothing } from '../../src/wire/schema.ts';
 import { versionOfFeature } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
@@ -36,10 +35,10 @@ function valueOf(group: AuthoredGroup, call: string, args: unknown = null): unkn
   return answer.value;
 }
 
-function changesOf(group: AuthoredGroup): Readonly<Record<string, number>> {
-  return Object.fromEntries(
-    (valueOf(group, 'notes.$changes') as readonly PartChange[]).map(({ part, order }) => [part, order]),
-  );
+function changesOf(group: AuthoredGroup): Readonly<Record<string, number | undefined>> {
+  const question = { after: 0, topics: [topicName(['pages']), topicName(['holdings'])] };
+  const { beganAt, topics } = valueOf(group, 'notes.$news', question) as News;
+  return { pages: topics[0]?.allAt, holdings: topics[1]?.allAt, beganAt };
 }
 
 test('a part has changed at the latest entry that changed it, and not with other features', () => {
@@ -59,11 +58,11 @@ test('a part has changed at the latest entry that changed it, and not with other
 test('a result says whether others may see it, and what it was made of', () => {
   const group = opened();
   group.player(1)('notes.write', { text: 'one' });
-  const look = (call: string): LookResult =>
-    valueOf(group, 'notes.$look', { player: 2, call, args: encodeWith(nothing, null) }) as LookResult;
+  const look = (call: string): RunResult =>
+    valueOf(group, 'notes.$run', { player: 2, call, args: encodeWith(nothing, null) }) as RunResult;
   const about = (call: string): readonly unknown[] => {
     const { isOwn, isTimed, reads } = look(call);
-    return [isOwn, isTimed, reads];
+    return [isOwn, isTimed, reads.map(({ topic }) => topicNamed(topic)?.[0])];
   };
   assert.deepEqual(look('all').rows, ['{"page":1,"writer":1,"text":"one"}']);
   assert.deepEqual(about('all'), [false, false, ['pages']]);
@@ -78,7 +77,7 @@ test('a copy that was just loaded knows nothing of before: everything has change
   for (let more = 0; more < 3; more++) group.player(1)('stamps.use');
   group.restart();
   const now = group.index;
-  assert.deepEqual(changesOf(group), { pages: now, holdings: now, $rules: now });
+  assert.deepEqual(changesOf(group), { pages: now, holdings: now, beganAt: now });
   group.player(1)('stamps.use');
   assert.equal(changesOf(group)['pages'], now);
 });
@@ -104,32 +103,20 @@ test('a query that is corrected while nothing else changes counts as changed, so
     { founding: [one], wanted: [two], find: ({ code }) => codes[code] },
     { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined },
   );
-  const ask = (index: number): readonly PartChange[] => {
+  const ask = (index: number): number => {
     const reply = decodeReply(
-      machine.query(encodeQuery({ player: 0, call: 'shop.$changes', args: encodeWith(nothing, null) }), index, index),
+      machine.query(
+        encodeQuery({ player: 0, call: 'shop.$news', args: encodeWith(news.args, { after: 0, topics: [] }) }),
+        index,
+        index,
+      ),
     );
     assert.ok(reply.kind === 'done');
-    return decodeWith(changes.value, reply.value);
+    return decodeWith(news.value, reply.value).beganAt;
   };
-  const changedAt = (order: number): readonly PartChange[] => ['lots', '$rules'].map((part) => ({ part, order }));
-  assert.deepEqual([ask(5), ask(6)], [changedAt(5), changedAt(5)]);
+  assert.deepEqual([ask(5), ask(6)], [5, 5]);
   const command = machine.opening?.();
   assert.ok(command);
   machine.apply({ index: 7, timeMs: 7, command });
-  assert.deepEqual(ask(7), changedAt(7));
-});
-
-test('a gateway of 0.2.0 hears of no changed party, and so is told to ask each second', () => {
-  const all = worldFeatures(world({ notes }, { stock: [parties({ max: 3 })] }));
-  const { needs } = all.find(({ name }) => name === 'parties') ?? assert.fail();
-  const group = new AuthoredGroup(
-    all.filter(({ name }) => name === 'parties' || (name !== 'holdings' && needs.includes(name))),
-  );
-  const looked = valueOf(group, 'parties.$look', {
-    player: 2,
-    call: 'mine',
-    args: encodeWith(nothing, null),
-  }) as LookResult;
-  assert.deepEqual([looked.isOwn, looked.isTimed], [true, true]);
-  assert.deepEqual(valueOf(group, 'parties.$touched', { after: 0 }), { knownAfter: 0, players: [] });
+  assert.deepEqual(ask(7), 7);
 });

@@ -2,14 +2,13 @@
 import assert from 'node:assert/strict';
 import { playerId } from '../../src/base/id.ts';
 import { NEWS, RUN } from '../../src/wire/clients/live-news.ts';
-import { CHANGES, LOOK } from '../../src/wire/clients/live-queries.ts';
 import { logBackedFeatures } from '../../src/presets/registry.ts';
 import type { CommandContext, Feature } from '../../src/world/feature.ts';
 import { type Answer, AskedGroup, reasonOf } from './asked-group.ts';
 import { entryContext, NOWHERE } from './entry-context.ts';
 
 /** Calls that features on tables have without saying so. */
-export const OF_ALL_TABLES: readonly string[] = ['row-counts', 'rows-of', LOOK, CHANGES, RUN, NEWS];
+export const OF_ALL_TABLES: readonly string[] = ['row-counts', 'rows-of', RUN, NEWS];
 
 /** What was refused, per call: the reasons that were seen. */
 export class Seen {

@@ -32,7 +32,7 @@ function markedShop(context: TestContext) {
     });
   const group = new AuthoredGroup(world({ shop }));
   const watch = (player: number, word: string): string =>
-    group.query(0, 'shop.$look', { player, call: 'find', args: group.argsOf('shop.find', { word }) }).kind;
+    group.query(0, 'shop.$run', { player, call: 'find', args: group.argsOf('shop.find', { word }) }).kind;
   return { clock, mark, release, watch, ann: group.player(1), bob: group.player(2), eve: group.player(3) };
 }
 

@@ -1,15 +1,14 @@
 // Asks a log for the result of a watched query, or for its changes.
 //
-// `live-queries.ts` calls it. A node of 0.2.0 knows only `$look` and reports no rows, so its results count as timed.
+// `live-queries.ts` calls it.
 import type { Outcome } from '../../base/errors.ts';
-import { serviceQuery } from '../../wire/calls/command.ts';
+import { type GroupRefusal, serviceQuery } from '../../wire/calls/command.ts';
 import { ANY_READ, type News, news, type NewsQuestion, run, type RunResult } from '../../wire/clients/live-news.ts';
-import { LOOK, look } from '../../wire/clients/live-queries.ts';
 import { ELSEWHERE } from '../../wire/economy/journeys.ts';
 import { type CallAsk, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
 import { isRedirect } from '../calls/zone-calls.ts';
 import type { AskedRequest } from './live-requests.ts';
-import { isUnknownCall, type LiveSource } from './live-source.ts';
+import { type LiveSource } from './live-source.ts';
 import type { Watch } from './live-query.ts';
 import { GATHERED } from '../../wire/economy/query-ways.ts';
 
@@ -34,23 +33,14 @@ export function askResult(
   // The player may use a former name of the feature.
   const request = { player, call: call.name.slice(call.name.indexOf('.') + 1), args };
   const bound = place?.mustGather === true ? GATHERED : undefined;
-  const ask = { bound, ...placeOf(source), call: source.run, runs: call.name };
-  const askOldNode = (): void =>
-    calls.ask({
-      ...ask,
-      value: look.value,
-      body: serviceQuery({ name: `${call.feature.name}.${LOOK}`, shape: look }, request),
-      settle(outcome, epoch) {
-        if (outcome.kind !== 'done') return settle(outcome, epoch);
-        settle({ ...outcome, value: { ...outcome.value, ...UNTRACKED, isTimed: true } }, epoch);
-      },
-    });
-  if (source.isOld) return askOldNode();
   calls.ask({
-    ...ask,
+    bound,
+    ...placeOf(source),
+    call: source.run,
+    runs: call.name,
     value: run.value,
     body: serviceQuery({ name: source.run.name, shape: run }, request),
-    settle: (outcome, epoch) => (isUnknownCall(outcome) ? askOldNode() : settle(outcome, epoch)),
+    settle,
   });
 }
 
@@ -59,7 +49,8 @@ export function shownOf(outcome: Outcome<RunResult>): RunResult | undefined {
   if (outcome.kind === 'done') return outcome.value;
   if (outcome.kind !== 'rejected') return undefined;
   const { reason } = outcome;
-  if (reason === ELSEWHERE || isUnknownCall(outcome) || isRedirect(outcome)) return undefined;
+  if (reason === ELSEWHERE || reason === ('unknown-call' satisfies GroupRefusal) || isRedirect(outcome))
+    return undefined;
   return { ...UNTRACKED, isOwn: true, isTimed: false, refused: { reason, detail: null }, isList: false, rows: [] };
 }
 

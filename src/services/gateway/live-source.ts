@@ -8,7 +8,6 @@
 import type { Outcome } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
-import type { GroupRefusal } from '../../wire/calls/command.ts';
 import {
   ANY_READ,
   ANY_TOPIC,
@@ -70,8 +69,8 @@ export class LiveSource implements SourceOptions {
   checkedAtMs: number = Number.NEGATIVE_INFINITY;
   /** How long the latest answer took, which costs the log next to nothing: the way there and back. */
   answeredInMs: number = Number.POSITIVE_INFINITY;
-  /** The log's last answer. A node of 0.2.0 doesn't know the question. */
-  #answer: 'news' | 'unknown-call' | 'none' = 'news';
+  /** Whether the log has answered the last question with news. */
+  #isAnswered = true;
   #asked: { readonly atMs: number; isOpen: boolean; isPromised: boolean } | undefined;
   #mustAsk = false;
   /** The teller's next news will cover this. */
@@ -89,20 +88,16 @@ export class LiveSource implements SourceOptions {
     this.news = news;
   }
 
-  get isOld(): boolean {
-    return this.#answer === 'unknown-call';
-  }
-
   get asksAtMs(): number {
     if (this.#asked === undefined) return 0;
     if (this.#asked.isOpen) return Infinity;
-    const mayWait = !this.#mustAsk && (this.teller !== undefined || this.isOld);
+    const mayWait = !this.#mustAsk && this.teller !== undefined;
     return nextTickMs(this.#asked.atMs, mayWait ? RENEW_MS : NEWS_EVERY_MS);
   }
 
   /** When the next question or run is due. */
   get dueMs(): number {
-    if (this.#answer === 'none' || this.#runsAtMs === Infinity) return this.asksAtMs;
+    if (!this.#isAnswered || this.#runsAtMs === Infinity) return this.asksAtMs;
     return Math.min(this.asksAtMs, this.#runsAtMs, nextTickMs(this.#clocks?.nowMs ?? 0, CLOCK_CHECK_MS));
   }
 
@@ -137,7 +132,7 @@ export class LiveSource implements SourceOptions {
   /** Call it when a query's result has been sent. */
   follow({ seen }: SeenQuery): void {
     this.#runsAtMs = Math.min(this.#runsAtMs, runsAtMs(seen));
-    if (!isCurrent(seen) || this.isOld) return;
+    if (!isCurrent(seen)) return;
     this.#checkAlone(seen);
     if (!this.#covers(this.#coming, seen)) this.askAgain();
   }
@@ -158,7 +153,7 @@ export class LiveSource implements SourceOptions {
 
   /** Returns the queries that must run now. None runs while the log doesn't answer. */
   takeDue(nowMs: number): readonly SeenQuery[] {
-    if (nowMs < this.#runsAtMs || this.#answer === 'none') return [];
+    if (nowMs < this.#runsAtMs || !this.#isAnswered) return [];
     const due: SeenQuery[] = [];
     this.#runsAtMs = Infinity;
     for (const query of this.queries) {
@@ -195,11 +190,10 @@ export class LiveSource implements SourceOptions {
     if (asked === undefined) return;
     asked.isOpen = false;
     if (!asked.isPromised || outcome.kind !== 'done') this.teller = undefined;
-    if (isUnknownCall(outcome) !== this.isOld) this.#discardAll();
-    this.#answer = outcome.kind === 'done' ? 'news' : isUnknownCall(outcome) ? 'unknown-call' : 'none';
+    this.#isAnswered = outcome.kind === 'done';
     this.#runsAtMs = 0;
-    if (this.#answer !== 'none') this.answeredInMs = nowMs - asked.atMs;
     if (outcome.kind !== 'done') return;
+    this.answeredInMs = nowMs - asked.atMs;
     this.#epoch = epoch;
     for (const { seen } of this.queries) if (seen !== undefined && seen.epoch !== epoch) this.#discard(seen);
     this.#take(outcome.value, outcome.order ?? 0);
@@ -283,10 +277,6 @@ export class LiveSource implements SourceOptions {
 
 export function sourceKey(newsCall: string, log: number | undefined): string {
   return `${newsCall} ${log}`;
-}
-
-export function isUnknownCall(outcome: Outcome<unknown>): boolean {
-  return outcome.kind === 'rejected' && outcome.reason === ('unknown-call' satisfies GroupRefusal);
 }
 
 function isCurrent(seen: Seen | undefined): seen is Seen {

@@ -3,16 +3,15 @@
 // Time limits and skips go by the result, so that one player's live query can't cost the others theirs.
 import { readable } from '../../base/errors.ts';
 import type { QueryCaller } from '../../base/query-runner.ts';
-import { RUN } from '../clients/live-news.ts';
-import { LOOK, look } from '../clients/live-queries.ts';
+import { RUN, run } from '../clients/live-news.ts';
 import { decodeWith } from '../schema.ts';
 import type { QueryEnvelope } from './command.ts';
 
-const WATCHED = [`.${RUN}`, `.${LOOK}`];
+const WATCHED = `.${RUN}`;
 
 export function callerOf(query: QueryEnvelope): QueryCaller {
-  if (query.player > 0 || !WATCHED.some((end) => query.call.endsWith(end))) return query;
-  const asked = readable(query.args, (args) => decodeWith(look.args, args));
+  if (query.player > 0 || !query.call.endsWith(WATCHED)) return query;
+  const asked = readable(query.args, (args) => decodeWith(run.args, args));
   // The log refuses such a query before any rule runs.
   if (asked === undefined) return query;
   return { player: asked.player, call: query.call.slice(0, query.call.lastIndexOf('.') + 1) + asked.call };

@@ -6,7 +6,7 @@
 // All three mean the same on every copy. Two values may share a digest or a mark, which only costs a needless run.
 import { shape } from '../calls/call-shape.ts';
 import { integer, type Infer, list, object, type Schema, text } from '../schema.ts';
-import { look, lookedFields } from './live-queries.ts';
+import { looking, lookedFields } from './live-queries.ts';
 
 /** Each feature has this query. It runs a player's query, and returns the result with its reads. */
 export const RUN = '$run';
@@ -47,7 +47,7 @@ export const ANY_READ: TopicRead = { topic: ANY_TOPIC, digests: [], ranges: [] }
 
 const ran = object({ ...lookedFields, reads: list(read, TOPICS_MAX), maxAgeMs: count });
 export type RunResult = Infer<typeof ran>;
-export const run = shape(look.args, ran, []);
+export const run = shape(looking, ran, []);
 
 /** Both lists are sorted by value. No entry after `order` has changed a row with that value. */
 const topicNews = object({

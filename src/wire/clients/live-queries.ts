@@ -1,7 +1,6 @@
 // Describes the messages of live queries: from gateways to logs, and between players and gateways.
 //
-// `services/gateway/live-queries.ts` asks, and `world/watched` answers. `live-news.ts` has today's questions to logs.
-import { shape } from '../calls/call-shape.ts';
+// `services/gateway/live-queries.ts` asks, and `world/watched` answers. `live-news.ts` has the questions to logs.
 import type { Edit } from './edits.ts';
 import { CALL_NAME_MAX } from './player.ts';
 import { boolean, integer, type Infer, list, nothing, nullable, object, octets, type Schema, text } from '../schema.ts';
@@ -10,21 +9,12 @@ import { boolean, integer, type Infer, list, nothing, nullable, object, octets, 
 export const WATCH = 'watch';
 /** Ends that. */
 export const UNWATCH = 'unwatch';
-/** Nodes of 0.2.0 have it in place of `$run`. It names the parts that the query has read. */
-export const LOOK = '$look';
-/** Gateways of 0.2.0 ask it when a feature's parts have last changed. */
-export const CHANGES = '$changes';
-/** Gateways of 0.2.0 ask it of `holdings` and `parties` in place of `$changes`. */
-export const TOUCHED = '$touched';
-/** `$changes` lists the feature's rules as a part of this name, because every query depends on them. */
-export const RULES_PART = '$rules';
 
 const ARGS_BYTES_MAX: number = 64 * 1024;
 /** An answer has at most 60,000 characters, and a row at least one. */
 const ROWS_MAX = 65_536;
 const ROW_MAX = 65_536;
 const PARTS_MAX = 1_024;
-const TOUCHED_MAX = 4_096;
 const PART_MAX = 256;
 const REASON_MAX = 256;
 const STATE_MAX = 64;
@@ -48,22 +38,8 @@ const result = object(lookedFields);
 export type LookResult = Infer<typeof result>;
 
 /** What `player` would be answered. The call is named without its feature, its arguments are in bytes of its own schema. */
-const looking = object({ player: count, call: text(1, CALL_NAME_MAX), args: octets(ARGS_BYTES_MAX) });
+export const looking = object({ player: count, call: text(1, CALL_NAME_MAX), args: octets(ARGS_BYTES_MAX) });
 export type LookRequest = Infer<typeof looking>;
-export const look = shape(looking, result, []);
-
-/** `order`: no later entry of the log has changed the part. */
-const partChange = object({ part: text(1, PART_MAX), order: count });
-export type PartChange = Infer<typeof partChange>;
-export const changes = shape(nothing, list(partChange, PARTS_MAX), []);
-
-const touchedPlayers = object({
-  /** The log doesn't know whose rows this entry and earlier ones have changed. */
-  knownAfter: count,
-  /** No entry after `order` has changed the player's rows. */
-  players: list(object({ player: count, order: count }), TOUCHED_MAX),
-});
-export const touched = shape(object({ after: count }), touchedPlayers, []);
 
 /** Read by the query's own schema. */
 const given: Schema<unknown> = {

@@ -1,20 +1,10 @@
-// Builds the queries by which gateways watch a feature: `$run` and `$news`, and those that gateways of 0.2.0 ask.
+// Builds the queries by which gateways watch a feature: `$run` and `$news`.
 //
 // `authoring/watched.ts` and `system/watched-holdings.ts` say how a player's query runs.
 import { type Decision, done } from '../../base/errors.ts';
 import { NOT_HERE } from '../../wire/accounts/region-visits.ts';
 import { NEWS, news, RUN, run, type RunResult } from '../../wire/clients/live-news.ts';
-import {
-  CHANGES,
-  changes,
-  LOOK,
-  look,
-  type LookRequest,
-  type LookResult,
-  RULES_PART,
-  TOUCHED,
-  touched,
-} from '../../wire/clients/live-queries.ts';
+import { type LookRequest, type LookResult } from '../../wire/clients/live-queries.ts';
 import { type Query, query, type QueryContext } from '../feature.ts';
 import { runningFeaturesOf } from '../log-features.ts';
 import { readWith } from '../tables/table-reader.ts';
@@ -34,8 +24,6 @@ export interface WatchedFeature<State> {
   maxAgeMsOf?(call: string): number | undefined;
   /** Returns the log's zones, if the feature is zoned. A query must follow a player or thing that leaves. */
   zonesOf?(state: State, context: QueryContext): ZoneHooks | undefined;
-  /** Whether gateways of 0.2.0 ask this feature `$touched` in place of `$changes`. */
-  readonly wasWatchedByPlayer: boolean;
 }
 
 type Queries<State> = Readonly<Record<string, Query<State>>>;
@@ -70,24 +58,7 @@ export function watchQueries<State extends object>(feature: WatchedFeature<State
       const { parts, beganAt } = watchedNow(feature, state, context);
       return done({ after: question.after, beganAt, topics: parts.newsOf(question, context.order ?? 0) });
     }) as Query<State>,
-    ...formerQueries(feature),
   };
-}
-
-/** `$touched` reports no changes. Its results count as timed instead, so a gateway of 0.2.0 asks for them each second. */
-function formerQueries<State extends object>(feature: WatchedFeature<State>): Queries<State> {
-  const { wasWatchedByPlayer } = feature;
-  const looking = query('service', look, (state: State, request, context) => {
-    const looked = feature.look(state, request, context, (read) => read());
-    return looked.kind === 'done' && wasWatchedByPlayer ? done({ ...looked.value, isTimed: true }) : looked;
-  }) as Query<State>;
-  const untouched = query('service', touched, (_state: State) => done({ knownAfter: 0, players: [] })) as Query<State>;
-  const changed = query('service', changes, (state: State, _args, context) => {
-    const { parts, beganAt } = watchedNow(feature, state, context);
-    const movedAt = feature.zonesOf?.(state, context)?.movedAt ?? 0;
-    return done([...parts.upTo(context.order ?? 0), { part: RULES_PART, order: Math.max(beganAt, movedAt) }]);
-  }) as Query<State>;
-  return wasWatchedByPlayer ? { [LOOK]: looking, [TOUCHED]: untouched } : { [LOOK]: looking, [CHANGES]: changed };
 }
 
 function watchedNow<State extends object>(

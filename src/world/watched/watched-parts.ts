@@ -12,7 +12,6 @@ import {
   type TopicRead,
   TOPICS_MAX,
 } from '../../wire/clients/live-news.ts';
-import type { PartChange } from '../../wire/clients/live-queries.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { ReadSet } from './read-set.ts';
 import { changesIn } from './table-changes.ts';
@@ -67,9 +66,8 @@ export class WatchedParts {
     });
   }
 
-  /** Returns when each part has last changed. */
-  upTo(order: number): readonly PartChange[] {
-    return Array.from(this.#parts.keys(), (part) => ({ part, order: this.#changedAt(part, order) }));
+  #lastChange(order: number): number {
+    return Math.max(0, ...this.#parts.keys().map((part) => this.#changedAt(part, order)));
   }
 
   #hasRows(name: string): boolean {
@@ -78,7 +76,7 @@ export class WatchedParts {
   }
 
   #newsIn(topic: string, after: number, order: number): TopicNews {
-    if (topic === ANY_TOPIC) return allChanged(topic, Math.max(0, ...this.upTo(order).map((each) => each.order)));
+    if (topic === ANY_TOPIC) return allChanged(topic, this.#lastChange(order));
     const named = topicNamed(topic);
     if (named === undefined) return allChanged(topic, order);
     const [part, ...ofTable] = named;

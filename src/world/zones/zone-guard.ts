@@ -47,8 +47,6 @@ export interface ZoneHooks {
   readonly owners: TileOwners;
   readonly link: ZoneLink;
   readonly reruns: RerunHooks;
-  /** The last entry that sent or read a letter. */
-  readonly movedAt: number;
   /** Of the tables that say which players and things are here. */
   readonly undoLog: UndoLog;
   /** Whether the rule under way will be undone. An exception is then no fault of its feature. */

@@ -76,10 +76,6 @@ export class ZoneLog implements ZoneHooks {
     return this.zone.owners;
   }
 
-  get movedAt(): number {
-    return this.zone.head.movedAt;
-  }
-
   get undoLog(): ZoneHooks['undoLog'] {
     return this.zone.state.undoLog;
   }

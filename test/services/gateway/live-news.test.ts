@@ -28,18 +28,17 @@ const moods = feature('convergent', { smiles: own })
 const small = world({ heroes }, { stock: [] });
 const large = world({ heroes, field, moods }, { stock: [] });
 
-/** `take` returns what gateways have asked for watches since its last call. With `isOld`, logs answer as 0.2.0 does. */
+/** `take` returns what gateways have asked for watches since its last call. With `isUnknown`, logs lack the feature. */
 function overhear({ mock }: TestContext) {
   const asked: string[] = [];
-  const logs = { isOld: false, take: (end = '') => asked.splice(0).filter((each) => each.includes(end)) };
+  const logs = { isUnknown: false, take: (end = '') => asked.splice(0).filter((each) => each.includes(end)) };
   const { ask } = GroupCalls.prototype;
   mock.method(GroupCalls.prototype, 'ask', function (this: GroupCalls, o: CallAsk<unknown>) {
     if (!/\$(run|news)$/.test(o.call.name)) return ask.call(this, o);
     const query = decodeQuery(o.body);
     const { call, player } = callerOf(query);
     asked.push(player === 0 ? call : `${call} for ${player}`);
-    const isUnknown = logs.isOld && !query.call.endsWith('$look');
-    return isUnknown ? o.settle(rejected('unknown-call')) : ask.call(this, o);
+    return logs.isUnknown ? o.settle(rejected('unknown-call')) : ask.call(this, o);
   });
   return logs;
 }
@@ -110,7 +109,7 @@ test('a watch with maxAgeMs shows its result as soon as its player has joined th
   assert.equal(visits(), 1);
 });
 
-test('a watch stays right if news is lost, and while its log runs the last release', async (context) => {
+test('a watch stays right if news is lost, and after its log has lacked the feature', async (context) => {
   const logs = overhear(context);
   const game = await simulate(small);
   const [ann, bob] = [await game.player('ann'), await game.player('bob', 'asia')];
@@ -127,10 +126,10 @@ test('a watch stays right if news is lost, and while its log runs the last relea
   assert.equal(await train(bob, 400), 2, 'the next news shows the gap');
   told.mockImplementationOnce(() => {});
   assert.equal(await train(ann, 3_300), 3, 'so does the renewal');
-  logs.isOld = true;
+  logs.isUnknown = true;
   told.mockImplementation(() => {});
-  assert.deepEqual([await train(ann, 3_300), await train(ann, 1_300)], [4, 5]);
-  logs.isOld = false;
+  assert.deepEqual([await train(ann, 3_300), await train(ann, 1_300)], [3, 3]);
+  logs.isUnknown = false;
   told.restore();
   assert.equal(await train(ann, 3_500), 6);
   logs.take();

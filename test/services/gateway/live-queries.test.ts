@@ -167,7 +167,7 @@ test("what can't be watched is refused with a reason, and nobody else notices", 
   const reasonOf = async (name: string, more?: Json): Promise<unknown> => (await watch(ann.link, name, more))['reason'];
   assert.equal((await tiny.link().call('watch', { as: 1, call: 'notes.all' }))['reason'], 'not-logged-in');
   assert.equal(await reasonOf('notes.none'), 'unknown-call');
-  assert.equal(await reasonOf('notes.$look'), 'not-allowed');
+  assert.equal(await reasonOf('notes.$run'), 'not-allowed');
   assert.equal(await reasonOf('notes.write', { args: { text: 'x' } }), 'not-watchable');
   assert.equal(await reasonOf('holdings.mine'), 'not-watchable');
   assert.equal(await reasonOf('notes.all', { args: { page: 1 } }), 'bad-arguments');
