@@ -20,7 +20,7 @@ import type { GroupPlan, Topology } from './topology/topology.ts';
 type Entry = readonly [number, FeatureVersions];
 type Log = Pick<GroupPlan, 'number' | 'features'>;
 
-/** The rules that any log may ask for, under a number that no log has. The handshake recognises 0.2.0 by them. */
+/** The rules that any log may ask for, under a number that no log has. */
 const OF_ANY_LOG: Entry = [0, LOG_RULES.map((name) => versionOfFeature({ name, version: 1 }))];
 /** Marks a text that leaves out logs. No log has this number. */
 const SHORTENED: number = STORE + 1;
@@ -90,7 +90,7 @@ function allLogs(source: RulesSource): readonly Log[] {
 }
 
 /**
- * Lists a log as 0.2.0 does, because that release compares whole texts. The first entry has the versions from before
+ * Lists a log as 0.3.0 does, because that release compares whole texts. The first entry has the versions from before
  * 0.2.0 that have the same calls. The true versions follow under the log's negative number.
  */
 function entriesOf(log: number, wanted: FeatureVersions): readonly Entry[] {

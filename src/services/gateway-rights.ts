@@ -14,7 +14,6 @@ import { TELL_VISITS } from '../wire/accounts/visit-calls.ts';
 import { TOPOLOGY_FEATURE } from '../wire/topology/topology-calls.ts';
 import { GATHER } from '../wire/zones/zones.ts';
 import type { NodeSetting } from './node-role.ts';
-import { isWorldRevised } from './releases.ts';
 import { findNode } from './topology/topology.ts';
 
 /** The topic under which a gateway passes on a call of staff, with its key. */
@@ -64,7 +63,7 @@ export function forbiddenIn(setting: NodeSetting, from: NodeId, message: PeerMes
   if (findNode(setting.topology, from)?.isGateway !== true || from === setting.node) return undefined;
   const beyond = beyondGateway(message);
   if (beyond === undefined || isLimitedGateway(setting, from)) return beyond;
-  return beyond === `${TOPOLOGY_FEATURE}.write` && isWorldRevised(setting, 'revocations') ? beyond : undefined;
+  return beyond === `${TOPOLOGY_FEATURE}.write` ? beyond : undefined;
 }
 
 function beyondGateway(message: PeerMessage): string | undefined {

@@ -432,7 +432,7 @@ export class RegionCopies {
     this.#moves.set(log, moves);
     this.#moveArrivals.set(log, arrivals);
     return {
-      // Gateways of 0.2.0 can't read a stamped move.
+      // A log of revision 0 keeps no moves, so it has none to stamp.
       onEntry: (entry, notices, isPrimary) =>
         revisionHas(machine.revision(), 'kept-moves') ? moves.applied(entry, notices, isPrimary) : notices,
       onNotices: (notices) => this.#asked.notify(this.#space?.ofLog(log, notices) ?? notices),

@@ -75,10 +75,6 @@ export function droppedOnTheWay(path: string): RestoreRisk {
   return { kind: 'rules', text };
 }
 
-export function olderMachine(name: string): RestoreRisk {
-  return { kind: 'machine', name, text: `${name} runs an older release, which doesn't read the later entries.` };
-}
-
 interface CopyEnd {
   readonly host: string;
   readonly last: { readonly index: number };

@@ -102,7 +102,6 @@ export type Restored =
       readonly aside: readonly string[];
       readonly jobs: WaitingJobs;
       readonly stockEvents?: OneSided['stockEvents'];
-      /** Machines with a release before 0.3.0 send neither of these. */
       readonly kept?: KeptRows;
       readonly risks?: readonly RestoreRisk[];
       /** How many requests waited for a reply at that point. It's absent in a world without requests. */

@@ -50,7 +50,7 @@ export interface HangingWorld {
 }
 
 export async function skipRule(world: HangingWorld, question: SkipQuestion): Promise<SkipAnswer> {
-  const { topology, hangs, here, machines } = world;
+  const { topology, hangs, here } = world;
   const wanted = hangs
     .filter(({ rule }) => rule === question.rule)
     .map((hang) => skipOf(hang, question.untilPublish, world));
@@ -60,8 +60,6 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
   if (hangs.length + skips.length === 0) await askMachines(world, { kind: 'skip-step', step: 'give-up', skips });
   if (skips.length === 0) return withoutNewSkip(world, question.rule);
   if (here.all.length + skips.length > SKIPS_MAX) return refused(`A world keeps at most ${SKIPS_MAX} skips.`);
-  const older = [...(machines?.reports ?? [])].find(([, report]) => report.skips === undefined);
-  if (older !== undefined) return refused(`${older[0]} runs 0.2.0, which can't skip. Upgrade it first.`);
   // A refusal in the first round stops no node. Only the second round is certain, because the rule may just be ending.
   for (const step of ['check', 'stop'] as const) {
     const answers = await askMachines(world, { kind: 'skip-step', step, skips });

@@ -95,7 +95,7 @@ export type FolderQuestion =
   | { readonly kind: 'set-aside'; readonly region: string }
   /** Reads the next lines of a group's audit log. */
   | LinesQuestion
-  /** Has the nodes write their newest audit lines. Release 0.2.0 refuses it. */
+  /** Has the nodes write their newest audit lines. */
   | WriteQuestion
   | LogFilesQuestion
   /** Asks for one kept version of the code that isn't in `known`. The asker `has` the files with these hashes. */
@@ -108,7 +108,6 @@ interface CopyEnds {
 }
 
 export type MachineAnswer =
-  /** Release 0.2.0 doesn't send `spans`. */
   | {
       readonly kind: 'books';
       readonly lines: readonly GroupAuditLine[];
@@ -118,13 +117,12 @@ export type MachineAnswer =
     }
   | ({ readonly kind: 'said' } & SaidBefore)
   | { readonly kind: 'checkpoints'; readonly copies: readonly CopyCheckpoints[] }
-  /** Releases before 0.3.0 send neither risks nor `last`. */
   | ({
       readonly kind: 'restorable';
       readonly sequence: number;
       readonly newestEpoch: number;
       readonly end: LogEnd;
-    } & Partial<Risks> &
+    } & Risks &
       CopyEnds)
   | Extract<Restored, { kind: 'restored' }>
   | (Extract<Restored, { kind: 'refused' }> & CopyEnds)
@@ -166,11 +164,11 @@ export interface MachineReport extends SharedWorld {
   readonly nodes: readonly NodeFacts[];
   /** The operation, such as a membership change, that is in progress on that machine. */
   readonly inHand?: string | undefined;
-  /** The purpose of that operation. Releases before 0.3.0 don't send it. */
+  /** The purpose of that operation. */
   readonly purpose?: WorkPurpose | undefined;
   /** The commands of 0.2.0 send the requests in `relayed-questions.ts` only to a machine that says this. */
   readonly relays?: boolean | undefined;
-  /** The hanging rules that operators have skipped. Releases before 0.3.0 don't send it. */
+  /** The hanging rules that operators have skipped. */
   readonly skips?: readonly Skip[] | undefined;
   /** Says why the asker's certificate gets only a part of the report. */
   readonly limit?: 'gateway' | 'revoked' | undefined;

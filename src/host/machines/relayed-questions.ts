@@ -57,7 +57,7 @@ export interface RelayedCode {
   readonly files: readonly { readonly name: string; readonly base64: string }[];
 }
 
-/** Lists such code by its hashes. The answer names the pieces that the supervisor lacks. Release 0.2.0 refuses it. */
+/** Lists such code by its hashes. The answer names the pieces that the supervisor lacks. */
 export interface RelayedCodeOffer extends CodeOffer {
   readonly kind: 'relay-code-offer';
 }

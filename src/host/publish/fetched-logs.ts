@@ -82,7 +82,7 @@ async function fetchAll(wanted: WantedLogs, into: string): Promise<void> {
       if (!isFetched && !isLogHere(world, log)) {
         throw new StartError(
           `Nothing was published, because the change can't be tried on the rows of ${log}. This machine has no copy, ` +
-            'and no other machine sent one. Those may be unreachable, or run 0.2.0. Look at ' +
+            'and no other machine sent one. Those may be unreachable. Look at ' +
             `\`bluemarble status\`, or publish on a machine that has ${log}.`,
         );
       }

@@ -86,7 +86,6 @@ export function nextTurn(view: Nodes, statuses: LoadStatuses, digest: string): L
   return { nodes, left, awaited: nodes.length > 0 ? `${nodes.join(', ')} is loading` : awaited };
 }
 
-/** A node before 0.3.0 doesn't say, and can't take a turn. */
 function lacks(statuses: LoadStatuses, name: string, digest: string): boolean {
   return statuses.get(name)?.loadedCode?.includes(digest) === false;
 }

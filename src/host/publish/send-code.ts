@@ -3,8 +3,6 @@
 // `far-publish.ts` calls it. Each request is safe to repeat. Another machine may answer the next one, and then gets its
 // missing pieces too.
 import { cutKept, PIECE_BYTES } from '../../adapters/node/code/code-pieces.ts';
-import { packKept } from '../../adapters/node/code/kept-module.ts';
-import { QUESTION_BYTES_MAX } from '../../adapters/node/http/machine-server.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Relayed } from '../machines/operators-folder.ts';
 import type { RelayedQuestion } from '../machines/relayed-questions.ts';
@@ -20,10 +18,9 @@ export async function sendCode(folder: string, digest: string, ask: AskSuperviso
   const { offer, pieces } = cutKept(folder, digest);
   let bytes = 0;
   for (let offers = 0; offers < OFFERS_MAX; offers++) {
-    const [reply] = await Promise.allSettled([ask({ kind: 'relay-code-offer', ...offer })]);
-    if (reply.status === 'rejected') return sendWhole(folder, digest, ask, reply.reason);
-    if (reply.value.kind !== 'answered') continue;
-    const missing = reply.value.value as readonly string[];
+    const reply = await ask({ kind: 'relay-code-offer', ...offer });
+    if (reply.kind !== 'answered') continue;
+    const missing = reply.value as readonly string[];
     if (missing.length === 0) return bytes;
     for (const batch of batchesOf(missing.flatMap((hash) => pieces.get(hash) ?? []))) {
       const { kind } = await ask({ kind: 'relay-code-pieces', pieces: batch.map((piece) => piece.toString('base64')) });
@@ -31,7 +28,7 @@ export async function sendCode(folder: string, digest: string, ask: AskSuperviso
       bytes += batch.reduce((sum, { length }) => sum + length, 0);
     }
   }
-  throw notTaken();
+  throw new StartError('No machine of the world took the code. Publish it again, which sends only the rest.');
 }
 
 function batchesOf(pieces: readonly Buffer[]): readonly (readonly Buffer[])[] {
@@ -46,23 +43,4 @@ function batchesOf(pieces: readonly Buffer[]): readonly (readonly Buffer[])[] {
     room -= piece.length;
   }
   return batches;
-}
-
-/** A supervisor of 0.2.0 refuses offers, and takes all files in one request. */
-async function sendWhole(folder: string, digest: string, ask: AskSupervisor, refusal: unknown): Promise<number> {
-  if (!(refusal instanceof StartError)) throw refusal;
-  const files = Object.entries(packKept(folder, digest).files).map(([name, base64]) => ({ name, base64 }));
-  const question = { kind: 'relay-code', digest, files } as const;
-  if (JSON.stringify(question).length > QUESTION_BYTES_MAX) {
-    throw new StartError(
-      `Nothing was published, because a machine refused the code: ${refusal.message} ` +
-        'If it runs 0.2.0, it takes at most 3 MB. Then upgrade it, or run `bluemarble publish` on it.',
-    );
-  }
-  if ((await ask(question)).kind !== 'answered') throw notTaken();
-  return files.reduce((sum, { base64 }) => sum + Buffer.byteLength(base64, 'base64'), 0);
-}
-
-function notTaken(): StartError {
-  return new StartError('No machine of the world took the code. Publish it again, which sends only the rest.');
 }

@@ -4,7 +4,7 @@
 // another machine's, it would miss the last exchanges with other logs.
 import type { LogEnd } from '../../runtime/copy-restore.ts';
 import { comparePlaces } from '../../runtime/stored-log.ts';
-import { olderMachine, type Risks, trailingMachine } from '../checkpoints/restore-risks.ts';
+import { type Risks, trailingMachine } from '../checkpoints/restore-risks.ts';
 import type { MachineAnswer } from '../machines/machine-questions.ts';
 
 export interface ChosenCopy {
@@ -35,12 +35,7 @@ export function chooseCopy(
   const epoch = Math.max(...able.map(({ newestEpoch }) => newestEpoch));
   const [best] = able
     .filter(({ newestEpoch }) => newestEpoch === epoch)
-    .toSorted(
-      (a, b) =>
-        b.sequence - a.sequence ||
-        comparePlaces(b.last, a.last) ||
-        (a.risks?.length ?? Number.MAX_SAFE_INTEGER) - (b.risks?.length ?? Number.MAX_SAFE_INTEGER),
-    );
+    .toSorted((a, b) => b.sequence - a.sequence || comparePlaces(b.last, a.last) || a.risks.length - b.risks.length);
   const binding = refusals.find(({ isBinding }) => isBinding);
   if (best === undefined || binding !== undefined) {
     const sentence = (binding ?? refusals[0])?.sentence ?? `No data of ${region} can be restored.`;
@@ -48,15 +43,12 @@ export function chooseCopy(
   }
   const [newest = best] = ends.toSorted((a, b) => comparePlaces(b.last, a.last));
   const highest = (field: keyof LogEnd): number => Math.max(...ends.map(({ end }) => end[field]));
-  const { host, risks, needsConsent = false } = best;
+  const { host, risks, needsConsent } = best;
   return {
     kind: 'chosen',
     host,
     beyond: { epoch: highest('epoch'), sequence: highest('sequence'), timeMs: highest('timeMs') },
-    own: { risks: risks ?? [], needsConsent },
-    compared: [
-      ...(risks === undefined ? [olderMachine(host)] : []),
-      ...(comparePlaces(newest.last, best.last) > 0 ? [trailingMachine(best, newest)] : []),
-    ],
+    own: { risks, needsConsent },
+    compared: comparePlaces(newest.last, best.last) > 0 ? [trailingMachine(best, newest)] : [],
   };
 }

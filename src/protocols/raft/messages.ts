@@ -153,7 +153,7 @@ export type Message =
   | { kind: 'diverged'; term: number; index: number }
   /**
    * A member asks its peers what it has acknowledged before, to detect that its disk lost data. A `term` of 0 also asks
-   * for the peer's `log`. Nodes of 0.2.0 never send 0, and ignore the term.
+   * for the peer's `log`.
    */
   | { kind: 'recall'; term: number }
   | {
@@ -171,7 +171,7 @@ export type Message =
       until: number;
       /**
        * The sender's commit index, and the end of its log. The end is 0 unless the sender could campaign. It's only sent
-       * on request, because nodes of 0.2.0 can't read it.
+       * on request.
        */
       log?: { commit: number; lastIndex: number; lastTerm: number };
     };

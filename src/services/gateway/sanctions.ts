@@ -210,7 +210,7 @@ export class Sanctions {
       log,
       bound: BOUND,
       settle: (outcome) => {
-        // Release 0.2.0 rejects the query. Its list has no tombstones, and is soon read.
+        // A repeat would get the same refusal. The whole list still brings the player's sanctions.
         if (outcome.kind === 'rejected') return;
         if (outcome.kind !== 'done') return this.entered(player);
         this.#take(outcome.value.list);

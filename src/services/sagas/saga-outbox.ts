@@ -180,7 +180,6 @@ export class SagaOutbox implements LogOutbox<SentStep, Answered> {
       bound: { kind: 'primary' },
       deadlineMs: ASK_DEADLINE_MS,
       answer: (said) => {
-        // A primary of 0.2.0 refuses the query.
         if (said.kind === 'answered') this.#send(sent, serviceValue(WENT_BACK, said.reply) ?? 0, answered);
         else answered(undefined);
       },

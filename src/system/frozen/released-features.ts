@@ -1,6 +1,6 @@
 // Records which features, and which versions of them, released worlds have.
 //
-// Nodes replay old entries by this record, and announce their rules as 0.2.0 does. Frozen: only add to it.
+// Nodes replay old entries by this record, and announce their rules as 0.3.0 does. Frozen: only add to it.
 import type { Feature } from '../../world/feature.ts';
 import { accounts1 } from '../accounts.ts';
 import { hasStacks } from '../item-holdings.ts';

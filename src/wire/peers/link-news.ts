@@ -55,7 +55,7 @@ const BODIES = {
   }),
   /** As `relay`, from a relay that can't reach these gateways. It's only for them. */
   detour: object({ ...relayed, gateways: nodes }),
-  /** Belongs to `services/links/node-requests.ts`. Releases before 0.3.0 get neither this nor its reply. */
+  /** Belongs to `services/links/node-requests.ts`. */
   request: object({ number: count, topic: text(1, 32), body: octets(REQUEST_BYTES_MAX) }),
   reply: object({ number: count, at: count, isLast: boolean(), bytes: octets(REQUEST_BYTES_MAX) }),
 } as const;

@@ -114,7 +114,7 @@ export type SpaceMessage =
       readonly kind: 'entered';
       readonly tickMs: number;
       readonly sightMetres: number;
-      /** Rules see the player after this time. Nodes of 0.2.0 say so only in a region with zones. */
+      /** Rules see the player after this time. */
       readonly unseenMs?: number;
     })
   | (StayMark & { readonly kind: 'refused'; readonly reason: (typeof REFUSALS)[number] })

@@ -82,7 +82,7 @@ export const sanctionsKnown = {
   name: `${SANCTIONS}.known`,
   shape: shape(schemaOf({}), schemaOf(sanctionsUpTo), []),
 } satisfies ServiceCall<unknown, unknown>;
-/** Returns a page of one player's sanctions. Release 0.2.0 lacks this query. */
+/** Returns a page of one player's sanctions. */
 export const sanctionsAbout = {
   name: `${SANCTIONS}.about`,
   shape: shape(schemaOf(playersAfter), schemaOf(sanctionsPage), []),

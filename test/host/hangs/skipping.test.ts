@@ -114,11 +114,6 @@ test('a skip that one machine alone has stored spreads only after a new check of
   assert.match(await skipWith(MEMBERS, false, 'check', more), /^check,give-up: .*stays cut off/);
 });
 
-test('no node stops for a skip while a machine runs 0.2.0', async () => {
-  const machines = { reports: new Map([['mars', { apiLevel: 2 }]]) } as never;
-  assert.match(await skipWith(MEMBERS, true, undefined, { machines }), /^: .*mars runs 0\.2\.0/);
-});
-
 test("a supervisor skips a player's hanging convergent command by itself, but no entry and no event", async (t) => {
   const hangs = { facts: [], forget() {} };
   const here = new MachineSkips({

@@ -39,8 +39,3 @@ test('the predicted pause is the whole load wherever nodes take no turns, or a l
   const regions = topology.regions.map((region) => ({ ...region, copies: region.copies.slice(0, 1) }));
   assert.equal(forecastLoad({ ...topology, regions }, 4_000).pauseMs, 4_000);
 });
-
-test("a node of 0.2.0 doesn't report its loaded code, so no publish waits for its turn", () => {
-  const view = { nodes: [{ name: 'west', kind: 'region', condition: 'up' }], groups: [], regions: [] };
-  assert.equal(nextTurn(view as unknown as WorldView, new Map([['west', {}]]), 'new'), undefined);
-});

@@ -65,13 +65,9 @@ test('an interrupted transfer keeps no code, and goes on with the missing and to
   assert.deepEqual([readdirSync(there), packKept(there, 'first')], [['first'], packKept(here, 'first')]);
 });
 
-test('a supervisor of 0.2.0 gets up to 3 MB in one request', async (t) => {
-  const { here, there, ask } = computers(t);
-  const old: AskSupervisor = (question) =>
-    question.kind === 'relay-code' ? ask(question) : Promise.reject(new StartError('Unknown.'));
-  keepReceived(here, 'small', [['0.csv', 'a']]);
-  await sendCode(here, 'small', old);
-  await assert.rejects(sendCode(here, 'first', old), /at most 3 MB/);
+test('a command of 0.2.0 sends all files in one request', async (t) => {
+  const { there, ask } = computers(t);
+  await ask({ kind: 'relay-code', digest: 'small', files: [{ name: '0.csv', base64: btoa('a') }] });
   assert.deepEqual(keptModules(there), ['small']);
 });
 

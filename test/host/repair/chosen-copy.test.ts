@@ -23,9 +23,3 @@ test("a newer copy that doesn't reach back far enough is named", () => {
   assert.deepEqual([host, goesOnAt], ['a', 23]);
   assert.match(named, /ends at entry 20\. It can't read the newer copy on b, which ends at entry 22\./);
 });
-
-test('a machine with an older release restores only if no other is as good, and is named then', () => {
-  const older: MachineAnswer = { ...FOUND, end: endAt(20).end };
-  assert.deepEqual(choose({ a: older, b: able(20) }), ['b', 21, '']);
-  assert.match(choose({ a: older, b: able(19) })[2], /^a runs an older release/);
-});
