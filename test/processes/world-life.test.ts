@@ -110,6 +110,8 @@ test(
     await waitUntil('all copies have saved', async () => (await first.run('checkpoint')).code === 0);
     await change(first, former, onlyWaits);
     await change(first, TODAY, onlyWaits);
+    // A world records a new key only with the revision of 0.3.0.
+    assert.doesNotMatch((await first.run('key', 'shop', '--all')).err, /upgrade/);
     const raised = join(first.project, 'raised.ts');
     writeFileSync(raised, SOURCE.replace('apiLevel: 3', 'apiLevel: 4'));
     assert.match((await first.run('publish', raised)).err, /uses apiLevel: 4, .* runs 0\.3\.0/);

@@ -133,18 +133,23 @@ test('an unrevised log takes such code if it has an undo log, as 0.2.0 did', () 
   assert.equal(decodeReply(reply).kind, 'done');
 });
 
-test("a log that can't save is revised, and an exception repeats each entry at its own revision", () => {
-  const doubling = command('operator', ADD.shape, (purse: Purse, more, { here }) =>
-    done((purse.coins += isRevised(here, 'tried-saves') ? 2 * more : more)),
-  );
-  const rules = { ...rulesOf({ ...badSave, commands: { add: doubling } }), foundingRevision: 0 };
-  const { machine } = createVersionedMachine(rules, HERE);
-  let index = 0;
-  const apply = (bytes: Uint8Array) => machine.apply({ index: ++index, timeMs: 1, command: bytes }).reply;
-  const add = (coins: number) => serviceValue(ADD, apply(serviceCommand(ADD, coins)));
-  assert.deepEqual([add(-3), decodeReply(apply(REVISE)).kind], [-3, 'done']);
-  assert.deepEqual([add(-99), add(-1), add(-99), add(-1)], [undefined, -5, undefined, -7]);
-});
+for (const [foundingRevision, behaviour] of [
+  [0, 'tried-saves'],
+  [1, 'api-level-4'],
+] as const) {
+  test(`a log that can't save leaves revision ${foundingRevision}, and an exception repeats each entry at its own revision`, () => {
+    const doubling = command('operator', ADD.shape, (purse: Purse, more, { here }) =>
+      done((purse.coins += isRevised(here, behaviour) ? 2 * more : more)),
+    );
+    const rules = { ...rulesOf({ ...badSave, commands: { add: doubling } }), foundingRevision };
+    const { machine } = createVersionedMachine(rules, HERE);
+    let index = 0;
+    const apply = (bytes: Uint8Array) => machine.apply({ index: ++index, timeMs: 1, command: bytes }).reply;
+    const add = (coins: number) => serviceValue(ADD, apply(serviceCommand(ADD, coins)));
+    assert.deepEqual([add(-3), decodeReply(apply(REVISE)).kind], [-3, 'done']);
+    assert.deepEqual([add(-99), add(-1), add(-99), add(-1)], [undefined, -5, undefined, -7]);
+  });
+}
 
 test('a copy that skips a hanging save decides a publish like the others', (t) => {
   skipInReads(new Set([skipKey('purse.save')]));

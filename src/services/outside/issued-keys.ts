@@ -30,7 +30,7 @@ export class IssuedKeys {
 
   async note(args: unknown): Promise<Outcome<unknown>> {
     if (!isWorldRevised(this.#setting, 'issued-keys'))
-      return refused('not-allowed', "the upgrade to 0.3.0 isn't finished");
+      return refused('not-allowed', 'a node has yet to start, or to be upgraded');
     try {
       const key = noteKey.args.parse(args, 'args');
       const joined = await askWorldGroup(this.#way, 'command', JOIN, ISSUED_KEYS);

@@ -7,7 +7,7 @@ import { simulate } from '../../../src/sim/simulate/index.ts';
 import { GOLD_MAX } from '../../../src/wire/calls/calls.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { retryEvents } from '../../../src/wire/events/skipped-events.ts';
-import { REVISE } from '../../../src/world/revision.ts';
+import { REVISE, reviseTo, REVISION } from '../../../src/world/revision.ts';
 import { lead, wrappedSum } from '../../../src/world/shards/flow-totals.ts';
 import { RETURNED_AT_ONCE } from '../../../src/world/shards/stranded-goods.ts';
 import { reasonOf, serviceCommand } from '../../support/asked-group.ts';
@@ -118,8 +118,8 @@ function goldOf(shards: LinkedShards, player: number): number {
   return (shards.look(player) as { value: { gold: number } }).value.gold;
 }
 
-function revise(shards: LinkedShards): void {
-  for (const log of shards.logs) log.apply(REVISE);
+function revise(shards: LinkedShards, revision: number = REVISION): void {
+  for (const log of shards.logs) log.apply(reviseTo(revision));
   shards.settle();
 }
 
@@ -178,16 +178,18 @@ test('a long answer waits for a shard that is not revised yet, and survives a re
   assert.partialDeepStrictEqual(shards.answer(ANN, number, 'town.chest'), { value: 'x'.repeat(5_000) });
 });
 
-test('a hub that a fraction has stopped fetches and returns all goods once it is revised', () => {
-  const shards = opened(unrevisedMachine);
-  shards.hub.ask(ANN, 'town.rent');
-  shards.wait(1_000);
-  shards.hub.serve('town.prize', { player: BOB, gold: 50 });
-  shards.settle();
-  assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB)], [1_000, 1_000]);
-  revise(shards);
-  assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB)], [993, 1_050]);
-});
+for (const revision of [1, REVISION]) {
+  test(`a hub that a fraction has stopped fetches and returns all goods once it has revision ${revision}`, () => {
+    const shards = opened(unrevisedMachine);
+    shards.hub.ask(ANN, 'town.rent');
+    shards.wait(1_000);
+    shards.hub.serve('town.prize', { player: BOB, gold: 50 });
+    shards.settle();
+    assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB)], [1_000, 1_000]);
+    revise(shards, revision);
+    assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB)], [993, 1_050]);
+  });
+}
 
 test('the stranded goods of many players return, also if the hub has restarted from a checkpoint', () => {
   const shards = opened(unrevisedMachine);
