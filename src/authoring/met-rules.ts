@@ -5,6 +5,7 @@ import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Spot } from '../wire/spot.ts';
 import { CLOSE_METRES, type MetRow, type MetRows, type MetRule } from '../world/looking.ts';
+import type { ResetRows } from '../world/maps/reset-rows.ts';
 import type { Table } from '../world/tables/table.ts';
 import type { FeatureState } from './feature-state.ts';
 import { type Described, dueRules } from './logged-calls.ts';
@@ -36,11 +37,20 @@ export function metRules(o: Described): readonly MetRule[] {
   });
 }
 
-/** The result reads each cell once, so use it only until the next entry. */
-export function metRows({ tables }: FeatureState, { of, column }: MetRule): MetRows {
+/** Returns the table that a rule names by `of`. */
+export function metTable({ tables }: FeatureState, of: string): Table | undefined {
   const part = of.slice(of.indexOf('.'));
-  const table = tables.find(({ name }) => name.endsWith(part)) as unknown as Table<Row>;
-  const described = (row: Row): MetRow => ({ key: JSON.stringify(table.keyOf(row)), place: row[column] as Spot });
+  return tables.find(({ name }) => name.endsWith(part));
+}
+
+/** The result reads each cell once, so use it only until the next entry. */
+export function metRows(state: FeatureState, { of, column }: MetRule, resets?: ResetRows): MetRows {
+  const table = metTable(state, of) as unknown as Table<Row>;
+  const described = (row: Row): MetRow => {
+    const key = JSON.stringify(table.keyOf(row));
+    const place = row[column] as Spot;
+    return { key, place, reset: resets?.of(table.name, key, place) };
+  };
   const known = new Map<number, readonly MetRow[]>();
   const inCell = (cell: number): readonly MetRow[] => {
     const rows = known.get(cell) ?? table.by(NEAR, cell).map(described);

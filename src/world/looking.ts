@@ -1,6 +1,7 @@
 // Which rows of a feature wait until somebody has looked around them: the region's primary asks, and then makes an entry.
 import type { Place } from '../wire/calls/calls.ts';
 import type { Spot } from '../wire/spot.ts';
+import type { ResetRows } from './maps/reset-rows.ts';
 
 /** A runner can cross a smaller circle between two looks. So a shorter `.met` follows each player's way. */
 export const CLOSE_METRES = 15;
@@ -45,6 +46,8 @@ export interface MetRow {
   /** It's the row's key, as JSON. */
   readonly key: string;
   readonly place: Spot;
+  /** Names the last time that `.opened` changed the row. After a new reset, players meet the row again. */
+  readonly reset?: number | undefined;
 }
 
 /** Finds the rows of one rule's table. */
@@ -65,7 +68,7 @@ export function apartMetres({ metres }: MetRule): number {
 
 export interface LookingRules<State> {
   readonly met: readonly MetRule[];
-  rowsOf(state: State, rule: MetRule): MetRows;
+  rowsOf(state: State, rule: MetRule, resets?: ResetRows): MetRows;
   /** The world's rules go on seeing players who have quit: `space/quitters.ts`. Released code doesn't ask for that. */
   readonly seesQuitters?: boolean;
   /** No rule looks farther. */

@@ -59,6 +59,8 @@ export const FIRST_REVISIONS = {
   'vacated-plots': 1,
   /** Rules see all tiles of a gate, and `move` stops at closed doors. */
   'whole-gates': 1,
+  /** Code without `maps.isFree` may move a player from another map into a closed door. */
+  'door-arrivals': 2,
   /** Each `.met` for a column runs. */
   'all-meetings': 1,
   /** The error about missing positions says how to declare them. */

@@ -6,7 +6,8 @@ import type { TileOwners } from '../base/zone-tiles.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/calls/command.ts';
 import type { Feature } from './feature.ts';
 import type { LookingRules, MetRow, MetRows, MetRule, WantedLook, WantedPlayers } from './looking.ts';
-import { terrainOf } from './maps/plots.ts';
+import { type Plots, terrainOf } from './maps/plots.ts';
+import { ResetRows } from './maps/reset-rows.ts';
 import type { Stay, Terrain } from './maps/terrain.ts';
 import { type LogSight, logSightOf } from './player-sight.ts';
 import type { RunningFeatures } from './running-features.ts';
@@ -36,6 +37,7 @@ export class SpaceRules {
   sight: LogSight | undefined;
   readonly #parts: () => RunningFeatures;
   readonly #zones: Pick<GuardHolder, 'hooks'>;
+  readonly #resets = new ResetRows();
   #seesPlaces = false;
   #looksAround = false;
 
@@ -46,6 +48,8 @@ export class SpaceRules {
 
   /** Other features decide from now on. */
   settle(): void {
+    const plots = this.terrain as Plots | undefined;
+    if (plots !== undefined) plots.resets = this.#resets;
     const features = this.#parts().all.map(({ feature }) => feature);
     this.#seesPlaces = features.some(({ seesPlaces }) => seesPlaces === true);
     this.#looksAround = features.some(({ looking }) => looking !== undefined);
@@ -105,7 +109,8 @@ export class SpaceRules {
       if (rules === undefined) return [];
       const wantsOf = rules.wants?.bind(rules);
       const wants = wantsOf && ((row: WantedLook): WantedPlayers => wantsOf(state, row, nowMs));
-      return [{ feature, rules, due: rules.due(state, nowMs), wants, rowsOf: (rule) => rules.rowsOf(state, rule) }];
+      const rowsOf = (rule: MetRule): MetRows => rules.rowsOf(state, rule, this.#resets);
+      return [{ feature, rules, due: rules.due(state, nowMs), wants, rowsOf }];
     });
   }
 

@@ -16,6 +16,7 @@ import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PlotZoning } from '../../world/maps/plot-zoning.ts';
 import { holdsMaps, Plots, type WorldMaps } from '../../world/maps/plots.ts';
+import type { ResetRows } from '../../world/maps/reset-rows.ts';
 import { savedPlots } from '../../world/maps/saved-plots.ts';
 import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS, saveStays } from '../../world/maps/terrain.ts';
@@ -25,6 +26,7 @@ import { isRevised } from '../../world/revision.ts';
 import { ABSENT_MS, attempt, zoneGuardOf, zoneHooksOf } from '../../world/zones/zone-guard.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
+import { metTable } from '../met-rules.ts';
 import type { OpenedRun } from '../plan.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
@@ -97,7 +99,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
   });
 }
 
-function openMaps({ register, copies }: Plots, hearers: readonly OpenedRules[], context: EntryContext): void {
+function openMaps({ register, copies, resets }: Plots, hearers: readonly OpenedRules[], context: EntryContext): void {
   for (let room = OPENED_MAX; room > 0;) {
     const row = register.rows.first('opensAtMs');
     if (row === undefined || (row.opensAtMs ?? Infinity) > context.nowMs) return;
@@ -108,7 +110,7 @@ function openMaps({ register, copies }: Plots, hearers: readonly OpenedRules[], 
     room -= 1;
     const wasTold = ({ feature, formerly }: OpenedRules): boolean =>
       row.told.some((name) => name === feature || name === formerly);
-    const ends = hearers.map((each) => (wasTold(each) ? 'done' : tryOpened(each, map, context)));
+    const ends = hearers.map((each) => (wasTold(each) ? 'done' : tryOpened(each, map, context, resets)));
     const told = hearers.filter((_, at) => ends[at] === 'done');
     // A rule may have closed the instance.
     const isOwed = told.length < hearers.length && register.open(row.id) !== undefined;
@@ -117,10 +119,15 @@ function openMaps({ register, copies }: Plots, hearers: readonly OpenedRules[], 
   }
 }
 
-function tryOpened(rules: OpenedRules, map: LaidMap, context: EntryContext): ReturnType<typeof runOpened> {
+function tryOpened(
+  rules: OpenedRules,
+  map: LaidMap,
+  context: EntryContext,
+  resets?: ResetRows,
+): ReturnType<typeof runOpened> {
   let end: ReturnType<typeof runOpened> = 'absent';
   attempt(context, { subject: `map ${map.id}`, rule: rules.options.at }, () => {
-    end = runOpened(rules, map, context);
+    end = runOpened(rules, map, context, resets);
     return end !== 'absent';
   });
   return end;
@@ -131,10 +138,14 @@ function runOpened(
   { feature, runs, options }: OpenedRules,
   map: LaidMap,
   context: EntryContext,
+  resets: ResetRows | undefined,
 ): 'done' | 'failed' | 'absent' {
-  const state = runningFeaturesOf(context).find((part) => part.feature.name === feature)?.state as FeatureState;
+  const running = runningFeaturesOf(context).find((part) => part.feature.name === feature);
+  const state = running?.state as FeatureState;
+  const metTables = running?.feature.looking?.met.flatMap(({ of }) => metTable(state, of) ?? []) ?? [];
   const within = nestedContextOf(context);
   const takeBack = within.mark();
+  const noteResets = resets?.watch(metTables, state.undoLog, map.plot);
   noteCall(options.at, 0);
   const isAbsent = (): boolean => zoneGuardOf(context)?.wasAbsent() === true;
   try {
@@ -146,7 +157,8 @@ function runOpened(
       }).kind === 'done';
     const end = runs.every(isDone) ? 'done' : 'failed';
     const checked = isAbsent() ? 'absent' : end;
-    if (checked !== 'done') takeBack();
+    if (checked === 'done') noteResets?.();
+    else takeBack();
     return checked;
   } catch (cause) {
     takeBack();

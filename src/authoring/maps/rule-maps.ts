@@ -143,9 +143,12 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
         `move() can't put a player on tile ${Math.floor(x)}, ${Math.floor(y)} of "${map.name}": choose a tile of ground`,
       );
     }
-    if (isDoorInWay(plots, call, map, place))
+    // Code that can't ask for free tiles may bring a player to a closed door, as in release 0.2.0.
+    const mayArrive = !supports(plots.maps, 'free-tiles') && isRevised(call.here, 'door-arrivals');
+    const isArrival = mayArrive && stays.of(playerOf(plots, player, 'move')).map !== map;
+    if (!isArrival && isDoorInWay(plots, call, map, place))
       throw new InvalidInputError(
-        `move() can't put a player into a closed door of "${map.name}": check maps.isFree(place) first`,
+        `move() can't put a player into a closed door of "${map.name}": ${mayArrive ? 'open the door' : 'check maps.isFree(place)'} first`,
       );
     const left = stays.of(playerOf(plots, player, 'move')).map;
     if (left === map) mustBeUncovered(map, place);

@@ -87,7 +87,7 @@ export class CloseMeetings {
     const plot = start && plotAt(start);
     const arrival = plot === passer.plot ? passer.arrival : start;
     this.#passers.set(player, passer);
-    if (arrival !== undefined) passer.rows.along([legAt(arrival)], sweep, Infinity);
+    if (arrival !== undefined) passer.rows.arrive(legAt(arrival), sweep);
     passer.plot = plot;
     passer.arrival = undefined;
     const passed = passer.rows.along(legs, sweep, WAITING_MAX - passer.waiting.length);

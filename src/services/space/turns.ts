@@ -48,8 +48,8 @@ interface TurningLog extends TurnedLog {
 interface Turning {
   readonly feature: string;
   isUnderWay: boolean;
-  /** Things that somebody is near, and whose rules have run. */
-  met: Set<string>;
+  /** Things that somebody is near, and whose rules have run. Each has the reset that its rule has seen. */
+  met: Map<string, number | undefined>;
   /** By the monotonic clock: the other one may be set back. */
   lookedForMeetingsAtMs: number;
   /** The first row for which the last round had no time. An overloaded primary goes on there, so no row starves. */
@@ -59,6 +59,7 @@ interface Turning {
 /** A thing that somebody has come near. */
 interface Meeting extends WantedLook {
   readonly id: string;
+  readonly reset: number | undefined;
   readonly comer: NearPlayer | undefined;
 }
 
@@ -121,7 +122,7 @@ export class Turns {
       const turning = log.turning.get(feature) ?? {
         feature,
         isUnderWay: false,
-        met: new Set(),
+        met: new Map(),
         lookedForMeetingsAtMs: Number.NEGATIVE_INFINITY,
         skipped: undefined,
       };
@@ -180,20 +181,21 @@ export class Turns {
     if (rules.length === 0) return [];
     const [people, nowMs] = [this.#space.people(set.number), set.timeMs()];
     const crowd = new Crowd(people, Math.max(...rules.map(apartMetres)));
-    const [known, met] = [turning.met, new Set<string>()];
+    const [known, met] = [turning.met, new Map<string, number | undefined>()];
     const meetings = new Map<string, Meeting>();
     for (const rule of rules) {
       const { at, metres, namesPlayer } = rule;
       const apart = apartMetres(rule);
-      for (const { key, place: spot } of looking.rowsOf(rule).around(people, apart)) {
+      for (const { key, place: spot, reset } of looking.rowsOf(rule).around(people, apart)) {
         const [id, place] = [`${at} ${key}`, placeAt(spot, nowMs)];
         if (!crowd.isNear(place, known.has(id) ? apart : metres)) continue;
-        if (known.has(id)) {
-          met.add(id);
+        if (known.has(id) && (reset === undefined || reset === known.get(id))) {
+          met.set(id, reset);
           continue;
         }
         const comer = namesPlayer ? this.#space.near(set.number, place, apart, 1)?.[0] : undefined;
-        if (comer !== undefined || !namesPlayer) meetings.set(id, { id, at, key, place, metres: rule.sees, comer });
+        if (comer !== undefined || !namesPlayer)
+          meetings.set(id, { id, at, key, place, metres: rule.sees, comer, reset });
       }
     }
     turning.met = met;
@@ -205,7 +207,7 @@ export class Turns {
 /** A rule that a zoned log has undone doesn't count, so the next look finds its row again. */
 function noteMet({ met }: Turning, rows: Round['rows'], bytes: Uint8Array): void {
   const isUndone = undoneIn(bytes);
-  for (const [at, row] of rows.entries()) if ('id' in row && !isUndone(at)) met.add(row.id);
+  for (const [at, row] of rows.entries()) if ('id' in row && !isUndone(at)) met.set(row.id, row.reset);
 }
 
 /** Goes on where the last round stopped. Rows at one place need a fixed order too, or some would come twice. */

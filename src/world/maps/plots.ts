@@ -17,6 +17,7 @@ import type { LaidMap } from './laid-map.ts';
 import type { PlotsFeature } from './maps-change.ts';
 import { PlotCopies } from './plot-copies.ts';
 import { type MapsCode, PlotRegister } from './plot-register.ts';
+import type { ResetRows } from './reset-rows.ts';
 import { type LaidStay, Stays } from './stays.ts';
 import { type ChunkChanges, MAPS_ORIGIN, PLOTS, type Terrain } from './terrain.ts';
 
@@ -35,6 +36,8 @@ export class Plots implements Terrain {
   readonly instances: Instances;
   readonly copies: PlotCopies;
   readonly floors: Floors;
+  /** The log sets it, and `.opened` writes to it. */
+  resets?: ResetRows;
   /** In a log with zones, it has the guard of the rule under way. */
   readonly zoned: { readonly guard: Pick<ZoneGuard, 'touches'> | undefined } | undefined;
 

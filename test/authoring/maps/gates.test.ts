@@ -117,6 +117,19 @@ test('entries from before the revision know only the middle of a gate, and may m
   assert.partialDeepStrictEqual(region.probe(5, 0), { sees: false, walks: false });
 });
 
+test('without an API level, a player from another map arrives in a closed gate, except in entries of 0.3.0', () => {
+  const moves = (features: typeof regional, foundingRevision: number) => {
+    const newMachine = () => createVersionedMachine({ ...onlyThese(features), foundingRevision }, HERE).machine;
+    const region = new AskedGroup(features, HERE, newMachine);
+    region.ask(ANN, 'keep.descend');
+    return [0, 2].map((y) => region.ask(ANN, 'keep.blink', { x: 3, y }).kind);
+  };
+  const released = world({ keep }, { stock: [] }).filter(({ promise }) => promise === 'regional');
+  assert.deepEqual(moves(released, 2), ['done', 'rejected']);
+  assert.deepEqual(moves(released, 1), ['rejected', 'rejected']);
+  assert.deepEqual(moves(regional, 2), ['rejected', 'rejected']);
+});
+
 test('the client knows the same closed tiles, and walks through once the gate opens', () =>
   simulate(file, { walking: true }, async (game) => {
     const ann = await game.player('ann');
