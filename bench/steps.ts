@@ -22,6 +22,7 @@ const BEGAN_MS = 1_790_000_000_000;
 /** The query loads the real module once more, for all exports that this text doesn't replace. */
 const NO_BUDGET = `export * from './step-budget.ts?real';
   export function addSteps() {}
+  export function addReadSteps() {}
   export function useStepLimits() {}
   export function withinBudget(rule, run, given) { return run(given); }`;
 

@@ -121,6 +121,7 @@ export function call<
     {
       written: run,
       perZone: shape.perZone,
+      steps: shape.steps,
       costs: shape.costs,
       sees,
       max,

@@ -21,6 +21,7 @@ import { lacksPositions } from './positions.ts';
 import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
+import { EntryStandIn } from './rule-stand-ins.ts';
 import { type Reach, type Seen, sightWithin } from './sight.ts';
 import type { ZonedRules } from './zones/zoned-rules.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
@@ -142,7 +143,7 @@ function decideRule(
 ): Decision<unknown> {
   let result: unknown;
   try {
-    result = decide(o.at, work, context);
+    result = decide(o.at, work, context, o.author && new EntryStandIn(o.at, o.author, call.entry));
   } finally {
     call.isRunning = false;
     // Missing goods also explain an exception of the rule, so their fault replaces it.

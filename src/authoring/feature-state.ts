@@ -3,6 +3,7 @@
 // `logged-feature.ts` has it created. Commands get `parts`, and queries get `reading`. Other features of the log read
 // `beside`, and their commands write `lent`.
 import { supports } from '../base/api-level.ts';
+import { withTimelessIndexes } from './sealed-features.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { savedTogether } from '../base/slices.ts';
 import { type AnyColumn, type Columns, personalMarks, type Trait } from '../wire/columns.ts';
@@ -130,7 +131,7 @@ export class TablePlans {
               table: each,
               plan: savedAs(
                 {
-                  ...withPlotIndexes(tablePlan(`${name}.${part}`, each), each, plan.maps),
+                  ...withPlotIndexes(tablePlan(`${name}.${part}`, withTimelessIndexes(each, plan)), each, plan.maps),
                   ...toldOf(part, each, plan),
                   ...former(part, each.formerly),
                   isFrozen: plan.isStock !== true,

@@ -24,6 +24,7 @@ import type {
 import type { LayersIn } from './layers/layer-api.ts';
 import type { RowLooks } from './look-types.ts';
 import { dueLooks, type LookOptions } from './looks.ts';
+import { allWithSteps } from './declared-steps.ts';
 import type { GameMap } from './maps/maps-api.ts';
 import type { PlayerGroups, SightContext, ThingsIn } from './audiences/audience-types.ts';
 import { mirroredIn } from './mirrors/mirror-source.ts';
@@ -467,7 +468,7 @@ function built(plan: FeaturePlan): Steps {
         ...by('player', more),
         queries: { ...queries, ...allWithPerZone(more, options) },
       }),
-    requests: (more) => built({ ...plan, requests: { ...plan.requests, ...more } }),
+    requests: (more) => built({ ...plan, requests: { ...plan.requests, ...allWithSteps(more) } }),
     replied: (from, request, run, options) =>
       built({ ...plan, replied: [...(plan.replied ?? []), { from, request, run: withPerZone(run, options) }] }),
     reported: (name, values, run, options) =>

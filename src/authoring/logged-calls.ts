@@ -42,6 +42,7 @@ import { sentEvents, sentPushes } from './push.ts';
 import type { Requests } from './requests.ts';
 import type { ReadRows, Row } from './rows.ts';
 import { decide } from './rule.ts';
+import { readingStandIn } from './rule-stand-ins.ts';
 import { outsideTest, withNotHere } from './visits.ts';
 import { ownerIn } from './homes/owned-events.ts';
 import { NOT_HERE } from '../wire/accounts/region-visits.ts';
@@ -154,10 +155,11 @@ export function queryOf(o: Described, call: string, run: Run): Query<FeatureStat
     // Only stock features get `here`, for `partsOf`.
     const context =
       plan.isStock === true ? { here, ...reading, player, now: nowMs } : { ...reading, player, now: nowMs };
+    const standIn = plan.isStock === true ? undefined : readingStandIn(name, plan, context);
     beginQuery(checked, state, asked);
     const work = (): unknown => (isOutside?.(state, player) ? runForOutsider(run, context, args) : run(context, args));
     const seeing = sight === undefined ? work : () => sight(state, asked, context, work);
-    return reach.run(() => answerOf(run, decide(name, seeing)));
+    return reach.run(() => answerOf(run, decide(name, seeing, undefined, standIn)));
   };
   const described = asDescribed(run, query(by, shapeFor(o, by, run), read));
   return isOutside === undefined ? described : withNotHere(described);

@@ -23,6 +23,7 @@ import { mustBeMergeable } from './merged-columns.ts';
 import { type Changer, MergedTable, mergedType } from './merged-table.ts';
 import type { FeaturePlan, Run, TakenRun } from './plan.ts';
 import { decide } from './rule.ts';
+import { EntryStandIn, readingStandIn } from './rule-stand-ins.ts';
 import { pushesOf, type SentPushes, sentPushes } from './push.ts';
 import { tablesShown } from './shown-tables.ts';
 import type { Table } from './table.ts';
@@ -175,11 +176,12 @@ interface OpenedFeature extends Pick<Kept, 'opened'> {
 }
 
 function commandOf(place: OpenedFeature, call: string, run: Run): Command<View> {
+  const at = `${place.name}.${call}`;
   const apply = (view: View, args: unknown, context: UpdateContext): Decision<unknown> => {
     const given = { ...contextOf(place, view, context), player: context.player, ...sanctionsLentTo(context) };
     return answerOf(
       run,
-      decide(`${place.name}.${call}`, () => run(given, args)),
+      decide(at, () => run(given, args), undefined, new EntryStandIn(at, place.plan, context)),
     );
   };
   return asDescribed(run, update('player', shapeOf(run), apply as never) as Command<View>);
@@ -188,12 +190,13 @@ function commandOf(place: OpenedFeature, call: string, run: Run): Command<View> 
 function takerOf(place: OpenedFeature, { event: name, shape, run }: TakenRun): EventTaker<View> {
   const at = `${place.name} on ${name}`;
   return updateBy(shape as EventShape<unknown>, (view: View, value, context) => {
-    decide(at, () => run({ ...contextOf(place, view, context), origin: context.origin }, value));
+    const given = { ...contextOf(place, view, context), origin: context.origin };
+    decide(at, () => run(given, value), undefined, new EntryStandIn(at, place.plan, context));
   });
 }
 
 function contextOf(
-  { name, opened, pushes }: OpenedFeature,
+  { name, plan, opened, pushes }: OpenedFeature,
   view: View,
   context: Omit<UpdateContext, 'player'>,
 ): object {
@@ -206,7 +209,7 @@ function contextOf(
     errand,
     ...opened(view, context),
     now: nowMs,
-    random: {
+    random: (supports(plan, 'sealed-code') ? context.chance : undefined) ?? {
       int: (min: number, max: number) => random().integer(min, max),
       pick: (items: readonly unknown[]) => random().pick(items),
     },
@@ -217,10 +220,17 @@ function contextOf(
   };
 }
 
-function queryOf({ name, opened }: OpenedFeature, call: string, run: Run): Query<View> {
+function queryOf({ name, plan, opened }: OpenedFeature, call: string, run: Run): Query<View> {
   const read = (view: View, args: unknown, asked: QueryContext): Decision<unknown> =>
-    decide(`${name}.${call}`, () =>
-      answerOf(run, run({ ...opened(view), player: asked.player, now: asked.nowMs, ...sanctionsLentTo(asked) }, args)),
+    decide(
+      `${name}.${call}`,
+      () =>
+        answerOf(
+          run,
+          run({ ...opened(view), player: asked.player, now: asked.nowMs, ...sanctionsLentTo(asked) }, args),
+        ),
+      undefined,
+      readingStandIn(`${name}.${call}`, plan, { now: asked.nowMs }),
     ) as Decision<unknown>;
   return asDescribed(run, query('player', shapeOf(run), read as never) as Query<View>);
 }

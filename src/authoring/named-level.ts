@@ -13,6 +13,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Feature } from '../world/feature.ts';
 import { checkedFeature, withWrappedHooks } from '../world/findings/checked-feature.ts';
 import type { SomeFeature } from './plan.ts';
+import { sealedFeature, sealedPlan } from './sealed-features.ts';
 import { isSagaFeature, UNIQUE_KEYS } from '../world/sagas/feature.ts';
 
 interface GivenWorld {
@@ -30,19 +31,24 @@ export function takeNamedLevel(given: GivenWorld, isDivisible: boolean): GivenWo
   const { apiLevel: named, ...others } = given.options as { readonly apiLevel: unknown };
   const apiLevel = readLevel(named);
   needApiLevel(apiLevel, `apiLevel: ${apiLevel}`);
+  const isSealed = supports({ apiLevel }, 'sealed-code');
+  const planOf: typeof sealedPlan = isSealed ? sealedPlan : (_name, plan) => plan;
   // A later check reports entries that aren't features.
   const levelled = Object.entries(given.features).map(([name, feature]) => [
     name,
-    feature?.['~plan'] === undefined ? feature : { ...feature, '~plan': { ...feature['~plan'], apiLevel } },
+    feature?.['~plan'] === undefined
+      ? feature
+      : { ...feature, '~plan': planOf(name, { ...feature['~plan'], apiLevel }) },
   ]);
   const uniform = supports({ apiLevel }, 'uniform-advance') ? given.others.map(withUniformAdvance) : given.others;
   const keyed = supports({ apiLevel }, 'unique-saga-keys') ? uniform.map(withUniqueKeys) : uniform;
+  const sealed = isSealed ? keyed.map((each) => sealedFeature(each, apiLevel)) : keyed;
   const isChecked = isDivisible && supports({ apiLevel }, 'findings');
   return {
     apiLevel,
     features: Object.fromEntries(levelled),
     options: Object.keys(others).length === 0 ? undefined : others,
-    others: isChecked ? keyed.map((each) => checkedFeature(each, apiLevel)) : keyed,
+    others: isChecked ? sealed.map((each) => checkedFeature(each, apiLevel)) : sealed,
   };
 }
 

@@ -4,7 +4,7 @@
 // of their keys, and rows with one value in the order in which they were inserted: the same on every copy.
 import { API_LEVEL, supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { addSteps, STEPS_OF } from '../base/step-budget.ts';
+import { addReadSteps, addSteps, STEPS_OF } from '../base/step-budget.ts';
 import type { Columns, Trait } from '../wire/columns.ts';
 import { placeAt, type Spot } from '../wire/spot.ts';
 import { compoundKey } from '../world/tables/compound-key.ts';
@@ -85,7 +85,7 @@ export class ReadRows {
   }
 
   countBy(column: string, value: Value | Row): number {
-    addSteps(STEPS_OF.read);
+    addReadSteps(STEPS_OF.read);
     this.watch?.searches(column, value);
     this.watch?.counts(column, value);
     if (this.table.plan.compound?.has(column) === true) return new Ranking(this.table, column).count(value as Row);
@@ -103,7 +103,7 @@ export class ReadRows {
   }
 
   rank(index: string, row: Row, options: RankOptions = {}): number {
-    addSteps(STEPS_OF.read);
+    addReadSteps(STEPS_OF.read);
     this.watch?.searches(index, options.where ?? row);
     this.watch?.counts(index, options.where ?? row);
     return new Ranking(this.table, index).rank(row, options);
@@ -175,14 +175,14 @@ export class ReadRows {
 
   /** Counts the rows as steps of the running rule. */
   protected listed(rows: readonly Row[]): readonly Row[] {
-    addSteps(STEPS_OF.read + rows.length);
+    addReadSteps(STEPS_OF.read + rows.length);
     this.watch?.lists(rows);
     return rows;
   }
 
   /** `isNeeded` is false for a key that only marks a place in the order. */
   protected keyOf(key: Key, isNeeded = true): Value {
-    addSteps(STEPS_OF.read);
+    addReadSteps(STEPS_OF.read);
     if (isNeeded) this.watch?.finds(key);
     const isObject = typeof key === 'object' && key !== null;
     if (this.keys.length === 1 && !isObject) return key;

@@ -1,20 +1,24 @@
 // Runs a rule of the game: what an author wrote for a call, a time or an event.
 import { InvalidInputError } from '../base/errors.ts';
+import type { StandIn } from '../base/sealing/stand-in.ts';
 import { duringRule } from '../base/rule-guard.ts';
 import { withinBudget } from '../base/step-budget.ts';
 
 /** `decide` hands its rule to `runNext` here, because a closure would cost each rule an allocation. */
 let nextName = '';
 let nextWork: (context: never) => unknown;
+let nextStandIn: StandIn | undefined;
 
-/** Throws for a rule that waits, or takes too many steps. `name` is `feature.call`. */
+/** Throws for a rule that waits, or takes too many steps. `name` is `feature.call`. Without a stand-in, it gets no time. */
 export function decide<Context = undefined>(
   name: string,
   work: (context: Context) => unknown,
   context?: Context,
+  standIn?: StandIn,
 ): unknown {
   nextName = name;
   nextWork = work;
+  nextStandIn = standIn;
   const result = withinBudget(name, runNext, context);
   if (typeof result === 'object' && result !== null && 'then' in result) {
     throw new InvalidInputError(
@@ -25,7 +29,7 @@ export function decide<Context = undefined>(
 }
 
 function runNext(context: unknown): unknown {
-  const result = duringRule(nextName, nextWork, context as never);
+  const result = duringRule(nextName, nextWork, context as never, nextStandIn);
   return typeof result === 'object' && result !== null && 'then' in result ? unawaited(result) : result;
 }
 

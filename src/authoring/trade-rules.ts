@@ -13,6 +13,7 @@ import { type Described, optionsOf } from './logged-calls.ts';
 import type { FeaturePlan, Run } from './plan.ts';
 import { isRejection } from './reject.ts';
 import { decide } from './rule.ts';
+import { readingStandIn } from './rule-stand-ins.ts';
 
 export function hasTradeRules({ trading, endOffers }: FeaturePlan): boolean {
   return (trading ?? endOffers) !== undefined;
@@ -42,7 +43,8 @@ function guarding({ name, plan }: Described, rules: readonly Run[]): GuardsTrade
     '~trading'({ reading }, deal, { player, nowMs: now, here }) {
       for (const rule of rules) {
         reach.begin({ at, findings: plan.findings, hasCaller: true }, here);
-        const result = reach.run(() => decide(at, () => rule({ ...reading, player, now }, deal)));
+        const standIn = readingStandIn(at, plan, { now });
+        const result = reach.run(() => decide(at, () => rule({ ...reading, player, now }, deal), undefined, standIn));
         if (isRejection(result)) return String(result.reason);
         // An author who returns `false` means to forbid the trade, so it must not go through.
         if (result !== undefined)

@@ -5,6 +5,7 @@ import type { Listing, Offering } from '../wire/calls/offer.ts';
 import type { Feature } from '../world/feature.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import type { ListedFeature } from '../world/world-setup.ts';
+import { refuseSteps } from './declared-steps.ts';
 import { asIndivisible, takeDivisible, withFindings } from './divisible.ts';
 import type { Taker } from './event-routes.ts';
 import type { OfferedBy } from './feature.ts';
@@ -146,6 +147,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   if (guarantee === 'ephemeral') {
     throw new InvalidInputError(`"${name}" is ephemeral, but only positions are so far: make it regional`);
   }
+  refuseSteps(name, plan);
   refuseHearing(name, plan);
   refuseLooks(name, plan);
   refuseTradeRules(name, plan);

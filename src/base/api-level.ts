@@ -78,6 +78,12 @@ export const FIRST_LEVELS = {
   'strict-absent-goods': 3,
   /** A finding throws in `dev` and in tests. A divided log rejects a rule whose true answer it can't know. */
   findings: 3,
+  /** A rule gets no spare steps when its budget ends. */
+  'firm-budgets': 3,
+  /** A rule may declare its `steps`. */
+  'declared-steps': 4,
+  /** Code sees nothing of its machine, and a test's random numbers don't depend on the engine. */
+  'sealed-code': 4,
   /** Features may have tile layers. */
   layers: 3,
   /** A feature can't release the locks of another feature. */

@@ -3,7 +3,7 @@
 // Only the copy that decides a call first collects. Other copies, replays and trials drop the lines.
 // Invariant: every run formats its lines. Formatting may call a studio's code, so copies would otherwise differ.
 import { currentCall, noted, type RuleCall } from './rule-call.ts';
-import type { Guard } from './rule-guard.ts';
+import type { Guard } from './sealing/guard.ts';
 import { isInLog, runDepth } from './running-rule.ts';
 
 /** One entry or query may print this many lines. The rest are only counted. */

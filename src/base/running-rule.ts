@@ -52,6 +52,7 @@ let runs = 0;
 /** Counts the runs under way. A run inside another changes no mark. */
 export let runDepth = 0;
 let isEntry = false;
+let entryMs = 0;
 let caller = 0;
 let eventPlace = 0;
 let sender = 0;
@@ -105,6 +106,7 @@ export function skipInReads(keys: ReadonlySet<string>): void {
 export function beginRun(log: number, index: number, term: number, timeMs: number): void {
   if (runDepth++ > 0) return;
   isEntry = index > 0;
+  entryMs = timeMs;
   skippedInEntry = NONE;
   enterCall('', 0, 0);
   enterMessage(0, 0);
@@ -124,6 +126,11 @@ export function endRun(): void {
 /** Returns whether the run under way is a log's entry or query. */
 export function isInLog(): boolean {
   return isEntry || marks[MARK.log] !== 0;
+}
+
+/** Returns the time of the entry under way, or 0 outside entries. */
+export function entryTimeMs(): number {
+  return runDepth > 0 ? entryMs : 0;
 }
 
 /** Ends the runs that were cut off before their `endRun`. `depth` runs are still under way. */

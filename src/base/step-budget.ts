@@ -4,14 +4,29 @@
 // No clock is involved, so all copies of a log end the same rule at the same step.
 // Logs replay by these figures. Change one only together with the revision (`world/revision.ts`).
 import { stackFrom } from './errors.ts';
+import { isSealed } from './sealing/stand-in.ts';
 import { RuleError, ruleUnderWay } from './rule-guard.ts';
 
 /** A plain loop takes this many steps in under a tenth of a second. */
 export const STEPS_MAX = 20_000_000;
+/** Spare steps end here. Code from before the budgets has them, because it can't declare any. */
+export const SPARE_STEPS_MAX = 100_000_000;
+/** More would keep a plain loop busy for so long that its node counts as hanging. */
+export const DECLARED_STEPS_MAX = 500_000_000;
+/** Writes and messages take memory until the rule ends. A rule that has spent this many steps on them gets no more. */
+const COSTLY_STEPS_MAX = STEPS_MAX / 2;
 /** A rule gets this many steps while it keeps running out of them. */
 export const REDUCED_STEPS_MAX = 100_000;
 /** The steps that BlueMarble's own work adds to a rule. Each listed row or item adds one more. */
-export const STEPS_OF = { read: 10, write: 20, message: 50, path: 1_000, tileRead: 50, tileWrite: 1_000 } as const;
+export const STEPS_OF = {
+  read: 10,
+  write: 20,
+  message: 50,
+  draw: 50,
+  path: 1_000,
+  tileRead: 50,
+  tileWrite: 1_000,
+} as const;
 /** No decision of a log depends on this figure: see `checkFreeSteps`. */
 export const FREE_STEPS = 100_000;
 /** It's the largest number that engines store without an allocation. */
@@ -34,12 +49,15 @@ export interface StepLimits {
   /** Returns `undefined` for no limit. */
   of(rule: string): number | undefined;
   exceeded(rule: string): void;
+  /** Returns whether a rule may go on after `STEPS_MAX`. */
+  hasSpare?(): boolean;
 }
 
 const USUAL_LIMITS: StepLimits = { of: () => STEPS_MAX, exceeded() {} };
 
 let limits = USUAL_LIMITS;
 let stepsLeft = UNLIMITED;
+let costlySteps = 0;
 let runningRule = '';
 let runningLimit: number | undefined;
 let overrun: Error | undefined;
@@ -70,6 +88,19 @@ export function countWaitingStep(): boolean {
 /** Adds BlueMarble's own work to the running rule. It never throws: the rule's next step does. */
 export function addSteps(steps: number): void {
   if (stepsLeft >= 0) stepsLeft -= steps;
+  costlySteps += steps;
+}
+
+/** Works like `addSteps`, for work that keeps no memory. */
+export function addReadSteps(steps: number): void {
+  if (stepsLeft >= 0) stepsLeft -= steps;
+}
+
+/** Gives the running rule this many steps in all. A reduced budget stays reduced. */
+export function raiseBudget(steps: number): void {
+  if (runningLimit === undefined || runningLimit < STEPS_MAX || steps <= runningLimit) return;
+  stepsLeft += steps - runningLimit;
+  runningLimit = steps;
 }
 
 /** Returns how many steps the running rule has taken. */
@@ -91,11 +122,13 @@ export function withinBudget<Result, Given = undefined>(
   given?: Given,
 ): Result {
   const outerLeft = stepsLeft;
+  const outerCostly = costlySteps;
   const outerRule = runningRule;
   const outerLimit = runningLimit;
   const outerOverrun = overrun;
   runningLimit = limits.of(rule);
   runningRule = rule;
+  costlySteps = 0;
   stepsLeft = runningLimit ?? UNLIMITED;
   overrun = undefined;
   try {
@@ -104,6 +137,7 @@ export function withinBudget<Result, Given = undefined>(
     return result;
   } finally {
     stepsLeft = outerLeft;
+    costlySteps = outerCostly;
     runningRule = outerRule;
     runningLimit = outerLimit;
     overrun = outerOverrun;
@@ -162,10 +196,15 @@ function runOut(): void {
     reserve.steps -= stepsLeft;
     return;
   }
+  if (overrun === undefined && costlySteps < COSTLY_STEPS_MAX && limits.hasSpare?.() === true) {
+    raiseBudget(Math.min(runningLimit + STEPS_MAX, SPARE_STEPS_MAX));
+    if (stepsLeft >= 0) return;
+  }
   if (overrun === undefined) {
     overrun = new StepLimitError(
       `${runningRule} took more than ${runningLimit} steps. ` +
-        'Look for an endless loop, or spread the work over several calls or timers. Repeated overruns lower the limit',
+        'Look for an endless loop, or spread the work over several calls or timers. Repeated overruns lower the limit' +
+        (isSealed() && runningLimit >= STEPS_MAX ? '. The option `steps` gives a rule a larger budget' : ''),
       runningLimit < STEPS_MAX,
     );
     stackFrom(overrun, countStep);

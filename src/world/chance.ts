@@ -48,6 +48,17 @@ export interface Seed {
   readonly onDraw?: (() => void) | undefined;
 }
 
+/** Gets a draw of 53 bits, and returns the one that counts. */
+type Replacement = (drawn: number) => number;
+let replacement: Replacement | undefined;
+
+/** Only `simulate` replaces draws. Returns the previous replacement, which the caller must restore. */
+export function replaceDraws(next: Replacement | undefined): Replacement | undefined {
+  const previous = replacement;
+  replacement = next;
+  return previous;
+}
+
 export class EntryChance implements Chance {
   #entry: DrawingEntry & Pick<Seed, 'onDraw'>;
   #scope: string;
@@ -78,7 +89,8 @@ export class EntryChance implements Chance {
         `chance between ${min} and ${max}: give two whole numbers, the lower one first, at most 2^40 apart`,
       );
     }
-    return min + (this.#draw() % range);
+    const drawn = this.#draw();
+    return min + ((replacement?.(drawn) ?? drawn) % range);
   }
 
   pick<Item>(items: readonly Item[]): Item {

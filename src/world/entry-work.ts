@@ -34,7 +34,7 @@ import type { Shards } from './shards/state.ts';
 import { waitsForGoods } from './shards/transfers.ts';
 import { SHOWN_PUSH } from './shown-rows.ts';
 import { type NestedCommand, type NestedCommandContext, nestedContext } from './nested-context.ts';
-import { ReducingLimits } from './step-limits.ts';
+import { predateBudgets, ReducingLimits } from './step-limits.ts';
 import { welcomeOwner } from './visit-handler.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 import type { ZoneLog } from './zones/zone-log.ts';
@@ -176,6 +176,7 @@ export class EntryWork {
     }));
     this.#marks = new EntryMarks(this.effects, this.moves);
     this.#limits.isLacking = () => options.homes.hooks?.isLacking === true;
+    this.#limits.hasSpare = () => isRevised(options.here, 'spare-steps') && predateBudgets(this.#parts);
     this.#blame = new Blame({ faults: options.faults, report: (...failure) => this.#report(...failure) });
   }
 

@@ -30,7 +30,7 @@ import { previewOf } from './preview.ts';
 import { goodsOfRemoved } from './removed-goods.ts';
 import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './replies.ts';
 import { homeElsewhere, type Shards } from './shards/state.ts';
-import { LocalLimits } from './step-limits.ts';
+import { LocalLimits, predateBudgets } from './step-limits.ts';
 import { zoneHooksOf } from './zones/zone-guard.ts';
 import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts';
 import { noteCall } from '../base/rule-call.ts';
@@ -60,7 +60,7 @@ export interface FeatureReadsOptions {
 
 export class FeatureReads {
   readonly #o: FeatureReadsOptions;
-  readonly #limits = new LocalLimits();
+  readonly #limits = new LocalLimits(() => predateBudgets(this.#o.parts().all));
 
   constructor(options: FeatureReadsOptions) {
     this.#o = options;

@@ -19,6 +19,10 @@ export const REVISION = 2;
 export const FIRST_REVISIONS = {
   /** Rules have a budget of steps. */
   'step-budgets': 1,
+  /** Code from before the budgets gets spare steps. */
+  'spare-steps': 2,
+  /** In a rule, `Date.now()` gives `now` and `Math.random()` draws from `random`. */
+  'rule-clocks': 2,
   /** An exception doesn't undo the earlier work of a hand-written `advance`. */
   'kept-advance': 1,
   /** A command takes no effect if no gateway can send its answer. */

@@ -3,7 +3,16 @@
 // One endless call costs its log a moment. A thousand creatures with the same endless rule would cost minutes. So a rule
 // that keeps running out of steps gets a reduced budget for a while. Ordinary calls of that rule still fit into it.
 import { REDUCED_STEPS_MAX, type StepLimits, STEPS_MAX, useStepLimits } from '../base/step-budget.ts';
+import { authoredWith } from '../base/api-level.ts';
 import { Faults } from './faults.ts';
+
+/** Returns whether all these features were written before rules had budgets. */
+export function predateBudgets(parts: readonly { readonly feature: { readonly name: string } }[]): boolean {
+  return !authoredWith(
+    parts.map(({ feature }) => feature),
+    'firm-budgets',
+  );
+}
 
 export class ReducingLimits implements StepLimits {
   #reduced: ReadonlySet<string> | undefined;
@@ -11,6 +20,7 @@ export class ReducingLimits implements StepLimits {
   #nowMs = 0;
   /** Returns whether the rule under way lacks rows of another log. Its overrun then says nothing about the rule. */
   isLacking: () => boolean = () => false;
+  hasSpare: () => boolean = () => false;
 
   /**
    * Begins an entry or a query. `reduced` names the rules with a reduced budget; without it, no rule has a limit.
@@ -38,6 +48,10 @@ export class ReducingLimits implements StepLimits {
 export class LocalLimits {
   readonly #limits = new ReducingLimits();
   readonly #overruns = new Faults();
+
+  constructor(hasSpare: () => boolean = () => false) {
+    this.#limits.hasSpare = hasSpare;
+  }
 
   /** Limits the following rules. Returns the previous limits, which the caller must restore. */
   use(nowMs: number): StepLimits {

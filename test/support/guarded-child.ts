@@ -1,10 +1,15 @@
 // A process that loads a studio's code as nodes do, and asks it. `test/processes/rule-guard.test.ts` reads what it prints.
 import { join } from 'node:path';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { onlyThese } from '../../src/world/feature-versions.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { ALONE } from './unrevised-machine.ts';
 import { AuthoredGroup } from './authored-group.ts';
 
 const { features } = await readWorldFile(join(import.meta.dirname, 'studio/clock-world.ts'));
 const group = new AuthoredGroup(features);
+const failed = ({ cause }: { readonly cause: unknown }) => void group.faults.push(String(cause));
+group.machine = createVersionedMachine({ ...onlyThese(group.features), foundingRevision: 1 }, ALONE, failed).machine;
 const ask = group.player(1);
 const answers = ['clock', 'date', 'chance', 'timer', 'age', 'fair'].map((call) => {
   const answer = ask(`odd.${call}`);

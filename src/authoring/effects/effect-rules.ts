@@ -3,6 +3,7 @@
 // So effects inherit what events promise. A rule that is undone starts nothing, and only a committed start leaves its
 // log. An outcome is taken once, follows its rows through shards and zones, and is kept if its rule throws.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
+import { withStandIn } from '../../base/sealing/stand-in.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { EVENT_NAME_MAX } from '../../wire/events/events.ts';
 import type { EntryContext } from '../../world/feature.ts';
@@ -64,7 +65,9 @@ export function starterOf(name: string, effect: DescribedEffect, call: Call): Ef
 /** A restored world repeats its positions and counters, but not its times. The draws tell one moment's starts apart. */
 function newKey({ nowMs, chance }: EntryContext): string {
   invariant(chance !== undefined, 'a log gives its rules chance');
-  return [nowMs, chance.int(0, DRAW_MAX), chance.int(0, DRAW_MAX)].map((each) => each.toString(36)).join('-');
+  // These draws aren't the rule's own, so they move none of its numbers in a test.
+  const draws = withStandIn(undefined, () => [chance.int(0, DRAW_MAX), chance.int(0, DRAW_MAX)]);
+  return [nowMs, ...draws].map((each) => each.toString(36)).join('-');
 }
 
 function namedEffects(

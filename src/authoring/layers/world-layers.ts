@@ -1,5 +1,6 @@
 // Finds the tile layers of a world, and checks them against its maps. `world-maps.ts` gives them to `$plots`.
 import { supports } from '../../base/api-level.ts';
+import { tileGenerator } from '../rule-stand-ins.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { LAYERS_MAX } from '../../base/tile-layers.ts';
 import type { LayerCode } from '../../world/layers/region-layers.ts';
@@ -24,7 +25,7 @@ export function layersOf(features: Readonly<Record<string, SomeFeature>>, atlas:
       const { form, generate, on = maps } = part['~layer'];
       const fault = faultOf(feature, on, maps);
       if (fault !== undefined) throw new InvalidInputError(`the layer ${name} ${fault}`);
-      return [{ name, form, generate, on }];
+      return [{ name, form, generate: tileGenerator(name, feature['~plan'], generate), on }];
     }),
   );
   if (layers.length <= LAYERS_MAX) return layers;

@@ -90,9 +90,10 @@ export class GlobalHost {
   }
 
   #watched(group: GroupPlan, machine: StateMachine): StateMachine {
-    const { copied, invariants, record } = this.#world;
+    const { copied, invariants, record, dice } = this.#world;
     invariants.hosts(this.node, group.number);
-    const recorded = record?.watched(group.number, machine) ?? machine;
+    const drawing = dice?.watched(group.number, machine) ?? machine;
+    const recorded = record?.watched(group.number, drawing) ?? drawing;
     const watched = invariants.watched(this.node, group, goingOn(recorded, group.number, copied));
     this.machines.set(group.number, watched);
     return rottenMemory(watched, () => this.isRotten);

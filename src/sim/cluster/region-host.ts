@@ -196,8 +196,9 @@ export class RegionHost {
   }
 
   #watched(region: RegionPlan, machine: StateMachine, space: SpaceRules): StateMachine {
-    const { copied, regionInvariants, record } = this.#world;
-    const recorded = record?.watched(region.number, machine) ?? machine;
+    const { copied, regionInvariants, record, dice } = this.#world;
+    const drawing = dice?.watched(region.number, machine) ?? machine;
+    const recorded = record?.watched(region.number, drawing) ?? drawing;
     const watched = regionInvariants.watched(this.node, region, goingOn(recorded, region.number, copied));
     this.machines.set(region.number, watched);
     this.spaceRules.set(region.number, space);

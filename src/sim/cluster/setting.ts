@@ -25,6 +25,7 @@ import type { Verdicts } from '../checks/violation.ts';
 import type { CopiedSpace } from '../../services/region-copies.ts';
 import type { ThingInvariants } from '../wilds/thing-invariants.ts';
 import type { PlayRecord } from '../twin/play-record.ts';
+import type { TestDice } from '../simulate/test-dice.ts';
 import type { CopiedStates } from './copied-state.ts';
 import type { NodeFolders } from './node-folders.ts';
 
@@ -40,6 +41,8 @@ export interface Overheard {
   readonly printed?: ((line: string) => void) | undefined;
   /** A twin test records all entries and queries here. */
   readonly record?: PlayRecord | undefined;
+  /** Only a studio's test has them. */
+  readonly dice?: TestDice | undefined;
 }
 
 export interface ClusterSetting extends Overheard {

@@ -49,6 +49,8 @@ interface Surroundings {
 export class Outside {
   /** Returns the function that answers for an effect, if a test has given one. */
   standInFor: ((feature: HasEffects, effect: string) => StandIn | undefined) | undefined;
+  /** Returns the source of the next outcome of an effect or a step, if a test has its own. */
+  randomFor: ((call: string) => Random) | undefined;
   readonly #o: Surroundings;
   readonly #said = new Map<string, Answer>();
   readonly #silences = new Map<string, number>();
@@ -85,7 +87,7 @@ export class Outside {
   #do(feature: SagaFeature, { key, call }: StepToDo): Answer {
     const before = this.#said.get(key);
     if (before !== undefined) return before;
-    const { random } = this.#o;
+    const random = this.randomFor?.(hasEffects(feature) ? call : `${feature.name}.${call}`) ?? this.#o.random;
     if (hasEffects(feature)) {
       const drawn = drawnAnswer(feature.effects.get(call), random);
       if (drawn.outcome !== 'failed') this.#said.set(key, drawn);

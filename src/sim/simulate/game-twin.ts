@@ -69,6 +69,7 @@ export class GameTwin {
     const { world } = judged.cluster;
     const histories = [...judged.invariants.histories, ...judged.regionInvariants.histories];
     const moments = this.record.committed(histories.map(([log, history]) => [log, history.applied()]));
-    return silently(() => judgeTwin({ ...world, topology: topologyOfNodes(world) }, moments, accept));
+    const judge = (): TwinReport => judgeTwin({ ...world, topology: topologyOfNodes(world) }, moments, accept);
+    return silently(() => world.dice?.during(judge) ?? judge());
   }
 }

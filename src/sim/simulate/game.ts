@@ -59,7 +59,8 @@ import { placeOf, type Region, regionOf, type Victim, type Zone } from './places
 import { TestPlayer } from './player.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
-import { print, warn } from './this-process.ts';
+import { TestDice } from './test-dice.ts';
+import { print, sealFor, warn } from './this-process.ts';
 import { isVisitRule, WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 import { readOwnedRows } from '../../services/outside/owned-rows.ts';
@@ -151,6 +152,8 @@ export class SimulatedGame implements Growth {
   constructor(features: readonly Feature[], options: GameOptions) {
     const { seed, regions, twin, shards = twin ? TWIN_SHARDS : 1, walking = false, copy, isDrawn = false } = options;
     const record = twin && new PlayRecord();
+    // A copied world may replay real entries.
+    const dice = copy === undefined ? new TestDice(seed) : undefined;
     this.#options = options;
     this.#rules = new WatchedRules(copy?.states === undefined ? 0 : BEHIND);
     refuseUnsound(features);
@@ -178,6 +181,7 @@ export class SimulatedGame implements Growth {
       topology: world.topology,
       smallStateBytes: isDrawn ? 0 : SMALL_STATE_BYTES,
       record,
+      dice,
       copied: copy?.states,
       note: (node, what) => {
         if (this.#isNoting) this.#story.happens(node === 0 ? 'world' : `node ${node}`, what);
@@ -195,7 +199,7 @@ export class SimulatedGame implements Growth {
     if (copy !== undefined) this.#judged.cluster.beginAt(copy.wallMs);
     this.#beganMs = this.#wallMs;
     this.#story = new Story(seed, () => this.#wallMs - this.#beganMs);
-    this.#time = new VirtualTime(this.#judged, () => this.#whyOver());
+    this.#time = new VirtualTime(this.#judged, () => this.#whyOver(), dice);
     // A rehearsal on a copy makes random calls, whose limits say nothing about the game.
     if (copy === undefined && !isDrawn) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
     if (copy === undefined && !isDrawn) this.#time.onFinding = this.#zones.note;
@@ -237,6 +241,7 @@ export class SimulatedGame implements Growth {
   }
 
   async start(): Promise<void> {
+    sealFor(this.#published.features);
     useStandIns(this.#options.effects ?? {}, { judged: this.#judged, time: this.#time, story: this.#story });
     this.#judged.cluster.startAll();
     await this.#untilServed('start');
@@ -437,6 +442,7 @@ export class SimulatedGame implements Growth {
    */
   async become(features: readonly Feature[], digest: string, logs: LogFeatures = new Map()): Promise<void> {
     this.#mustLive();
+    sealFor(features);
     this.#story.happens('world', 'the changed rules are published');
     const { world } = this.#judged.cluster;
     const made = worldFeatures(features).map(this.#made);

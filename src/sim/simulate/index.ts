@@ -106,7 +106,7 @@ export interface Game<World, Where = Position> extends Growth {
 export interface SimulateOptions {
   /**
    * The seed of the run. The same seed gives the same run, as long as the test awaits nothing but the game. The default
-   * is 1.
+   * is 1. From API level 4, it gives your rules the same random numbers in every release.
    */
   readonly seed?: number;
   /** Starts the regions even if no feature of the world needs them. That takes longer. */

@@ -1,9 +1,12 @@
 // What a studio's test needs of the process that it runs in: the moment when its own code waits, and a guard on rules.
 //
 // `index.ts`, `virtual-time.ts` and `watched-rules.ts` call it. It's the only file of the simulator that knows the machine.
-// Invariant: outside of `guarded` and `withRuleConsole` all globals are what they were, so two games and any test runner share a process.
+// Invariant: outside of `guarded` and `withRuleConsole` all globals work as before, so two games and any test runner share a process.
 /* oxlint-disable eslint/no-restricted-globals -- a test's own code runs in real time */
 import { duringRule, guardsOf } from '../../base/rule-guard.ts';
+import { authoredWith } from '../../base/api-level.ts';
+import { sealMachine } from '../../base/sealing/seal.ts';
+import type { Feature } from '../../world/feature.ts';
 import { outputGuards, withoutOutput } from '../../base/rule-output.ts';
 import type { StepClock } from '../../services/sagas/step-answer.ts';
 
@@ -75,10 +78,15 @@ export function silently<Result>(check: () => Result): Result {
   return withRuleConsole(() => withoutOutput(check));
 }
 
+/** Sealed code needs too many guards to put them in place for each rule. */
+export function sealFor(features: readonly Feature[]): void {
+  if (authoredWith(features, 'sealed-code')) sealMachine(globalThis);
+}
+
 const guards = guardsOf(globalThis);
 let isGuarded = false;
 
-/** Runs a rule in which time, chance and all that waits throw a `RuleError`. `name` is what the sentence calls it. */
+/** Runs a rule with guards on time, chance and all that waits. `name` is what their errors call it. */
 export function guarded<Result>(name: string, run: () => Result): Result {
   // One rule may run another.
   if (isGuarded) return run();

@@ -6,6 +6,7 @@
 import { hearFindings } from '../../world/findings/findings.ts';
 import type { JudgedWorld } from '../judged-world.ts';
 import { takeSteps } from '../machine/take-steps.ts';
+import type { TestDice } from './test-dice.ts';
 import { onceIdle, withRuleConsole } from './this-process.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type ReachedLimit, takeReachedLimits } from '../../base/reached-limits.ts';
@@ -32,6 +33,7 @@ export class VirtualTime {
   onFinding: Parameters<typeof hearFindings>[0];
   readonly #judged: Pick<JudgedWorld, 'queue' | 'verdicts'>;
   readonly #whyEnded: () => Error;
+  readonly #dice: TestDice | undefined;
   readonly #waiting = new Set<Ended>();
   #lingersUntilUs = 0;
   #failsOverUntilUs = 0;
@@ -40,7 +42,8 @@ export class VirtualTime {
   #holds = 0;
 
   /** `whyEnded` says what becomes of those who wait once the world has stopped. */
-  constructor(judged: Pick<JudgedWorld, 'queue' | 'verdicts'>, whyEnded: () => Error) {
+  constructor(judged: Pick<JudgedWorld, 'queue' | 'verdicts'>, whyEnded: () => Error, dice?: TestDice) {
+    this.#dice = dice;
     this.#judged = judged;
     this.#whyEnded = whyEnded;
   }
@@ -153,7 +156,7 @@ export class VirtualTime {
     takeReachedLimits();
     const outer = hearFindings(this.onFinding);
     const outerAlerts = hearOrderAlerts(this.onOrderAlert);
-    const result = withRuleConsole(steps);
+    const result = withRuleConsole(() => this.#dice?.during(steps) ?? steps());
     hearOrderAlerts(outerAlerts);
     hearFindings(outer);
     for (const reached of takeReachedLimits()) this.onLimit(reached);

@@ -1,0 +1,41 @@
+// A guard replaces a built-in function, and does the same unless a studio's code calls it.
+import { isSealed } from './stand-in.ts';
+
+/** What stands in place of `holder[name]`. */
+export interface Guard {
+  readonly holder: object;
+  readonly name: string;
+  readonly guard: unknown;
+}
+
+// oxlint-disable-next-line eslint/no-restricted-globals -- only the type: callers pass the machine
+export type Machine = typeof globalThis;
+export type Words = readonly unknown[];
+export type BuiltIn = (this: unknown, ...words: Words) => unknown;
+
+/** Returns no guard if the machine lacks the function. The guard keeps its properties, such as `promisify.custom`. */
+export function guardOf(holder: object | undefined, name: string, make: (original: BuiltIn) => BuiltIn): Guard[] {
+  const original: unknown = holder && Reflect.get(holder, name);
+  if (holder === undefined || typeof original !== 'function') return [];
+  return [{ holder, name, guard: Object.setPrototypeOf(make(original as BuiltIn), original) }];
+}
+
+/** Sealed code gets the result of `instead`. */
+export function sealedGuard<Self>(
+  holder: object | undefined,
+  name: string,
+  instead: (words: Words, self: Self, original: BuiltIn) => unknown,
+): Guard[] {
+  return guardOf(
+    holder,
+    name,
+    (original) =>
+      function guard(...words) {
+        return isSealed() ? instead(words, this as Self, original) : Reflect.apply(original, this, words);
+      },
+  );
+}
+
+export function install(guards: readonly Guard[]): void {
+  for (const { holder, name, guard } of guards) Reflect.set(holder, name, guard);
+}
