@@ -6,6 +6,8 @@ const childProcess = require('child_process');
 const fs = require('fs');
 const findNode = require('./find-node.cjs');
 
+/** This lets a supervisor free code that a publish has replaced. */
+const NODE_FLAGS = ['--experimental-vm-modules'];
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 /** How often is looked whether npm still lives. */
 const NPM_LOOK_MS = 500;
@@ -20,7 +22,7 @@ const NPM = process.env.npm_lifecycle_event === undefined ? undefined : parentOf
 function runUntilItEnds(node, words, environment) {
   if (isNpmGone()) process.exit(1);
   const env = Object.assign({}, environment, { BLUEMARBLE_LAUNCHER: String(process.pid) });
-  const child = childProcess.spawn(node, words, { env: env, stdio: 'inherit' });
+  const child = childProcess.spawn(node, NODE_FLAGS.concat(words), { env: env, stdio: 'inherit' });
   const forward = function (signal) {
     // A terminal sends Ctrl-C to the whole group: the child has it already, and a second one would
     // read as impatience.

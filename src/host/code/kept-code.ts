@@ -44,6 +44,7 @@ const DESCRIBED_BYTES_MAX: number = 8 * DESCRIPTION_BYTES_MAX;
 const READABLE = 0o666;
 /** How long each version took to load in this process, by its digest. */
 const loadTimesMs = new Map<string, number>();
+const freedVersions = new FinalizationRegistry<string>((digest) => loadTimesMs.delete(digest));
 
 /** Returns the folder for kept code, which is beside `topology.json`. */
 export function codeFolder(worldFolder: string): string {
@@ -81,7 +82,7 @@ export function isCodeKept(worldFolder: string, digest: string): boolean {
   return keptDigests(worldFolder).includes(digest);
 }
 
-/** Returns the versions whose features this process has loaded. */
+/** Returns the versions whose features this process has loaded, and not freed. */
 export function loadedDigests(): readonly string[] {
   return [...loadTimesMs.keys()];
 }
@@ -91,12 +92,15 @@ export function loadTimeMs(digest: string): number {
   return loadTimesMs.get(digest) ?? 0;
 }
 
-/** Throws `StartError` if the code isn't kept. A process loads each version only once. */
+/** Throws `StartError` if the code isn't kept. A version that is in use isn't loaded again. */
 export function keptFeatures(worldFolder: string, digest: string): readonly Feature[] {
   const folder = codeFolder(worldFolder);
   const elapsedMs = loadTimesMs.has(digest) ? undefined : startLoadTimer();
   const loaded = loadKept(folder, digest);
-  if (elapsedMs !== undefined) loadTimesMs.set(digest, elapsedMs());
+  if (elapsedMs !== undefined) {
+    loadTimesMs.set(digest, elapsedMs());
+    freedVersions.register(loaded, digest);
+  }
   const [features, retired] = [featuresIn(loaded), retiredIn(loaded)];
   // The level is on disk, so read it only if it can matter.
   if (!retired.some((name) => findFeature(name) !== undefined)) return features;

@@ -12,6 +12,7 @@ import { InvalidInputError } from '../../../base/errors.ts';
 import type { BundlerImports } from './bundler-imports.ts';
 import { plainText } from './code-digest.ts';
 import { importsIn, treeOf } from './syntax-tree.ts';
+import { withoutWarnings } from './without-warnings.ts';
 import { originComment } from './written-source.ts';
 
 /** It also matches in comments and strings, but spares most files the parser. */
@@ -37,14 +38,7 @@ export function compiledSource(url: string, imports: BundlerImports): string | u
 
 /** Returns the JavaScript that Node.js makes of TypeScript. Throws where it can't. */
 export function strippedTypes(written: string): string {
-  // Node warns at the first call that this function may change. A studio can do nothing about it.
-  const { emitWarning } = process;
-  process.emitWarning = () => undefined;
-  try {
-    return stripTypeScriptTypes(written);
-  } finally {
-    process.emitWarning = emitWarning;
-  }
+  return withoutWarnings(() => stripTypeScriptTypes(written));
 }
 
 function needsCompiler(written: string, url: string): boolean {

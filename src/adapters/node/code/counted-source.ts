@@ -75,6 +75,12 @@ export function stepCounter(): CountSteps {
   };
 }
 
+/** Call it for a module that was freed. */
+export function forgetCounted(url: string): void {
+  for (const name of [url, fileURLToPath(url)]) inserted.delete(name);
+  origins.delete(url);
+}
+
 /** Whether an error came out of a studio's async function. It then rejected a promise of theirs, and interrupted nothing of ours. */
 export function isFromAsyncCode(cause: unknown): cause is Error {
   if (!(cause instanceof Error)) return false;

@@ -13,8 +13,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../../base/api-level.ts';
 import { collectDataTables, type MadeTable } from '../../../base/data-file.ts';
 import { plainText, sha256 } from './code-digest.ts';
-import { stepCounter } from './counted-source.ts';
+import { forgetCounted, stepCounter } from './counted-source.ts';
 import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
+import { canFree, type Exports, linkFreeable } from './freeable-modules.ts';
+import { LoadedVersions } from './loaded-versions.ts';
 import { asHere, asKept } from './frozen/kept-paths.ts';
 import { OURS } from './import-trace.ts';
 import { guardRules, type ModuleCode } from './module-file.ts';
@@ -35,11 +37,20 @@ export const DESCRIPTION = 'calls.json';
 /** New code shares files with this many versions. The second one covers an edit that is taken back. */
 const SHARED_VERSIONS = 2;
 const load: (path: string) => unknown = createRequire(import.meta.url);
-/** A process runs kept code only once, so the first load notes its data tables here, by the code's folder. */
-const dataTables = new Map<string, readonly MadeTable[]>();
+const loaded = new LoadedVersions();
+const dataTables = new WeakMap<Exports, readonly MadeTable[]>();
+const freed = new FinalizationRegistry<{ readonly home: string; readonly urls: readonly string[] }>(
+  ({ home, urls }) => {
+    if (loaded.get(home) === undefined) urls.forEach(forgetCounted);
+  },
+);
 
 type NamedContent = readonly [string, string | Uint8Array];
-type Exports = Readonly<Record<string, unknown>>;
+
+interface KeptAddresses {
+  readonly byUrl: ReadonlyMap<string, KeptSource>;
+  urlOf(specifier: string, parentUrl: string): string | undefined;
+}
 
 /** A kept module on its way to another machine. */
 export interface PackedModule {
@@ -218,9 +229,12 @@ export function loadKept(folder: string, digest: string): Exports {
   try {
     // Node names modules by their real paths, and the folder may be behind a symbolic link.
     const real = existsSync(home) ? realpathSync(home) : home;
+    const known = loaded.get(real);
+    if (known !== undefined) return known;
     const made: MadeTable[] = [];
-    const exports = collectDataTables(made, () => loadFrom(real));
-    if (made.length > 0) dataTables.set(real, made);
+    const exports = collectDataTables(made, () => loadFrom(real, loaded.mayFree(real)));
+    dataTables.set(exports, made);
+    loaded.add(real, exports);
     return exports;
   } catch (cause) {
     if (cause instanceof StartError) throw cause;
@@ -230,8 +244,7 @@ export function loadKept(folder: string, digest: string): Exports {
 
 /** Loads kept code, and returns the tables that it makes with `dataTable`. Throws like `loadKept`. */
 export function keptTables(folder: string, digest: string): readonly MadeTable[] {
-  loadKept(folder, digest);
-  return dataTables.get(realpathSync(join(folder, digest))) ?? [];
+  return dataTables.get(loadKept(folder, digest)) ?? [];
 }
 
 /** Lists the modules of kept code, the world file first. `place` is the path that each had, and `path` has its copy. */
@@ -240,7 +253,7 @@ export function keptSources(folder: string, digest: string): readonly { place: s
   return contentsOf(home).files.map(({ name, place = name }) => ({ place, path: join(home, name) }));
 }
 
-function loadFrom(home: string): Exports {
+function loadFrom(home: string, mayFree: boolean = false): Exports {
   const { apiLevel = FIRST_API_LEVEL, files } = contentsOf(home);
   if (apiLevel > API_LEVEL) {
     throw new StartError(
@@ -253,15 +266,42 @@ function loadFrom(home: string): Exports {
   const [first = { name: '' }] = files;
   const isRouted = record.reads.length > 0 || 'place' in first;
   const reader = isRouted ? recordedReader(record, { home, root: join(home, ROOT) }) : undefined;
+  // A replay couldn't wait for the late reads of a second load.
+  const isFreeable = mayFree && !record.isLate && 'place' in first && canFree(files.map(({ format }) => format));
   const hooks = registerHooks(hooksFor(home, files));
   guardRules();
   try {
     return atApiLevel(apiLevel, () =>
-      withReader(reader, () => asStudioWork(() => load(pathOf(home, first)))),
+      withReader(reader, () =>
+        asStudioWork(() => (isFreeable ? loadFreeable(home, files) : undefined) ?? load(pathOf(home, first))),
+      ),
     ) as Exports;
   } finally {
     hooks.deregister();
   }
+}
+
+function loadFreeable(home: string, files: readonly KeptSource[]): Exports | undefined {
+  const { byUrl, urlOf } = addressesOf(home, files);
+  const countSteps = stepCounter();
+  const counted = ([url, { name, format }]: readonly [string, KeptSource]) =>
+    [url, countSteps(url, { format, source: readFileSync(join(home, name)) })] as const;
+  const run = withReader(undefined, () => linkFreeable({ modules: new Map([...byUrl].map(counted)), urlOf }));
+  const exports = run?.();
+  if (exports !== undefined) freed.register(exports, { home, urls: [...byUrl.keys()] });
+  return exports;
+}
+
+function addressesOf(home: string, files: readonly KeptSource[]): KeptAddresses {
+  const byUrl = new Map(files.map((file) => [pathToFileURL(pathOf(home, file)).href, file]));
+  const urls = new Map([...byUrl].map(([url, { name }]) => [name, url]));
+  return {
+    byUrl,
+    urlOf(specifier, parentUrl) {
+      const target = byUrl.get(parentUrl)?.imports[specifier];
+      return target && ('kept' in target ? (urls.get(target.kept) ?? '') : new URL(asHere(target.ours), OURS).href);
+    },
+  };
 }
 
 function pathOf(home: string, { name, place }: Pick<KeptSource, 'name' | 'place'>): string {
@@ -269,19 +309,14 @@ function pathOf(home: string, { name, place }: Pick<KeptSource, 'name' | 'place'
 }
 
 function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOptions {
-  const urls = new Map(files.map((file) => [file.name, pathToFileURL(pathOf(home, file)).href]));
-  const byUrl = new Map(files.map((file) => [urls.get(file.name), file]));
-  const byPath = new Map(files.map((file) => [pathOf(home, file), urls.get(file.name)]));
+  const { byUrl, urlOf } = addressesOf(home, files);
+  const byPath = new Map([...byUrl].map(([url, file]) => [pathOf(home, file), url]));
   const countSteps = stepCounter();
   return {
     resolve(specifier, context, next) {
       // The first module is asked for by its path. Node.js 24 does the same for each CommonJS module that is imported.
-      const known = byPath.get(specifier);
-      if (known !== undefined) return { url: known, shortCircuit: true };
-      const target = byUrl.get(context.parentURL)?.imports[specifier];
-      if (target === undefined) return withReader(undefined, () => next(specifier, context));
-      const url = 'kept' in target ? (urls.get(target.kept) ?? '') : new URL(asHere(target.ours), OURS).href;
-      return { url, shortCircuit: true };
+      const url = byPath.get(specifier) ?? urlOf(specifier, context.parentURL ?? '');
+      return url === undefined ? withReader(undefined, () => next(specifier, context)) : { url, shortCircuit: true };
     },
     load: (url, context, next) =>
       withReader(undefined, () => {

@@ -31,6 +31,8 @@ export const HEAP_FLAGS: readonly string[] = [
   '--heap-growing-percent=50',
   // Without this minimum, a small heap would be collected so often that commands take a tenth more processor time.
   '--initial-old-space-size=128',
+  // This lets a node free code that a publish has replaced.
+  '--experimental-vm-modules',
 ];
 
 /** A combined node is for a small server, so it collects its garbage earlier. Larger heaps grow as on other nodes. */
