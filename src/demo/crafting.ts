@@ -32,7 +32,7 @@ import {
 import { isRevised } from '../world/revision.ts';
 import { type CraftingRules, gathered, type Recipe, stockRules } from './recipes.ts';
 import { countOf, withMore } from './materials.ts';
-import { goodsInRows } from '../stock/held-goods.ts';
+import { goodsInRows, returningGoods, rightToReturn } from '../stock/held-goods.ts';
 import { keptWorkshops } from './restored-goods.ts';
 
 export { job };
@@ -50,7 +50,7 @@ const region = feature('regional', {
   ask: eventTo(lastWord),
 }).savedAs(1, { workshops: { name: 'workshops', told: [], ordered: [] } });
 
-type Region = Pick<ContextOf<typeof region>, 'workshops' | 'now' | 'tell' | 'trySend'>;
+type Region = Pick<ContextOf<typeof region>, 'workshops' | 'here' | 'now' | 'tell' | 'trySend'>;
 type Workshop = ReturnType<Region['workshops']['put']>;
 
 export const crafting: Crafting = craftingBy(stockRules);
@@ -60,8 +60,7 @@ type Crafting = StockFeature<ReturnType<typeof callsBy>>;
 export function craftingBy(rules: CraftingRules): Crafting {
   const heldGoods = goodsInRows({
     table: 'workshops',
-    holds: ({ jobs }: Workshop) =>
-      jobs.some(({ item, state }) => item !== 0 && state !== 'made' && state !== 'refused'),
+    holds: ({ jobs }: Workshop) => jobs.some(hasRareItem),
     goods: ['rare items in 1 workshop', 'rare items in # workshops'],
     advice: 'Run `bluemarble close crafting.start --why closing`, and have the players collect their jobs',
     needsOwners: true,
@@ -71,6 +70,7 @@ export function craftingBy(rules: CraftingRules): Crafting {
     stockTraits: {
       outlivesRestore: keptWorkshops,
       heldGoods,
+      staffRights: [rightToReturn('crafting')],
       refusesCatalogue: true,
     },
   };
@@ -223,6 +223,22 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
           return counts;
         }),
       })
+      .commandsBy('operator', {
+        /** Finishes each job with a rare item at once, and sends its product to the player's holdings. */
+        returnGoods: returningGoods(
+          ({ workshops }: Region) =>
+            workshops
+              .oldest(workshops.count)
+              .flatMap(({ player, jobs }) => jobs.filter(hasRareItem).map((open) => ({ player, open }))),
+          ({ workshops, trySend }, { player, open }) => {
+            const workshop = workshops.get(player);
+            if (workshop === undefined || open.state !== 'working') return false;
+            if (!trySend('make', { player, job: open.job, item: open.item, kind: open.recipe })) return false;
+            workshops.update(player, { jobs: replaced(workshop, { ...open, state: 'delivering', reason: '' }) });
+            return true;
+          },
+        ),
+      })
       .queries({
         mine: call({ returns: workshop }, ({ workshops, player }) => workshops.get(player) ?? emptyFor(player)),
       })
@@ -261,6 +277,10 @@ function deliveredAs(job: Job, item: number, reason: string): Job {
   if (reason === '') return { ...job, state: 'made', made: item };
   if (reason === ALREADY_MADE) return { ...job, state: 'made', reason: WENT_BACK };
   return { ...job, state: 'working', reason };
+}
+
+function hasRareItem({ item, state }: Job): boolean {
+  return item !== 0 && state !== 'made' && state !== 'refused';
 }
 
 function emptyFor(player: number): Workshop {

@@ -33,7 +33,7 @@ import {
 } from './freight-events.ts';
 import { tableNamed } from '../world/counting.ts';
 import { type HeldItem, wireKind } from '../world/ledger/ledger.ts';
-import { goodsInRows } from '../stock/held-goods.ts';
+import { goodsInRows, returningGoods, rightToReturn } from '../stock/held-goods.ts';
 
 const name = column(text(1, 32));
 const item = { item: t.int(1), kind: name };
@@ -74,6 +74,19 @@ const calls = port
       },
     ),
   })
+  .commandsBy('operator', {
+    /** Takes the items out of all stashes, and frees them in their owners' holdings. */
+    returnGoods: returningGoods(
+      ({ berths }: Port) => berths.oldest(berths.count),
+      (state, { item, passage, log }) => {
+        const player = state.ledger.copyOf(item)?.owner;
+        if (player === undefined || !state.trySend('decided', { player, item, passage, reason: '' }, log)) return false;
+        // The item stays with its owner, so nothing refuses it.
+        releaseItem(state, { player, item, passage, to: player, log: 0, region: '' });
+        return true;
+      },
+    ),
+  })
   .queries({
     mine: call({ returns: t.list(t.object(stored), HELD_ITEMS_MAX) }, ({ ledger, berths, player }) =>
       ledger.rows.itemsOf(player).flatMap(({ id: item, kind }) => {
@@ -102,6 +115,7 @@ const calls = port
 export const freight: StockFeature<typeof calls> = {
   ...stockFeature('freight', calls),
   stockTraits: {
+    staffRights: [rightToReturn('freight')],
     locks(state, _player, item) {
       const berth = tableNamed<{ readonly passage: number }>(state, 'berths').get(item);
       return berth === undefined ? [] : [{ number: berth.passage, gold: 0, items: [item] }];

@@ -22,7 +22,7 @@ import { text } from '../wire/schema.ts';
 import type { Surroundings } from '../world/feature.ts';
 import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } from './freight-events.ts';
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
-import { goodsInRows } from '../stock/held-goods.ts';
+import { goodsInRows, returningGoods, rightToReturn } from '../stock/held-goods.ts';
 import { keptStashes } from './restored-goods.ts';
 import { giftRefusal } from '../world/trade-limits.ts';
 
@@ -73,6 +73,19 @@ const calls = store
     /** Asks the economy to list the player's items in this region again. */
     recount: call({ refuses: ['too-busy'] }, ({ player, send }) => send('recountWanted', { player, after: 0 })),
   })
+  .commandsBy('operator', {
+    /** Sends each item to its owner's holdings. It also clears stale items, which `freight` no longer lists here. */
+    returnGoods: returningGoods(
+      ({ stashes }: Pick<ContextOf<typeof store>, 'stashes' | 'here' | 'trySend'>) =>
+        stashes.oldest(stashes.count).flatMap(({ player, items }) => items.map((each) => ({ player, ...each }))),
+      (state, { player, ...sent }) => {
+        const { item, passage } = sent;
+        const isSent = state.trySend('leaves', { player, item, passage, to: player, log: 0, region: '' });
+        if (isSent) change(state, player, item, { ...sent, isLeaving: true });
+        return isSent;
+      },
+    ),
+  })
   .queries({
     mine: call(
       { returns: t.list(t.object(shown), HELD_ITEMS_MAX) },
@@ -98,6 +111,7 @@ const calls = store
 export const stash: StockFeature<typeof calls> = {
   ...stockFeature('stash', calls),
   stockTraits: {
+    staffRights: [rightToReturn('stash')],
     outlivesRestore: keptStashes,
     heldGoods: goodsInRows({
       table: 'stashes',

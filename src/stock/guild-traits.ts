@@ -1,7 +1,7 @@
 // Declares the personal rows, the giving command and the staff roles of `guilds`.
 import { keyedRow, type PersonalRules, PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import type { StockTraits } from '../world/stock-traits.ts';
-import { goodsInRows } from './held-goods.ts';
+import { goodsInRows, rightToReturn } from './held-goods.ts';
 import { sumOf, type Treasury } from './guild-treasury.ts';
 
 const personal: PersonalRules = {
@@ -31,5 +31,5 @@ export const guildTraits: StockTraits = {
   skipsLostNumbers: true,
   personal,
   giving: ['guilds.deposit'],
-  staffRights: [{ role: 'support', does: 'read totals', calls: 'guilds.audit' }],
+  staffRights: [{ role: 'support', does: 'read totals', calls: 'guilds.audit' }, rightToReturn('guilds')],
 };

@@ -36,6 +36,7 @@ import { isActive, isGone } from '../world/player-status.ts';
 import { hasForfeited, heirOf } from './guild-heirs.ts';
 import { isRevised } from '../world/revision.ts';
 import { noteLimit } from '../base/reached-limits.ts';
+import { returningGoods } from './held-goods.ts';
 
 const name = t.text(NAME_BYTES_MAX);
 /** `name` is `null` if the player has none. */
@@ -294,6 +295,21 @@ const calls = guildsDefinition
     EXPIRED_PER_ENTRY,
   )
   .commands(rules)
+  .commandsBy('operator', {
+    /** Pays each treasury to the guild's leader. If the leader is banned or gone, their successor gets it. */
+    returnGoods: returningGoods(
+      ({ guilds }: Omit<Guilds, 'player'>) => guilds.oldest(guilds.count).filter(({ treasury }) => sumOf(treasury) > 0),
+      (state, { guild, leader, treasury: { gold, arriving, leaving } }) => {
+        const mayTake = (each: number): boolean => isActive(state, each);
+        const player = mayTake(leader)
+          ? leader
+          : (heirOf(state, { guild, player: leader, rank: 'leader' }, mayTake) ?? leader);
+        if (gold === 0 || !state.trySend('pay', { guild, player, gold })) return false;
+        state.guilds.update(guild, { treasury: { gold: 0, arriving, leaving: leaving + gold } });
+        return true;
+      },
+    ),
+  })
   .queries({
     get: call({ takes: numbered, returns: guild, refuses: ['no-such-guild'] }, (state, { guild }) =>
       guildViewOrRejection(state, state.guilds.get(guild)),

@@ -1,11 +1,17 @@
-// Lets a stock feature say which of its rows hold players' gold or items.
+// Lets a stock feature say which of its rows hold players' gold or items, and lets staff return them.
 //
 // A log asks before it removes the feature (`world/removed-stock.ts`). The count reads the whole table, but only once.
 import { tableNamed, type WithTables } from '../world/counting.ts';
-import type { HeldGoods } from '../world/stock-traits.ts';
+import type { HeldGoods, StaffRight } from '../world/stock-traits.ts';
+import { call, type DescribedCall } from '../authoring/call.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
+import { rejected } from '../base/errors.ts';
+import { t } from '../wire/columns.ts';
+import type { Surroundings } from '../world/feature.ts';
+import { isRevised } from '../world/revision.ts';
 
-const IF_OWNERS_STAY_AWAY =
-  'No command does that for absent players. If they stay away, keep the feature and close its other calls';
+/** Each return sends one event, so this leaves most of an outbox to players. */
+const RETURNED_AT_ONCE_MAX = 1_000;
 
 interface GoodsInRows<Row> {
   /** The name that the table is saved under. */
@@ -14,7 +20,7 @@ interface GoodsInRows<Row> {
   readonly goods: readonly [one: string, several: string];
   /** Tells the operator how the goods get back to the players. */
   readonly advice: string;
-  /** Only the owners can take these goods out, and they never expire. */
+  /** The goods never expire, so the feature has `returnGoods` for absent owners. */
   readonly needsOwners?: true;
   /** Returns whether this row holds goods. By default, every row does. */
   holds?(row: Row): boolean;
@@ -26,7 +32,34 @@ export function goodsInRows<Row extends object>(rows: GoodsInRows<Row>): (state:
     let count = 0;
     for (const row of tableNamed<Row>(state as WithTables, rows.table)) if (rows.holds?.(row) ?? true) count += 1;
     if (count === 0) return undefined;
-    const advice = rows.needsOwners === true ? `${rows.advice}. ${IF_OWNERS_STAY_AWAY}` : rows.advice;
-    return { goods: rows.goods[count === 1 ? 0 : 1].replace('#', String(count)), advice };
+    const { advice, needsOwners } = rows;
+    return { goods: rows.goods[count === 1 ? 0 : 1].replace('#', String(count)), advice, needsOwners };
+  };
+}
+
+/**
+ * Makes the operator's command `returnGoods`. `list` returns the goods that the feature keeps. `giveBack` starts the
+ * return of one entry, or returns `false` if it can't now. A repeat returns nothing twice.
+ */
+export function returningGoods<State extends { readonly here: Surroundings }, Kept>(
+  list: (state: State) => readonly Kept[],
+  giveBack: (state: State, kept: Kept) => boolean,
+): DescribedCall<State, undefined, { readonly sent: number; readonly left: number } | Rejection<'unknown-call'>> {
+  return call({ returns: { sent: t.int, left: t.int }, refuses: ['unknown-call'] }, (state: State) => {
+    // Copies of 0.3.0 give this answer too.
+    if (!isRevised(state.here, 'returned-goods')) return rejected('unknown-call');
+    const all = list(state);
+    let sent = 0;
+    for (const kept of all) if (sent < RETURNED_AT_ONCE_MAX && giveBack(state, kept)) sent += 1;
+    return { sent, left: all.length - sent };
+  });
+}
+
+export function rightToReturn(feature: string): StaffRight {
+  return {
+    role: 'lead',
+    does: "return a feature's goods to players",
+    calls: `${feature}.returnGoods`,
+    needsSecond: true,
   };
 }

@@ -681,7 +681,7 @@ class FeatureMachine implements StateMachine {
     const before = this.#parts;
     this.#factsBefore = before.factsOfRows();
     try {
-      checkStockChange(to, before, this.#rules);
+      checkStockChange(to, before, this.#rules, this.#here);
       const next = before.changed(to, order, { rules: this.#rules, number: this.#here.number, here: this.#here });
       checkZonedChange(before, next, this.#here);
       checkOwnedChange(before, next, this.#here);

@@ -13,6 +13,9 @@ import {
 } from './feature-versions.ts';
 import { type RunningFeatures, RulesRefused } from './running-features.ts';
 import { isOwnFeature, traitsOf } from './stock-mark.ts';
+import type { Surroundings } from './feature.ts';
+import { isRevised } from './revision.ts';
+import type { HeldGoods } from './stock-traits.ts';
 
 type Rules = Pick<FeatureRegistry, 'find'>;
 
@@ -26,14 +29,16 @@ export function withStockRule(to: FeatureVersions, inForce: FeatureVersions, rul
 }
 
 /** Throws `RulesRefused` with all reasons why the log can't change to these rules. */
-export function checkStockChange(to: FeatureVersions, parts: RunningFeatures, rules: Rules): void {
+export function checkStockChange(to: FeatureVersions, parts: RunningFeatures, rules: Rules, here: Surroundings): void {
   if (!to.some(({ name }) => name === STOCK_IS_CHECKED)) return;
   const removed = removedStock(to, parts.featureVersions, rules);
   const reasons = [
     ...sharedNames(to, parts.featureVersions, rules).map(sharedNameText),
     ...parts.all.flatMap(({ feature, state }) => {
       const held = removed.includes(feature.name) ? traitsOf(feature).heldGoods?.(state) : undefined;
-      return held === undefined ? [] : [`"${feature.name}" ${HOLDS_GOODS} ${held.goods}. ${held.advice}`];
+      return held === undefined
+        ? []
+        : [`"${feature.name}" ${HOLDS_GOODS} ${held.goods}. ${adviceFor(feature.name, held, here)}`];
     }),
   ];
   if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
@@ -54,6 +59,13 @@ export function takenOverBy(wanted: FeatureVersions, parts: RunningFeatures, rul
     .filter((each) => !isStock(each, rules))
     .flatMap((each) => [rules.find(each)?.formerly, parts.heirOf(each.name)]);
   return new Set(names.filter((name) => name !== undefined));
+}
+
+function adviceFor(feature: string, { advice, needsOwners }: HeldGoods, here: Surroundings): string {
+  if (needsOwners !== true) return advice;
+  if (!isRevised(here, 'returned-goods'))
+    return `${advice}. No command does that for absent players. If they stay away, keep the feature and close its other calls`;
+  return `${advice}. Then run \`bluemarble call ${feature}.returnGoods --region ${here.name} --why closing\``;
 }
 
 function sharedNameText(name: string): string {

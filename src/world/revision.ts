@@ -47,6 +47,10 @@ export const FIRST_REVISIONS = {
   'welcome-gifts': 1,
   /** Staff's calls take a bag's number. */
   'staff-bags': 1,
+  /** Stock features that keep goods have `returnGoods`, and a refused removal names it. */
+  'returned-goods': 2,
+  /** Nodes report full shards by number, and a full hub opens the holdings of other shards' players. */
+  'full-shards': 2,
   /** A catalogue can do more than add and widen properties. */
   'catalogue-changes': 1,
   /** A crafting job survives a lost answer. */

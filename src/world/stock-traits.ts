@@ -97,4 +97,6 @@ export interface HeldGoods {
   readonly goods: string;
   /** Tells the operator how the goods get back to the players. */
   readonly advice: string;
+  /** The goods never expire, so the feature has the command `returnGoods` for absent owners. */
+  readonly needsOwners?: true | undefined;
 }

@@ -8,12 +8,18 @@ import { heldGoodsFact } from '../../src/services/held-goods-fact.ts';
 import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { decodeCommand, decodeReply, serviceCommand } from '../../src/wire/calls/command.ts';
 import { retryEvents, SKIPPED_EVENTS } from '../../src/wire/events/skipped-events.ts';
-import { changeRules, RULES_CHANGE, STOCK_IS_CHECKED } from '../../src/world/feature-versions.ts';
-import { decodeWith } from '../../src/wire/schema.ts';
+import { changeRules, onlyThese, RULES_CHANGE, STOCK_IS_CHECKED } from '../../src/world/feature-versions.ts';
+import { decodeWith, nothing } from '../../src/wire/schema.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { type Answer, type AskedGroup, reasonOf } from '../support/asked-group.ts';
+import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { exported, personalRows } from '../support/personal-rows.ts';
 import { ASIA, ECONOMY, EU, GUILD, StoredWorld } from '../support/stored-world.ts';
+import { LinkedHomes } from '../support/linked-homes.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { shape } from '../../src/wire/calls/call-shape.ts';
+import { REVISE } from '../../src/world/revision.ts';
+import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
+import { seedTopology } from '../../src/services/topology/topology.ts';
 
 const [ANN, BEN] = [7, 8];
 const ALL = listableFeatures.map(({ name }) => name);
@@ -170,7 +176,7 @@ for (const { names, refusal, hold } of HOLDERS) {
   });
 }
 
-test('a region keeps crafting while a job has a rare item', () => {
+test('a region keeps crafting while a job has a rare item, until staff deliver its product', () => {
   const { game, items } = played();
   for (let bricks = 0; bricks < 3; bricks++) {
     valueOf(game.log(EU).ask(ANN, 'crafting.gather', { material: 'stone' }));
@@ -180,6 +186,66 @@ test('a region keeps crafting while a job has a rare item', () => {
   }
   valueOf(game.log(EU).ask(ANN, 'crafting.start', { recipe: 'beacon', item: items[0] }));
   assert.match(game.publish(without('crafting'), ['crafting']).join(), /"crafting" .* holds rare items in 1 workshop/);
+  game.log(EU).apply(REVISE);
+  assert.deepEqual(valueOf(game.log(EU).serve('crafting.returnGoods', null)), { sent: 0, left: 1 });
+  exchange(game, EU);
+  followAdvice(game, game.repeat());
+  const held = valueOf<HoldingsView>(game.log(ECONOMY).query(ANN, 'holdings.mine')).items;
+  assert.deepEqual([game.repeat(), held.map(({ kind }) => kind)], [[], ['compass', 'rope', 'beacon']]);
+});
+
+/** Makes each advised call twice, before its first answer has come. */
+function followAdvice(game: StoredWorld, refusals: readonly string[]): void {
+  const { groups, regions } = game.stored.topology;
+  for (const [, call = '', name] of refusals.join().matchAll(/`bluemarble call (\S+) --region (\S+)/g)) {
+    const log = game.log([...groups, ...regions].find((each) => each.name === name)?.number ?? 0);
+    for (let times = 0; times < 2; times++) valueOf(log.serve(call, null));
+  }
+  game.restart();
+  for (const log of [EU, GUILD]) exchange(game, log);
+}
+
+for (const { names, hold } of HOLDERS.slice(2)) {
+  test(`staff return an absent player's goods from ${names[0]} once, and can then remove it`, () => {
+    const { game, items } = played();
+    const mine = () => valueOf(game.log(ECONOMY).query(ANN, 'holdings.mine'));
+    const before = mine();
+    hold(game, items.slice(-1));
+    exchange(game, GUILD);
+    assert.match(game.publish(without(...names), names).join(), /No command does that/);
+    for (const log of [ECONOMY, GUILD, EU]) game.log(log).apply(REVISE);
+    followAdvice(game, game.repeat());
+    assert.deepEqual([game.repeat(), mine()], [[], before]);
+  });
+}
+
+test('staff empty the stashes of players in all shards, from either side', () => {
+  for (const side of ['freight', 'stash']) {
+    const homes = new LinkedHomes([], 3);
+    const players = [1, 2, 3];
+    for (const player of players) {
+      const [{ id: item }] = homes.enter(player).value.items;
+      valueOf(homes.play(player, 'freight.store', { item, region: homes.region.here.name }));
+    }
+    const stashed = () => players.flatMap((player) => homes.region.query(player, 'stash.mine').value).length;
+    homes.pass(2_000);
+    assert.equal(stashed(), 3);
+    for (let times = 0; times < 2; times++) {
+      const log = side === 'stash' ? homes.region : homes.hub;
+      log.apply(serviceCommand({ name: `${side}.returnGoods`, shape: shape(nothing, nothing, []) }, null));
+      homes.pass(100);
+    }
+    homes.pass(2_000);
+    const locked = players.flatMap((player) => homes.goodsOf(player).items).filter((item) => item.locked);
+    assert.deepEqual([stashed(), locked, homes.faults], [0, [], []]);
+  }
+});
+
+test('a log of 0.3.0 knows no returnGoods, as its older copies do', () => {
+  const features = worldFeatures([]).filter(({ name }) => name === 'stash');
+  const here = surroundingsOf(seedTopology({ world: 'old' }), EU);
+  const open = () => createVersionedMachine({ ...onlyThese(features), foundingRevision: 1 }, here).machine;
+  assert.equal(reasonOf(new AskedGroup(features, undefined, open).serve('stash.returnGoods', null)), 'unknown-call');
 });
 
 test('a leader offers a refused removal anew when the file is published again', () => {
