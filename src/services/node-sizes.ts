@@ -7,11 +7,14 @@ import { Ledger } from '../world/ledger/ledger.ts';
 import { callOf } from '../world/named-calls.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
 import type { NodeSizes } from './player-room.ts';
+import { isWorldRevised } from './releases.ts';
+import { hasHomes, shardsOf } from './topology/homes.ts';
 
 const { name: call, shape } = callOf<null, { readonly players: number }>(accounts as Feature, 'count');
 const COUNT: Uint8Array = encodeQuery({ player: 0, call, args: encodeWith(shape.args, null) });
 
-export function nodeSizes({ ports, topology }: NodeSetting, role: NodeRole): NodeSizes {
+export function nodeSizes(setting: NodeSetting, role: NodeRole): NodeSizes {
+  const { ports, topology } = setting;
   const log = topology.groups.find(({ features }) => features.includes(accounts.name));
   const bytes = log && role.read?.(log.name, COUNT);
   const reply = bytes && decodeReply(bytes);
@@ -20,6 +23,7 @@ export function nodeSizes({ ports, topology }: NodeSetting, role: NodeRole): Nod
     heap: ports.machine.heap?.(),
     states: role.groups().map(({ group, stateBytes = 0 }) => ({ name: group, bytes: stateBytes })),
     players: count === undefined ? undefined : { count, max: ACCOUNTS_MAX },
+    homes: hasHomes(topology) && isWorldRevised(setting, 'full-shards') ? shardsOf(topology) : [],
     holders: topology.groups.flatMap(({ name, number }) => {
       const ledger = role.partsOf?.(number).find(({ state }) => state instanceof Ledger)?.state;
       return ledger instanceof Ledger ? [{ name, ...ledger.occupancy }] : [];

@@ -49,6 +49,7 @@ import { HistoryKeeper } from './history/history-keeper.ts';
 import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 import { combineRoles } from './combined-node.ts';
 import { orderAlertsIn } from '../world/findings/order-alerts.ts';
+import { undrainedShards } from './topology/homes.ts';
 
 const READY_POLL_MS = 10;
 const LATENESS_PERIOD_MS = 100;
@@ -297,7 +298,12 @@ function sharedParts(
   const outcomeChecks = outcomeChecksFor(ports, { self: node, known, troubles });
   // Only groups hold what every new player adds to.
   const toGateways = canHoldGroups(nodePlan(known.now, node)) ? links.toGateways.bind(links) : undefined;
-  const playerRoom = new PlayerRoom({ ...ports, troubles, toGateways });
+  const playerRoom = new PlayerRoom({
+    ...ports,
+    troubles,
+    toGateways,
+    shards: () => undrainedShards(known.now).map(({ number }) => number),
+  });
   const topologyLog = new TopologyLog({
     ...ports,
     self: node,

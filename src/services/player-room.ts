@@ -2,6 +2,7 @@
 //
 // `node.ts` has one. Each node checks its own limits. A global node that is nearly full tells all others, and gateways then
 // refuse to make accounts. That happens outside the logs, so replays don't change. Players with an account still get in.
+// If only some shards are full, gateways give new players their homes in the others.
 import { nextTickMs } from '../base/ticks.ts';
 import { SNAPSHOT_BYTES_MAX } from '../protocols/raft/messages.ts';
 import type { Clock, HeapUse } from '../runtime/ports.ts';
@@ -15,7 +16,10 @@ export const CLOSED_MS: number = 5 * LOOK_EVERY_MS;
 const WARN_PERCENT = 45;
 /** The rest is for what players own and do, and for the garbage collector. */
 const CLOSE_PERCENT = 70;
+/** A shard reports this early, so that it can still open the holdings of the players who are on their way. */
+const SHARD_FULL_PERCENT = 99.9;
 const ABOUT = 'room for players';
+const REFUSED = 'New players are refused as world-full';
 const RUNBOOK = 'See "The world is filling up" in docs/operate/runbook.md';
 
 /** These sizes grow with the number of players on one node. */
@@ -25,8 +29,10 @@ export interface NodeSizes {
   readonly states: readonly { readonly name: string; readonly bytes: number }[];
   /** Absent unless this node holds the accounts. */
   readonly players: Count | undefined;
-  /** Counts the holdings in each shard of this node. A new player may be sent to any shard, so each needs room. */
+  /** Counts the holdings in each shard of this node. */
   readonly holders: readonly (Count & { readonly name: string })[];
+  /** Lists the world's shards, the hub first, if new players can avoid a full one. */
+  readonly homes?: readonly { readonly name: string; readonly number: number }[];
 }
 
 interface Count {
@@ -39,17 +45,23 @@ export interface PlayerRoomOptions {
   readonly troubles: Pick<Troubles, 'report' | 'end'>;
   /** Sends a frame to all gateways. It's absent on a node whose size doesn't depend on the accounts. */
   readonly toGateways?: ((frame: Uint8Array) => void) | undefined;
+  /** Lists the shards that may get new players. */
+  readonly shards?: () => readonly number[];
 }
 
 interface Use {
   readonly text: string;
   readonly percent: number;
   readonly isFull: boolean;
+  /** The limit concerns only the players of these shards. Without them, it concerns every new player. */
+  readonly shards?: readonly number[] | undefined;
 }
 
 export class PlayerRoom {
   readonly #o: PlayerRoomOptions;
   #closedUntilMs = -Infinity;
+  /** Has at most one time for each log. */
+  readonly #fullUntilMs = new Map<number, number>();
   #cancel: (() => void) | undefined;
 
   constructor(options: PlayerRoomOptions) {
@@ -58,7 +70,12 @@ export class PlayerRoom {
 
   /** Whether gateways must refuse to make accounts. */
   get isClosed(): boolean {
-    return this.#o.clock.monotonicMs() < this.#closedUntilMs;
+    if (this.#o.clock.monotonicMs() < this.#closedUntilMs) return true;
+    return this.#fullUntilMs.size > 0 && this.#o.shards?.().every((log) => this.isShardFull(log)) === true;
+  }
+
+  isShardFull(log: number): boolean {
+    return this.#o.clock.monotonicMs() < (this.#fullUntilMs.get(log) ?? -Infinity);
   }
 
   start(sizes: () => NodeSizes): void {
@@ -78,22 +95,52 @@ export class PlayerRoom {
     this.#closedUntilMs = this.#o.clock.monotonicMs() + CLOSED_MS;
   }
 
+  heardFullShard(log: number): void {
+    this.#fullUntilMs.set(log, this.#o.clock.monotonicMs() + CLOSED_MS);
+  }
+
   #look(sizes: NodeSizes): void {
     const { troubles, toGateways } = this.#o;
     const high = usesOf(sizes).filter(({ percent }) => percent >= WARN_PERCENT);
     if (high.length === 0) return troubles.end(ABOUT);
-    const closes = toGateways !== undefined && high.some(({ isFull }) => isFull);
-    if (closes) toGateways(encodePeerMessage({ kind: 'full' }));
-    const effect = closes ? 'New players are refused as world-full' : 'Players notice nothing yet';
+    const full = toGateways === undefined ? [] : high.filter(({ isFull }) => isFull);
+    const closes = full.some(({ shards }) => shards === undefined);
+    if (closes) toGateways?.(encodePeerMessage({ kind: 'full' }));
+    for (const log of new Set(full.flatMap(({ shards = [] }) => shards)))
+      toGateways?.(encodePeerMessage({ kind: 'full-shard', log }));
+    const effect = closes
+      ? REFUSED
+      : full.length > 0
+        ? `${REFUSED} only if all shards are full`
+        : 'Players notice nothing yet';
     troubles.report(ABOUT, [...high.map(({ text }) => text), effect, RUNBOOK].join('. '));
   }
 }
 
-function usesOf({ heap, states, players, holders }: NodeSizes): readonly Use[] {
-  const uses = states.map(({ name, bytes }) => bytesUse(`The state of ${name}`, bytes, SNAPSHOT_BYTES_MAX));
-  if (heap !== undefined) uses.push(bytesUse('The heap', heap.liveBytes, heap.limitBytes));
+function usesOf({ heap, states, players, holders, homes = [] }: NodeSizes): readonly Use[] {
+  // Each new player adds to the hub's state, wherever they live.
+  const further = homes.slice(1);
+  const uses = states.map((state): Use => ({
+    ...bytesUse(`The state of ${state.name}`, state.bytes, SNAPSHOT_BYTES_MAX),
+    shards: numbersAmong(further, [state]),
+  }));
+  if (heap !== undefined)
+    uses.push({ ...bytesUse('The heap', heap.liveBytes, heap.limitBytes), shards: numbersAmong(further, states) });
   if (players !== undefined) uses.push(countUse('The world has', players));
-  return [...uses, ...holders.map((each) => countUse(`The shard ${each.name} has the goods of`, each))];
+  for (const each of holders) {
+    const [use, shards] = [countUse(`The shard ${each.name} has the goods of`, each), numbersAmong(homes, [each])];
+    uses.push(shards === undefined ? use : { ...use, shards, isFull: use.percent >= SHARD_FULL_PERCENT });
+  }
+  return uses;
+}
+
+/** Returns the numbers of the logs, or `undefined` unless each is one of these shards. */
+function numbersAmong(
+  shards: NonNullable<NodeSizes['homes']>,
+  logs: readonly { readonly name: string }[],
+): Use['shards'] {
+  const numbers = logs.flatMap((log) => shards.find(({ name }) => name === log.name)?.number ?? []);
+  return numbers.length > 0 && numbers.length === logs.length ? numbers : undefined;
 }
 
 function countUse(start: string, { count, max }: Count): Use {

@@ -345,6 +345,7 @@ function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {
   return new KnownShards({
     route,
     logger: setting.ports.logger,
+    isFull: (log) => setting.playerRoom?.isShardFull(log) === true,
     get site() {
       return setting.topology.nodes.find(({ id }) => id === setting.node)?.site;
     },

@@ -47,6 +47,7 @@ import { type Holder, Ledger, type RoomRefusal, wireKind } from '../world/ledger
 import { collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
 import { ledgerRowsOf } from '../world/ledger/personal-rows.ts';
 import { isRevised } from '../world/revision.ts';
+import { homeHooksOf } from '../world/homes/home-hooks.ts';
 
 /** In a world whose file has no options, every player starts with this gold and these items. */
 export const FIRST_GOLD = 1_000;
@@ -173,7 +174,7 @@ export function applyOpen(
 ): Decision<HoldingsView, 'already-open' | 'world-full'> {
   const { player } = context;
   if (ledger.holder(player) !== undefined) return rejected('already-open');
-  if (ledger.full) return rejected('world-full');
+  if (ledger.full && !leavesHub(context)) return rejected('world-full');
   const holder = ledger.open(player);
   // The first shard decides this call for players of all shards, so its setup holds for all of them.
   const { gold, items } = startingGoodsOf(runningFeaturesOf(context).map(({ feature }) => feature));
@@ -185,6 +186,14 @@ export function applyOpen(
   }
   if (gold === 0 && items.length === 0 && ledger.others instanceof Shards) openAtHome(ledger.others, player, context);
   return done(viewOf(ledger, player));
+}
+
+/** The hub opens all holdings, but keeps only those of its own players. */
+function leavesHub(context: CommandContext): boolean {
+  if (homeHooksOf(context) === undefined || !isRevised(context.here, 'full-shards')) return false;
+  return runningFeaturesOf(context).some(
+    ({ state }) => state instanceof Shards && state.homeOf(context.player) !== undefined,
+  );
 }
 
 function consumptionRefusal(

@@ -16,6 +16,9 @@ import { callOf } from '../../src/world/named-calls.ts';
 import { valueReply } from '../../src/world/replies.ts';
 import { SeedWorld } from '../support/seed-world.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
+import { world as worldOf } from 'bluemarble';
+import { simulate } from 'bluemarble/test';
+import { nearbyShards } from '../../src/services/topology/homes.ts';
 
 const MIB = 2 ** 20;
 const SMALL: NodeSizes = {
@@ -67,7 +70,7 @@ test('a world takes players up to its last account, and warns long before', () =
   assert.equal(look({ players: { count: 4_000_000, max: 4_000_000 } }).isClosed, true);
 });
 
-test('a world takes ten million accounts, and closes sooner only if one shard is full', () => {
+test('a world takes ten million accounts, and closes sooner if a shard without homes is full', () => {
   const topology = withShards(withAllFeatures(seedTopology({ world: 'seed' }), []), 2);
   const ledgers = new Map(shardsOf(topology).map(({ number }) => [number, new Ledger(2)]));
   const sizesWith = (players: number): NodeSizes => {
@@ -111,4 +114,43 @@ test('while one global node is nearly full, newcomers are refused and players wi
     [await enter('account.register', bob), await enter('account.enterAsGuest', guest)],
     ['done', 'done'],
   );
+});
+
+test("a shard's state or heap closes the world only if each new player adds to it", () => {
+  const homes = ['economy', 'economy-2'].map((name, number) => ({ name, number }));
+  const closes = (names: readonly string[], bytes: number, more = {}) =>
+    world()({ homes, states: names.map((name) => ({ name, bytes })), ...more }).isClosed;
+  const heap = LIMITS['heap']?.(80);
+  assert.deepEqual([closes(['economy-2'], 3_000 * MIB), closes(['economy'], 3_000 * MIB)], [false, true]);
+  assert.deepEqual([closes(['economy-2'], 0, heap), closes(['economy-2', 'auth'], 0, heap)], [false, true]);
+});
+
+test('a spared hub gets new players once all other shards are full', () => {
+  const topology = withShards(withAllFeatures(seedTopology({ world: 'seed' }), []), 8);
+  const hub = shardsOf(topology)[0]?.number ?? 0;
+  assert.ok(!nearbyShards(topology, undefined).includes(hub));
+  assert.deepEqual(
+    nearbyShards(topology, undefined, (log) => log !== hub),
+    [hub],
+  );
+});
+
+test('newcomers get homes in the shards that have room, also beside a full hub, until all are full', async ({
+  mock,
+}) => {
+  const getters = Object.getOwnPropertyDescriptors(Ledger.prototype);
+  // The hub has room for one player, and each other shard for three.
+  mock.getter(Ledger.prototype, 'occupancy', function (this: Ledger) {
+    const isHub = this.guard?.shard === 0;
+    return { ...(getters.occupancy.get?.call(this) as Ledger['occupancy']), max: isHub ? 1 : 3 };
+  });
+  mock.getter(Ledger.prototype, 'full', function (this: Ledger) {
+    return getters.full.get?.call(this) === true || this.occupancy.count >= this.occupancy.max;
+  });
+  const game = await simulate(worldOf({}, { stock: [], newPlayers: { gold: 5 } }), { shards: 3 });
+  for (const name of ['ann', 'bob', 'cid', 'dan', 'eve', 'fay', 'gus']) {
+    assert.equal((await (await game.player(name)).holdings.mine().orThrow()).gold, 5);
+    await game.pass('3 s');
+  }
+  await assert.rejects(game.player('hal'), /world-full|no room/);
 });

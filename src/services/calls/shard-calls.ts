@@ -49,6 +49,8 @@ export interface ShardCallsOptions {
   readonly topology: Topology;
   /** New players get their homes in this site. */
   readonly site?: string | undefined;
+  /** New players get no homes in such a shard. */
+  readonly isFull?: (log: number) => boolean;
 }
 
 export class ShardCalls {
@@ -101,12 +103,13 @@ export class ShardCalls {
 
   /** Where the commands of a new session go: where its player lives, if that can be known quickly. */
   async homeOf(player: number): Promise<number> {
-    const among = this.hasHomes ? nearbyShards(this.#o.topology, this.#o.site) : this.#opened;
+    const { topology, site, isFull } = this.#o;
     // Any shard passes calls on. While the hub is away, the player's likely home serves them best.
-    const likely = this.hasHomes ? (firstHomeOf(player, among) ?? 0) : 0;
+    const likely = this.hasHomes ? (firstHomeOf(player, nearbyShards(topology, site)) ?? 0) : 0;
     const known = await this.#serve('query', 'shards.where', whereLives, { player });
     if (known.kind !== 'done') return likely;
     if (known.value.isKnown) return known.value.log;
+    const among = this.hasHomes ? nearbyShards(topology, site, isFull) : this.#opened;
     const settled = await this.#serve('command', 'shards.settle', settlePlayer, { player, among });
     return settled.kind === 'done' ? settled.value.log : likely;
   }

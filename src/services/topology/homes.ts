@@ -39,11 +39,23 @@ export function hasOlderShards(topology: Groups): boolean {
   return shardsOf(topology).some(({ homes }, place) => place > 0 && homes === undefined);
 }
 
-/** Returns the open, undrained shards in which new players of a site get homes. A site without any gets all. */
-export function nearbyShards(topology: Places, site: string | undefined): readonly number[] {
-  const open = shardsOf(topology).filter(
+/** Returns the open shards that may get new players. */
+export function undrainedShards(topology: Groups): readonly GroupPlan[] {
+  return shardsOf(topology).filter(
     ({ isOpening, drainedPercent }) => isOpening !== true && drainedPercent === undefined,
   );
+}
+
+/** Returns the shards with room in which new players of a site get homes. A site without any gets all. */
+export function nearbyShards(
+  topology: Places,
+  site: string | undefined,
+  isFull?: (log: number) => boolean,
+): readonly number[] {
+  const undrained = undrainedShards(topology);
+  const withRoom = undrained.filter(({ number }) => isFull?.(number) !== true);
+  // A player who has an account already needs a home in any case.
+  const open = withRoom.length > 0 ? withRoom : undrained;
   const inSite = site === undefined ? [] : open.filter((shard) => siteOfShard(topology, shard) === site);
   const near = (inSite.length > 0 ? inSite : open).map(({ number }) => number);
   return near.length < SPARES_HUB_FROM ? near : near.filter((log) => log !== shardsOf(topology)[0]?.number);

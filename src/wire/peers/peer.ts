@@ -105,6 +105,8 @@ export type PeerMessage =
   | { readonly kind: 'prepared'; readonly log: number }
   /** The sender has no room for more players: see `services/player-room.ts`. */
   | { readonly kind: 'full' }
+  /** This shard has no room for more players, but others may have. */
+  | { readonly kind: 'full-shard'; readonly log: number }
   /** Only worlds whose links open on demand send it. */
   | { readonly kind: 'link'; readonly news: LinkNews }
   /** The sender has this revision of the topology. Nodes send it only once the topology is in the log. */
@@ -139,6 +141,7 @@ const PREPARED = 43;
 const OUTCOMES = 60;
 const FULL = 61;
 const TOPOLOGY_REVISION = 62;
+const FULL_SHARD = 65;
 const LINK = 70;
 const ROOM_ASKED = 90;
 const ROOM = 91;
@@ -204,6 +207,8 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writer.u8(TOPOLOGY_REVISION).varint(message.revision).finish();
     case 'link':
       return writeLinkNews(writer.u8(LINK), message.news).finish();
+    case 'full-shard':
+      return writer.u8(FULL_SHARD).varint(message.log).finish();
     case 'full':
       return writer.u8(FULL).finish();
     case 'outcomes':
@@ -388,6 +393,8 @@ function decodeAboutNode(tag: number, reader: ByteReader): PeerMessage {
       return { kind: 'map', revision: reader.varint() };
     case LINK:
       return { kind: 'link', news: readLinkNews(reader) };
+    case FULL_SHARD:
+      return { kind: 'full-shard', log: reader.varint() };
     case FULL:
       return { kind: 'full' };
     case OUTCOMES:
