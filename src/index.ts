@@ -41,7 +41,7 @@ export {
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';
 export type { Deal } from './world/trade-limits.ts';
 export type { MoveOptions, Owner } from './authoring/bags/goods-moves.ts';
-export type { Bag } from './wire/economy/bags.ts';
+export type { Bag, BagOptions } from './wire/economy/bags.ts';
 export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';
 export {
   type Effect,

@@ -13,7 +13,7 @@ import { heldBy, type Holdings, LedgerHoldings } from './ledger-holdings.ts';
 import type { Mirrorable } from './mirrors/mirror-source.ts';
 import { type MirroredGoods, mirroredGoods } from './mirrors/mirrored-goods.ts';
 import { type CatalogueOptions, type KindRow, readCatalogue } from './read-catalogue.ts';
-import { type Bag, bagColumn } from '../wire/economy/bags.ts';
+import { type Bag, bagColumn, type BagOptions } from '../wire/economy/bags.ts';
 import type { RegionGoods } from './region-goods/order-types.ts';
 import { regionPart } from './region-goods/region-part.ts';
 
@@ -27,7 +27,7 @@ export interface HoldingsWith<P, Slot extends string, Kept extends string = neve
   /** A regional feature gets this part instead. Your rules don't use the field. */
   readonly '~regional': Capability<RegionGoods<P, Slot>, 'regional'>;
   /** Returns a column that gives each row its own bag with this many places. It needs API level 3. */
-  bag(size: number): Column<Bag, 'bag'>;
+  bag(size: number, options?: BagOptions): Column<Bag, 'bag'>;
 }
 
 type SlotIn<Row> = Row extends { readonly slot?: infer Slot } ? Extract<Slot, string> : never;

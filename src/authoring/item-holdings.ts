@@ -25,6 +25,7 @@ import {
   mustBeMovable,
   mustHaveLevel,
   type Owner,
+  restrictedAs,
 } from './bags/goods-moves.ts';
 
 /** Names gold, items and stacks. A method handles all of them or none. */
@@ -275,7 +276,8 @@ function creating(tools: Tools) {
       const refusal = ledger.takeRefusal(holder, stake);
       if (refusal !== undefined) takeBack?.();
       if (refusal !== undefined) return absent.refuse('holdings.take', refusal, player, stake.gold);
-      if (stake.gold + stake.items.length + stake.stacks.length > 0) call.takesFrom(player, 'otherwise');
+      if (stake.gold + stake.items.length + stake.stacks.length > 0)
+        for (const each of restrictedAs(owner)) call.takesFrom(each, 'otherwise');
       ledger.move(holder.gold, ledger.mint, stake.gold);
       for (const id of stake.items) ledger.burn(id);
       ledger.stacks.burn(player, stake.stacks);

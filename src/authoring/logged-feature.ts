@@ -40,10 +40,11 @@ import { watchedQueries } from './watched.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
 import { rowTimers } from './homes/row-timers.ts';
 import { tableSlots } from './homes/table-slots.ts';
-import { BAG_COUNT } from './bags/row-bags.ts';
-import { bagNumber } from '../wire/economy/bags.ts';
+import { endLateRows } from './bags/late-rows.ts';
+import { mapsCanEnd } from './bags/stranding-risks.ts';
+import { bagHooks } from './bags/bag-hooks.ts';
 import { forgetDeleted } from './region-goods/copied-bags.ts';
-import { listsGoods } from './region-goods/region-part.ts';
+import { hasBags, listsGoods } from './region-goods/region-part.ts';
 import { CORRECT, RESTORE } from '../wire/staff/row-search.ts';
 import { correctCommand } from './corrections/correct-row.ts';
 import { restoreFaults } from './corrections/restore-faults.ts';
@@ -51,15 +52,6 @@ import { restoreCommand } from './corrections/restore-rows.ts';
 import { playerId } from '../base/id.ts';
 
 const NONE: readonly Fact[] = [];
-
-const bagCounts: NonNullable<Feature<FeatureState>['bags']> = {
-  lastCount: ({ hidden }) => hidden?.reached.get(BAG_COUNT)?.count ?? 0,
-  isEmpty: ({ ledger }, bag) => ledger?.isFilled(bagNumber(bag)) === false,
-  countFrom({ hidden, undoLog }, count) {
-    hidden?.reached.put({ name: BAG_COUNT, count, key: 'null' });
-    undoLog.commit();
-  },
-};
 
 /** The simulator reads these facts. */
 interface Authored {
@@ -109,7 +101,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     ...(hasEvents(plan) ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
     keeping: rowKeeping,
-    ...(plan.isStock === true ? {} : { ...ofStudios(plan, tables), ...tradeHooks(o) }),
+    ...(plan.isStock === true ? {} : { ...ofStudios(o, tables), ...tradeHooks(o) }),
     rulesWithoutSpends: () => rulesWithoutSpends(name, plan),
     uncheckedRules: () => uncheckedRules(name, plan),
     pushes: pushesOf(parts),
@@ -191,14 +183,14 @@ function writtenCommands(o: Described): Feature<FeatureState>['commands'] {
 
 /** A log uses these parts to change or remove a studio's feature. A node reports its findings. */
 function ofStudios(
-  { apiLevel, findings }: Described['plan'],
+  { name, plan }: Described,
   { goods, authored }: TablePlans,
 ): Pick<Feature<FeatureState>, 'renaming' | 'goods' | 'bags'> & Pick<HasFindings, '~findings'> {
   return {
-    '~findings': findings,
-    renaming: renamingOf(supports({ apiLevel }, 'renames')),
+    '~findings': plan.findings,
+    renaming: renamingOf(supports(plan, 'renames')),
     ...(goods === undefined ? {} : { goods }),
-    ...(authored.some(({ bags }) => bags !== undefined) ? { bags: bagCounts } : {}),
+    ...(authored.some(({ bags }) => bags !== undefined) ? { bags: bagHooks(name, plan) } : {}),
   };
 }
 
@@ -219,8 +211,10 @@ function followingBags<Hooks extends Pick<Feature<FeatureState>, 'after'>>(
   plan: Described['plan'],
   hooks: Hooks,
 ): Hooks {
+  const mayBeLate = supports(plan, 'bag-heirs') && hasBags(plan) && mapsCanEnd(plan);
   const after: Feature<FeatureState>['after'] = (state, context) => {
-    forgetDeleted(state);
+    forgetDeleted(state, plan.parts);
+    if (mayBeLate) endLateRows(state, context);
     hooks.after?.(state, context);
   };
   return listsGoods(plan) ? { ...hooks, after } : hooks;

@@ -152,7 +152,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseLooks(name, plan);
   refuseTradeRules(name, plan);
   refuseOwners(name, plan);
-  refuseBags(name, plan);
+  refuseBags(name, o.maps === undefined ? plan : { ...plan, maps: o.maps });
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {
     throw new InvalidInputError(

@@ -98,6 +98,8 @@ export const FIRST_LEVELS = {
   bags: 3,
   /** The orders and the cost of a regional rule happen together, and its player waits for them. Costs may demand kinds. */
   'joined-orders': 4,
+  /** A bag may have an owner or an heir. A file or a publish is refused if goods could lose their row without one. */
+  'bag-heirs': 4,
   /** A difference in the twin test refuses `shard add`, `zone split` and `publish`. */
   'binding-twin': 3,
   /** A saga's idempotency keys have its start, so they differ from those of a lost saga with its number. */

@@ -29,6 +29,7 @@ import type { Clock } from '../runtime/ports.ts';
 import type { NodePlan } from '../services/topology/topology.ts';
 import { hearFindings, withWayOut } from '../world/findings/findings.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
+import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { DevWorld } from './dev-world.ts';
 import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
 import { hearOrderAlerts } from '../world/findings/order-alerts.ts';
@@ -205,7 +206,8 @@ export class Development {
     if (read.digest === this.#digest) return read;
     await proveKept({ ...read, ...(read.code && { code: withStandIns(read.code) }) });
     for (const text of unkeptNotes(read)) this.#o.notify({ kind: 'not-kept', text });
-    for (const text of retiredNotes(this.#folder?.world, read)) this.#o.notify({ kind: 'warning', text });
+    for (const text of [...retiredNotes(this.#folder?.world, read), ...bagWarnings(read.features)])
+      this.#o.notify({ kind: 'warning', text });
     return read;
   }
 

@@ -51,6 +51,7 @@ import { Run, type RunPorts, type RunOptions } from './run.ts';
 import { plannedRisks } from './status/machine-risks.ts';
 import { type OwnTopology, movedBy, readOwnTopology, readPlaces, spreadBy } from './topology-file.ts';
 import { planChange } from './code/world-change.ts';
+import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { retiredNotes } from './code/retired-notes.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
 import { olderShardWarnings } from '../services/changes/added-shards.ts';
@@ -121,7 +122,10 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
   );
   const world = withFolder(planned);
   for (const line of changes) terminal.note(`This world changes: ${line}.\n`);
-  const notes = world.file === undefined ? [] : [...unkeptNotes(world.file), ...retiredNotes(former, world.file)];
+  const notes =
+    world.file === undefined
+      ? []
+      : [...unkeptNotes(world.file), ...retiredNotes(former, world.file), ...bagWarnings(world.file.features)];
   for (const line of [...fileNotes, ...plannedRisks(world.topology), ...notes]) terminal.note(`${line}\n`);
   if (passedOver !== undefined) {
     const why =

@@ -149,7 +149,7 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
   undoLog: (ledger) => ledger.undoLog,
   moves: (ledger) => ledger.takeMoves(),
   moved: (ledger) => ledger.moves.length,
-  movesSoFar: (ledger) => ledger.moves,
+  movesSoFar: (ledger) => ledger.countedMoves,
   facts: (ledger) => ledger.facts.take(),
   noteAll: (ledger) => ledger.noteAll(),
 });

@@ -90,10 +90,15 @@ export interface EngineHooks<State> {
   readonly goods?: GoodsRecord<State>;
   /** A feature with bag columns shares their numbering with the other features of its log. */
   readonly bags?: {
+    /** Names the columns of older code whose goods could end without a row. */
+    readonly warnings: readonly string[];
+    goodsOf(state: State, bag: Bag): object | undefined;
     lastCount(state: State): number;
     countFrom(state: State, count: number): void;
     /** Returns `false` if the log can't know. */
     isEmpty(state: State, bag: Bag): boolean;
+    /** A region asks its copy, and counts a bag with an open order as filled. */
+    isFilled(state: State, bag: Bag): boolean;
   };
   /** The names of former tables. Their rows are deleted when these rules take effect. */
   readonly removed?: readonly string[];

@@ -115,6 +115,7 @@ import {
   REWOUND,
   withRewind,
 } from './lost-numbers.ts';
+import { checkReachableBags } from './reachable-bags.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -687,6 +688,7 @@ class FeatureMachine implements StateMachine {
       checkOwnedChange(before, next, this.#here);
       checkHomesChange(before, next);
       if (isRevised(this.#here, 'map-edits')) checkMapEdits(before, next, this.#rules);
+      checkReachableBags(before, next);
       this.#parts = next;
       this.#scopes.close();
       prepareZones(before, next, { here: this.#here, order, atMs: this.#timeMs, sessions: this.#sessions() });

@@ -4,7 +4,7 @@
 import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
-import { type Bag, BAG_NOT_EMPTY, bagNumber, isBag } from '../../wire/economy/bags.ts';
+import { type Bag, BAG_NOT_EMPTY, bagNumber, isBag, playerOfBag } from '../../wire/economy/bags.ts';
 import type { Restriction } from '../../wire/economy/restriction-calls.ts';
 import { hasOtherShards } from '../../world/ledger/catalogue-change.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../../world/ledger/item-ledger.ts';
@@ -49,15 +49,18 @@ export function moveGoods(tools: Tools, asked: AskedMove): MoveRefusal | undefin
   if (giver === undefined || taker === undefined) return 'not-open';
   const takeBack = endOffers(tools, asked.from, asked);
   const isAll = asked.stake === 'all';
-  const stake = asked.stake === 'all' ? allOf(ledger, giver, isBag(asked.from)) : asked.stake;
+  const stake = asked.stake === 'all' ? allOf(ledger, giver, !isGift(asked)) : asked.stake;
   addSteps(STEPS_OF.write + stake.items.length + (stake.stacks?.length ?? 0));
   const isMoving = giver.player !== taker.player && stake.gold + stake.items.length + (stake.stacks?.length ?? 0) > 0;
   const refusal =
     (isAll ? undefined : ledger.giveRefusal(giver, stake)) ??
-    (isMoving ? leavingRefusal(tools, asked.from, stake) : undefined) ??
+    (isMoving ? leavingRefusal(tools, asked, stake) : undefined) ??
     (isMoving ? ledger.bagRefusal(taker, { ...stake, items: stake.items.length }) : undefined);
   if (refusal !== undefined) takeBack?.();
-  else if (isMoving) ledger.hand(giver, taker, stake);
+  else if (isMoving) {
+    const [from = giver.player, to = taker.player] = [playerOf(asked.from), playerOf(asked.to)];
+    ledger.countAs({ from, to }, () => ledger.hand(giver, taker, stake));
+  }
   return refusal;
 }
 
@@ -97,9 +100,25 @@ export function allOf(
   return { gold: gold.balance, items: items.map(({ id }) => id), stacks };
 }
 
-function leavingRefusal({ ledger, call }: Tools, from: Owner, stake: Stake): MoveRefusal | undefined {
-  const restriction = call.heedsOwners ? call.restrictionOf(isBag(from) ? bagNumber(from) : from) : undefined;
-  return restriction ?? (isBag(from) ? undefined : ledger.tradeRefusal(stake));
+/** Lists the numbers whose restrictions apply to an owner's goods. A hold on a player covers their own bags. */
+export function restrictedAs(owner: Owner): readonly number[] {
+  return isBag(owner) ? [bagNumber(owner), playerOfBag(owner) ?? []].flat() : [owner];
+}
+
+/** Returns `undefined` for a shared bag. */
+function playerOf(owner: Owner): number | undefined {
+  return isBag(owner) ? playerOfBag(owner) : owner;
+}
+
+/** Returns whether a player parts with the goods. Those in their own bags are still theirs. */
+export function isGift({ from, to }: Pick<AskedMove, 'from' | 'to'>): boolean {
+  return playerOf(from) !== undefined && (from === to || playerOf(from) !== playerOf(to));
+}
+
+function leavingRefusal({ ledger, call }: Tools, asked: AskedMove, stake: Stake): MoveRefusal | undefined {
+  const restrictions = call.heedsOwners ? restrictedAs(asked.from).map((each) => call.restrictionOf(each)) : [];
+  if (!isGift(asked)) return restrictions.find((each) => each === 'goods-held');
+  return restrictions.find((each) => each !== undefined) ?? ledger.tradeRefusal(stake);
 }
 
 /** Ends the offers that the options name. Returns the function that opens them again. */

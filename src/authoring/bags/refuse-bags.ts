@@ -5,17 +5,20 @@ import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { FeaturePlan } from '../plan.ts';
 import type { Table } from '../table.ts';
-import { bagColumnsOf } from './row-bags.ts';
+import { bagColumnsOf, hasHeir } from './row-bags.ts';
+import { strandingRisks } from './stranding-risks.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function refuseBags(feature: string, plan: FeaturePlan): void {
   for (const [name, part] of Object.entries(plan.parts)) {
     if (part.kind !== 'table') continue;
     for (const column of bagColumnsOf(part.columns)) {
-      const fault = faultOf(plan, part, column);
+      const fault = faultOf(plan, part, column) ?? optionFault(plan, part, column);
       if (fault !== undefined) throw new InvalidInputError(`${feature}.${name}.${column} is a bag, ${fault}`);
     }
   }
+  const [risk] = supports(plan, 'bag-heirs') ? strandingRisks(feature, plan) : [];
+  if (risk !== undefined) throw new InvalidInputError(risk);
 }
 
 function faultOf(plan: FeaturePlan, { columns, owner }: Table, column: string): string | undefined {
@@ -30,4 +33,23 @@ function faultOf(plan: FeaturePlan, { columns, owner }: Table, column: string): 
   if (traits.includes('key') || traits.includes('default')) return 'which the world fills: remove .key and .default';
   const hasGoods = Object.values(parts).some((part) => 'catalogue' in part);
   return hasGoods ? undefined : "so its feature needs the result of holdings.with(): add that to the feature's parts";
+}
+
+function optionFault(plan: FeaturePlan, { columns }: Table, column: string): string | undefined {
+  const facts = columns[column]?.['~column'];
+  if (facts === undefined || !hasHeir(facts)) return undefined;
+  if (!supports(plan, 'bag-heirs'))
+    return `whose options need a newer API level: write { apiLevel: ${FIRST_LEVELS['bag-heirs']} } in world()`;
+  const { bagOwner: owner, bagHeir: heir } = facts;
+  const isPlayer = (name: string): boolean => columns[name]?.['~column']?.personal?.kind === 'player';
+  if (owner !== undefined && (!isPlayer(owner) || columns[owner]?.['~column'].traits.includes('optional') === true))
+    return `whose owner can't be ${JSON.stringify(owner)}: name a t.player column of its table, without .optional`;
+  if (heir !== undefined && plan.guarantee !== 'regional')
+    return "whose row can't end with goods in a linearizable feature: remove the option heir";
+  if (heir === undefined || heir === null) return undefined;
+  if (!isPlayer(heir))
+    return `whose heir can't be ${JSON.stringify(heir)}: name a t.player column of its table, or write null`;
+  return (owner ?? heir) === heir
+    ? undefined
+    : "whose heir would get its owner's untradeable goods: remove one of the options";
 }

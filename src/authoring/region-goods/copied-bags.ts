@@ -3,7 +3,7 @@
 // `feature-zoning.ts`, `logged-feature.ts` and `orders-feature.ts` call it.
 // Invariant: if a row is gone and its bag holds goods, the economy hears of it.
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
-import { reviewed } from '../../wire/economy/orders.ts';
+import { bequeathed, reviewed } from '../../wire/economy/orders.ts';
 import type { EntryContext } from '../../world/feature.ts';
 import { hasSpareRoom, NO_ROOM_MS } from '../../world/spare-room.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
@@ -12,6 +12,9 @@ import { decodeCarried } from '../../world/zones/carried-values.ts';
 import { keyText, TableZoning, type ZonedState } from '../../world/zones/table-zoning.ts';
 import type { CarriedRow, Partition } from '../../world/zones/zoning.ts';
 import { copiesPlan, economyOf, expectedPlan, type OrdersState, sendToEconomy } from './orders-state.ts';
+import { bagFactsOf, heirOf } from '../bags/row-bags.ts';
+import type { Parts } from '../context.ts';
+import type { Table } from '../table.ts';
 
 /** One entry doubts this many copies, and the next entry goes on. */
 const CHECKED_PER_ENTRY_MAX = 4_096;
@@ -46,12 +49,16 @@ export function takeCopies(
 }
 
 /** Forgets the bags of the rows that the entry has deleted, by a rule or otherwise. */
-export function forgetDeleted({ orders, tables, undoLog }: BagsState): void {
+export function forgetDeleted({ orders, tables, undoLog }: BagsState, parts: Parts): void {
   for (const table of tables) {
     for (const row of table.plan.bags === undefined ? [] : undoLog.deletedFrom(table.name)) {
       // A row can leave and return in one entry.
       const kept = bagsIn(table.plan, table.get(table.keyOf(row)));
-      for (const bag of bagsIn(table.plan, row)) if (!kept.includes(bag)) orders?.forget(bag);
+      const { columns } = parts[table.name.slice(table.name.lastIndexOf('.') + 1)] as Table;
+      for (const [column, facts] of bagFactsOf(columns)) {
+        const bag = row[column];
+        if (isBag(bag) && !kept.includes(bagNumber(bag))) orders?.forget(bagNumber(bag), heirOf(facts, bag, row));
+      }
     }
   }
 }
@@ -71,11 +78,15 @@ export function checkCopies(state: OrdersState): void {
   if (doubted.length < CHECKED_PER_ENTRY_MAX) doubts.delete(0);
 }
 
-export function sendReviews({ reviews }: OrdersState, context: EntryContext): void {
+export function sendReviews({ reviews, heirs }: OrdersState, context: EntryContext): void {
   for (let row = reviews.oldest; row !== undefined && row.dueMs <= context.nowMs; row = reviews.oldest) {
     const { bag, isGone } = row;
-    if (hasSpareRoom(context, economyOf(context)) && sendToEconomy(reviewed, { bag, isGone }, context))
-      reviews.delete(bag);
+    const bequest = isGone ? heirs.get(bag) : undefined;
+    const isSent =
+      hasSpareRoom(context, economyOf(context)) &&
+      (bequest ? sendToEconomy(bequeathed, bequest, context) : sendToEconomy(reviewed, { bag, isGone }, context));
+    if (isSent && isGone) heirs.delete(bag);
+    if (isSent) reviews.delete(bag);
     else reviews.update(bag, { dueMs: context.nowMs + NO_ROOM_MS });
   }
 }

@@ -9,6 +9,7 @@ import type { ItemStake } from '../item-holdings.ts';
 import { type BagChange, BagForecast, type BagGoods, NO_GOODS, UNNUMBERED } from './bag-forecast.ts';
 import type { OrderedWork } from './order-types.ts';
 import type { OrdersState } from './orders-state.ts';
+import { isGift } from '../bags/goods-moves.ts';
 
 type Leaving = Extract<OrderedWork, { readonly kind: 'move' | 'take' }>;
 
@@ -72,7 +73,9 @@ export class Foresight {
     const forecast = isBag(from) ? this.of(from) : undefined;
     if (!isBag(from) || forecast === undefined) return stake === 'all' ? undefined : goodsIn(stake, NO_GOODS);
     if (stake === 'all') {
-      const all = forecast.isExact && !forecast.isBlind ? forecast.least : undefined;
+      // A player's own bag keeps their untradeable goods.
+      const isWhole = work.kind === 'take' || !isGift(work);
+      const all = isWhole && forecast.isExact && !forecast.isBlind ? forecast.least : undefined;
       this.#change(from, { kind: 'empties' }, isJoined);
       return all;
     }

@@ -3,7 +3,7 @@
 // `region-goods.ts` adds it. It uses the same methods as a studio's rule, so holds, limits and the audit log apply.
 // 1. An order is decided once, because its event is taken once. It gets one outcome, also if it throws.
 // 2. No time limit ends a reservation here, because its rule may have run. The hub asks the region again instead.
-// 3. Only staff destroy the goods of a bag whose row is gone, because a restore or a publish may bring the row back.
+// 3. If a bag's row is gone, its goods wait for staff, unless the region names an heir.
 // 4. One entry decides all joined orders of a rule, with its cost. If one is refused, none happens.
 import { FIRST_LEVELS } from '../../base/api-level.ts';
 import type { Decision } from '../../base/errors.ts';
@@ -13,6 +13,7 @@ import { column, t } from '../../wire/columns.ts';
 import { bagOf } from '../../wire/economy/bags.ts';
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import {
+  bequeathed,
   type Caller,
   caller,
   type Carried,
@@ -58,6 +59,7 @@ import type { OrderAlerts } from '../../world/findings/order-alerts.ts';
 import { stakeFor } from './cost-kinds.ts';
 import { answerSet, gather, type SetOutcome } from './order-sets.ts';
 import { carryOut, ownersIn } from './order-work.ts';
+import { abandonedBags, noteHeir, withHeirs } from '../bags/heirs.ts';
 
 const ASK_AGAIN_MS = 60_000;
 const LISTED_MAX = 100;
@@ -83,7 +85,7 @@ const parts = feature('linearizable', {
     stake: column<string>(text(0, GOODS_BYTES_MAX)),
     asksAt: t.time,
   }),
-  abandoned: table({ bag: t.int.key, reportedAt: t.int }),
+  abandoned: abandonedBags,
 });
 type Context = ContextOf<typeof parts>;
 
@@ -120,6 +122,7 @@ export function goodsFeature(
   catalogue: Catalogue,
   reports: readonly NotedRule[],
   alerts: OrderAlerts,
+  hasHeirs: boolean,
 ): Feature<FeatureState> {
   const index = new CatalogueIndex(catalogue);
   // A region may get a new kind before the economy does. Its order then waits for the publish.
@@ -150,7 +153,7 @@ export function goodsFeature(
     count(orders, outcome.refusal, context);
   };
   return {
-    ...loggedFeature(described),
+    ...loggedFeature({ ...described, plan: withHeirs(described.plan, hasHeirs) }),
     events: [
       { ...taker({ ...withNoteMarks(ordered, reports), isUnderstood }, takeSingle), spoiled },
       {
@@ -160,6 +163,7 @@ export function goodsFeature(
       taker(reserve, takeReservation),
       taker(settle, takeVerdict),
       taker(reviewed, takeReview),
+      taker(bequeathed, takeBequest),
     ],
   };
 }
@@ -274,6 +278,11 @@ function takeReview(state: FeatureState, { bag, isGone }: Carried<typeof reviewe
     }
   });
   if (!isGone) oweContents(contentsIn(state), bag, context.origin);
+}
+
+function takeBequest(state: FeatureState, bequest: Carried<typeof bequeathed>, context: EventContext): void {
+  const by = { call: bequeathed.name, player: 0, session: 0, number: 0 };
+  runFor(state, { by, heedsOwners: false }, context, (given) => noteHeir(given, bequest));
 }
 
 const OPTIONS = optionsOf(described, GOODS);

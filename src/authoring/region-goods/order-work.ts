@@ -3,7 +3,7 @@
 // `goods-feature.ts` runs it within a rule, so a refusal takes all of that rule's moves back.
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
-import { holderIn, type Owner } from '../bags/goods-moves.ts';
+import { holderIn, isGift, type Owner } from '../bags/goods-moves.ts';
 import type { CallUnderWay } from '../capability.ts';
 import type { ItemHoldings } from '../item-holdings.ts';
 import type { OrderedWork } from './order-types.ts';
@@ -33,6 +33,7 @@ export function bagsNamedBy(work: OrderedWork): readonly number[] {
   return [...new Set(ownersIn(work).filter(isBag).map(bagNumber))];
 }
 
+/** Goods that leave a player's own bag are that player's gift, which only the economy can judge. */
 export function namesPlayer(work: OrderedWork): boolean {
-  return !ownersIn(work).every(isBag);
+  return !ownersIn(work).every(isBag) || (work.kind === 'move' && isGift(work));
 }

@@ -129,8 +129,13 @@ export class OrdersState {
   ] as readonly unknown[] as readonly Table[];
   /** A row stays with its bag's copy. */
   readonly expected = createTable(expectedPlan, this.undoLog);
+  /** Has the heirs of bags whose rows are gone, until the economy hears of them. */
+  readonly heirs = createTable(
+    { ...HIDDEN, name: `${ORDERS}.heirs`, columns: { bag: count, heir: nullable(count) }, key: 'bag' },
+    this.undoLog,
+  );
   /** These tables take no saved bytes while they're empty. */
-  readonly later = [this.expected] as readonly unknown[] as readonly Table[];
+  readonly later = [this.expected, this.heirs] as readonly unknown[] as readonly Table[];
   readonly whole = { undoLog: this.undoLog, tables: [...this.tables, ...this.later] };
   readonly alerts: OrderAlerts;
 
@@ -194,6 +199,8 @@ export class OrdersState {
   store(piece: ContentsPiece): void {
     this.#addPiece(piece);
     this.#keepExpected(piece.bag, this.expectedOf(piece.bag));
+    const ended = this.heirs.get(piece.bag);
+    if (ended !== undefined) this.forget(ended.bag, ended.heir);
   }
 
   /** Pieces that follow a row through zones may come in any order. */
@@ -214,9 +221,13 @@ export class OrdersState {
   }
 
   /** Forgets the bag of a row that is gone. If an open order leaves goods in it, `store` reports them. */
-  forget(bag: number): void {
+  forget(bag: number, heir?: number | null): void {
     const copy = this.copies.get(bag);
     if (copy === undefined) return;
+    if (heir === undefined || isEmpty(copy)) this.heirs.delete(bag);
+    else this.heirs.put({ bag, heir });
+    // The open orders end first. So the heir takes nothing from a looter, and gets the goods that arrive late.
+    if (heir !== undefined && isBusy(copy)) return;
     this.copies.delete(bag);
     this.carried.delete(bag);
     this.expected.delete(bag);

@@ -18,6 +18,7 @@ import { checkedStake, RuleOrders } from './rule-orders.ts';
 import type { Parts } from '../context.ts';
 import { UNNUMBERED } from './bag-forecast.ts';
 import { Foresight } from './foresight.ts';
+import type { BagChange } from './bag-forecast.ts';
 
 type Reading = Pick<RegionGoods, 'of' | 'item' | 'kind' | 'isEmpty'>;
 
@@ -149,9 +150,11 @@ function ordering(orders: RuleOrders, index: CatalogueIndex): Omit<RegionGoods, 
   };
 }
 
-function droppedRefusal({ copies }: OrdersState, { bag, table }: DroppedBag): Decision<never> | undefined {
-  const copy = copies.get(bagNumber(bag));
+function droppedRefusal(state: OrdersState, { bag, table, hasHeir }: DroppedBag): Decision<never> | undefined {
+  const copy = state.copies.get(bagNumber(bag));
   if (copy === undefined || isEmpty(copy) || (isBusy(copy) && copy.isEmptying)) return undefined;
+  const lastChanges = JSON.parse(state.expectedOf(copy.bag).at(-1)?.changes ?? '[]') as readonly BagChange[];
+  if (hasHeir && lastChanges.at(-1)?.kind === 'empties') return undefined;
   return isBusy(copy)
     ? rejected(BAG_BUSY, `a row of ${table} can't be deleted while its bag has an open order`)
     : rejected(BAG_NOT_EMPTY, `a row of ${table} can't be deleted while its bag holds goods`);

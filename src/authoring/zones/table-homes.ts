@@ -123,7 +123,7 @@ export function hasId(table: Table): boolean {
   return having(table, 'auto').some((name) => having(table, 'key').includes(name));
 }
 
-function playersOf({ columns }: Table): readonly string[] {
+export function playersOf({ columns }: Table): readonly string[] {
   return Object.keys(columns).filter((name) => columns[name]?.['~column'].personal?.kind === 'player');
 }
 

@@ -18,6 +18,7 @@ import { printResult } from '../lines.ts';
 import { catalogueChanges, catalogueLines } from '../code/catalogue-change.ts';
 import { newPlayersLines } from '../code/new-players.ts';
 import { previousDigest } from '../code/pending-removal.ts';
+import { bagWarnings } from '../../world/ledger/bag-changes.ts';
 import { retiredNotes } from '../code/retired-notes.ts';
 import { changeInPlace, formerFeaturesOf, type Published } from './publishing.ts';
 import { StockChange } from '../../presets/changes/stock-change.ts';
@@ -70,6 +71,7 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
   const read = await fileForPublish(world, file, status.apiLevel);
   const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(world, read));
   const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...levelNotes(world, read)];
+  notes.push(...bagWarnings(read.features));
   for (const line of notes) terminal.note(`${line}\n`);
   const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
   const { topology, lines: planned, logs: changing } = changeInPlace(world, read, isWayBack);

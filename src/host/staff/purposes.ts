@@ -24,6 +24,10 @@ const PURPOSES: Readonly<Record<string, Purpose>> = {
   balances: { why: 'what the player owns', keptFor: 'with the number of the player, as long as the world' },
   items: { why: 'what the player owns', keptFor: 'with the number of the player, as long as the world' },
   stacks: { why: 'what the player owns', keptFor: 'with the number of the player, as long as the world' },
+  bags: {
+    why: 'what the player keeps in their own bags',
+    keptFor: 'with the number of the player, as long as the world',
+  },
   offers: { why: 'what the player offers, or is offered', keptFor: 'for a minute' },
   auctions: { why: 'what the player sells, and bids for', keptFor: 'until the auction ends' },
   mail: { why: 'letters that the player has sent or received', keptFor: 'until they are taken, at most 30 days' },

@@ -61,6 +61,7 @@ import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
 import { TestDice } from './test-dice.ts';
 import { print, sealFor, warn } from './this-process.ts';
+import { bagWarnings } from '../../world/ledger/bag-changes.ts';
 import { isVisitRule, WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 import { readOwnedRows } from '../../services/outside/owned-rows.ts';
@@ -201,9 +202,7 @@ export class SimulatedGame implements Growth {
     this.#story = new Story(seed, () => this.#wallMs - this.#beganMs);
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver(), dice);
     // A rehearsal on a copy makes random calls, whose limits say nothing about the game.
-    if (copy === undefined && !isDrawn) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
-    if (copy === undefined && !isDrawn) this.#time.onFinding = this.#zones.note;
-    if (copy === undefined && !isDrawn) this.#time.onOrderAlert = (alert) => this.#noteAlert(alert);
+    if (copy === undefined && !isDrawn) this.#startWarnings(features);
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
     const [mustLive, relink] = [() => this.#mustLive(), () => this.#relink()];
@@ -557,6 +556,13 @@ export class SimulatedGame implements Growth {
       store?.invariants.areLevel !== false;
     if (await this.#time.untilTrue(isServed, SERVE_MS_MAX)) return;
     throw this.#story.addTo(new Error(`the world did not ${what} within ${SERVE_MS_MAX / 1_000} s of its time`));
+  }
+
+  #startWarnings(features: readonly Feature[]): void {
+    this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
+    this.#time.onFinding = this.#zones.note;
+    this.#time.onOrderAlert = (alert) => this.#noteAlert(alert);
+    for (const text of bagWarnings(features)) this.#warnOnce(text);
   }
 
   #warnOnce(sentence: string): void {

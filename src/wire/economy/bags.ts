@@ -1,7 +1,7 @@
 // Names the bags of rows. A bag owns goods in the ledger, as a player does.
 //
-// The ledger, the audit log and staff know a bag by its number. Rules get a text with that number and the bag's size.
-// So no number from a client is ever a bag, even in a rule that passes it on unchecked.
+// The ledger, the audit log and staff know a bag by its number. Rules get a text with that number, the bag's size
+// and its player, if it has one. So no number from a client is ever a bag, even if a rule passes it on unchecked.
 // Source: `docs/decisions/0172`.
 import { InvalidInputError } from '../../base/errors.ts';
 import { shape } from '../calls/call-shape.ts';
@@ -13,13 +13,21 @@ import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 /** The value of a column from `goods.bag()`. Pass it to `goods.move`, `of`, `give`, `take` or `fits`. */
 export type Bag = string & { readonly brand: 'Bag' };
 
+/** The options of `goods.bag()`. Each names a `t.player` column of the same table, and needs API level 4. */
+export interface BagOptions {
+  /** The bag belongs to this player. It takes their untradeable goods, and they're its heir by default. */
+  readonly owner?: string;
+  /** This player gets the goods if a regional row ends with them, as with its instance. `null` destroys them. */
+  readonly heir?: string | null;
+}
+
 /** Players' numbers have 32 bits. */
 export const FIRST_BAG: number = 2 ** 52;
 /** Each log numbers its bags in a span of this size. It has room for each Unix millisecond until the year 2109. */
 export const BAG_SPAN: number = 2 ** 42;
 const END_OF_BAGS: number = FIRST_BAG + (LOG_NUMBER_MAX + 1) * BAG_SPAN;
 const BAG_IN_TEXT = /bag:\d{16}:[1-9]\d{0,3}/;
-const BAG = new RegExp(`^${BAG_IN_TEXT.source}$`);
+const BAG = new RegExp(`^${BAG_IN_TEXT.source}(?::[1-9][0-9]{0,15})?$`);
 
 /** A rule gets this refusal if it deletes a row whose bag holds goods. */
 export const BAG_NOT_EMPTY = 'bag-not-empty';
@@ -56,6 +64,17 @@ export function bagSize(bag: Bag): number {
   return Number(bag.split(':')[2]);
 }
 
+/** Returns the player to whom a bag belongs, or `undefined` for a shared bag. */
+export function playerOfBag(bag: Bag): number | undefined {
+  const player = bag.split(':')[3];
+  return player === undefined ? undefined : Number(player);
+}
+
+/** Gives a shared bag to a player. A bag never changes from one player to another. */
+export function withPlayer(bag: Bag, player: number): Bag {
+  return playerOfBag(bag) === undefined ? (`${bag}:${player}` as Bag) : bag;
+}
+
 /** Reads a bag as staff type it: its number, or the value in its row. */
 export function bagNumberIn(typed: string): number | undefined {
   const number = isBag(typed) ? bagNumber(typed) : Number(typed);
@@ -68,14 +87,17 @@ export function ownerText(owner: number): string {
 }
 
 /** Describes a bag that a rule stores or sends. */
-export const bagSchema = text(22, 25, BAG, 'a bag') as Schema<string> as Schema<Bag>;
+export const bagSchema = text(22, 42, BAG, 'a bag') as Schema<string> as Schema<Bag>;
 
 /** Returns a column that the engine fills in tables. Events may carry its values, but no caller can pass one. */
-export function bagColumn(size: number): Column<Bag, 'bag'> {
+export function bagColumn(size: number, options?: BagOptions): Column<Bag, 'bag'> {
   if (!Number.isInteger(size) || size < 1 || size > HELD_ITEMS_MAX)
     throw new InvalidInputError(`a bag has 1 to ${HELD_ITEMS_MAX} places, and not ${size}: write goods.bag(24)`);
+  const { owner: bagOwner, heir: bagHeir, ...others }: BagOptions = Object(options);
+  if (Object.keys(others).length > 0)
+    throw new InvalidInputError("a bag has only the options owner and heir: write goods.bag(24, { owner: 'player' })");
   const parse = (_input: unknown, path: string): never => refuseBag(path);
-  return column({ ...bagSchema, parse }, { kept: bagSchema, traits: ['bag'], bagSize: size });
+  return column({ ...bagSchema, parse }, { kept: bagSchema, traits: ['bag'], bagSize: size, bagOwner, bagHeir });
 }
 
 /** Returns a schema of arguments that refuses a bag in any text. Node runs a rule even if its types are wrong. */

@@ -77,6 +77,9 @@ export const settled = shapeOf(ORDERS, 'settled', object(cost));
 /** A region asks for a bag's contents, or reports that its row is gone. */
 export const reviewed = shapeOf(GOODS, 'reviewed', object({ bag: count, isGone: boolean() }));
 
+/** A region reports that a bag's row is gone, and names the player who gets its goods. `null` destroys them. */
+export const bequeathed = shapeOf(GOODS, 'bequeathed', object({ bag: count, heir: nullable(count) }));
+
 /** Carries piece `at` of a bag's JSON, which is empty for an empty bag. `finished` counts the orders that it ends. */
 const piece = object({
   bag: count,

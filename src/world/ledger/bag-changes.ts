@@ -1,7 +1,7 @@
 // Keeps the bags of rows safe through a change of rules.
 //
 // `handed-over.ts` and `running-features.ts` call it in the entry that changes the rules. So a publish's trial finds a
-// refusal too. A removed feature keeps its rows, and has their bags again when it returns.
+// refusal too. `reachable-bags.ts` checks removed features and edited maps.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Bag } from '../../wire/economy/bags.ts';
 import type { Feature } from '../feature.ts';
@@ -30,6 +30,11 @@ export function mustKeepBags(former: HasState, { pairs, left }: MatchedTables): 
         'Each row then gets its bag at its next update',
     );
   }
+}
+
+/** Returns the sentences that `up`, `publish`, `dev` and tests show about a file's bags. */
+export function bagWarnings(features: readonly Feature[]): readonly string[] {
+  return features.flatMap(({ bags }) => bags?.warnings ?? []);
 }
 
 /** Returns the highest count that a feature of the log has given to a bag. */

@@ -130,6 +130,8 @@ export class Ledger {
   readonly facts: RowChanges = new RowChanges();
   /** Holds the moves since the last `takeMoves`. */
   #moves: Move[] = [];
+  /** Has those of the moves that name a player's own bag, with the player in its place. */
+  #countedAs: Map<Move, Move> | undefined;
   readonly #movesUndo: Undoable = {
     undo: (count) => void (this.#moves.length = Math.min(count, this.#moves.length)),
   };
@@ -224,10 +226,24 @@ export class Ledger {
     return this.#moves;
   }
 
+  /** Returns the moves as guests' limits and holds see them. */
+  get countedMoves(): readonly Move[] {
+    return this.#countedAs === undefined ? this.#moves : this.#moves.map((move) => this.#countedAs?.get(move) ?? move);
+  }
+
+  /** Runs work whose moves count as moves between these two owners. The audit log still names the real ones. */
+  countAs({ from, to }: Pick<Move, 'from' | 'to'>, work: () => void): void {
+    const first = this.#moves.length;
+    work();
+    for (const move of this.#moves.slice(first))
+      if (move.from !== from || move.to !== to) (this.#countedAs ??= new Map()).set(move, { ...move, from, to });
+  }
+
   /** Returns and clears the moves since the last call, for the audit log. */
   takeMoves(): readonly Move[] {
     const moves = this.#moves;
     if (moves.length > 0) this.#moves = [];
+    this.#countedAs = undefined;
     return moves;
   }
 

@@ -80,8 +80,13 @@ function columnsOn({ place, morePlaces }: PlacedColumns, row: Row, plot: number)
   return [place, ...morePlaces].filter((column) => row[column] !== null && plotAt(row[column] as LatLon) === plot);
 }
 
-function isOfObject({ objectKeys }: PlacedColumns, row: Row, { id }: MapOnPlot): boolean {
-  return objectKeys.some((column) => typeof row[column] === 'number' && Math.floor(row[column] / OBJECT_IDS) === id);
+function isOfObject(placed: PlacedColumns, row: Row, map: MapOnPlot): boolean {
+  return objectOf(placed, row, map) !== undefined;
+}
+
+function objectOf({ objectKeys }: PlacedColumns, row: Row, { id }: MapOnPlot): number | undefined {
+  const key = objectKeys.find((name) => typeof row[name] === 'number' && Math.floor(row[name] / OBJECT_IDS) === id);
+  return key === undefined ? undefined : Number(row[key]) % OBJECT_IDS;
 }
 
 function doorOf({ table, place, objectKeys }: PlacedTable, row: Row): Door {
@@ -169,6 +174,15 @@ export class PlacedRows {
       if (place !== undefined) return { table: placed.table.name, place };
     }
     return undefined;
+  }
+
+  /** Lists the rows of one table that stand on a map. `object` is the ID in the map's file of a row's object. */
+  standingOn(map: MapOnPlot, name: string): readonly { row: Row; place: LatLon; object: number | undefined }[] {
+    const placed = this.#tables.find(({ table }) => table.name === name);
+    if (placed === undefined) return [];
+    return placed.table
+      .by(ON_PLOT, map.plot)
+      .map((row) => ({ row, place: row[placed.place] as LatLon, object: objectOf(placed, row, map) }));
   }
 
   /**

@@ -23,6 +23,8 @@ const FEATURES_MAX = 256;
 
 /** A removed map's row gets this name, so that a later map of its name doesn't take the row. */
 const VACANT = '$removed';
+/** No map's ID is this high, because its objects' IDs wouldn't be safe integers. */
+const CLEARING_IDS: number = 2 ** 40;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const name = text(0, 64);
@@ -206,6 +208,15 @@ export class PlotRegister {
 
   close(id: number, nowMs: number, stamp: number): void {
     this.rows.update(id, { isClosing: true, listedAs: null, changed: stamp, opensAtMs: null, dueAtMs: nowMs });
+  }
+
+  /** Has the next entry clear a plot once more, if its map is gone. A free plot gets a closing instance for that. */
+  clearIfClosed(plot: number, nowMs: number): void {
+    const [row] = this.rows.by('plot', plot);
+    if (row?.isClosing === true && row.dueAtMs === null) this.rows.update(row.id, { dueAtMs: nowMs });
+    if (row !== undefined || plot < FIRST_INSTANCE_PLOT || plot >= PLOT_COUNT) return;
+    const blank = newRow({ ...this.start.blueprint, name: VACANT, isInstanced: true }, CLEARING_IDS + plot, plot);
+    this.rows.insert({ ...blank, isClosing: true, dueAtMs: nowMs });
   }
 
   /** The plots of removed maps, in the order of their removal. */

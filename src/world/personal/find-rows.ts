@@ -17,6 +17,7 @@ import { isScanned, namingColumns } from './naming-columns.ts';
 import { CHARACTERS_MAX, type FoundRows, lengthOf, pageOf, ROWS_MAX, type Source } from './pages.ts';
 import { SKIPPED_ROWS, skippedRowsOf } from './skipped-rows.ts';
 import { staffCallRow } from './staff-rows.ts';
+import { bagNumber, isBag, playerOfBag } from '../../wire/economy/bags.ts';
 
 /** About a millisecond. */
 export const READ_MAX = 5_000;
@@ -75,29 +76,44 @@ function sourcesOf(part: HeldFeature, player: number): readonly Source[] {
   return [
     // A studio's feature may have the name of a stock one.
     ...(isStock ? [{ of: `${name}.`, read: (after: unknown) => pageOf(known().map(marked), after) }] : []),
-    ...markedTablesOf(part).flatMap((table) => sourceIn(table, player, adapt)),
+    ...markedTablesOf(part).flatMap((table) =>
+      sourceIn(table, player, (found, row) => [adapt(found, row), ...ownBagRows(part, table.table, row, player)]),
+    ),
   ];
+}
+
+/** The goods in a player's own bags are theirs. A shared bag also shows what others did, so exports leave it out. */
+function ownBagRows(
+  { feature, state }: HeldFeature,
+  { plan }: Table,
+  row: Row,
+  player: number,
+): readonly PersonalRow[] {
+  return (plan.bags ?? [])
+    .map((column) => row[column])
+    .filter(isBag)
+    .filter((bag) => playerOfBag(bag) === player && feature.bags?.isFilled(state, bag) === true)
+    .map((bag) => ({ of: 'bags', key: bagNumber(bag), row: { ...feature.bags?.goodsOf(state, bag) } }));
 }
 
 function sourceIn(
   marked: MarkedTable,
   player: number,
-  adapt: (found: PersonalRow, row: Row) => PersonalRow,
+  adapt: (found: PersonalRow, row: Row) => readonly PersonalRow[],
 ): readonly Source[] {
   const { table, marks } = marked;
   const naming = namingColumns(marks);
   if (naming.length === 0) return [];
-  const told = (row: Row): PersonalRow => adapt(personalRow(marked, row, player), row);
+  const told = (row: Row): readonly PersonalRow[] => adapt(personalRow(marked, row, player), row);
   if (isScanned(table.plan, marks))
     return [
       {
         of: table.name,
-        read: (after) =>
-          scanned(table, after, (row) => (isAbout(marksIn(marked, row), row, player) ? [told(row)] : [])),
+        read: (after) => scanned(table, after, (row) => (isAbout(marksIn(marked, row), row, player) ? told(row) : [])),
       },
     ];
   const all = (): readonly PersonalRow[] =>
-    [...new Set(naming.flatMap((name) => rowsBy(table, name, player)))].map(told);
+    [...new Set(naming.flatMap((name) => rowsBy(table, name, player)))].flatMap(told);
   return [{ of: table.name, read: (after) => pageOf(all(), after) }];
 }
 

@@ -1,0 +1,35 @@
+// Answers the engine's questions about the bags of one feature: for publishes, exports and warnings.
+//
+// `logged-feature.ts` gives these hooks to each feature with a bag column. A region answers from its copies.
+import { FIRST_LEVELS } from '../../base/api-level.ts';
+import { bagNumber } from '../../wire/economy/bags.ts';
+import type { Feature } from '../../world/feature.ts';
+import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
+import type { FeatureState } from '../feature-state.ts';
+import { readItems } from '../item-holdings.ts';
+import type { FeaturePlan } from '../plan.ts';
+import { isEmpty } from '../region-goods/orders-state.ts';
+import { BAG_COUNT } from './row-bags.ts';
+import { strandingRisks } from './stranding-risks.ts';
+
+export function bagHooks(feature: string, plan: FeaturePlan): NonNullable<Feature<FeatureState>['bags']> {
+  return {
+    warnings: strandingRisks(feature, plan).map(
+      (risk) => `${risk}. Also write { apiLevel: ${FIRST_LEVELS['bag-heirs']} } in world().`,
+    ),
+    lastCount: ({ hidden }) => hidden?.reached.get(BAG_COUNT)?.count ?? 0,
+    isEmpty: ({ ledger }, bag) => ledger?.isFilled(bagNumber(bag)) === false,
+    isFilled({ ledger, orders }, bag) {
+      const copy = orders?.copies.get(bagNumber(bag));
+      return ledger?.isFilled(bagNumber(bag)) ?? (copy !== undefined && !isEmpty(copy));
+    },
+    goodsOf: ({ ledger, orders }, bag) =>
+      ledger === undefined
+        ? (JSON.parse(orders?.copies.get(bagNumber(bag))?.json || '{}') as object)
+        : readItems(ledger as ItemLedger).of(bag),
+    countFrom({ hidden, undoLog }, count) {
+      hidden?.reached.put({ name: BAG_COUNT, count, key: 'null' });
+      undoLog.commit();
+    },
+  };
+}

@@ -1,0 +1,102 @@
+// Hands the goods of a bag whose row has ended to its heir, or destroys them.
+//
+// `$goods` has this table and its timer in the economy's hub, from API level 4 on. Regions name heirs in `copied-bags.ts`.
+// 1. Goods that don't fit stay in the bag, and the timer tries again. So do goods that staff hold.
+// 2. A bag is listed as abandoned while its heir waits. So staff can reach it, also after a return to API level 3.
+// 3. A bag leaves that list when its row comes back. Its heir then gets nothing more.
+import { HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
+import { t } from '../../wire/columns.ts';
+import { type Bag, bagOf } from '../../wire/economy/bags.ts';
+import { type ContextOf, feature } from '../feature.ts';
+import { itemHoldings } from '../holdings.ts';
+import type { ItemHoldings } from '../item-holdings.ts';
+import type { FeaturePlan } from '../plan.ts';
+import { removed, table } from '../table.ts';
+import type { bequeathed, Carried } from '../../wire/economy/orders.ts';
+
+// Logs replay by these figures, so they must stay.
+/** Each wait takes a tenth of the time so far. So a player who makes room gets the rest soon, and absent ones cost little. */
+const WAIT_SHARE = 10;
+const WAIT_MS_MIN = 5_000;
+const WAIT_MS_MAX = 600_000;
+
+/** Lists the bags that hold goods, and whose row is gone. */
+export const abandonedBags = table({ bag: t.int.key, reportedAt: t.int });
+
+const parts = feature('linearizable', {
+  goods: itemHoldings,
+  abandoned: abandonedBags,
+  heirs: table({ bag: t.int.key, heir: t.player.optional, triesAt: t.time }),
+});
+type Context = Pick<ContextOf<typeof parts>, 'goods' | 'abandoned' | 'heirs' | 'now'>;
+
+type Bequest = Carried<typeof bequeathed>;
+
+const rules = parts.at('heirs.triesAt', tryHeir);
+
+/** Adds the table and its timer to the plan of `$goods`. Older code keeps its saved bytes, and drops the table. */
+export function withHeirs(plan: FeaturePlan, hasHeirs: boolean): FeaturePlan {
+  if (!hasHeirs) return { ...plan, parts: { ...plan.parts, heirs: removed } };
+  return {
+    ...plan,
+    parts: { ...plan.parts, heirs: parts.parts.heirs },
+    due: [...plan.due, ...rules['~plan'].due],
+    storage: { ...plan.storage, heirs: { told: [] } },
+  };
+}
+
+/** Takes the context of a rule of `$goods`. Only the timer needs the heir's shard, so no later event waits for that. */
+export function noteHeir(context: object, bequest: Bequest): void {
+  const { goods, abandoned, heirs, now } = context as Omit<Context, 'heirs'> & Partial<Context>;
+  abandoned.put({ bag: bequest.bag, reportedAt: now });
+  if (heirs !== undefined) heirs.put({ ...bequest, triesAt: now + 1 });
+  // During a publish, the hub may have older code than the region. It then tries only once.
+  else if (handOver(goods, bequest)) abandoned.delete(bequest.bag);
+}
+
+function tryHeir({ goods, abandoned, heirs, now }: Context, bequest: Bequest): void {
+  const [{ bag }, listed] = [bequest, abandoned.get(bequest.bag)];
+  if (listed === undefined || handOver(goods, bequest)) {
+    abandoned.delete(bag);
+    heirs.delete(bag);
+    return;
+  }
+  const waitMs = Math.max(WAIT_MS_MIN, Math.floor((now - listed.reportedAt) / WAIT_SHARE));
+  heirs.update(bag, { triesAt: now + Math.min(waitMs, WAIT_MS_MAX) });
+}
+
+/** Returns whether the bag is empty now. */
+function handOver(goods: ItemHoldings, { bag, heir }: Bequest): boolean {
+  const from = bagOf(bag, HELD_ITEMS_MAX);
+  if (goods.restriction(bag) === 'goods-held') return false;
+  if (heir === null) return goods.try.take(from, 'all') === undefined;
+  if (goods.try.move(from, heir, 'all') === undefined) return true;
+  moveWhatFits(goods, from, heir);
+  return false;
+}
+
+/** A bag may be larger than a player's, so all of it might never fit at once. */
+function moveWhatFits(goods: ItemHoldings, from: Bag, heir: number): void {
+  const { gold = 0, items = [], stacks = {} } = goods.of(from) ?? {};
+  const fitting = (most: number, more: (count: number) => Parameters<ItemHoldings['room']>[1]): number =>
+    largest(most, (count) => goods.room(heir, more(count)) === undefined);
+  goods.try.move(from, heir, { gold: fitting(gold, (count) => ({ gold: count })) });
+  const room = fitting(items.length, (count) => ({ items: count }));
+  goods.try.move(from, heir, { items: items.slice(0, room).map(({ id }) => id) });
+  for (const [kind, most = 0] of Object.entries(stacks)) {
+    const count = fitting(most, (each) => ({ stacks: [{ kind, count: each }] }));
+    if (count > 0) goods.try.move(from, heir, { stacks: [{ kind, count }] });
+  }
+}
+
+/** Returns the largest count up to `most` that fits, or 0. */
+function largest(most: number, fits: (count: number) => boolean): number {
+  if (most === 0 || !fits(1)) return 0;
+  let [low, high] = [1, most];
+  while (low < high) {
+    const middle = low + Math.ceil((high - low) / 2);
+    if (fits(middle)) low = middle;
+    else high = middle - 1;
+  }
+  return low;
+}
