@@ -99,7 +99,9 @@ for (const seed of [1, 2, 3]) {
     const random = new Random(`guilds ${seed}`);
     const group = new AskedGroup([names, guilds]);
     const model = new Model();
-    const calls = Object.keys(guilds.commands).filter((call) => !['rename', 'deposit', 'withdraw'].includes(call));
+    const calls = Object.keys(guilds.commands).filter(
+      (call) => !['rename', 'deposit', 'withdraw', 'returnGoods'].includes(call),
+    );
     const seen = new Set<string>();
     for (let step = 0; step < 4_000; step++) {
       const call = random.pick(random.chance(1, 2) ? ['invite', 'accept', 'promote'] : calls) ?? '';

@@ -55,6 +55,12 @@ export const inItems: readonly PlantedFault[] = [
   {
     name: 'put-replaces-a-bag',
     what: 'a replaced row gets a new bag, and its goods stay in the former one',
-    changes: [{ file: 'authoring/bags/row-bags.ts', from: `former?.[name] ?? bagOf(`, to: `bagOf(` }],
+    changes: [
+      {
+        file: 'authoring/bags/row-bags.ts',
+        from: `(former?.[name] as Bag | null | undefined) ?? bagOf(`,
+        to: `bagOf(`,
+      },
+    ],
   },
 ];
