@@ -79,6 +79,8 @@ export const FIRST_REVISIONS = {
   'sought-rows': 1,
   /** In zones, a rerun draws the same numbers, and no rule overtakes a waiting timer. */
   'steady-reruns': 1,
+  /** A divided region can remove a zoned table or feature that has no rows. */
+  'empty-removals': 2,
   /** A region keeps the looks of any number of players. */
   'unlimited-avatars': 1,
   /** A party replaces a leader who has left the world. */

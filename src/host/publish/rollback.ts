@@ -2,8 +2,11 @@
 //
 // `publish.ts` calls it. It plans the rollback as that later command would, and the trial applies it to each log.
 import { StartError } from '../../adapters/node/start-error.ts';
+import { isZone } from '../../services/topology/growth.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { holdings } from '../../system/holdings.ts';
+import { zonedFeatures } from '../../world/zones/zoned-features.ts';
+import { isStudios } from '../../world/zones/zoned-rule-changes.ts';
 import { catalogueObstacles } from '../code/catalogue-change.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from '../code/kept-code.ts';
 import type { LogTrial, Rollback } from '../code/log-trial.ts';
@@ -29,10 +32,14 @@ export function planRollback(world: World, next: WorldFile, topology: Topology):
   const holders = new StockChange(world, next).arriving.filter(({ features }) =>
     features.some(({ needs }) => needs.includes(holdings.name)),
   );
+  const added = zonedFeatures(next.features).zoned.filter(
+    (feature) => isStudios(feature) && previous.features.every(({ name }) => name !== feature.name),
+  );
   const obstacles = [
     ...catalogueObstacles(previous.features, next.features),
     ...mapObstacles(previous.features, next.features),
     ...holders.map(({ name }) => `"${name}" holds gold or items`),
+    ...(topology.regions.some(isZone) ? added : []).map(({ name }) => `"${name}" has rows in a region with zones`),
   ];
   try {
     const back = changeInPlace(changed, previous, true, next.features).topology;

@@ -1,7 +1,7 @@
 // Refuses a publish that the logs of a region with zones would refuse, before any log has the new code.
 //
 // `publish.ts` and `publishing.ts` ask it. A trial reads only this machine's copies, and a split may begin after it.
-// So this goes by the topology and the code alone.
+// So this goes by the topology and the code alone. Only the trial and the logs know whether a table has rows.
 import { worldFeatures } from '../../presets/registry.ts';
 import { isOfRules } from '../../services/open-rules.ts';
 import { zonesOf } from '../../services/topology/growth.ts';
@@ -28,7 +28,7 @@ export function zonedChangeFault(
     const [before, after] = [featuresIn(former, region), featuresIn(next, region)];
     // During an unfinished change, the logs don't run the former code. Publishing the file before it is the way back.
     const isDivided = !view.troubles.some(isOfRules) && zones.some(({ isSpare }) => isSpare !== true);
-    const faults = [...zoningFaults(after), ...(isDivided ? strandings(before, after, before) : [])];
+    const faults = [...zoningFaults(after), ...(isDivided ? strandings(before, after, before, () => true) : [])];
     if (faults.length > 0) return `${region.name} has zones, and ${faults.join('. ')}`;
   }
   return undefined;

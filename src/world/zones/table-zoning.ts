@@ -153,6 +153,10 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     return this.#tables.every((table) => storedIn(state, table).size === 0);
   }
 
+  hasRows(state: State, name: string): boolean {
+    return this.#tables.some((table) => table.name === name && storedIn(state, table).size > 0);
+  }
+
   #rowsIn(state: State, table: KnownTable, partition: Partition): readonly AnyRow[] {
     const { home, name } = table;
     const stored = storedIn(state, table);

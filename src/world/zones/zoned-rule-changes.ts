@@ -3,7 +3,7 @@
 // `group-machine.ts` asks in the entry that changes the rules. So no move can come between the check and the change.
 // 1. All zoned features can be zoned, and their rules can be undone.
 // 2. While a region is divided, no feature with a state becomes zoned or unzoned, and no zoned table changes its
-//    partition or name.
+//    partition or name. A studio's table or feature without rows may go, so that a publish can be rolled back.
 import { TileOwners } from '../../base/zone-tiles.ts';
 import type { SessionMachine } from '../../protocols/sessions.ts';
 import type { OutdatedVersion } from '../../wire/zones/zone-letters.ts';
@@ -11,8 +11,11 @@ import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { hasMaps } from '../maps/plots.ts';
 import { type RunningFeature, type RunningFeatures, RulesRefused } from '../running-features.ts';
+import { isRevised } from '../revision.ts';
+import { isOwnFeature } from '../stock-mark.ts';
 import { shareAnswers } from './answers.ts';
 import { versionName } from './moving-rows.ts';
+import { rowId } from './pointers.ts';
 import { tilesOf } from './tile-moves.ts';
 import type { ZoneState } from './zone-state.ts';
 import { zonedFeatures } from './zoned-features.ts';
@@ -45,13 +48,40 @@ export function checkZonedChange(before: RunningFeatures, next: RunningFeatures,
   const features = featuresOf(next);
   const state = zoneStateIn(before);
   const hadState = [...featuresOf(before), ...before.disabled.map(({ featureVersion }) => featureVersion)];
+  const isEmpty: IsEmpty = (name, table) => isRevised(here, 'empty-removals') && lacksRows([before, next], name, table);
   const reasons = [
     ...(here.holds === undefined && here.zoneOf === undefined
       ? ["only a region's log can have zones"]
       : zoningFaults(features)),
-    ...(state !== undefined && isDivided(state, here) ? strandings(featuresOf(before), features, hadState) : []),
+    ...(state !== undefined && isDivided(state, here)
+      ? strandings(featuresOf(before), features, hadState, isEmpty)
+      : []),
   ];
   if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
+}
+
+/** Says whether a table has no rows. Without a table, it speaks of the whole feature. */
+type IsEmpty = (feature: string, table?: string) => boolean;
+
+/** A feature that returns has its state only in `next`. */
+function lacksRows([before, next]: readonly [RunningFeatures, RunningFeatures], name: string, table?: string): boolean {
+  const part = [...before.all, ...next.all].find(({ feature }) => feature.name === name);
+  const zoning = part?.feature.zoning;
+  if (
+    before.all.some((each) => each === part) &&
+    knowsOfRows(before, table === undefined ? `${name}.` : rowId(table, ''))
+  )
+    return false;
+  return table === undefined ? zoning?.isEmpty(part?.state) === true : zoning?.hasRows?.(part?.state, table) === false;
+}
+
+/** Whether the log keeps rows aside, or has sent rows away, whose IDs begin like this. No table may have them now. */
+function knowsOfRows(features: RunningFeatures, start: string): boolean {
+  const { kept = [], pointers = [] } = zoneStateIn(features) ?? {};
+  return (
+    [...pointers].some(({ id }) => id.startsWith(start)) ||
+    [...kept].some(({ rows }) => rows.some(({ table, key }) => rowId(table, key).startsWith(start)))
+  );
 }
 
 interface ChangeOfRules {
@@ -118,13 +148,20 @@ export function strandings(
   before: readonly Feature[],
   next: readonly Feature[],
   hadState: readonly Pick<Feature, 'name'>[],
+  isEmpty: IsEmpty,
 ): readonly string[] {
   const [was, is] = [zonedFeatures(before).zoned, zonedFeatures(next).zoned];
-  const gone = was.flatMap(({ name, zoning }) => {
+  const isEmptyAndAbsent = (feature: Feature, others: readonly Feature[]): boolean =>
+    isStudios(feature) &&
+    !others.some(({ name, formerly }) => [name, formerly].includes(feature.name) || name === feature.formerly) &&
+    isEmpty(feature.name);
+  const gone = was.flatMap((feature) => {
+    const { name, zoning } = feature;
+    if (isEmptyAndAbsent(feature, next)) return [];
     const successor = is.find((each) => each.name === name);
     if (successor === undefined) return [`"${name}" can't be removed, renamed or stop using places ${MERGE_FIRST}`];
     return [...(zoning?.homes ?? [])].flatMap(([table, home]) =>
-      successor.zoning?.homes?.get(table) === home
+      successor.zoning?.homes?.get(table) === home || (isLeftOut(table, feature, successor) && isEmpty(name, table))
         ? []
         : [`${table} can't be removed, renamed or zoned anew ${MERGE_FIRST}`],
     );
@@ -138,6 +175,23 @@ export function strandings(
   return [
     ...(getsMaps ? [MAPS_COME] : []),
     ...gone,
-    ...come.map(({ name }) => `"${name}" can't become zoned ${MERGE_FIRST}`),
+    ...come
+      .filter((feature) => !isEmptyAndAbsent(feature, before))
+      .map(({ name }) => `"${name}" can't become zoned ${MERGE_FIRST}`),
   ];
+}
+
+/** Whether the successor just lacks the table. Renamed and `removed` tables usually have rows in some log. */
+function isLeftOut(table: string, former: Feature, { zoning, removed = [] }: Feature): boolean {
+  const remaining = [...(zoning?.homes?.keys() ?? [])];
+  return (
+    isStudios(former) &&
+    !removed.includes(table) &&
+    remaining.every((name) => name !== table && former.zoning?.homes?.has(name) === true)
+  );
+}
+
+/** The engine's features have work under way outside their zoned tables. */
+export function isStudios(feature: Feature): boolean {
+  return isOwnFeature(feature) && !feature.name.startsWith('$');
 }

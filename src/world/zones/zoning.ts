@@ -40,6 +40,8 @@ export interface Zoning<State = unknown> {
   understands(row: CarriedRow): boolean;
   /** Whether the log has nothing of this feature that belongs in another zone once this one is merged. */
   isEmpty(state: State): boolean;
+  /** Whether this log has a row in one of the tables of `homes`. */
+  hasRows?(state: State, table: string): boolean;
   /** Returns the rows with a place that the current entry has written. `$zones` sends on those outside its tiles. */
   placed(state: State): readonly { readonly table: string; readonly key: string; readonly place: LatLon }[];
   /** Whether this is a table of the feature whose key is a `t.id`. */

@@ -108,7 +108,7 @@ const TENTS = 'tents: table({ id: t.id, place: t.place.seen })';
 
 test('code that would strand the rows of a zone is refused before any node hears of it', async (t) => {
   const { read, world: plain } = await stage(t);
-  const first = await read('camp.ts', CAMP(TENTS));
+  const first = await read('camp.ts', CAMP(`${TENTS}, hats: table({ player: t.player.key })`));
   keepCode(plain.folder, first);
   const seed = withAllFeatures(seedTopology({ world: 'mine' }), first.features);
   const eu = seed.regions.find(({ name }) => name === 'eu') ?? assert.fail();
@@ -129,6 +129,7 @@ test('code that would strand the rows of a zone is refused before any node hears
   assert.match(await publish(unzonable, { isSpare: true }), /camp\.prices names no slot/);
   assert.equal(await publish(unzoned, { isSpare: true }), 'given to the nodes');
   assert.equal(await publish(unzoned, {}, 'the new rules were refused'), 'given to the nodes', 'it is the way back');
+  assert.equal(await publish(CAMP(TENTS)), 'given to the nodes', 'the trial has found hats empty');
   assert.equal(await publish(CAMP(TENTS, ', wells')), 'given to the nodes');
 });
 
