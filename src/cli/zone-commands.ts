@@ -1,6 +1,7 @@
 // `bluemarble zone split` and `zone merge`: a region hands cells to another core, or takes them back.
 import { randomInt } from 'node:crypto';
 import { type Command, InvalidArgumentError } from 'commander';
+import { SPLIT_SERIALS, splitNonce } from '../services/changes/split-nonce.ts';
 import {
   sendChange,
   CHANGE_HELP,
@@ -13,7 +14,6 @@ import { wholeNumber } from './options.ts';
 const UNITS_PER_DEGREE = 10_000_000;
 const DEFAULT_KM = 10;
 const KM_MAX = 300;
-const NONCE_MAX: number = 2 ** 47;
 
 interface SplitOptions extends ChangeCommandOptions {
   readonly on?: string;
@@ -41,7 +41,8 @@ export function zoneCommands(program: Command): void {
       'after',
       `
 A node is free if it's the preferred primary of no region or zone. With --on, a second run changes nothing.
-Without it, a run after the first has finished makes another zone.
+Without it, a run after the first has finished makes another zone. If all players of a region stand in one cell,
+that cell moves.
 
 Examples:
   bluemarble zone split eu
@@ -53,11 +54,15 @@ ${CHANGE_HELP}`,
       const { on = null, map = null, at, km } = options;
       if (at === undefined && km !== undefined) command.error('error: --km needs --at');
       const around = at === undefined ? null : { ...at, metres: (km ?? DEFAULT_KM) * 1_000 };
-      const change = { kind: 'split-zone', from, on, around, map, nonce: randomInt(NONCE_MAX) } as const;
+      const nonce = splitNonce({ from, around, map }, randomInt(SPLIT_SERIALS));
+      const change = { kind: 'split-zone', from, on, around, map, nonce } as const;
       return sendChange(
         change,
         options,
-        ({ zone: made = 'A zone' }) => `${made} now runs a part of ${from}. \`bluemarble status\` shows its cells.`,
+        ({ zone: made = 'A zone', isChanged }) =>
+          (isChanged
+            ? `${made} now runs a part of ${from}.`
+            : `${made} existed already, so no further split has begun.`) + ` \`bluemarble status\` shows its cells.`,
       );
     });
   withChangeOptions(zone.command('merge'))

@@ -60,6 +60,15 @@ export function halfOfPlayers(ground: Ground): readonly ZoneTile[] {
   return chosen.flatMap((each) => movable(each, ground));
 }
 
+/** Returns the smallest tile around the first player. It has them all if `halfOfPlayers` finds nothing. */
+export function tileOfCrowd(ground: Ground): readonly ZoneTile[] {
+  const [place] = ground.places;
+  if (place === undefined) return [];
+  let tile = tileAt(place, CHOSEN_SHIFT_MAX);
+  while (canDivide(tile, ground)) tile = tileAt(place, tile.shift - 1);
+  return movable(crowdedIn(tile, ground.places), ground);
+}
+
 /** Returns the log's tiles that reach within `metres` of a place. */
 export function tilesAround(ground: Ground, centre: LatLon, metres: number): readonly ZoneTile[] {
   const north = metres * UNITS_PER_METRE;

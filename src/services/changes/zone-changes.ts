@@ -70,7 +70,7 @@ function staysSpare({ name }: RegionPlan): string {
 function noTiles({ from, around, map = null }: ZoneSplit): string {
   if (map !== null) return `Nothing has moved, because other zones have "${map}". \`bluemarble status\` lists them.`;
   return around === null
-    ? `No cell has moved, because ${from} found no players outside one smallest cell or map within ${RETURN_MS_MAX / 1_000} s. ` +
-        'If players are still reconnecting, repeat the command. To move one place whole, name it with --at or --map.'
+    ? `No cell has moved, because the players of ${from} can't be divided. For ${RETURN_MS_MAX / 1_000} s, they were away, or all in one cell or map. ` +
+        'To move one place whole, name it with --at or --map.'
     : noCellThere(from);
 }

@@ -10,6 +10,7 @@ import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { MAPS_ORIGIN, PLOTS } from '../../world/maps/terrain.ts';
 import { within } from '../../world/space/region-map.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
+import { hasOtherGoal } from './split-nonce.ts';
 import { tilesAround } from './tile-choice.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import { freeNodes, usableNodes } from '../topology/free-nodes.ts';
@@ -58,7 +59,8 @@ export function zoneOfSplit(now: Topology, { from, on, nonce }: ZoneSplit): Regi
 
 /** Returns the topology with a zone that takes tiles, or a sentence that says why there can't be one. */
 export function withZoneSplit(now: Topology, change: ZoneSplit, { code, running }: SplitFacts): Topology | string {
-  if (zoneOfSplit(now, change) !== undefined) return now;
+  const made = zoneOfSplit(now, change);
+  if (made !== undefined) return isRepeat(now, made, change) ? now : runsOtherZone(change, made);
   const source = now.regions.find(({ name, isSpare }) => name === change.from && isSpare !== true);
   const region = source && regionOf(now, source);
   if (source === undefined || region === undefined) return noSuchLog(now, change.from);
@@ -85,6 +87,23 @@ export function withZoneSplit(now: Topology, change: ZoneSplit, { code, running 
     began: featureVersionsOf(features, (code.studio?.live ?? code.studio)?.digest),
   };
   return { ...now, regions: [...now.regions, zone] };
+}
+
+/** Whether the change asks for nothing but what this zone was made for. */
+function isRepeat(now: Topology, zone: RegionPlan, change: ZoneSplit): boolean {
+  const { nonce = 0, zoneOf = zone.number } = zone;
+  if (nonce === change.nonce) return true;
+  if (hasOtherGoal(nonce, change)) return false;
+  if (change.around === null || isFilling(now, zone)) return true;
+  const owner = tileOwnersOf(now, zoneOf).logAt(change.around);
+  return now.regions.every(({ name, number }) => name !== change.from || number !== owner);
+}
+
+function runsOtherZone({ on }: ZoneSplit, { name }: RegionPlan): string {
+  return (
+    `Nothing has moved, because ${on} already runs ${name} for another split. ` +
+    `Name a free node, or run \`bluemarble zone merge ${name}\` first.`
+  );
 }
 
 /** Returns a sentence if `source` can't be split like this, whichever node would run the zone. */

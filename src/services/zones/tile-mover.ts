@@ -36,7 +36,7 @@ import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { choosePlots } from './plot-choice.ts';
 import { ReturningPlayers } from './returning-players.ts';
-import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from '../changes/tile-choice.ts';
+import { allTiles, type Ground, halfOfPlayers, shareOf, tileOfCrowd, tilesAround } from '../changes/tile-choice.ts';
 import {
   atlasIn,
   movingZones,
@@ -177,8 +177,21 @@ export class TileMover implements TaskSource {
     const look = { zone: number, nonce, players: ground?.places.length, hasTiles: (tiles?.length ?? 0) > 0 };
     const isFinal = isNamed || this.#returning.areBack(look, this.#setting.ports.clock.monotonicMs());
     if (tiles === undefined || !isFinal) return undefined;
-    const chosen = firstWithin(tiles, MOVES_PER_SPLIT_MAX, 'split-cells');
+    const chosen = firstWithin(
+      tiles.length > 0 || isNamed ? tiles : this.#wholeCrowd(turn),
+      MOVES_PER_SPLIT_MAX,
+      'split-cells',
+    );
     return this.#change((now) => withChosenTiles(now, number, chosen));
+  }
+
+  /** A crowd that can't be divided still gains a core of its own. In a zone, it has one already. */
+  #wholeCrowd(turn: Turn): readonly ZoneTile[] {
+    const ground = this.#groundOf(turn);
+    const isOnEarth = atlasIn(featuresNow(this.#setting)) === undefined;
+    return ground !== undefined && isOnEarth && turn.plan.zoneOf === undefined
+      ? tileOfCrowd(this.#movable(ground))
+      : [];
   }
 
   #tilesFor(ground: Ground, takes: RegionPlan['takes']): readonly ZoneTile[] | undefined {

@@ -6,6 +6,7 @@ import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
 import { awaitedBy, parseChange, type TopologyChange } from '../../services/changes/changes.ts';
 import type { EditResult } from '../../services/changes/topology-log.ts';
 import { confirmedOf, logsOf, unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
+import { splitNonce } from '../../services/changes/split-nonce.ts';
 import { splitFault, ZONE_COPIES, zoneOfSplit, type ZoneSplit } from '../../services/changes/zone-edits.ts';
 import { freeNodes, usableNodes } from '../../services/topology/free-nodes.ts';
 import { isZone } from '../../services/topology/growth.ts';
@@ -144,7 +145,9 @@ export class GameGrowth implements Growth {
     const around =
       at === undefined ? null : { lat: at.lat, lon: at.lon, metres: Math.round((km ?? DEFAULT_KM) * 1_000) };
     const key = JSON.stringify([from, on, around, map]);
-    const nonce = this.#unfinishedSplits.get(key) ?? ++this.#splits;
+    const nonce =
+      this.#unfinishedSplits.get(key) ??
+      (on === undefined ? ++this.#splits : splitNonce({ from, around, map: map ?? null }, ++this.#splits));
     this.#unfinishedSplits.delete(key);
     const change = { kind: 'split-zone', from, on: on ?? null, around, map: map ?? null, nonce } as const;
     this.#parsed(change);

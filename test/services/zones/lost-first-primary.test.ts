@@ -63,3 +63,17 @@ test('a split by players ends with a spare zone if nobody comes', { skip: untilN
   await edge.finished();
   assert.equal(edge.world.planOf(ZONE)?.isSpare, true);
 });
+
+test("a crowd in one cell moves whole, although the region's primary dies during the split", async () => {
+  const edge = await new EdgeWorld(bossWorld).start();
+  const { world } = edge;
+  for (const metres of [100, 101, 102]) {
+    const { link } = await world.player(`trader${metres}`, GATEWAY);
+    assert.equal((await edge.answer(link, 'position.enter', northOfEdge(metres)))['kind'], 'done');
+  }
+  assert.equal(await edge.change({ ...SPLIT, around: null }), 'done');
+  await world.clock.live(1_000);
+  await world.kill(EU);
+  await edge.finished();
+  await edge.until('all stand in the zone', () => edge.playersIn(ZONE) === 3);
+});
