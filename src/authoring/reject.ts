@@ -9,7 +9,7 @@ export const TOO_BUSY = 'too-many-events-wait';
 
 /** Clients could not tell an author's refusal from the world's own. */
 type Reserved = CommonRefusal | GroupRefusal | typeof TOO_BUSY;
-const reserved: ReadonlySet<string> = new Set<Reserved>([
+export const reserved: ReadonlySet<string> = new Set<Reserved>([
   ...groupRefusals,
   TOO_BUSY,
   'unknown-call',
