@@ -72,7 +72,7 @@ export function mustAllowIndexes(
       throw says(`but a ${guarantee} feature keeps no rows in order: make the feature linearizable or regional`);
     if (!supports({ apiLevel }, 'compound-indexes'))
       throw says(
-        `which needs API level ${FIRST_LEVELS['compound-indexes']}: upgrade every node, then run \`bluemarble publish\``,
+        `which needs API level ${FIRST_LEVELS['compound-indexes']}: upgrade every node, then run \`bluemarble publish FILE\``,
       );
     if (Object.hasOwn(found, name)) throw says('and .foundBy uses that name too: rename one of them');
   }

@@ -246,7 +246,7 @@ export class Cluster {
    */
   async beginReplacement(name: string): Promise<string | undefined> {
     await this.supervisor.nodeControl(name)?.kill();
-    return beginReplacement(this.#changeable(), name);
+    return (await beginReplacement(this.#changeable(), name))?.sentence;
   }
 
   /** Kills a node and starts it again, with a copy of its folder kept; false when other work is in hand. */

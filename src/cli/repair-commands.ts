@@ -116,11 +116,13 @@ const UNFINISHED_RESTORE = {
 export function checkpointCommands(program: Command): void {
   withJson(withData(program.command('checkpoint')), 'print one line of JSON')
     .summary('save checkpoints of regions now')
-    .description('Saves a checkpoint in each copy of a region, or of all regions.')
+    .description('Saves a checkpoint in each copy of a region and its zones, or of all regions.')
     .argument('[region]', 'the region')
     .addHelpText('after', `\nExamples:\n  bluemarble checkpoint\n  bluemarble checkpoint eu\n${EXIT_HELP}`)
-    .action((region: string | undefined, options: AskOptions) => {
-      return askWorld({ kind: 'checkpoint', ...(region === undefined ? {} : { region }) }, options);
+    .action(async (region: string | undefined, { data, json: isJson }: AskOptions) => {
+      const { saveCheckpoints } = await import('../host/repair/save-command.ts');
+      const { systemClock: clock } = await import('../adapters/node/clock.ts');
+      process.exitCode = await saveCheckpoints(region, { folder: data, isJson }, { terminal: openTerminal(), clock });
     });
   withJson(withData(program.command('checkpoints')), 'print one line of JSON')
     .summary('list the checkpoints of regions')

@@ -138,7 +138,7 @@ Examples:
   bluemarble up --players 50 --for 10s --json  the same for scripts
   bluemarble up --data /tmp/other --port 8400  a second world beside the first
   bluemarble up --topology small               a new world of three nodes
-  bluemarble up --topology my.json --data mine a new world with your own nodes and regions
+  bluemarble up --topology my.json --data mine  a new world with your own nodes and regions
   bluemarble up --world my-world.ts --data mine  a new world with your own features: docs/build/features.md
   bluemarble up --topology my.json --only global-1,eu  this machine's nodes of a world on several machines
   bluemarble up --join 10.0.0.1 --data mine    a further machine of a running world: docs/operate/grow.md

@@ -285,6 +285,6 @@ function refusal({ reason, detail }: { readonly reason: string; readonly detail?
 function outOfReach(urls: readonly string[]): string {
   return (
     `Can't enter: no gateway answers at ${urls.join(', ')}. Start the world with \`npx bluemarble up\`. If it has another ` +
-    "--port, run this program with `npx bluemarble run --data FOLDER`, or name a gateway: connect('ws://127.0.0.1:8408')"
+    "--port, run this program with `npx bluemarble run --data FOLDER FILE`, or name a gateway: connect('ws://127.0.0.1:8408')"
   );
 }

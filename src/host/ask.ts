@@ -2,6 +2,7 @@
 //
 // `bluemarble status`, `kill`, `partition` and their like are `askAndShow` with one question each. The exit code is 0 when it
 // was done, 1 when it was not or no world runs there, 2 when what was asked makes no sense in that world.
+import { systemClock } from '../adapters/node/clock.ts';
 import { askControl } from '../adapters/node/processes/control.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';
@@ -11,6 +12,7 @@ import { replacedWorld } from './backup/replaced-folder.ts';
 import { askRemoteSupervisor } from './machines/far-world.ts';
 import { paintLine, printResult } from './lines.ts';
 import type { Answer, Question } from './operator.ts';
+import { askPatiently } from './patience.ts';
 import { idOf, type NamedSaga, type ShardView } from './status/audits.ts';
 import { renderScreen } from './status/screen.ts';
 import { toType } from './refusals.ts';
@@ -33,7 +35,11 @@ export interface CommandPorts {
 
 /** Asks the world, and shows what it answers; 1 also where a node was in no state for what it was to do. */
 export async function askAndShow(question: Question, options: AskOptions, terminal: Terminal): Promise<number> {
-  const answer = await ask(options, question, terminal);
+  const once = (isRepeat: boolean) => ask(options, isRepeat ? { ...question, isRepeat } : question, terminal);
+  // Scripts and probes poll `status`, so it never waits.
+  const answer = await (question.kind === 'status'
+    ? once(false)
+    : askPatiently(once, { terminal, clock: systemClock }));
   const shown = answer && shownOf(answer, question, terminal);
   if (shown === undefined) return refuse(answer, terminal);
   printResult(terminal, options.isJson, shown.json, shown.lines);
@@ -90,7 +96,11 @@ export function noWorld(folder: string): string {
 }
 
 /** Asks the supervisor in the folder, or any other of the same world; says so and returns `undefined` when nobody answers. */
-export async function ask({ folder }: AskOptions, question: Question, terminal: Terminal): Promise<Answer | undefined> {
+export async function ask(
+  { folder }: AskOptions,
+  question: Question & { readonly isRepeat?: boolean },
+  terminal: Terminal,
+): Promise<Answer | undefined> {
   const near = await askControl(folder, question);
   // Only the owner of the folder can serve its socket, with this same program.
   if (near.kind === 'answered') return near.answer as Answer;

@@ -21,7 +21,7 @@ import { promoteCopy, type Promotion, rescueGroup } from './repair/promoting.ts'
 import { loadAhead, type Published, publishCode } from './publish/publishing.ts';
 import { type Named, notThere, unknownName } from './refusals.ts';
 import { beginReplacement } from './repair/replacing.ts';
-import { askUntilClear, passing } from './repair/hindrances.ts';
+import { askUntilClear, hinderedBy, passing } from './repair/hindrances.ts';
 import { transferLeadership } from './repair/transferring.ts';
 import { saveCopies } from './repair/save-copies.ts';
 import { type Selection, selectNodes, SELECTORS_MAX } from './selectors.ts';
@@ -81,8 +81,13 @@ export type Answer =
   | { readonly kind: 'acted'; readonly deeds: readonly Deed[] }
   /** What was done to the links, and the faults that lie on them now. */
   | { readonly kind: 'network'; readonly text: string; readonly faults: readonly string[] }
-  /** `isUsage`: the question itself is wrong; else the world is in no state for it, now or ever. */
-  | { readonly kind: 'refused'; readonly sentence: string; readonly isUsage?: boolean };
+  /** `isUsage`: the question itself is wrong; else the world is in no state for it, now or ever. `endsByItself`: see `patience.ts`. */
+  | {
+      readonly kind: 'refused';
+      readonly sentence: string;
+      readonly isUsage?: boolean;
+      readonly endsByItself?: boolean;
+    };
 
 export interface Deed extends ChangeResult {
   readonly node: string;
@@ -327,12 +332,12 @@ async function publish(world: ChangeableWorld, { file, digest, over }: Asked): P
   }
 }
 
-async function transfer(world: ChangeableWorld, { group, node }: Asked): Promise<Answer> {
+async function transfer(world: ChangeableWorld, { group, node, isRepeat }: Asked): Promise<Answer> {
   if (typeof group !== 'string' || typeof node !== 'string') return refused('A transfer needs a group and a node.');
   const misnamed = misnamedIn(world, { group, node });
   if (misnamed !== undefined) return misnamed;
-  const sentence = await transferLeadership(world, group, node);
-  return acted(node, { done: sentence === undefined, text: sentence ?? `${node} leads ${group}` });
+  const hindrance = await transferLeadership(world, group, node, isRepeat === true);
+  return acted(node, hindrance === undefined ? { done: true, text: `${node} leads ${group}` } : hinderedBy(hindrance));
 }
 
 async function carryLog(world: ChangeableWorld, { group, to }: Asked): Promise<Answer> {
@@ -342,7 +347,7 @@ async function carryLog(world: ChangeableWorld, { group, to }: Asked): Promise<A
 }
 
 /** A group's name may stand where a region's does. */
-async function promote(world: ChangeableWorld, { region, node, acceptLoss = false }: Asked): Promise<Answer> {
+async function promote(world: ChangeableWorld, { region, node, acceptLoss = false, isRepeat }: Asked): Promise<Answer> {
   const { groups, regions } = world.topology();
   const isGroup = groups.some(({ name }) => name === region) && !regions.some(({ name }) => name === region);
   const isNamed = typeof region === 'string' && (typeof node === 'string' || (isGroup && node === undefined));
@@ -358,7 +363,7 @@ async function promote(world: ChangeableWorld, { region, node, acceptLoss = fals
   if (misnamed !== undefined) return misnamed;
   if (isGroup || node === undefined)
     return acted(region, await rescueGroup(world, { group: region, node, acceptLoss }));
-  return acted(node, await promoteCopy(world, { region, node, acceptLoss }));
+  return acted(node, await promoteCopy(world, { region, node, acceptLoss, isRepeat: isRepeat === true }));
 }
 
 /** Answers once it has begun: its progress is shown where the world runs, and by its status. */
@@ -372,15 +377,13 @@ async function replace(world: ChangeableWorld, { node, host, by }: Asked): Promi
     from === host
       ? ''
       : `. The world.key on ${from} can still make tokens and keys. If others may get it, run \`bluemarble replace-key --certs keys\``;
-  const sentence = await beginReplacement(world, node, host, typeof by === 'string' ? by : undefined);
+  const hindrance = await beginReplacement(world, node, host, typeof by === 'string' ? by : undefined);
+  if (hindrance !== undefined) return acted(node, hinderedBy(hindrance));
   const next =
     host === undefined
       ? '. `bluemarble status` shows when it has its data'
       : `. Start it on ${host} with \`bluemarble up --only ${node}\`${keys}`;
-  return acted(node, {
-    done: sentence === undefined,
-    text: sentence ?? `${node} gets a new identity, and no other node restarts${next}`,
-  });
+  return acted(node, { done: true, text: `${node} gets a new identity, and no other node restarts${next}` });
 }
 
 async function partition({ network, view, machines }: Operated, { sides, fault }: Asked): Promise<Answer> {
@@ -426,7 +429,8 @@ function misnamedIn(world: ChangeableWorld, names: Readonly<Partial<Record<Named
   return sentence === undefined ? undefined : misused(sentence);
 }
 
-function acted(node: string, { done, text }: ChangeResult): Answer {
+function acted(node: string, { done, text, endsByItself }: ChangeResult): Answer {
+  if (endsByItself === true) return { kind: 'refused', sentence: text, endsByItself };
   return done ? { kind: 'acted', deeds: [{ node, done, text }] } : refused(text);
 }
 

@@ -230,7 +230,9 @@ export class Run {
     const watch = this.#watch;
     if (watch === undefined) {
       const kind = isChangeQuestion(question) ? 'later' : 'refused';
-      return { kind, sentence: this.#supervisor.whyWaiting ?? 'The world is still starting: try again in a second.' };
+      const { whyWaiting } = this.#supervisor;
+      const endsByItself = kind === 'refused' && whyWaiting === undefined;
+      return { kind, sentence: whyWaiting ?? 'The world is still starting.', endsByItself };
     }
     if (isChangeQuestion(question)) return answerChange(this.#changeable(watch), question);
     const answer = await answerOperator(

@@ -54,7 +54,7 @@ function selectPart(view: WorldView, role: string, name: string): Selection {
     );
   const { head, members } = part;
   if (head === undefined)
-    return nobody(`${name} has no ${isGroup ? 'leader' : 'primary'} at the moment: try again in a second.`);
+    return nobody(`${name} has no ${isGroup ? 'leader' : 'primary'} at the moment. \`bluemarble status\` says why.`);
   if (role === 'leader' || role === 'primary') return { kind: 'nodes', names: [head] };
   const others = members.map((member) => member.name).filter((other) => other !== head);
   if (role === 'replicas') return { kind: 'nodes', names: others };

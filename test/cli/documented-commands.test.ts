@@ -5,6 +5,7 @@ import test from 'node:test';
 import { type Command, CommanderError } from 'commander';
 import { makeProgram } from '../../src/cli/commands.ts';
 import { readTree } from '../../tools/tree.ts';
+import { wordsOf } from '../support/advised-commands.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 /** In the records of decisions commands are those of then. */
@@ -24,10 +25,6 @@ interface Named {
   readonly where: string;
   readonly isMessage?: boolean;
   readonly words: readonly string[];
-}
-
-function wordsOf(line: string): readonly string[] {
-  return [...line.matchAll(/'[^']*'|"[^"]*"|\S+/g)].map(([word]) => word.replace(/^['"](.*)['"]$/, '$1'));
 }
 
 function namedIn(path: string, text: string): readonly Named[] {

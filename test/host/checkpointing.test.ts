@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { saveCopies } from '../../src/host/repair/save-copies.ts';
+import { saveCopies, savingProgress } from '../../src/host/repair/save-copies.ts';
 import type { NodeProcess } from '../../src/host/node-process.ts';
 import { type NodeFacts, viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
@@ -81,3 +81,22 @@ for (const how of [{ condition: 'silent' }, { condition: 'starting' }, { conditi
     });
   }
 }
+
+test("a region's checkpoint includes its zones, and a zone's leaves the region out", async () => {
+  const withZone = (saved: number, savedInZone: number): WorldView => {
+    const eu = worldWith(savedInZone).regions.find(({ region }) => region === 'eu') ?? assert.fail();
+    const zone = { ...eu, region: 'eu-105', zone: { of: 'eu', isSpare: false, tileCount: 1, tiles: [] } };
+    return { ...worldWith(saved), regions: [...worldWith(saved).regions, zone] };
+  };
+  for (const [name, later, text, progress] of [
+    ['eu', withZone(50, 50), 'asia has saved its copies of eu, eu-105', '6 of 6'],
+    ['eu', withZone(50, 49), "asia didn't save its copies of eu, eu-105 within 10 s", '3 of 6'],
+    ['eu-105', withZone(49, 50), 'asia has saved its copy of eu-105', '3 of 3'],
+  ] as const) {
+    const { clock, world } = saving(() => later);
+    const saved = saveCopies(world, withZone(49, 49), name);
+    await clock.live(20_000);
+    assert.equal((await saved).at(-1)?.text, text);
+    assert.equal(savingProgress(withZone(49, 49), later, name), `${progress} copies have saved.`);
+  }
+});

@@ -228,7 +228,7 @@ test('of two machines that change the members at the same moment at most one doe
     { acceptLoss: true },
     { ...ENDS_LEFT, elsewhere: 'global-1 is being replaced from mars-2' },
   );
-  assert.match(text, /^global-1 is being replaced from mars-2: try again/);
+  assert.match(text, /^global-1 is being replaced from mars-2, and that must finish first/);
   assert.equal(topology, founded);
 });
 

@@ -111,7 +111,7 @@ test('a backup whose command is silent gives way to the next, and a slow one doe
   for (const step of ['hold', 'cut', 'release'] as const) await ask(step);
   for (let passedMs = 0; passedMs < 2 * KEPT_MS_MAX; passedMs += SILENT_MS_MAX - 1) {
     clock.advance(SILENT_MS_MAX - 1);
-    assert.match(JSON.stringify(await ask('hold', 'tuesday')), /If its command was killed, try again in 15 s/);
+    assert.match(JSON.stringify(await ask('hold', 'tuesday')), /"isBusy":true/);
     assert.equal((await ask('keep'))?.kind, 'kept');
   }
   clock.advance(SILENT_MS_MAX);

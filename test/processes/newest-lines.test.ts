@@ -1,7 +1,10 @@
 // A history has every call that was answered before the command began, or the command says that it may not.
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
@@ -9,7 +12,7 @@ import { historyShown } from '../../src/host/page/history-desk.ts';
 import { findWorld, livingNodes } from '../../src/host/world-folder.ts';
 import { WRITTEN_PATH } from '../../src/wire/staff/written-lines.ts';
 import { isAlive } from '../support/processes.ts';
-import { runCommand } from '../support/program.ts';
+import { PROGRAM, runCommand } from '../support/program.ts';
 import { allUp, end, until, up, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
@@ -43,19 +46,19 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
     assert.equal((await fetch(`http://127.0.0.1:${basePort + 1}${WRITTEN_PATH}`)).status, 401);
   });
 
-  await t.test('readers warn while all members are stalled, and the history is whole afterwards', async () => {
+  await t.test('the console warns while all members are stalled, and a command waits for them', async () => {
     await give(321);
     signal('SIGSTOP');
-    const [audit, undo, page] = await Promise.all([
-      run('audit', 'player', '1'),
-      run('undo', 'holdings.give', '--from', '2020-01-01T00:00Z'),
+    const audit = spawn(process.execPath, [...PROGRAM, 'audit', 'player', '1', '--data', world.folder]);
+    const ended = Promise.all([text(audit.stdout), once(audit, 'exit')]);
+    const [note, page] = await Promise.all([
+      once(audit.stderr, 'data'),
       historyShown({ kind: 'player', id: 1 }, found, systemClock),
     ]).finally(() => signal('SIGCONT'));
-    assert.equal(audit.code, 1);
-    assert.match(audit.err, MAY_LACK);
-    assert.match(undo.err, MAY_LACK);
+    assert.match(String(note), /This command waits/);
     assert.match(JSON.stringify(page), MAY_LACK);
-    await showsGift(321);
+    assert.match((await ended)[0], /321 gold comes to/);
+    assert.equal(audit.exitCode, 0);
   });
 
   await t.test('a stalled leader leaves the history whole', async () => {
@@ -87,6 +90,7 @@ test('a history has the newest call, or says which nodes keep it from knowing', 
       const { code, err } = await run('audit', 'player', '1');
       assert.equal(code, 1);
       assert.match(err, MAY_LACK);
+      assert.match((await run('undo', 'holdings.give', '--from', '2020-01-01T00:00Z')).err, MAY_LACK);
     },
   );
 

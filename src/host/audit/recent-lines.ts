@@ -13,12 +13,15 @@ import { confirmedOf, type LogPlan } from '../../services/changes/unfinished-cha
 import { holdersOf } from '../../services/topology/growth.ts';
 import { lostIn, nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { NodeWriting, WrittenLog } from '../../wire/staff/written-lines.ts';
+import { PATIENCE_MS_MAX } from '../patience.ts';
 import { pauseUntil } from '../waits.ts';
 import type { HistoryGaps } from './missing-history.ts';
 import type { WriteQuestion } from './write-request.ts';
 
-/** No node is asked again after this time. */
-const ASKING_MS_MAX = 5_000;
+/** A command says why it waits after this time. A page gives up. */
+const SILENT_MS_MAX = 5_000;
+/** Another machine must answer within the time limit of a question. */
+const ANSWER_MS_MAX = 10_000;
 /** A stalled node holds up the first round for this long. Later rounds leave a slow node more time. */
 const ANSWER_MS_MIN = 1_000;
 /** Release 0.2.0 writes by its timer alone. This leaves it as much time again for the write itself. */
@@ -28,6 +31,8 @@ const OLD_RELEASE_CAUSE =
 
 export interface WriteAsker {
   readonly clock: Clock;
+  /** Shows a sentence while the reader waits. Without it, the wait is short. */
+  readonly progress?: ((text: string) => void) | undefined;
   /** A node that is missing from the result counts as silent. */
   ask(question: WriteQuestion): Promise<readonly NodeWriting[]>;
 }
@@ -36,18 +41,25 @@ export interface WriteAsker {
 export async function waitForRecentLines(
   topology: Topology,
   logs: readonly LogPlan[],
-  { clock, ask }: WriteAsker,
+  { clock, ask, progress }: WriteAsker,
 ): Promise<HistoryGaps> {
   const all = logs.map((plan) => new AwaitedLog(plan, topology));
   const awaited = (): readonly AwaitedLog[] => all.filter(({ verdict }) => verdict === 'awaited');
   const beganMs = clock.monotonicMs();
-  await pauseUntil(clock, ASKING_MS_MAX, async () => {
+  const round = async (): Promise<boolean> => {
     const nodes = [...new Set(awaited().flatMap(({ holders }) => holders))];
-    const answerMs = Math.max(ANSWER_MS_MIN, Math.ceil(clock.monotonicMs() - beganMs));
+    const answerMs = Math.min(ANSWER_MS_MAX, Math.max(ANSWER_MS_MIN, Math.ceil(clock.monotonicMs() - beganMs)));
     const answers = await ask({ kind: 'write-lines', nodes, answerMs });
     for (const log of awaited()) log.hear(answers);
     return awaited().length === 0;
-  });
+  };
+  if (!(await pauseUntil(clock, SILENT_MS_MAX, round)) && progress !== undefined) {
+    const names = listed(awaited().map(({ plan }) => plan.name));
+    progress(
+      `The nodes of ${names} are busy or stalled. This command waits up to ${PATIENCE_MS_MAX / 1_000} s for their newest lines.\n`,
+    );
+    await pauseUntil(clock, beganMs + PATIENCE_MS_MAX - clock.monotonicMs(), round);
+  }
   const old = all.filter(({ verdict }) => verdict === 'old');
   if (old.length > 0) await pauseFor(clock, OLD_RELEASE_MS);
   const lacking = all.filter(({ verdict }) => verdict === 'awaited' || verdict === 'down');

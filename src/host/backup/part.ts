@@ -50,7 +50,8 @@ export type PartAnswer =
   | { readonly kind: 'hashes'; readonly hashes: Readonly<Record<string, string>> }
   | { readonly kind: 'kept' }
   | { readonly kind: 'dropped' }
-  | { readonly kind: 'refused'; readonly sentence: string };
+  /** `isBusy`: another backup is being taken, or its command was killed a moment ago. */
+  | { readonly kind: 'refused'; readonly sentence: string; readonly isBusy?: boolean };
 
 export interface PartOptions {
   /** The world's. */
@@ -113,11 +114,8 @@ export class BackupPart {
   #holdAll(id: string): PartAnswer {
     const { clock, facts, folder } = this.#o;
     if (this.#kept !== undefined && clock.monotonicMs() - this.#askedAtMs >= SILENT_MS_MAX) this.#drop(this.#kept.id);
-    if (this.#hold !== undefined || this.#kept !== undefined) {
-      return refused(
-        `another backup is being taken. If its command was killed, try again in ${SILENT_MS_MAX / 1_000} s`,
-      );
-    }
+    if (this.#hold !== undefined || this.#kept !== undefined)
+      return { kind: 'refused', sentence: 'another backup is being taken', isBusy: true };
     const there = namesIn(folder);
     // A node that an operator has paused stands still already, and must stay so.
     const pids = facts().flatMap(({ pid, condition }) => (pid === undefined || condition === 'paused' ? [] : pid));

@@ -29,7 +29,7 @@ import { pauseUntil, repeat, waitFor } from '../waits.ts';
 import { KEY_FILE, publishWorld } from '../world-folder.ts';
 import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';
 import { type FetchedFile, openParts, type Parts } from './parts.ts';
-import { CODE, isCode, type PartAnswer } from './part.ts';
+import { CODE, isCode, type PartAnswer, SILENT_MS_MAX } from './part.ts';
 import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
 import type { CodeCache } from '../../adapters/node/code/code-cache.ts';
 import { fileHasher } from '../../adapters/node/code/shared-files.ts';
@@ -98,8 +98,7 @@ async function writeBackup({ folder, into, isJson, cache }: TakeBackupOptions, p
         `The log of ${outside.name} is in etcd: stop the world, and back up its folder and etcd together.`,
       );
     }
-    await calm(parts, ports);
-    const moment = await cutAll(parts, clock);
+    const moment = await cutWhenFree(parts, ports);
     makeFolder(draft);
     publishJson(draft, UNFINISHED_FILE, {});
     keepFolderOutOfGit(draft);
@@ -179,6 +178,22 @@ interface Moment {
   readonly away: readonly string[];
 }
 
+class OtherBackup extends StartError {}
+
+/** Waits until a killed backup has expired. It tries only twice, because each try pauses the other machines' nodes. */
+async function cutWhenFree(parts: Parts, ports: StoppablePorts): Promise<Moment> {
+  const { clock, terminal, stopped } = ports;
+  const cut = () => calm(parts, ports).then(() => cutAll(parts, clock));
+  try {
+    return await cut();
+  } catch (cause) {
+    if (!(cause instanceof OtherBackup)) throw cause;
+    terminal.note(`Another backup is being taken, or was killed. This command waits for ${SILENT_MS_MAX / 1_000} s.\n`);
+    await pauseUntil(clock, SILENT_MS_MAX, () => stopped.aborted);
+    return cut();
+  }
+}
+
 async function cutAll(parts: Parts, clock: Clock): Promise<Moment> {
   const { topology } = parts.world;
   const held = await parts.askAll('hold');
@@ -209,7 +224,9 @@ async function cutAll(parts: Parts, clock: Clock): Promise<Moment> {
 
 function refuse(answers: ReadonlyMap<string, PartAnswer | undefined>): void {
   for (const [host, answer] of answers) {
-    if (answer?.kind === 'refused') throw new StartError(`No backup was made, because at ${host} ${answer.sentence}.`);
+    if (answer?.kind !== 'refused') continue;
+    const sentence = `No backup was made, because at ${host} ${answer.sentence}.`;
+    throw answer.isBusy === true ? new OtherBackup(sentence) : new StartError(sentence);
   }
 }
 

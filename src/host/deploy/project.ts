@@ -100,7 +100,7 @@ export function upWords({ worldFile, topologyName }: Project, data: string): rea
 
 function refuseOutsidePackages(dependencies: Readonly<Record<string, unknown>>): void {
   if (!Object.hasOwn(dependencies, 'bluemarble')) {
-    throw new StartError('Servers install only the "dependencies" of package.json. List bluemarble there.');
+    throw new StartError('Servers install only the "dependencies" of package.json. List "bluemarble" there.');
   }
   for (const [name, source] of Object.entries(dependencies)) {
     if (!/^(?:(?:file:|link:)?(?:\.\.|\/|~\/|\w:[\\/])|git\+file:|workspace:)/.test(String(source))) continue;

@@ -9,6 +9,7 @@ import { nextShardOf } from '../../services/topology/shards.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld, refuse } from '../ask.ts';
 import { printResult } from '../lines.ts';
 import { askRemoteSupervisor } from '../machines/far-world.ts';
+import { askPatiently } from '../patience.ts';
 import { waitFor } from '../waits.ts';
 import type { ChangeAnswer, ChangeQuestion } from './change-desk.ts';
 
@@ -74,7 +75,7 @@ export async function runChange(change: TopologyChange, options: ChangeOptions, 
 export async function makeChange(change: TopologyChange, options: ChangeOptions, ports: ChangePorts): Promise<Ended> {
   const { folder, waitMs } = options;
   const end = (report: ChangeReport, code: number): Ended => ({ report, code });
-  const answer = await sendChange(change, options, ports);
+  const answer = await askPatiently(() => sendChange(change, options, ports), ports);
   const unchanged = { isChanged: false, awaited: [] };
   if (answer.kind === 'no-world') return end({ state: 'refused', ...unchanged, text: noWorld(folder) }, EXIT_NOT_DONE);
   if (answer.kind === 'refused') {

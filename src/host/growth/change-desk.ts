@@ -88,7 +88,12 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   }
   const { view } = await askUntilClear(world, (now) => startingNode(change, now), START_MS_MAX);
   const busy = hindranceOf(world, change, view) ?? emptySplit(world, change, view);
-  if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
+  if (busy !== undefined)
+    return {
+      kind: 'refused',
+      sentence: `Nothing was changed, because ${busy}.`,
+      endsByItself: view.inHand !== undefined,
+    };
   const findings = findingsAgainst(world.topology(), change, view);
   const broken = question.acceptsFindings === true ? undefined : findingsRefusal(findings);
   if (broken !== undefined) return { kind: 'refused', sentence: broken };
@@ -196,7 +201,7 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
   if (change.kind === 'replace-node' && replaced.includes(nodeName(world.topology(), change.id))) return undefined;
   if (change.kind === 'add-nodes' && change.role === 'gateway') return undefined;
   if (change.kind === 'drain-nodes' && change.nodes.every(isGateway)) return undefined;
-  if (inHand !== undefined) return `${inHand}. Try again when that is done`;
+  if (inHand !== undefined) return `${inHand}. That must finish first`;
   // The rules may wait for the very machine that an invitation replaces.
   if (change.kind === 'admit-machine' || (change.kind === 'invite-machines' && change.opening === null))
     return undefined;

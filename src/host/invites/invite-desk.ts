@@ -190,5 +190,5 @@ function ownMachine({ folder, topology }: World, { host }: InviteQuestion): Netw
 /** A machine is replaced only if `bluemarble replace` would replace each of its nodes. */
 async function whyNotReplace(world: GrowingWorld, lost: string | null): Promise<string | undefined> {
   const nodes = world.topology().nodes.filter(({ host }) => host === lost);
-  return (await Promise.all(nodes.map(({ name }) => replacementHindrance(world, name)))).find(Boolean);
+  return (await Promise.all(nodes.map(({ name }) => replacementHindrance(world, name)))).find(Boolean)?.sentence;
 }

@@ -6,14 +6,14 @@ import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeWriting } from '../../wire/staff/written-lines.ts';
 import type { HistoryGaps } from '../audit/missing-history.ts';
-import { waitForRecentLines } from '../audit/recent-lines.ts';
+import { waitForRecentLines, type WriteAsker } from '../audit/recent-lines.ts';
 import { askNodesToWrite, type WriteQuestion } from '../audit/write-request.ts';
 import type { Others } from './far-world.ts';
 import type { MachineAnswer } from './machine-questions.ts';
 import { TRAVEL_MS } from './operators-folder.ts';
 
 /** Where a command finds the audit logs of a world. */
-export interface HistorySources {
+export interface HistorySources extends Pick<WriteAsker, 'progress'> {
   readonly folder: string;
   readonly others: Others | undefined;
   readonly topology: Topology | undefined;
@@ -22,7 +22,7 @@ export interface HistorySources {
 
 /** Returns a sentence if a log that `matters` may still lack a call that was answered before. */
 export async function writeNewestLines(
-  { folder, others, topology: own, clock }: HistorySources,
+  { folder, others, topology: own, clock, progress }: HistorySources,
   matters: (log: string) => boolean,
 ): Promise<HistoryGaps> {
   const topology = others?.topology ?? own;
@@ -32,7 +32,7 @@ export async function writeNewestLines(
     const elsewhere = others === undefined ? [] : askMachines(others, question);
     return (await Promise.all([askNodesToWrite(folder, question), elsewhere])).flat();
   };
-  return waitForRecentLines(topology, logs, { clock, ask });
+  return waitForRecentLines(topology, logs, { clock, ask, progress });
 }
 
 async function askMachines({ machines, topology }: Others, question: WriteQuestion): Promise<readonly NodeWriting[]> {

@@ -18,7 +18,7 @@ import { withWorkFolder } from './work-folder.ts';
 /** A slow line needs this long for one request. */
 const SEND_MS_MAX = 30_000;
 const CACHE_FOLDER = '.code';
-const ON_A_MACHINE = 'You can also run `bluemarble publish` on a machine of the world.';
+const ON_A_MACHINE = 'You can also run `bluemarble publish FILE` on a machine of the world.';
 
 /** `send` gives kept code to a remote world. It may take longer than a request to the control socket waits. */
 type Publish = (folder: string, send?: (digest: string) => Promise<void>) => Promise<number>;

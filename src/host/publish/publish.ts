@@ -64,7 +64,7 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
   const world = findWorld(folder);
   if (world === undefined) {
     throw new StartError(
-      `${folder} has no state to try the change on: run \`bluemarble publish\` on a machine of the world, with its --data folder.`,
+      `${folder} has no state to try the change on: run \`bluemarble publish FILE\` on a machine of the world, with its --data folder.`,
     );
   }
   refuseWhileHanging(world, status.view);

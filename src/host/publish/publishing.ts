@@ -103,7 +103,7 @@ export async function publishCode(
   if (home === undefined || !isCodeKept(home.folder, digest)) {
     return {
       kind: 'refused',
-      text: `This world has no code ${digest} here: run \`bluemarble publish\` on a machine on which it runs.`,
+      text: `This world has no code ${digest} here: run \`bluemarble publish FILE\` on a machine on which it runs.`,
     };
   }
   const starting = startingAt(world, home);
@@ -140,7 +140,7 @@ export async function publishCode(
     void notifyOthers(world, home, { step: 'take' });
     return (await giveToNodes(world, home, digest)) ?? (await inForce(world, home));
   });
-  return published ?? { kind: 'refused', text: `Wait until this is done, and publish again: ${inHand.work}.` };
+  return published ?? { kind: 'later', text: `Not published: ${inHand.work}, and that must finish first.` };
 }
 
 async function faultOfZones(world: ChangeableWorld, home: WorldHome, next: HeldCode): Promise<string | undefined> {

@@ -22,6 +22,8 @@ export interface ChangeResult {
   readonly done: boolean;
   /** Describes the result, or says why the operation failed. */
   readonly text: string;
+  /** The reason for the failure needs no operator, so the command asks again. */
+  readonly endsByItself?: boolean | undefined;
 }
 
 export interface WorldHome {

@@ -6,7 +6,7 @@ import { majority } from '../../base/quorum.ts';
 import { troublesOf } from '../../wire/status/troubles.ts';
 import type { NodeCondition, WorldView } from '../status/view.ts';
 import { waitFor } from '../waits.ts';
-import type { ChangeableWorld } from './changeable-world.ts';
+import type { ChangeableWorld, ChangeResult } from './changeable-world.ts';
 
 /** A silent node counts as failed after 4.5 s, and an election follows. An operator's question times out after 15 s. */
 export const SOON_MS = 6_000;
@@ -16,6 +16,8 @@ export interface Hindrance {
   readonly sentence: string;
   /** It may end by itself within seconds, like an election or the start of a node. */
   readonly mayPass: boolean;
+  /** It needs no operator, so the command goes on asking after the supervisor has answered: `patience.ts`. */
+  readonly endsByItself?: boolean;
   /** The nodes check this themselves, so the command goes ahead when its wait is over. */
   readonly isLeftToNodes?: boolean;
 }
@@ -28,18 +30,31 @@ export function passing(sentence: string): Hindrance {
   return { sentence, mayPass: true };
 }
 
+export function ending(sentence: string): Hindrance {
+  return { sentence, mayPass: true, endsByItself: true };
+}
+
+/** Another operation is under way. The supervisor answers immediately, because it must not wait with its own lock. */
+export function busyWith(work: string = 'Something else is being changed'): Hindrance {
+  return { sentence: `${work}, and that must finish first.`, mayPass: false, endsByItself: true };
+}
+
+export function hinderedBy({ sentence, endsByItself }: Hindrance): ChangeResult {
+  return { done: false, text: sentence, ...(endsByItself && { endsByItself }) };
+}
+
 /** Polls until `judge` finds no hindrance that may pass, or the time is up. Returns the last view and its hindrance. */
 export async function askUntilClear(
   world: Pick<ChangeableWorld, 'clock' | 'view'>,
   judge: (view: WorldView) => Hindrance | undefined,
   waitMs: number = SOON_MS,
-): Promise<{ readonly view: WorldView; readonly refusal: string | undefined }> {
+): Promise<{ readonly view: WorldView; readonly refusal: Hindrance | undefined }> {
   const untilMs = world.clock.monotonicMs() + waitMs;
   for (;;) {
     const view = await world.view({ isPatient: true });
     const hindrance = judge(view);
     if (hindrance?.mayPass !== true || world.clock.monotonicMs() >= untilMs)
-      return { view, refusal: hindrance?.isLeftToNodes === true ? undefined : hindrance?.sentence };
+      return { view, refusal: hindrance?.isLeftToNodes === true ? undefined : hindrance };
     await waitFor(world.clock, AGAIN_MS).over;
   }
 }
@@ -56,7 +71,7 @@ export function isStarting(condition: NodeCondition | undefined): boolean {
 export function absenceOf({ nodes }: WorldView, name: string): Hindrance | undefined {
   const node = nodes.find((each) => each.name === name);
   if (node === undefined || node.condition === 'up') return undefined;
-  if (isStarting(node.condition)) return passing(`${name} is still starting. Try again when it's up.`);
+  if (isStarting(node.condition)) return ending(`${name} is still starting.`);
   const [trouble] = troublesOf({ nodes: [node], troubles: [] });
   return { sentence: `Nothing was changed. ${trouble}`, mayPass: node.condition === 'silent' };
 }

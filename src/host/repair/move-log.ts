@@ -10,7 +10,7 @@ import { isInLog } from '../../services/topology/beside-0.2.0.ts';
 import { type GroupPlan, nodePlan } from '../../services/topology/topology.ts';
 import { editedOffline, withKeptTopologies } from '../logged-topology.ts';
 import { type ChangeableWorld, type ChangeResult, leaderOf, type WorldHome } from './changeable-world.ts';
-import { absenceOf, askUntilClear } from './hindrances.ts';
+import { absenceOf, askUntilClear, busyWith, hinderedBy } from './hindrances.ts';
 import { formatDuration } from '../duration.ts';
 import type { NodeProcess } from '../node-process.ts';
 import { pauseUntil } from '../waits.ts';
@@ -30,7 +30,7 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   if (home === undefined) return { done: false, text: "The logs of this world can't be moved." };
   if ((group.log ?? 'embedded') === to) return { done: false, text: `The log of ${name} is ${placeOf(to)} already.` };
   const [unfinished] = isInLog(topology) ? unfinishedChanges(topology) : ["The upgrade isn't finished"];
-  if (unfinished !== undefined) return { done: false, text: `${unfinished}: try again when that is done.` };
+  if (unfinished !== undefined) return hinderedBy({ ...busyWith(unfinished), endsByItself: isInLog(topology) });
   if (group.site !== undefined)
     return { done: false, text: `${name} must work while its site is cut off, so its log can't be in etcd.` };
   if (to === 'etcd' && topology.backup !== undefined)
@@ -44,10 +44,9 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   const nodeControls = group.members.flatMap((member) => home.nodeControl(nodePlan(topology, member).name) ?? []);
   if (nodeControls.length < group.members.length)
     return { done: false, text: `The log of ${name} can't move, because not all its nodes run on this machine.` };
-  if (refusal !== undefined) return { done: false, text: refusal };
+  if (refusal !== undefined) return hinderedBy(refusal);
   const work = `the log of ${name} moves ${to === 'etcd' ? 'into etcd' : 'to its members'}`;
-  if (!world.inHand.take(work, { kind: 'move-log' }))
-    return { done: false, text: `${world.inHand.work}: try again when that is done.` };
+  if (!world.inHand.take(work, { kind: 'move-log' })) return hinderedBy(busyWith(world.inHand.work));
   void carry(world, { group, to, home, nodeControls }).then((text) => {
     world.inHand.release();
     world.event(text);

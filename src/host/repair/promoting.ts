@@ -16,7 +16,10 @@ import { forgottenMoves } from './forgotten-moves.ts';
 import {
   absenceOf,
   askUntilClear,
+  busyWith,
   conditionOf,
+  ending,
+  hinderedBy,
   type Hindrance,
   isStarting,
   lasting,
@@ -34,7 +37,7 @@ const PROMOTE_MS_MAX = 6_000;
 const TRIES_MAX = 5;
 const NOT_NEWEST = 'Only a copy with all entries can take over. `bluemarble status` shows its lag.';
 /** Witnesses that were given up go on counting until their leases have ended. */
-const NOT_FAILED_YET = "The other copies don't count as failed yet. Repeat this command in 20 seconds.";
+const NOT_FAILED_YET = "The other copies don't count as failed yet.";
 
 /** Nobody can read the lost entries any more, so the warning can't name their calls as `restore` does. */
 const ONE_SIDED =
@@ -63,6 +66,8 @@ export interface Promotion {
   readonly region: string;
   readonly node: string;
   readonly acceptLoss: boolean;
+  /** The same command has asked before, so a node that is primary by now is a success. */
+  readonly isRepeat?: boolean;
 }
 
 /** `promotion` must name an existing region, and a node that holds a copy of it. */
@@ -70,12 +75,13 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
   const { region, node, acceptLoss } = promotion;
   let polls = 0;
   const { view, refusal } = await askUntilClear(world, (now) => {
+    if (promotion.isRepeat === true && hasArrived(now, promotion)) return undefined;
     const isNeedless = polls++ === 0 && hasArrived(now, promotion);
     return isNeedless
       ? lasting(`${node} is already the primary of ${region}.`)
       : hindranceOf(world.topology(), now, promotion);
   });
-  if (refusal !== undefined) return refused(refusal);
+  if (refusal !== undefined) return hinderedBy(refusal);
   if (hasArrived(view, promotion)) return { done: true, text: `${node} is primary of ${region}` };
   const placed = regionIn(view, region);
   const target = world.topology().nodes.find(({ name }) => name === node);
@@ -106,9 +112,9 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
   }
   const often = tries === 1 ? '' : ` in ${tries} tries`;
   const hasLostWitnesses = acceptLoss && lostIn(world.topology()).length > 0;
-  const usual = hasLostWitnesses ? NOT_FAILED_YET : NOT_NEWEST;
-  const why = hindranceOf(world.topology(), await world.view(), promotion)?.sentence ?? usual;
-  return refused(`${node} didn't become primary of ${region}${often}. ${why}`);
+  const usual = hasLostWitnesses ? ending(NOT_FAILED_YET) : lasting(NOT_NEWEST);
+  const why = hindranceOf(world.topology(), await world.view(), promotion) ?? usual;
+  return hinderedBy({ ...why, sentence: `${node} didn't become primary of ${region}${often}. ${why.sentence}` });
 }
 
 function regionIn({ regions }: WorldView, name: string): RegionView {
@@ -176,10 +182,10 @@ function copiesHindrance(view: WorldView, { region, node, acceptLoss }: Promotio
   const undecided = silent.filter((name) => (standingOf(view, name) ?? 'failed') !== 'failed');
   if (living.length >= copiesNeeded) {
     if (acceptLoss) return lasting(`${run}, so you don't need to lose anything: leave --accept-loss out.`);
-    if (isSought) return passing(`${region} is choosing a new primary: try again in a few seconds.`);
+    if (isSought) return ending(`${region} is choosing a new primary.`);
     return living.includes(node)
       ? undefined
-      : passing(`The copy of ${region} at ${node} is still empty. Try again when ${primary} has filled it.`);
+      : ending(`The copy of ${region} at ${node} is still empty, and ${primary} must fill it first.`);
   }
   const coming = silent.find((name) => isStarting(conditionOf(view, name)));
   if (coming !== undefined)
@@ -247,7 +253,7 @@ export async function rescueGroup(world: ChangeableWorld, request: Rescue): Prom
   const rescued = await world.inHand.during(`${group} continues without its lost members`, () =>
     rescue(world, request),
   );
-  return rescued ?? refused(busyWith(world.inHand.work));
+  return rescued ?? hinderedBy(busyWith(world.inHand.work));
 }
 
 async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescue): Promise<ChangeResult> {
@@ -278,11 +284,11 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   const advice =
     adviceIfFatal(topology, concerned) ?? (acceptLoss ? undefined : adviceOn(names, lossWarning(topology, concerned)));
   if (advice !== undefined) return refused(`${concerned.map(lineOf).join('\n')}\n${advice}`);
-  if (unsettled !== undefined) return refused(unsettled);
+  if (unsettled !== undefined) return hinderedBy(unsettled);
   const elsewhere = world.inHandElsewhere?.();
   return elsewhere === undefined
     ? goOnWithout(world, lost, { concerned, stranded }, untilMs)
-    : refused(busyWith(elsewhere));
+    : hinderedBy(busyWith(elsewhere));
 }
 
 /** A node that is given up never returns, and nobody can play without the accounts or the primaries of regions. */
@@ -306,7 +312,7 @@ function unsettledIn(world: ChangeableWorld, view: WorldView, group: string): Hi
   const topology = world.topology();
   const statuses = withoutLostIn(topology, world.latest?.().statuses ?? new Map());
   if ([...statuses.values()].some(({ revision = 0 }) => revision > (topology.revision ?? 0)))
-    return passing('This machine is still catching up with the topology: try again in a few seconds.');
+    return ending('This machine is still catching up with the topology.');
   const { silent = [] } = groupsWithoutMajority(topology, statuses).find((each) => each.group === group) ?? {};
   const coming = silent.find(({ name }) => isStarting(conditionOf(view, name)));
   if (coming !== undefined) return absenceOf(view, coming.name);
@@ -423,10 +429,6 @@ function adviceOn(names: readonly string[], warning: string): string {
     `Nothing is changed. Bring ${names.join(' or ')} back, and nothing is lost. If ${them} ${are} gone for good, add --accept-loss: ` +
     `what only ${them} had is lost then. ${warning}. First make sure that nobody starts the old machines again.`
   );
-}
-
-function busyWith(work: string | undefined): string {
-  return `${work ?? 'Something else is being changed'}: try again when that is done.`;
 }
 
 function refused(text: string): ChangeResult {

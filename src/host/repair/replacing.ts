@@ -14,6 +14,8 @@ import { exchangesIn } from '../status/awaited-members.ts';
 import { type ChangeableWorld, pollUntil } from './changeable-world.ts';
 import {
   askUntilClear,
+  busyWith,
+  ending,
   conditionOf,
   type Hindrance,
   isStarting,
@@ -31,14 +33,14 @@ const TOLD_MS_MAX = 5_000;
 
 /**
  * Starts to replace the node. Resolves when this machine and the reachable ones have saved the new topology. If
- * something prevents it, returns a sentence that says what, and starts nothing.
+ * something prevents it, returns that hindrance, and starts nothing.
  */
 export async function beginReplacement(
   world: ChangeableWorld,
   name: string,
   host?: string,
   by?: string,
-): Promise<string | undefined> {
+): Promise<Hindrance | undefined> {
   const { clock, inHand } = world;
   const [work, untilMs] = [`${name} is being replaced`, clock.monotonicMs() + SOON_MS];
   // An operator who has lost a machine replaces its nodes one after the other.
@@ -46,9 +48,9 @@ export async function beginReplacement(
   if (!isFree()) await pollUntil(world, SOON_MS, isFree);
   // Take the lock before the first poll. Otherwise two simultaneous requests would both pass the checks.
   if (!inHand.take(work, { kind: 'replace', node: name })) {
-    return `${inHand.work ?? 'Another node is being replaced'}: try again when that is done.`;
+    return inHand.work === work ? underWay(work) : busyWith(inHand.work);
   }
-  let begun: Replacement | string;
+  let begun: Replacement | Hindrance | string;
   try {
     begun =
       (await replacementHindrance(world, name, untilMs - clock.monotonicMs())) ??
@@ -57,9 +59,9 @@ export async function beginReplacement(
     inHand.release();
     throw cause;
   }
-  if (typeof begun === 'string') {
+  if (typeof begun === 'string' || 'sentence' in begun) {
     inHand.release();
-    return begun;
+    return typeof begun === 'string' ? lasting(begun) : begun;
   }
   let isTold = false;
   const reported = begun.reported.then(() => (isTold = true));
@@ -169,9 +171,9 @@ export async function replacementHindrance(
   world: ChangeableWorld,
   name: string,
   waitMs?: number,
-): Promise<string | undefined> {
+): Promise<Hindrance | undefined> {
   const plan = world.topology().nodes.find((node) => node.name === name);
-  if (plan === undefined) return `There is no node ${name}.`;
+  if (plan === undefined) return lasting(`There is no node ${name}.`);
   const judge = (view: WorldView): Hindrance | undefined =>
     otherWork(world, plan) ??
     signOfLife(world, plan) ??
@@ -185,7 +187,15 @@ function otherWork(world: ChangeableWorld, { id, name }: NodePlan): Hindrance | 
     return lasting(`Another command has replaced or drained ${name} meanwhile. See \`bluemarble status\`.`);
   // The caller took the lock before the poll, so at most one of two machines proceeds.
   const elsewhere = world.inHandElsewhere?.();
-  return elsewhere === undefined ? undefined : lasting(`${elsewhere}: try again when that is done.`);
+  if (elsewhere === undefined) return undefined;
+  const reports = [...(world.machines?.reports.values() ?? [])];
+  const isSame = reports.some(({ purpose }) => purpose?.kind === 'replace' && purpose.node === name);
+  return isSame ? underWay(elsewhere) : busyWith(elsewhere);
+}
+
+/** A second command for the same node must not wait, because it would then replace the successor. */
+function underWay(work: string): Hindrance {
+  return lasting(`${work} already. \`bluemarble status\` shows when it has its data.`);
 }
 
 /** A node runs if its supervisor says so, if it answers, or if other nodes hear it. */
@@ -226,7 +236,7 @@ function copyHindrance(
   const isFit = (copy: RegionView['copies'][number]): boolean =>
     copy.last !== undefined || isStarting(conditionOf(view, copy.name));
   if (others.filter(isFit).length >= majority(copies.length))
-    return passing(`${region} is still choosing a new primary: try again in a few seconds.`);
+    return ending(`${region} is still choosing a new primary.`);
   const away = others.map((copy) => copy.name).filter((other) => conditionOf(view, other) !== 'up');
   const cure =
     away.length === 0

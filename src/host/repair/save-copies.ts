@@ -1,4 +1,5 @@
 // Makes the copies of regions save a checkpoint when an operator asks for one.
+import { listed } from '../../base/listed.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NodeControl } from '../node-process.ts';
 import { conditionOf, isStarting } from './hindrances.ts';
@@ -23,7 +24,7 @@ interface SavingWorld {
 }
 
 /**
- * `bluemarble checkpoint`: makes all running copies of one region, or of all regions, save their state, and waits. A
+ * `bluemarble checkpoint`: makes all running copies of a region and its zones, or of all regions, save their state, and waits. A
  * copy that is already saving ignores the request. So the request is repeated until the copy's durable checkpoint
  * covers what it had applied when it first answered. Returns one answer for each node with copies, in node order.
  */
@@ -47,7 +48,7 @@ export async function saveCopies(
     noteGoals();
     for (const [name, goal] of goals) {
       const now = copiesAt(view, name, region);
-      const isSaved = goal.every(({ of, applied }) => now.some((copy) => copy.of === of && copy.saved >= applied));
+      const isSaved = goal.every((copy) => hasSaved(copy, now));
       if (isSaved && goal.length > 0) missing.delete(name);
     }
     return missing.size === 0;
@@ -56,9 +57,8 @@ export async function saveCopies(
   const untilMs = clock.monotonicMs() + SAVE_MS_MAX;
   do {
     for (const name of missing)
-      if (goals.has(name)) world.nodeControl(name)?.notify({ kind: 'checkpoint', region: region ?? '' });
+      for (const { of } of goals.get(name) ?? []) world.nodeControl(name)?.notify({ kind: 'checkpoint', region: of });
   } while (!(await pauseUntil(clock, SAVE_AGAIN_MS, look)) && clock.monotonicMs() < untilMs);
-  const what = region === undefined ? 'its copies' : `its copy of ${region}`;
   return holders.map(({ name, condition }): SavedCopies => {
     if (!goals.has(name))
       return {
@@ -66,10 +66,27 @@ export async function saveCopies(
         done: false,
         text: `${name} is ${conditionOf(view, name) ?? condition}, so it saves nothing`,
       };
+    const logs = copiesAt(before, name, region).map(({ of }) => of);
+    const what =
+      region === undefined ? 'its copies' : `its ${logs.length === 1 ? 'copy' : 'copies'} of ${listed(logs)}`;
     const done = !missing.has(name);
     const text = done ? `has saved ${what}` : `didn't save ${what} within ${SAVE_MS_MAX / 1_000} s`;
     return { node: name, done, text: `${name} ${text}` };
   });
+}
+
+/** Says how many copies have saved all that they had applied `before`. */
+export function savingProgress(before: WorldView, now: WorldView, region: string | undefined): string {
+  const saved = before.nodes.flatMap(({ name }) =>
+    copiesAt(before, name, region).map(
+      (copy) => conditionOf(now, name) === 'up' && hasSaved(copy, copiesAt(now, name, region)),
+    ),
+  );
+  return `${saved.filter(Boolean).length} of ${saved.length} copies have saved.`;
+}
+
+function hasSaved({ of, applied }: HeldCopy, now: readonly HeldCopy[]): boolean {
+  return now.some((copy) => copy.of === of && copy.saved >= applied);
 }
 
 /** A busy node or its supervisor can miss one poll, and answer the next. */
@@ -84,7 +101,7 @@ interface HeldCopy {
 }
 
 function copiesAt({ regions }: WorldView, node: string, region: string | undefined): readonly HeldCopy[] {
-  const meant = regions.filter((each) => region === undefined || each.region === region);
+  const meant = regions.filter((each) => region === undefined || each.region === region || each.zone?.of === region);
   return meant.flatMap(({ region: of, copies }) =>
     copies.filter(({ name }) => name === node).map(({ applied = 0, saved = 0 }) => ({ of, applied, saved })),
   );

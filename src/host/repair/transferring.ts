@@ -10,18 +10,20 @@ const TRANSFER_MS_MAX = 2_000;
 /** The leader may die, or the member may still be catching up. */
 const TRIES_MAX = 2;
 
-/** Returns `undefined` when the node leads, or a sentence that says why it doesn't. */
+/** Returns `undefined` when the node leads, or the reason why it doesn't. With `isRepeat`, it may lead already. */
 export async function transferLeadership(
   world: ChangeableWorld,
   group: string,
   name: string,
-): Promise<string | undefined> {
+  isRepeat: boolean,
+): Promise<Hindrance | undefined> {
   const target = world.topology().nodes.find((each) => each.name === name);
   invariant(target !== undefined, 'the node is there');
   const hindranceIn = (view: WorldView): Hindrance | undefined => absenceOf(view, name) ?? leaderless(view, group);
   let polls = 0;
   const { refusal } = await askUntilClear(world, (view) => {
-    const hasLed = polls++ === 0 && view.groups.some((each) => each.group === group && each.leader === name);
+    const hasLed =
+      !isRepeat && polls++ === 0 && view.groups.some((each) => each.group === group && each.leader === name);
     return hasLed ? lasting(`${name} leads ${group} already.`) : hindranceIn(view);
   });
   if (refusal !== undefined) return refusal;
@@ -33,5 +35,5 @@ export async function transferLeadership(
   const view = await world.view();
   const lag = view.groups.find((each) => each.group === group)?.members.find((each) => each.name === name)?.lag ?? 0;
   const why = lag > 0 ? `It's ${lag} entries behind.` : "It didn't get enough votes.";
-  return hindranceIn(view)?.sentence ?? `${name} didn't become leader of ${group}. ${why} See \`bluemarble status\`.`;
+  return hindranceIn(view) ?? lasting(`${name} didn't become leader of ${group}. ${why} See \`bluemarble status\`.`);
 }

@@ -51,7 +51,9 @@ export async function findCall(name: CallName, sources: CallSources): Promise<Fo
       : `The journals of ${name.log} no longer reach back to entry ${span.to}.`;
   const { topology } = world;
   if (topology.backup === undefined)
-    throw new StartError(last < span.to ? lack : `${lack} To keep older calls, run \`bluemarble backup --to\`.`);
+    throw new StartError(
+      last < span.to ? lack : `${lack} To keep older calls, run \`bluemarble backup --to ADDRESS\`.`,
+    );
   const node = topology.nodes.find((each) => name.log === `${STORE_NAME}@${each.name}`)?.id;
   const wanted = { log: log.name, index: span.to, node, timeline: topology.timeline?.id };
   const { before, entry } = await withBackupAt(topology.backup.to, (bucket) => findEntry(bucket, wanted)).catch(

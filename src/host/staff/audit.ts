@@ -68,7 +68,7 @@ export async function showAudit(
   if (typeof subject === 'number') return subject;
   const { told, silent, missing, expected } = await storyAbout(
     subject,
-    { folder, others, topology: world?.topology ?? others?.topology, clock: ports.clock },
+    { folder, others, topology: world?.topology ?? others?.topology, clock: ports.clock, progress: terminal.note },
     terminal,
   );
   const none = `The audit log has nothing about ${kind}${subject.id === 0 ? '' : ` ${subject.id}`}.`;

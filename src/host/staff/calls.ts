@@ -101,7 +101,8 @@ export async function makeCall(
     await noteMissingStock(world, request.call.split('.')[0] ?? '', terminal);
   if (outcome.kind === 'done' && outcome.staffCall !== undefined && request.why !== undefined && !isJson)
     terminal.note(`Recorded as staff call ${outcome.staffCall}.\n`);
-  if (outcome.kind === 'done' || outcome.kind === 'waiting') return 0;
+  if (outcome.kind === 'done' || outcome.kind === 'waiting')
+    return outcome.incomplete === undefined ? 0 : EXIT_NOT_DONE;
   return outcome.kind === 'rejected' && Object.hasOwn(statusOfRefusal, outcome.reason) ? EXIT_USAGE : EXIT_NOT_DONE;
 }
 

@@ -18,6 +18,14 @@ export async function readDescription({ folder, topology }: World): Promise<Worl
   return undefined;
 }
 
+/** Returns the features, calls and requests that `close` can stop. */
+export function closableIn({ features, requests = [] }: WorldDescription): ReadonlySet<string> {
+  const calls = Object.entries(features).flatMap(([name, feature]) =>
+    Object.keys(feature.calls).map((call) => `${name}.${call}`),
+  );
+  return new Set([...calls, ...requests].flatMap((call) => [call.slice(0, call.indexOf('.')), call]));
+}
+
 /**
  * Returns a test for stock features that players can call. If no gateway answers, every feature passes: the command's
  * next call then reports the outage.

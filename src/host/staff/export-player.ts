@@ -93,7 +93,7 @@ export async function exportPlayer(
   const stories = await historyOf(characters, world, ports);
   const isOldWorld = stories.some(({ beganLate }) => beganLate);
   for (const character of characters) {
-    const said = await printSaid(world, { player: character, isOldWorld, clock }, printer(character));
+    const said = await printSaid(world, { player: character, isOldWorld, ...ports }, printer(character));
     if (messages.size > 0 || mayHaveChat(world.topology, own)) lacks.push(said);
   }
   const history = stories.flatMap(({ lines }) => lines);
@@ -126,7 +126,7 @@ async function historyOf(
   for (const character of characters) {
     const { told, ...lacks } = await storyAbout(
       { kind: 'player', id: character },
-      { folder, others, topology, clock },
+      { folder, others, topology, clock, progress: terminal.note },
       terminal,
     );
     const lines = told.map((line) => ({
@@ -185,7 +185,7 @@ async function printRows(
     return done({ rows: [], next: null, traffic: traffic ?? awaitsNothing });
   };
   const plans = [...groups, ...regions, { number: STORE, name: STORE_AS_LOG }];
-  const [homes, expected]: [readonly number[], string[]] = [openHomes(world.topology), []];
+  const [homes, missing, expected]: [readonly number[], string[], string[]] = [openHomes(world.topology), [], []];
   const firstLogOf = (plan: (typeof plans)[number]) =>
     homes.includes(plan.number) ? homes[0] : ('zoneOf' in plan && plan.zoneOf) || plan.number;
   // The shards, or a region and its zones, are read again while rows move between them.
@@ -202,14 +202,15 @@ async function printRows(
     const [late] = absent;
     if (late !== undefined)
       return hindrance ?? `Rows are on their way to ${late.log}, so this export is not complete. ${REPEAT}`;
-    if (isMoving) expected.push(`Rows kept moving between the logs of ${logs[0]?.log}, so one may be missing.`);
+    if (isMoving)
+      missing.push(`Rows kept moving between the logs of ${logs[0]?.log}, so one may be missing. Repeat the export.`);
     const older = logs.length > 1 && logs.find(({ log }) => withoutTraffic.has(log));
     if (older)
       expected.push(
         `${older.log} doesn't report moving rows yet, so one may be missing. Repeat this after the upgrade.`,
       );
   }
-  return { silent: [], missing: [], expected };
+  return { silent: [], missing, expected };
 }
 
 function hindranceAt(log: string, outcome: StaffAnswer): string {
@@ -222,12 +223,14 @@ function hindranceAt(log: string, outcome: StaffAnswer): string {
 /** Prints the player's older chat messages from the audit logs of all machines. */
 async function printSaid(
   world: World,
-  { player, isOldWorld, clock }: Omit<Asked, 'why'> & { readonly isOldWorld: boolean },
+  { player, isOldWorld, clock, terminal }: Pick<Asked, 'player'> & CommandPorts & { readonly isOldWorld: boolean },
   print: (log: string, rows: readonly PersonalRow[]) => void,
 ): Promise<Lacks> {
   const { folder, topology } = world;
   const others = await openOthers(folder);
-  const unwritten = await writeNewestLines({ folder, others, topology, clock }, (log) => isRegionOrZone(log, topology));
+  const unwritten = await writeNewestLines({ folder, others, topology, clock, progress: terminal.note }, (log) =>
+    isRegionOrZone(log, topology),
+  );
   const { reported, silent } =
     others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'said', player });
   const here = await saidBefore(folder, player);

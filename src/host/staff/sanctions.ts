@@ -10,7 +10,7 @@ import { type AskOptions, ask, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } fr
 import { callOrReport, worldIn } from './calls.ts';
 import { playerLabel, caseNumbered, closeCase, namesOf } from './cases.ts';
 import { cutOffGateways } from './cut-off-gateways.ts';
-import { readDescription } from './described-features.ts';
+import { closableIn, readDescription } from './described-features.ts';
 import { ownerInWorld, playerInWorld } from './find-player.ts';
 import { plainText, printResult, untilWhen } from '../lines.ts';
 import type { World } from '../world-folder.ts';
@@ -154,7 +154,8 @@ export async function closeCalls(
   const { terminal } = ports;
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
-  const known = isClosed ? await callsOf(world) : undefined;
+  const described = isClosed ? await readDescription(world) : undefined;
+  const known = described && closableIn(described);
   const unknown = known && calls.find((call) => !known.has(call));
   if (unknown !== undefined) {
     terminal.note(
@@ -295,17 +296,6 @@ async function runForPlayer(
 
 function named({ player, name, logIn }: FoundPlayer): string {
   return isBagNumber(player) ? `Bag ${player}` : `${plainText(name ?? logIn)} (player ${player})`;
-}
-
-/** Returns the names of all features and calls open to players, or `undefined` if no gateway answers. */
-async function callsOf(world: World): Promise<ReadonlySet<string> | undefined> {
-  const described = await readDescription(world);
-  if (described === undefined) return undefined;
-  return new Set(
-    Object.entries(described.features).flatMap(([name, { calls }]) =>
-      Object.keys(calls).flatMap((call) => [name, `${name}.${call}`]),
-    ),
-  );
 }
 
 /** Suggests names: the calls of the same feature, or else all features. */

@@ -23,7 +23,7 @@ export function skippedQueries(topology: Topology, skips: readonly Skip[], code:
     if (log === undefined || skip.index > 0 || skip.event > 0 || skip.code !== code) return [];
     const text =
       `${describeRun(topology, skip)} hung, so it fails for ${skip.isOff ? 'everybody' : 'this player'}. ` +
-      'Correct it, and run `bluemarble publish`';
+      'Correct it, and run `bluemarble publish FILE`';
     return { node: log, about: 'hang', text, times: 1, lastsMs: 0 };
   });
 }

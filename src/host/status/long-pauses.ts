@@ -16,7 +16,7 @@ export function slowQueries(audits: readonly GroupAudit[]): readonly TroubleView
   return [...slowest.values()].map(({ group, call, tookMs }) => {
     const text =
       `the query ${call} stops a node for ${grouped(tookMs)} ms, so nodes run it less often. ` +
-      'Keep its totals in a row, or give it an argument. Then run `bluemarble publish`';
+      'Keep its totals in a row, or give it an argument. Then run `bluemarble publish FILE`';
     return { node: group, about: 'slow-query', text, times: 1, lastsMs: 0 };
   });
 }
@@ -30,7 +30,7 @@ export function slowRules(statuses: ReadonlyMap<string, Pick<NodeStatus, 'ruleCo
   return [...slowest.values()].map(({ node, rule, slowMs }) => {
     const text =
       `${rule} takes ${grouped(slowMs)} ms, and other players wait meanwhile. ` +
-      'Let it read fewer rows, or split its work. Then run `bluemarble publish`';
+      'Let it read fewer rows, or split its work. Then run `bluemarble publish FILE`';
     return { node, about: 'slow-rule', text, times: 1, lastsMs: 0 };
   });
 }

@@ -6,7 +6,7 @@
 /** A node that may not write gives this reason. It has no full stop, like the reasons of a bucket. */
 export const FENCED: string =
   'the bucket belongs to another world: this one was restored elsewhere, or runs on copied or rolled-back disks. ' +
-  "If players don't use this world, stop it. Otherwise run `bluemarble backup --to` with a new folder or prefix";
+  "If players don't use this world, stop it. Otherwise run `bluemarble backup --to ADDRESS` with a new folder or prefix";
 
 /** Returns the ID of a world that is restored from this owner's bucket. */
 export function restoredId(owner: string, name: string): string {

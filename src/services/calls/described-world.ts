@@ -19,6 +19,7 @@ import type {
   ShownTable,
   WorldDescription,
 } from '../../wire/calls/world-description.ts';
+import { namedCalls } from '../../world/named-calls.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Caller, Feature } from '../../world/feature.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -56,7 +57,9 @@ function textOf(features: WorldDescription['features'], all: readonly Feature[])
   const version = crc32c(bytes).toString(16);
   const own = all.filter((each) => isOwnFeature(each) && Object.hasOwn(features, each.name)).map(({ name }) => name);
   const ownField = own.length === 0 ? '' : `,"own":${JSON.stringify(own)}`;
-  const described = `{"format":${FORMAT},"version":"${version}","features":${text}${ownField}}`;
+  const requests = namedCalls(all).flatMap(({ name, isRequest }) => (isRequest === true ? name : []));
+  const requestsField = requests.length === 0 ? '' : `,"requests":${JSON.stringify(requests)}`;
+  const described = `{"format":${FORMAT},"version":"${version}","features":${text}${ownField}${requestsField}}`;
   return described.length - text.length + bytes.length > DESCRIPTION_BYTES_MAX ? undefined : described;
 }
 

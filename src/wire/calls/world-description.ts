@@ -86,6 +86,8 @@ export interface WorldDescription {
   readonly features: Readonly<Record<string, ShownFeature>>;
   /** The names in `features` that are the studio's own. It's absent if there are none, and before version 0.2.0. */
   readonly own?: readonly string[];
+  /** The requests that regions make for players, as `FEATURE.REQUEST`. It's absent if there are none. */
+  readonly requests?: readonly string[];
 }
 
 /** `FEATURE.rows-of` returns this many rows, unless it gets `max`. */

@@ -21,4 +21,10 @@ export type ChangeAnswer =
     }
   /** The change may be in the topology or not. Asking again is safe. */
   | { readonly kind: 'later'; readonly sentence: string }
-  | { readonly kind: 'refused'; readonly sentence: string; readonly isUsage?: boolean };
+  /** With `endsByItself`, other work is in the way, and the command asks again. */
+  | {
+      readonly kind: 'refused';
+      readonly sentence: string;
+      readonly isUsage?: boolean;
+      readonly endsByItself?: boolean;
+    };

@@ -35,11 +35,23 @@ async function judge(plan: LogPlan, ...rounds: (readonly Copy[])[]) {
       if (typeof copy === 'string') return { node, state: copy };
       return { node, state: 'answered', logs: [{ log: plan.name, written: copy[0], last: copy[1] }] };
     });
-  const { missing, expected } = await waitForRecentLines(topology, [plan], { clock, ask });
+  const { missing, expected } = await waitForRecentLines(topology, [plan], { clock, ask, progress: () => {} });
   return { said: missing.join(), noted: expected.join(), waitedMs: nowMs };
 }
 
 const AT_ONCE = { said: '', noted: '', waitedMs: 0 };
+
+test('a command waits a minute for busy nodes', async () => {
+  for (const busy of [
+    ['silent', 'silent', 'silent'],
+    ['silent', [3, 9], [3, 9]],
+  ] as const) {
+    const slow = await judge(economy, ...Array.from({ length: 800 }, () => busy), ['silent', [9, 9], [9, 9]]);
+    assert.equal(slow.said, '');
+    assert.ok(slow.waitedMs > 30_000);
+    assert.equal((await judge(economy, busy)).waitedMs, 60_000);
+  }
+});
 
 test('a majority that has written all its entries is enough', async () => {
   assert.deepEqual(await judge(economy, ['silent', [9, 9], [7, 8]]), AT_ONCE);

@@ -89,7 +89,7 @@ test('a replacement passes only the lock that was taken for its own node', async
     id: topology.nodes.find(({ name }) => name === 'eu')?.id ?? 0,
     host: null,
   } as const;
-  const refused = /^Nothing was changed, because .*Try again/;
+  const refused = /^Nothing was changed, because .*must finish first/;
   const own: Reported = { inHand: 'any words', purpose: { kind: 'replace', node: 'eu' } };
   for (const reported of [own, { inHand: 'eu is being replaced' }])
     assert.doesNotMatch(await answerBeside(wish, [reported]), /^Nothing was changed,/);

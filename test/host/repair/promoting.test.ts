@@ -93,7 +93,8 @@ test('nothing need be accepted while a majority of the copies lives', async () =
   assert.match(accepted.text, /^2 of 3 copies of eu run, so you don't need to lose anything/);
   assert.deepEqual(await promote(worldView(places), TO_ASIA), { done: true, text: 'asia is primary of eu' });
   const sought = await promote(worldView(places, { isSought: true }), TO_ASIA);
-  assert.match(sought.text, /^eu is choosing a new primary: try again/);
+  assert.deepEqual(sought, { done: false, text: 'eu is choosing a new primary.', endsByItself: true });
+  assert.equal(accepted.endsByItself, undefined);
   for (const acceptLoss of [false, true]) {
     const already = await promote(worldView({ eu: 450, asia: 450 }), { region: 'eu', node: 'eu', acceptLoss });
     assert.match(already.text, /^eu is already the primary of eu/);
@@ -152,4 +153,9 @@ test('a loss can be accepted beside a majority if the election needs more copies
   const view = worldView({ asia: 450, 'na-east': 450 }, { isSought: true, copiesNeeded: 3 });
   assert.match((await promote(view, TO_ASIA)).text, /only 2 of 3 copies of eu run, and 3 are needed.*--accept-loss/);
   assert.equal((await promote(view, { ...TO_ASIA, acceptLoss: true })).done, true);
+});
+
+test('a command that has waited succeeds if its node has become primary meanwhile', async () => {
+  const view = worldView({ eu: 450, asia: 450 }, { primary: 'asia' });
+  assert.deepEqual(await promote(view, { ...TO_ASIA, isRepeat: true }), { done: true, text: 'asia is primary of eu' });
 });

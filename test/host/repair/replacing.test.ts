@@ -126,7 +126,7 @@ test('a node that led is replaced once others lead its groups, and not where nob
   assert.equal(await replacementHindrance(world, 'global-2'), undefined);
   world.ledFromMs = Number.POSITIVE_INFINITY;
   assert.match(
-    (await replacementHindrance(world, 'global-2')) ?? '',
+    (await replacementHindrance(world, 'global-2'))?.sentence ?? '',
     /^Can't replace this node yet, because \w+ has no leader\. Start most of its members/,
   );
 });
@@ -137,7 +137,8 @@ test('one node is replaced at a time: a second one waits for it, and a repeat is
     ['global-4', 'global-4', 'global-5'].map((name) => beginReplacement(world, name)),
   );
   assert.deepEqual([first, second], [undefined, undefined]);
-  assert.match(repeat ?? '', /^global-4 is being replaced: try again/);
+  assert.match(repeat?.sentence ?? '', /^global-4 is being replaced already/);
+  assert.equal(repeat?.endsByItself, undefined);
   await whenDone(world);
   assert.deepEqual(world.topology().retired, [4, 5]);
   assert.deepEqual(world.members, world.topology().groups.find(({ name }) => name === 'economy')?.members);
@@ -146,10 +147,10 @@ test('one node is replaced at a time: a second one waits for it, and a repeat is
 test('a replacement that is refused or fails does not stand in the way of others', async () => {
   const world = new World();
   world.ledFromMs = Number.POSITIVE_INFINITY;
-  assert.match((await beginReplacement(world, 'global-4')) ?? '', /has no leader/);
+  assert.match((await beginReplacement(world, 'global-4'))?.sentence ?? '', /has no leader/);
   world.ledFromMs = 0;
   world.fault = new Error('no space left');
-  assert.equal(await beginReplacement(world, 'global-4'), 'global-4 is not replaced: no space left');
+  assert.equal((await beginReplacement(world, 'global-4'))?.sentence, 'global-4 is not replaced: no space left');
   assert.deepEqual([world.topology().retired, world.inHand.work], [[], undefined]);
   world.fault = undefined;
   assert.equal(await beginReplacement(world, 'global-5'), undefined);
@@ -170,13 +171,13 @@ test("a dead founder of a site's group is replaced without a leader, but only wh
   world.running = ['global-1', 'global-3'];
   assert.equal(await replacementHindrance(world, 'global-2'), undefined);
   world.running = ['global-1'];
-  assert.match((await replacementHindrance(world, 'global-2')) ?? '', /site-eu has no leader/);
+  assert.match((await replacementHindrance(world, 'global-2'))?.sentence ?? '', /site-eu has no leader/);
 });
 
 test('a replacement goes by a fresh poll, and not by what the supervisor remembers', async () => {
   const world = new World();
   world.polled = () => (world.running = ['global-2']);
-  assert.match((await replacementHindrance(world, 'global-2')) ?? '', /^global-2 is up/);
+  assert.match((await replacementHindrance(world, 'global-2'))?.sentence ?? '', /^global-2 is up/);
   world.polled = () => (world.running = []);
   assert.equal(await replacementHindrance(world, 'global-2'), undefined);
 });
@@ -185,12 +186,15 @@ test("a node that comes back while the command waits for an election isn't repla
   const world = new World();
   world.ledFromMs = 1_000;
   world.polled = () => (world.running = world.nowMs > 500 ? ['global-2'] : []);
-  assert.match((await beginReplacement(world, 'global-2')) ?? '', /^global-2 is up/);
+  assert.match((await beginReplacement(world, 'global-2'))?.sentence ?? '', /^global-2 is up/);
 });
 
 test("a node isn't replaced while it answers, or while other nodes hear it", async () => {
   const world = new World();
-  assert.match((await beginReplacement(world, 'global-3')) ?? '', /^global-3 is up, although no supervisor/);
+  assert.match((await beginReplacement(world, 'global-3'))?.sentence ?? '', /^global-3 is up, although no supervisor/);
   world.heard = [2];
-  assert.match((await beginReplacement(world, 'global-2')) ?? '', /this machine can't reach it, but global-1 can/);
+  assert.match(
+    (await beginReplacement(world, 'global-2'))?.sentence ?? '',
+    /this machine can't reach it, but global-1 can/,
+  );
 });

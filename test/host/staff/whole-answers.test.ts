@@ -137,7 +137,8 @@ test('answers from several shards are exact, or say that rows kept moving', asyn
       ? busy(asked.region === 'economy')
       : (node.call?.(asked) ?? assert.fail());
   seed.nodes.set(REGION, { ...node, call });
-  assert.ok(warns((await look())[2]));
+  const { code, out } = await world.run((...rest) => exportPlayer({ player: '#1', why: 'asked' }, ...rest));
+  assert.deepEqual([code, warns(JSON.parse(out))], [1, true]);
   const counting = { name: 'farm.row-counts', feature: rowsGame.find(({ name }) => name === 'farm') as Loose };
   const reads = { ask: async () => done({ crops: 1 }), search: async (log: number) => busy(log === hub) };
   assert.ok(warns(await readOwnedRows(counting, null, { ...reads, shards: [hub, home] })));

@@ -15,6 +15,7 @@ import { ArchivedLines } from '../../audit/archived-lines.ts';
 import { openAuditLogs } from '../../audit/audit-logs.ts';
 import { writeNewestLines } from '../../machines/newest-lines.ts';
 import { reportMissing } from '../audit.ts';
+import { readDescription } from '../described-features.ts';
 import { type CauseOptions, causeOf, describeCause } from './cause.ts';
 import { EarlierLosses, type EarlierPlan } from './earlier-losses.ts';
 import { follow, type Followed } from './follow.ts';
@@ -22,6 +23,7 @@ import { describeAfter, overlappingPlans } from './overlapping-plans.ts';
 import { openRemoteLines } from './remote-lines.ts';
 import { NotDone, SavedPlans } from './saved-plans.ts';
 import { lossLines, lossOf } from './shown-plan.ts';
+import { type AdvisedStep, stoppingSteps } from './stopping-steps.ts';
 
 export async function investigate(
   request: CauseOptions,
@@ -62,12 +64,13 @@ export async function investigate(
   const plan = saved instanceof NotDone ? undefined : saved;
   const names = plan === undefined ? new Map<number, string>() : await plans.names(losses.map(({ player }) => player));
   const rest = [...(approved.length === 0 ? [] : [coveredBy(approved)]), ...leftOut(found)];
+  const stopping = stoppingSteps(request.call, await readDescription(world));
   const text = [
     summaryOf(found, losses),
     '',
     ...lossLines(losses, names),
     ...(rest.length === 0 ? [] : ['', ...rest]),
-    ...(plan === undefined ? [] : ['', ...nextSteps(plan, request.call, losses)]),
+    ...(plan === undefined ? [] : ['', ...nextSteps(plan, stopping, losses)]),
   ];
   const { made, kept, lost, guilds, lines: entries } = found;
   const overlaps = approved.map((each) => each.plan);
@@ -130,7 +133,9 @@ async function followIn(
     const archived = archive && new ArchivedLines(archive, cause.fromMs);
     const remote = others && openRemoteLines(others);
     const { logs, incomplete } = openAuditLogs(world, { archived, askOthers: remote?.ask });
-    const unwritten = await writeNewestLines({ folder, others, topology, clock }, (log) => logs.has(log));
+    const unwritten = await writeNewestLines({ folder, others, topology, clock, progress: terminal.note }, (log) =>
+      logs.has(log),
+    );
     reportMissing({ ...unwritten, silent: [] }, terminal);
     const found = await follow(logs, cause, earlier);
     const [missing, silent] = [[...(remote?.refusals ?? [])], [...(remote?.silent ?? [])]];
@@ -161,10 +166,10 @@ function nothingBy(what: string, { sources }: Followed): string {
   return `Nothing too much came of ${what}.${instead}`;
 }
 
-function nextSteps(plan: number, call: string | undefined, losses: readonly PlannedLoss[]): readonly string[] {
+function nextSteps(plan: number, stopping: readonly AdvisedStep[], losses: readonly PlannedLoss[]): readonly string[] {
   const [helper] = losses.filter(({ verdict }) => verdict === 'perhaps');
-  const steps: readonly (readonly [string, string])[] = [
-    ...(call === undefined ? [] : [[`bluemarble close ${call} --why "..."`, 'stops it for all players'] as const]),
+  const steps: readonly AdvisedStep[] = [
+    ...stopping,
     [`bluemarble undo ${plan} --hold 12h`, 'keeps these players from giving anything away'],
     ...(helper === undefined
       ? []
