@@ -66,6 +66,8 @@ import { departureOf } from './gone-players.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Schema } from '../wire/schema.ts';
 import { argsOf } from '../world/replies.ts';
+import { GOES_ON, nextHopKey } from '../wire/staff/hop-keys.ts';
+import { ELSEWHERE } from '../wire/zones/zones.ts';
 
 const DAY_MS = 86_400_000;
 /** The log remembers a call's idempotency key for this long. */
@@ -277,7 +279,7 @@ const common = office
         pending.delete(ticket);
         // If a log no longer has its answer, the call succeeded. A log can always report a rejection.
         const recorded = all.get(asked.staffCall);
-        if (recorded === undefined) continue;
+        if (recorded === undefined || (said === 'refused' && sendOn(state, recorded, reason, asked.args))) continue;
         // The survivors gave this answer, so an earlier loss casts no doubt on it.
         const stamped =
           said !== 'refused' && isRevised(here, 'stamped-receipts')
@@ -381,6 +383,21 @@ function ask(state: Office, { staffCall, log }: Recorded, args: Uint8Array): Rec
   numbers.put({ session, last });
   pending.insert({ staffCall, args, log, number: last });
   return all.update(staffCall, { state: 'asked', command: `${session}.${last}` });
+}
+
+/** Records a confirmed call again for the zone that its refusal names. Returns whether it did. */
+function sendOn(state: Office, { staffCall, ...row }: Recorded, reason: string, args: Uint8Array): boolean {
+  const { calls: all, rewinds, here } = state;
+  const [word, named] = reason.split(': ');
+  if (word !== ELSEWHERE || row.confirmedBy === '' || !isRevised(here, 'confirmed-hops')) return false;
+  const [key, log] = [nextHopKey(row), Number(named)];
+  if (key === undefined || !Number.isSafeInteger(log) || log < 1 || all.by('key', key).length > 0) return false;
+  // An erasure waits only for the restores that are on their way to the log that it visits.
+  if (row.call.endsWith(`.${RESTORE}`)) return false;
+  rewinds.skipUsedIds(all);
+  const next = ask(state, all.insert({ ...row, key, log }), args);
+  all.update(staffCall, { state: 'refused', reason: `${word}: ${log}${GOES_ON}${next.staffCall}` });
+  return true;
 }
 
 /** Adds a rule to a command about a caller: it drops those of the caller's waiting calls that `isDropped` picks. */

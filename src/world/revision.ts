@@ -75,6 +75,12 @@ export const FIRST_REVISIONS = {
   'positions-advice': 1,
   /** A restore keeps a reply on its way to another zone. */
   'passed-replies': 1,
+  /** A player's timer goes to the zone of that player's map. `perZone` doesn't make another zone's tiles look free. */
+  'true-maps': 2,
+  /** A large map moves between zones in portions. */
+  'map-portions': 2,
+  /** A confirmed staff call follows its row into another zone. */
+  'confirmed-hops': 2,
   /** A zone's event finds a row that another zone has made. */
   'sought-rows': 1,
   /** In zones, a rerun draws the same numbers, and no rule overtakes a waiting timer. */

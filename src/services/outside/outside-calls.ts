@@ -36,7 +36,7 @@ import { explained, faultIn, refused, whyNot } from './refusals.ts';
 import { readKey, type ServiceKey } from './service-key.ts';
 import { StaffCalls, type StaffCallsOptions } from './staff-calls.ts';
 import { APPROVE, WaitingGuard } from './waiting-guard.ts';
-import { followRow, type Hop, withZoneNamed } from './zone-hops.ts';
+import { followConfirmed, followRow, type Hop, withZoneNamed } from './zone-hops.ts';
 import type { Salts } from '../topology/salts.ts';
 import { NOTE_KEY } from '../../wire/staff/issued-keys.ts';
 import type { IssuedKeys } from './issued-keys.ts';
@@ -248,7 +248,8 @@ export class OutsideCalls {
 
   async #confirm(staffCall: number, caller: StaffCaller, asked: OutsideCall): Promise<StaffAnswer> {
     const refusal = await this.#waiting.refusalOfConfirming(staffCall);
-    if (refusal === undefined) return explained(await this.#staff.confirm(staffCall, caller), caller.by);
+    if (refusal === undefined)
+      return explained(await followConfirmed(staffCall, (hop) => this.#staff.confirm(hop, caller)), caller.by);
     if (refusal.kind !== 'rejected') return refusal;
     // Only people who may approve a plan learn why this one can't be approved.
     return (await this.#barredFrom(APPROVE, caller, asked)) ?? refusal;

@@ -7,9 +7,7 @@ import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { ELSEWHERE } from '../../wire/zones/zones.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { refused } from './refusals.ts';
-
-/** Each hop has a mark that no call's name has. It stands in the key of the recorded call, whose length has a limit. */
-const HOP_MARKS = ['/', '!', '#', '%', '&', '*'] as const;
+import { GOES_ON, HOP_MARKS } from '../../wire/staff/hop-keys.ts';
 
 export interface Hop {
   readonly log: number;
@@ -28,6 +26,19 @@ export async function followRow(first: number, make: (hop: Hop) => Promise<Staff
   }
 }
 
+/** Confirms a call, and returns the answer of its last hop. The log has confirmed the later hops already. */
+export async function followConfirmed(
+  staffCall: number,
+  confirm: (staffCall: number) => Promise<StaffAnswer>,
+): Promise<StaffAnswer> {
+  const answer = await confirm(staffCall);
+  const next = answer.kind === 'rejected' && answer.reason === ELSEWHERE ? answer.detail?.split(GOES_ON)[1] : undefined;
+  if (next === undefined) return answer;
+  const last = await followConfirmed(Number(next), confirm);
+  // The call is under way, so a failed question doesn't mean that nothing was done.
+  return 'staffCall' in last ? last : { kind: 'uncertain', staffCall };
+}
+
 /** Explains a refusal that names another log. */
 export function withZoneNamed(answer: StaffAnswer, regions: readonly RegionPlan[]): StaffAnswer {
   const log = nextLog(answer);
@@ -38,5 +49,7 @@ export function withZoneNamed(answer: StaffAnswer, regions: readonly RegionPlan[
 }
 
 function nextLog(answer: StaffAnswer): number | undefined {
-  return answer.kind === 'rejected' && answer.reason === ELSEWHERE ? Number(answer.detail) : undefined;
+  return answer.kind === 'rejected' && answer.reason === ELSEWHERE
+    ? Number.parseInt(answer.detail ?? '', 10)
+    : undefined;
 }

@@ -9,6 +9,10 @@ import { BossFight } from '../../support/boss-fight.ts';
 import { EdgeWorld, GATEWAY, northOfEdge, SPLIT, ZONE } from '../../support/edge-world.ts';
 import type { Loose } from '../../support/linked-homes.ts';
 import { untilNight } from '../../support/nightly.ts';
+import { call, feature, t, table, takes, world as worldOf } from 'bluemarble';
+import { issueKey } from '../../../src/services/outside/service-key.ts';
+import type { OutsideCall, StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
+import { plainSecrets } from '../../support/tiny-world.ts';
 
 const [NORTH, SOUTH] = [300, -300].map((metres) => ({ ...northOfEdge(metres), up: 0 }));
 
@@ -46,4 +50,37 @@ test('a new zone gets its first tile only once it has the newest sanction', asyn
   await edge.until('all nodes have counted', () => audits.length > 0);
   const copies = audits.flatMap(({ groups }) => groups).filter(({ group }) => group === ZONE);
   assert.equal(Math.max(...copies.map(({ facts }) => facts['sanctions.row-counts'].list)), SANCTIONS_AT_ONCE + 1);
+});
+
+test('a confirmed call follows its row into a zone, and both people get its one answer', async () => {
+  const yard = feature('regional', { posts: table({ id: t.id, place: t.place, coats: t.counter }) }).commandsBy(
+    'operator',
+    {
+      raise: takes({ place: t.place }, ({ posts }, { place }) => posts.insert({ place }).id),
+      paint: call({ takes: { id: t.int }, returns: t.int, needsSecond: true }, ({ posts }, { id }) => {
+        return posts.update(id, { coats: (posts.get(id)?.coats ?? 0) + 1 }).coats;
+      }),
+    },
+  );
+  const edge = await new EdgeWorld(worldOf({ yard }, { stock: [] })).start();
+  const key = issueKey(plainSecrets(), { name: 'operator', endsAtMs: 2 ** 42, calls: undefined });
+  const ask = async (asked: Partial<OutsideCall>): Promise<StaffAnswer | undefined> => {
+    let answer: StaffAnswer | undefined;
+    const whole = { call: 'yard.paint', args: { id }, region: 'eu', why: 'a test', id: 'first', key, ...asked };
+    void edge.world
+      .node(GATEWAY)
+      .call?.(whole)
+      .then((found) => (answer = found));
+    await edge.until('the call is answered', () => answer !== undefined);
+    return answer;
+  };
+  const id = await edge.operate('yard.raise', { place: NORTH });
+  const confirms = (await ask({ by: 'mia' }))?.staffCall ?? 0;
+  assert.equal(await edge.change(SPLIT), 'done');
+  await edge.finished();
+  for (const asked of [{ by: 'tom', confirms }, { by: 'tom', confirms }, { by: 'mia' }])
+    assert.partialDeepStrictEqual(await ask(asked), { kind: 'done', value: 1 });
+  const second = await ask({ by: 'mia', id: 'second' });
+  assert.equal(second?.kind, 'waiting');
+  assert.partialDeepStrictEqual(await ask({ by: 'tom', confirms: second.staffCall ?? 0 }), { value: 2 });
 });
