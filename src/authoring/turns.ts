@@ -30,6 +30,8 @@ import type { Row } from './rows.ts';
 import { partWith } from './shown-parts.ts';
 import { movesOf } from '../world/space/entry-moves.ts';
 import { lookAfter } from './sight.ts';
+import { zoneHooksOf } from '../world/zones/zone-guard.ts';
+import { withOwnerSeen } from './zones/owners-turn.ts';
 
 /** Rows that one look finds for each rule: more than a tenth of a second suffices for. */
 const DUE_MAX = 4_096;
@@ -59,10 +61,11 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
       const work = rule.metres === undefined ? state.turns : UNTIMED;
       const located = named?.flatMap((each) => people[each] ?? []);
       const checked = withLocatesChecked(state, withPlayer(o, rule, near[0]), located, context.nowMs);
+      const seen = zoneHooksOf(context) === undefined ? checked : withOwnerSeen(state, checked, located, context);
       const comer = rule.metres === undefined ? undefined : near[0];
       const look = { near, located, comer, metres: rule.sees };
       const looking = { ...context, look: moves?.isUsed === true ? lookAfter(moves, look) : look };
-      if (!seeTo(state, looking, { due, rule: checked, work }) && work === UNTIMED) (waiting ??= new Set()).add(given);
+      if (!seeTo(state, looking, { due, rule: seen, work }) && work === UNTIMED) (waiting ??= new Set()).add(given);
     }
     if (waiting === undefined) return done(null);
     return rejected(TURNS_WAIT, turns.map((each) => Number(waiting.has(each))).join(''));

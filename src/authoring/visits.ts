@@ -16,6 +16,7 @@ import type { FeaturePlan, Run } from './plan.ts';
 import { hasJoined, isWaiting, regionVisits, type Visitors } from '../world/region-visits.ts';
 import { visits } from './visits-feature.ts';
 import { whereabouts } from './whereabouts.ts';
+import { ground } from './zones/rule-ground.ts';
 
 function hearsOfPlayers({ joined, left }: Pick<FeaturePlan, 'joined' | 'left'>): boolean {
   return joined.length + left.length > 0;
@@ -95,7 +96,11 @@ export function hearing(
 
 function heard(runs: readonly Run[], options: RuleOptions): Command<FeatureState> {
   const apply = (state: FeatureState, { player }: { readonly player: number }, context: CommandContext) => {
-    for (const run of runs) runRule(state, { ...context, player }, options, (given) => run(given));
+    for (const run of runs)
+      runRule(state, { ...context, player }, options, (given) => {
+        ground.startAtPlayer(player);
+        return run(given);
+      });
     return done(null);
   };
   return command('service', { args: visitor, value: nothing, refusals: [] }, apply);

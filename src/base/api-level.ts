@@ -53,6 +53,8 @@ export const FIRST_LEVELS = {
   'stock-options': 2,
   /** Rules have `maps.isFree`. */
   'free-tiles': 3,
+  /** `tilemaps` has the option `together`. With `perZone` too, a rule that uses the tiles of unjoined maps is a finding. */
+  'joined-maps': 4,
   /** `.met` takes unseen rows and short distances, and its rule gets the player. */
   'close-meetings': 3,
   /** Refuses a second `.at` for a column, which would never run. */

@@ -41,11 +41,24 @@ export function joinLayer(
 
 /** The rule needs to know what a map's layers block. */
 export function needCover(map: LaidMap | undefined): void {
-  if (map?.tiles.cover !== undefined) ground.usesMap("a map's layers", map.spawn);
+  if (map?.tiles.cover === undefined) return;
+  ground.usesTiles("a map's layers", map.spawn);
+  if (ground.zone === undefined || !ground.needsTrueMaps) return;
+  for (const layer of map.layers?.all ?? []) if (layer.form.canBlock) mustHaveEdits(layer, map);
+}
+
+/** A zone keeps edits from newer code aside, and would show generated tiles in their place. */
+function mustHaveEdits(layer: RunningLayer, { id, name }: Pick<LaidMap, 'id' | 'name'>): void {
+  for (const { rows } of ground.zone?.state.kept ?? []) {
+    if (rows[0]?.table !== layer.name || mapOfKey(Number(rows[0].key)) !== id) continue;
+    throw new InvalidInputError(
+      `${layer.name} has edits on "${name}" that don't fit this zone's code yet: try again after the publish`,
+    );
+  }
 }
 
 /**
- * Refuses a move within a map onto a blocked tile. A move from another map isn't checked, because another zone may have
+ * Refuses a move within a map onto a blocked tile. A move from an unjoined map isn't checked, because another zone may have
  * the tiles. The spawn point is always allowed, so no player can stop others from coming back to it.
  */
 export function mustBeUncovered(map: LaidMap, place: Spot): void {
@@ -137,14 +150,12 @@ class RuleTiles implements Tiles<Tile> {
   #needEdits({ id, name, spawn }: LaidMap): void {
     if (this.#call !== undefined && !holdsMaps(this.#call.here))
       throw this.#error(`lies in another region than ${this.#call.here.name}: name no region in the call or event`);
-    ground.usesMap(this.#aTile, spawn);
+    ground.usesTiles(this.#aTile, spawn);
     const zone = reach.isZoned ? ground.zone : undefined;
     if (zone === undefined) return;
+    // A refusal replaces this sentence, except in old entries, which keep their replies.
     if (!zone.serves(spawn)) throw this.#error(`has the tiles of "${name}" in another zone: remove perZone`);
-    for (const { rows } of zone.state.kept) {
-      if (rows[0]?.table === this.#layer.name && mapOfKey(Number(rows[0].key)) === id)
-        throw this.#error(`has edits on "${name}" that don't fit this zone's code yet: try again after the publish`);
-    }
+    mustHaveEdits(this.#layer, { id, name });
   }
 
   #error(sentence: string): InvalidInputError {

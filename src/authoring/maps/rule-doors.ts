@@ -11,6 +11,7 @@ import { isRevised } from '../../world/revision.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { Call } from '../entry.ts';
 import { ground } from '../zones/rule-ground.ts';
+import { supports } from '../../base/api-level.ts';
 
 /** A closed gate can itself be seen from any side. So the gate under `seen` counts as open. */
 export function groundsOf(plots: Plots, call: Call, seen?: Spot | null): Grounds {
@@ -33,7 +34,10 @@ export function isDoorInWay(plots: Plots, call: Call, map: LaidMap, place: LatLo
   if (plots.doorColumns.length === 0 || !isRevised(call.here, 'whole-gates')) return false;
   const tile = map.tiles.tileAt(place);
   const isClosed = map.closed.has(tile);
-  if (isClosed || map.gates.isDoorway(tile)) ground.usesMap("a map's doors", place);
+  if (!isClosed && !map.gates.isDoorway(tile)) return false;
+  // An older portal with `perZone` may end in another zone's doorway, and must go on working.
+  if (supports(plots.maps, 'joined-maps')) ground.usesTiles("a map's doors", place);
+  else ground.usesMap("a map's doors", place);
   return isClosed;
 }
 

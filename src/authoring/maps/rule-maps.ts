@@ -17,6 +17,7 @@ import { ground } from '../zones/rule-ground.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
 import { groundsOf, isDoorInWay } from './rule-doors.ts';
+import { plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 
 /** About thirty years. */
 const LASTS_MS_MAX = 1_000_000_000_000;
@@ -64,9 +65,9 @@ export function mapsApi(plots: Plots, call: Call): Maps {
   const { register, instances, stays } = plots;
   // Doors and edited tiles are rows, which only the zone of their map has.
   const needDoors = (from: Spot | null | undefined, to: Spot | null | undefined): void => {
-    if (plots.maps.doorColumns.length > 0 && from && to && plotAt(from) === plotAt(to))
-      ground.usesMap("a map's doors", from);
-    else if (register.layers.all.length > 0 && from && to && plotAt(from) === plotAt(to)) needCover(register.at(from));
+    if (!from || !to || plotAt(from) !== plotAt(to)) return;
+    if (plots.maps.doorColumns.length > 0) ground.usesTiles("a map's doors", from);
+    if (register.layers.all.length > 0) needCover(register.at(from));
   };
   return {
     ...readMaps(plots, (place) => placeAt(place, call.nowMs)),
@@ -151,7 +152,7 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
         `move() can't put a player into a closed door of "${map.name}": ${mayArrive ? 'open the door' : 'check maps.isFree(place)'} first`,
       );
     const left = stays.of(playerOf(plots, player, 'move')).map;
-    if (left === map) mustBeUncovered(map, place);
+    if (left === map || plotsJoinedWith(plots, map.plot).includes(left.plot)) mustBeUncovered(map, place);
     stays.move(player, { map, place }, call.movesFrom(player));
     call.moved(player, place, true);
     if (left === map) return;

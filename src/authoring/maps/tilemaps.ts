@@ -14,6 +14,7 @@ import { blueprintOf } from './blueprint.ts';
 import { mapDataOf, type PlainGrid } from './map-data.ts';
 import type { Maps } from './maps-api.ts';
 import { mapsApi, readMaps } from './rule-maps.ts';
+import { checkedTogether } from './together-option.ts';
 
 const OPTIONS = [
   'start',
@@ -22,6 +23,7 @@ const OPTIONS = [
   'speed',
   'formerly',
   'removed',
+  'together',
   'shifted',
   'acceptedEdits',
   'blocks',
@@ -37,6 +39,8 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly start: Name;
   /** The maps that exist only as instances, which `maps.open` makes. Each needs a `spawn` object. */
   readonly instanced?: readonly Instanced[];
+  /** Lists maps that stay in one zone, as in `[['inn', 'cellar']]`, so one rule may use them all. It needs API level 4. */
+  readonly together?: readonly (readonly Name[])[];
   /** Says what blocks in Tiled maps, as in `'Collision'` or `{ property: 'collides' }`. By default, layers' names do. */
   readonly blocks?: BlocksOption;
   /** The tile on which players appear, by map. With this option, `spawn` objects mean something only to your rules. */
@@ -105,6 +109,7 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
       renamed,
       removed,
       acceptedEdits,
+      together: checkedTogether(names, instanced, options.together),
     },
     open: (state, call) => mapsApi(state as Plots, call as Call) as Maps<Name, Instanced>,
     look: (state) => readMaps(state as Plots) as Partial<Maps<Name, Instanced>>,
@@ -115,7 +120,7 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
 function checkedOptions(
   names: readonly string[],
   options: TilemapsOptions,
-): Required<Omit<TilemapsOptions, 'blocks' | 'spawns'>> {
+): Required<Omit<TilemapsOptions, 'blocks' | 'spawns' | 'together'>> {
   const {
     start,
     instanced = [],

@@ -22,6 +22,7 @@ import { digestOf } from './blueprint.ts';
 import { having } from '../zones/table-homes.ts';
 import { placedColumnsOf } from './placed-columns.ts';
 import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
+import { supports } from '../../base/api-level.ts';
 
 /** Returns `undefined` for a world without maps. Throws `InvalidInputError` with a sentence for the author. */
 export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): WorldMaps | undefined {
@@ -36,6 +37,8 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
   const editions = [...atlas.blueprints.values()].map(({ name, isInstanced, edition }) => [name, isInstanced, edition]);
   const doorColumns = entries.flatMap(([name, { parts }]) => doorColumnsIn(name, parts));
   const apiLevel = Math.max(...entries.map(([, feature]) => feature['~plan'].apiLevel));
+  if (atlas.together !== undefined && !supports({ apiLevel }, 'joined-maps'))
+    throw new InvalidInputError('the option together needs API level 4: write apiLevel: 4 in the options of world()');
   return { atlas, layers, doorColumns, apiLevel, digest: digestOf([editions, atlas.start, hearers]) };
 }
 
@@ -70,6 +73,7 @@ export function joinMaps({ maps }: FeaturePlan, needed: NeededStates, state: New
     const columns = placedColumnsOf(table);
     if (columns !== undefined) plots.register.placed.add({ ...columns, table: stored, undoLog: state.undoLog });
   }
+  if (state.call.zoned !== undefined) state.call.zoned.plots = plots;
   state.call.placed = (entry) => onMapOfStay(plots, entry);
   return { move: moveOnMaps(plots, state.call) };
 }

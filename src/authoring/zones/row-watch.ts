@@ -18,7 +18,9 @@ import type { ReachedTable, TableReach } from './table-reach.ts';
 export interface Guarded {
   guard: Pick<ZoneGuard, 'touches' | 'missed' | 'found' | 'looked'> | undefined;
   /** Unlike `guard`, it hears the same from every kind of rule. */
-  waits?: Pick<ZoneGuard, 'reaches' | 'counts' | 'hasHolds' | 'isGathering'> | undefined;
+  waits?: Pick<ZoneGuard, 'reaches' | 'counts' | 'hasHolds' | 'isGathering' | 'hasMovingMap' | 'usesPlace'> | undefined;
+  /** Makes the rule wait if this row lies on a map that moves in portions. */
+  usesThing?(table: string, key: Value): void;
   /** Only a studio's test sets it. */
   readonly onScan: ((table: string, how: string) => void) | undefined;
 }
@@ -99,6 +101,7 @@ export class RowWatch {
   looksAround(place: LatLon, metres: number): void {
     if (this.#table.home.kind !== 'place') return this.scans('by place');
     this.#rule.guard?.looked(place);
+    this.#rule.waits?.usesPlace?.(place);
     this.#checked?.looksAround(place, metres);
   }
 
@@ -143,6 +146,7 @@ export class RowWatch {
 
   #looksUp(name: string, table: Table<AnyRow> | undefined, key: Value): void {
     this.#rule.waits?.reaches(name, key, 'key');
+    if (this.#rule.waits !== undefined) this.#rule.usesThing?.(name, key);
     if (this.#rule.guard === undefined) return;
     if (table?.has(key) === true) this.#rule.guard.found();
     else this.#rule.guard.missed(name, keyText(key));

@@ -42,7 +42,10 @@ export class TableReach {
   /** The rule is a timer or a turn of this row, so it runs in the row's log. */
   startsAt(row: AnyRow): void {
     const { home, stored } = this.#table;
-    if (home.kind === 'player') return reach.touches(row[home.column] as number);
+    if (home.kind === 'player') {
+      ground.startAtPlayer(row[home.column] as number);
+      return reach.touches(row[home.column] as number);
+    }
     ground.startAtThing();
     if (this.anchors === undefined) this.#holds(stored.keyOf(row), row);
     else this.anchors.#holds(row[home.column] as Value);
@@ -90,7 +93,7 @@ export class TableReach {
     ground.uses(`a missing row of ${name}`, NO_MAP);
     if (ground.zone === undefined || isGone(ground.zone, name, keyText(key))) return;
     ground.guard?.insists?.();
-    reach.lacks('two-things', `needs ${this.#aRow} from another zone`);
+    ground.lacks(this.#aRow, false);
   }
 
   #usesOwnKey(key: Value, row: AnyRow | undefined, written: AnyRow | undefined): void {

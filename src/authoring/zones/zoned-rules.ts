@@ -11,6 +11,9 @@ import type { ReadRows, Row } from '../rows.ts';
 import { type Guarded, RowWatch, touch, type WatchedTable } from './row-watch.ts';
 import { ground, type Movement, type RuleContext } from './rule-ground.ts';
 import { TableReach } from './table-reach.ts';
+import type { LatLon } from '../../base/earth.ts';
+import type { Plots } from '../../world/maps/plots.ts';
+import type { Value } from '../../world/tables/slots.ts';
 
 export interface ViewedTable extends WatchedTable {
   /** The objects by which rules reach the table. */
@@ -25,6 +28,8 @@ export class ZonedRules implements Guarded {
   guard: Guarded['guard'];
   waits: Guarded['waits'];
   onScan: Guarded['onScan'];
+  /** It's set in a world with maps. */
+  plots: Plots | undefined;
   readonly #feature: string;
   readonly #tables: readonly ViewedTable[];
   /** The rules also reach the tables of these states. */
@@ -65,6 +70,24 @@ export class ZonedRules implements Guarded {
     this.waits?.reaches(name, stored.keyOf(row), 'key');
     if (home.kind === 'player') touch(this, row[home.column]);
     else if (home.kind === 'row') this.waits?.reaches(home.of, row[home.column], 'key');
+    this.usesThing(name, stored.keyOf(row));
+  }
+
+  usesThing(name: string, key: Value): void {
+    const table = this.waits?.hasMovingMap?.() === true ? this.#tables.find((each) => each.name === name) : undefined;
+    if (table === undefined || table.home.kind === 'player') return;
+    const { home, stored, hasId, placeOfObject } = table;
+    const value = stored.get(key)?.[home.column];
+    if (home.kind === 'row') return value === undefined ? undefined : this.usesThing(home.of, value as Value);
+    const own = home.kind === 'place' ? (value as LatLon | undefined) : undefined;
+    const place = own ?? (hasId || typeof key !== 'number' ? undefined : placeOfObject?.(key));
+    if (place !== undefined) this.waits?.usesPlace?.(place);
+  }
+
+  /** Returns the player with whom this row travels, if it has one. */
+  ownerOf(name: string, row: Row): number | undefined {
+    const home = this.#tables.find((each) => each.name === name)?.home;
+    return home?.kind === 'player' ? (row[home.column] as number) : undefined;
   }
 
   /** Looks for findings in the rule that has just begun, if the feature would run in zones. */
@@ -72,7 +95,7 @@ export class ZonedRules implements Guarded {
     if (!this.#isZonedIn(context)) return;
     if (!this.#isChecking) for (const rules of [this, ...this.#needed]) rules.#watch();
     this.#isChecking = true;
-    ground.begin(context, movement);
+    ground.begin(context, movement, this.plots);
   }
 
   /** Reports each scan of the feature's tables from now on, also in a log without zones. */

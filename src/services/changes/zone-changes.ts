@@ -53,8 +53,8 @@ export const mergeZone: ChangeKind<MergeZone> = {
     // A later split may fill the merged zone again.
     if (zone === undefined || zone.isSpare === true || isFilling(now, zone)) return [];
     return (
-      `The merge has stopped, because a cell or map has more rows than one move can carry. ${zone.name} goes on ` +
-      'with all that has not moved. Remove some rows or edited tiles, and merge again.'
+      `The merge has stopped, because a cell or a single thing has more rows than one move can carry. ${zone.name} goes on ` +
+      'with all that has not moved. Remove some rows, and merge again.'
     );
   },
 };

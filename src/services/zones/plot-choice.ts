@@ -8,19 +8,21 @@ import type { Atlas } from '../../world/maps/atlas.ts';
 import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT, PLOT_SHIFT, plotShiftAt } from '../../world/maps/plot-grid.ts';
 import type { OpenMap } from '../../world/maps/terrain.ts';
 import { type Ground, shareOf } from '../changes/tile-choice.ts';
+import { namesJoinedWith } from '../../world/maps/joined-maps.ts';
 
 /** Sixteen tiles of this size hold all plots of instances. */
 const BLOCK_SHIFT = 24;
 
-/** A map's plot, or a tile with plots for instances. */
+/** The plots of a map and of those joined with it, or a tile with plots for instances. */
 interface Piece {
-  readonly tile: ZoneTile;
+  readonly tiles: readonly ZoneTile[];
   readonly players: number;
   readonly instancePlots: number;
 }
 
 /**
- * Returns the plot of the named map. For an instanced map, it returns half of the log's plots for instances. Without a
+ * Returns the plots of the named map and of those joined with it.
+ * For an instanced map, it returns half of the log's plots for instances. Without a
  * name, it returns those, and maps with about half of the players.
  */
 export function choosePlots(
@@ -29,19 +31,47 @@ export function choosePlots(
   name: string | null,
 ): readonly ZoneTile[] {
   const maps = [...world.open].filter(({ isInstance }) => !isInstance);
-  const plotOf = ({ tiles }: OpenMap): ZoneTile => tileAt(tiles.plot.origin, plotShiftAt(tiles.plot.origin));
+  const lists = joinedMaps(world.atlas, maps);
   const isOwn = (tile: ZoneTile): boolean => shareOf(tile, ground) === 'all';
   if (name !== null && world.atlas.blueprints.get(name)?.isInstanced !== true)
-    return maps
-      .filter((map) => map.name === name)
-      .map(plotOf)
-      .filter(isOwn);
+    return (lists.find((list) => list.some((map) => map.name === name)) ?? []).map(plotOf).filter(isOwn);
   const hasInstances = [...world.atlas.blueprints.values()].some(({ isInstanced }) => isInstanced);
-  const ofMaps = name === null ? maps.map(plotOf).filter(isOwn) : [];
+  const ofMaps = name === null ? lists.map((list) => list.map(plotOf)).filter((tiles) => tiles.every(isOwn)) : [];
   return half([
-    ...ofMaps.map((tile) => ({ tile, players: playersIn(tile, ground), instancePlots: 0 })),
+    ...ofMaps.map((tiles) => ({ tiles, players: playersIn(tiles, ground), instancePlots: 0 })),
     ...(hasInstances ? instancePieces(ground, maps.map(plotOf)) : []),
   ]);
+}
+
+/**
+ * Returns a map of this log that lies apart from the first map of its list, and the log that must get it next. A publish
+ * may have joined them. Maps go from zone to zone by way of the region's own log.
+ */
+export function strayPlot(
+  { log, owners }: Pick<Ground, 'log' | 'owners'>,
+  world: { readonly atlas: Atlas; readonly open: Iterable<OpenMap> },
+): { readonly tile: ZoneTile; readonly to: number } | undefined {
+  const logOf = ({ tiles }: OpenMap): number => owners.logAt(tiles.plot.origin);
+  const maps = [...world.open].filter(({ isInstance }) => !isInstance);
+  for (const [first, ...others] of joinedMaps(world.atlas, maps)) {
+    const stray = others.find((map) => logOf(map) === log);
+    if (first === undefined || stray === undefined || logOf(first) === log) continue;
+    return { tile: plotOf(stray), to: log === owners.region ? logOf(first) : owners.region };
+  }
+  return undefined;
+}
+
+/** Returns the lists of `together`, each in its order, and a list for each other map. */
+function joinedMaps(atlas: Atlas, maps: readonly OpenMap[]): readonly (readonly OpenMap[])[] {
+  const byName = new Map(maps.map((map) => [map.name, map]));
+  return maps.flatMap(({ name }) => {
+    const names = namesJoinedWith(atlas, name);
+    return names[0] === name ? [names.flatMap((each) => byName.get(each) ?? [])] : [];
+  });
+}
+
+function plotOf({ tiles }: OpenMap): ZoneTile {
+  return tileAt(tiles.plot.origin, plotShiftAt(tiles.plot.origin));
 }
 
 /** Takes pieces with players while that evens out the players, and then empty ones while that evens out the plots. */
@@ -55,7 +85,7 @@ function half(pieces: readonly Piece[]): readonly ZoneTile[] {
     for (const piece of offered.toSorted((one, other) => other[what] - one[what]))
       if (2 * sum(chosen, what) + piece[what] < all) chosen.push(piece);
   }
-  return chosen.map(({ tile }) => tile);
+  return chosen.flatMap(({ tiles }) => tiles);
 }
 
 /** Returns the log's largest tiles that have plots for instances and no map. */
@@ -67,7 +97,7 @@ function instancePieces(ground: Ground, maps: readonly ZoneTile[]): readonly Pie
     const inside = around.filter((plot) => isInside(plot, tile));
     const share = inside.length === 0 ? 'none' : shareOf(tile, ground);
     if (share === 'all' && !maps.some((map) => isInside(map, tile)))
-      return [{ tile, players: playersIn(tile, ground), instancePlots: inside.length }];
+      return [{ tiles: [tile], players: playersIn([tile], ground), instancePlots: inside.length }];
     return share === 'none' || tile.shift === PLOT_SHIFT
       ? []
       : quartersOf(tile).flatMap((each) => piecesIn(each, inside));
@@ -77,6 +107,6 @@ function instancePieces(ground: Ground, maps: readonly ZoneTile[]): readonly Pie
   return [...blocks.values()].toReversed().flatMap((block) => piecesIn(block, plots));
 }
 
-function playersIn(tile: ZoneTile, { places }: Ground): number {
-  return places.filter((place) => isInside(tileAt(place, tile.shift), tile)).length;
+function playersIn(tiles: readonly ZoneTile[], { places }: Ground): number {
+  return places.filter((place) => tiles.some((tile) => isInside(tileAt(place, tile.shift), tile))).length;
 }

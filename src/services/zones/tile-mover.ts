@@ -19,7 +19,15 @@ import {
 } from '../../base/zone-tiles.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { type ServiceCall, serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
-import { emptyZone, learnOwners, PLAYERS_PER_CALL_MAX, sealTile, ZONES, zoneStanding } from '../../wire/zones/zones.ts';
+import {
+  emptyZone,
+  learnOwners,
+  PLAYERS_PER_CALL_MAX,
+  sealTile,
+  SENDS_PORTIONS,
+  ZONES,
+  zoneStanding,
+} from '../../wire/zones/zones.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { PLOT_SHIFT, plotShiftAt } from '../../world/maps/plot-grid.ts';
 import type { OpenMap } from '../../world/maps/terrain.ts';
@@ -34,7 +42,7 @@ import type { NodeSetting } from '../node-role.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
-import { choosePlots } from './plot-choice.ts';
+import { choosePlots, strayPlot } from './plot-choice.ts';
 import { ReturningPlayers } from './returning-players.ts';
 import { allTiles, type Ground, halfOfPlayers, shareOf, tileOfCrowd, tilesAround } from '../changes/tile-choice.ts';
 import {
@@ -138,7 +146,7 @@ export class TileMover implements TaskSource {
     const news = newIn(published, turn.owners).filter(({ log }) => log !== plan.number);
     if (news.length > 0) return void (await propose(set, LEARN, news.slice(0, OWNERS_PER_COMMAND)));
     const [sealed] = unpublished;
-    if (sealed !== undefined) return `tile ${tileName(sealed)} is under way, and ${this.#startSentence(sealed.log)}`;
+    if (sealed !== undefined) return this.#underWay(sealed, standing.left);
     return plan.isMerging === true || plan.isSpare === true ? this.#giveBack(turn) : this.#giveAway(turn);
   }
 
@@ -161,13 +169,24 @@ export class TileMover implements TaskSource {
     if (taker !== undefined) return this.#choose(turn, taker);
     const moves = (topology.moves ?? []).filter((move) => move.region === region && move.to !== plan.number);
     const move = moves.find((each) => shareOf(each, { owners, log: plan.number }) !== 'none');
-    if (move === undefined) return undefined;
+    if (move === undefined) return this.#rejoin(turn);
     const { shift, x, y, to } = move;
     const isWhole = shareOf(move, { owners, log: plan.number }) === 'all';
     const waiting = isWhole ? await this.#seal(turn, { shift, x, y }, to) : TOO_LARGE;
     if (waiting !== TOO_LARGE) return waiting;
     if (!this.#canDivide(move)) return tooManyRows(move);
     return this.#change((now) => withMoveDivided(now, move, quartersOf(move)));
+  }
+
+  /** Brings joined maps together. A split or merge that is under way does that by itself. */
+  async #rejoin(turn: Turn): Promise<Waiting> {
+    const { plan, region, owners } = turn;
+    const atlas = atlasIn(featuresNow(this.#setting));
+    if (atlas?.together === undefined || movingZones(this.#setting.topology, region).length > 0) return undefined;
+    const stray = strayPlot({ log: plan.number, owners }, { atlas, open: this.#o.mapsOf(plan.number) ?? [] });
+    if (stray === undefined) return undefined;
+    const waiting = await this.#seal(turn, stray.tile, stray.to);
+    return waiting === TOO_LARGE ? tooManyRows(stray.tile) : waiting;
   }
 
   async #choose(turn: Turn, { number, nonce, takes }: RegionPlan): Promise<Waiting> {
@@ -276,6 +295,13 @@ export class TileMover implements TaskSource {
     return result?.kind === 'done'
       ? undefined
       : 'the group world has no leader, so the next cell waits. See `bluemarble status`';
+  }
+
+  /** A large map takes its time, also while its target is well. */
+  async #underWay(sealed: TileOwner, left: readonly string[]): Promise<string> {
+    const isFlowing = left.includes(SENDS_PORTIONS) && (await this.#commits(sealed.log));
+    const why = isFlowing ? 'its rows move in portions' : this.#startSentence(sealed.log);
+    return `tile ${tileName(sealed)} is under way, and ${why}`;
   }
 
   #startSentence(log: number): string {

@@ -111,6 +111,8 @@ const bodies = {
   seededEvent: object({ event, seed: anyText }),
   /** Rules have recently moved these players of the next letter. */
   moves: list(sentMove, ANY),
+  /** These rows lie on a large map. A letter of the kind `tile` brings its last ones. */
+  portion: object({ owner: tileOwner, rows: movingRows }),
 };
 
 export type LetterKind = keyof typeof bodies;

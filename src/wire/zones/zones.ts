@@ -53,6 +53,9 @@ export const GATHER = { name: `${ZONES}.gather`, shape: gatherPlayers };
 /** Makes a zone without tiles send all players back to its region. It keeps none for long, until a tile opens there. */
 export const emptyZone = shape(nothing, nothing, ['has-tiles', 'not-a-zone']);
 
+/** Any log lists this under `left` while a large map leaves or arrives. */
+export const SENDS_PORTIONS = 'a map that moves in portions';
+
 const sentences = list(text(0, 1_024), SENTENCES_MAX);
 const standing = object({
   /** All that the log knows of its region's tiles. */

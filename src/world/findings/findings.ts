@@ -12,6 +12,11 @@ const KINDS = {
   scan: ['zones', `A zone has only its own rows. Ask for rows by their key or their player. ${PER_ZONE}`],
   near: ['zones', `A zone has no rows beyond its edge. Let the caller name the row by its ID. ${PER_ZONE}`],
   'two-things': ['zones', `They may be in two zones. Use one rule for each. ${PER_ZONE}`],
+  'two-maps': [
+    'zones',
+    "They may be in two zones. Join maps with together: [['inn', 'cellar']] in the options of tilemaps(), from API level 4. " +
+      'Or insert a row with a t.id and a timer on the other map, and let that timer do the work there',
+  ],
   'own-key': ['zones', `A zone doesn't know the keys of another. Make the key a t.id. ${PER_ZONE}`],
   crowd: ['zones', "A zone would have to fetch them all. Use fewer players' rows at a time"],
   'ledger-scan': ['shards', "A shard has only its own players' goods. Keep the total in your own state"],

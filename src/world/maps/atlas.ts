@@ -39,6 +39,8 @@ export interface Atlas {
   readonly removed: readonly string[];
   /** The author allows these edits, which `map-edits.ts` would refuse. */
   readonly acceptedEdits: readonly string[];
+  /** Has the list of maps that stay in one zone, under each of their names. */
+  readonly together?: ReadonlyMap<string, readonly string[]> | undefined;
 }
 
 /** Finds a map by today's name, or by its former one. */

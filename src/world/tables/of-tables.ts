@@ -58,31 +58,33 @@ export function ofTables<State extends TablesState>(create: (needed: NeededState
 }
 
 /** Begins the saved bytes if they end with later tables. It reads as an impossible count. */
-const WITH_LATER: Uint8Array = new ByteWriter().varint(2 ** 40).finish();
+const LATER_MARK: number = 2 ** 40;
 
 /**
  * Adds tables to a released feature whose saved bytes begin with a count. They take no bytes while they're empty, so
- * an unrevised log saves the same bytes in every release.
+ * an unrevised log saves the same bytes in every release. To add more after a release, wrap the result with the next `round`.
  */
 export function withLaterTables<State>(
   stored: OfTables<State>,
   laterOf: (state: State) => readonly Pick<Table, 'save' | 'slices' | 'load' | 'size'>[],
+  round: number = 1,
 ): OfTables<State> {
+  const mark = new ByteWriter().varint(LATER_MARK + round - 1).finish();
   const isUsed = (state: State): boolean => laterOf(state).some(({ size }) => size > 0);
   return {
     ...stored,
     save(state, writer) {
       if (!isUsed(state)) return stored.save(state, writer);
-      stored.save(state, writer.raw(WITH_LATER));
+      stored.save(state, writer.raw(mark));
       for (const table of laterOf(state)) table.save(writer);
     },
     *slices(state) {
       if (!isUsed(state)) return yield* stored.slices(state);
       const later = laterOf(state).map((table) => table.slices());
-      return [WITH_LATER, ...(yield* savedTogether([stored.slices(state), ...later]))];
+      return [mark, ...(yield* savedTogether([stored.slices(state), ...later]))];
     },
     *load(reader, needed) {
-      const hasLater = reader.skipIfNext(WITH_LATER);
+      const hasLater = reader.skipIfNext(mark);
       const state = yield* stored.load(reader, needed) as Loading<State>;
       if (hasLater) for (const table of laterOf(state)) yield* table.load(reader);
       return state;

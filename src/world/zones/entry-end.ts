@@ -12,11 +12,20 @@ import { serveClaims } from './directory.ts';
 import { carries, post, sendBacklog } from './letters.ts';
 import { blankArrived, finishErasures } from './moving-erasures.ts';
 import { putPlaced, retryKept, sendStrays } from './moving-rows.ts';
-import { claim, holdLonger, letGo, queueClaims, returnPlayers, takeGranted, takeReturned } from './player-moves.ts';
+import {
+  claim,
+  holdLonger,
+  letGo,
+  queueClaims,
+  returnPlayers,
+  sendAlong,
+  takeGranted,
+  takeReturned,
+} from './player-moves.ts';
 import { answerAskRows, checkPointers, dropGone, noteDeleted } from './pointers.ts';
 import type { RuleWatch } from './rule-watch.ts';
 import { noteSecret, shareSecret } from './shared-secret.ts';
-import { open } from './tile-moves.ts';
+import { open, sendPortions, takePortion } from './tile-moves.ts';
 import { takeSentOn, type WaitingEvents } from './waiting-events.ts';
 import { expireRules, takeRules } from './waiting-rules.ts';
 import { withOutdated } from './zoned-rule-changes.ts';
@@ -30,6 +39,7 @@ const READ_BYTES_MAX: number = 256 * 1_024;
 
 const READERS: { readonly [Kind in LetterKind]: (zone: Zone, body: LetterBody<Kind>, origin: number) => void } = {
   tile: open,
+  portion: takePortion,
   rows: putPlaced,
   granted: takeGranted,
   returned: takeReturned,
@@ -66,6 +76,7 @@ export function endEntry(zone: Zone, watch: RuleWatch, events: WaitingEvents): v
   finishErasures(zone);
   // Rows that only pass through must leave before a waiting event can change them here.
   if (hasLetters || isPut) sendStrays(zone);
+  if (watch.leaving.length > 0) for (const { player, log } of watch.leaving.splice(0)) sendAlong(zone, [player], log);
   if (zone.isRegion) serveClaims(zone);
   expireRules(zone);
   // A row may arrive with a timer that is due. The next entry runs that timer before the events.
@@ -73,6 +84,7 @@ export function endEntry(zone: Zone, watch: RuleWatch, events: WaitingEvents): v
   if (watch.claims.length > 0) claim(zone, watch.claims.splice(0));
   if (!zone.isRegion) returnPlayers(zone);
   sendStrays(zone);
+  if (hasLetters) sendPortions(zone);
   checkPointers(zone);
   noteDeleted(zone);
   expireEnded(zone);

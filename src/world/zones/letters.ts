@@ -21,7 +21,7 @@ import { AGAIN_MS, type Zone } from './zone.ts';
 const BACKLOG_MAX = 16_384;
 
 /** The receiver confirms these letters. */
-const CARRYING: readonly LetterKind[] = ['tile', 'rows', 'granted', 'returned', 'event', 'seededEvent'];
+const CARRYING: readonly LetterKind[] = ['tile', 'portion', 'rows', 'granted', 'returned', 'event', 'seededEvent'];
 
 export function carries(kind: LetterKind): boolean {
   return CARRYING.includes(kind);

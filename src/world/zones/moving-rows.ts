@@ -10,6 +10,7 @@ import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature } from '../feature.ts';
 import { hasCopies } from './copied-news.ts';
 import { post } from './letters.ts';
+import { movingTo } from './moving-maps.ts';
 import { point, rowId, unpoint } from './pointers.ts';
 import { sendRules } from './waiting-rules.ts';
 import type { Zone } from './zone.ts';
@@ -118,7 +119,7 @@ export function sendStrays(zone: Zone): void {
   let leaving: Map<number, MovingRow[]> | undefined;
   for (const { feature, state } of zone.zoned) {
     for (const { table, key, place } of feature.zoning?.placed(state) ?? []) {
-      if (zone.serves(place)) continue;
+      if (zone.serves(place) || movingTo(zone, place) === zone.number) continue;
       // A row must not overtake the news that it refers to.
       const to = zone.isRegion || !hasCopies(zone) ? zone.owners.logAt(place) : zone.region;
       leaving ??= new Map();

@@ -6,7 +6,7 @@
 import { octetText } from '../../base/bytes.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import { isRevised } from '../revision.ts';
-import type { RuleWatch } from './rule-watch.ts';
+import { A_MAP, type RuleWatch } from './rule-watch.ts';
 import { sharedSecret } from './shared-secret.ts';
 import { forgetRule, hasWaitingTimers, noteRule, oldestFirst } from './waiting-rules.ts';
 import type { RepeatedWork, RerunHooks } from './zone-guard.ts';
@@ -69,6 +69,10 @@ export class Reruns implements RerunHooks {
     if (!hasWaitingTimers(zone)) return;
     const { rules } = zone.state;
     for (const { subject, rule, awaits, players } of oldestFirst(rules.by('hold', ANY_HOLD)))
-      yield { subject, rule, isReady: !rules.has(awaits) && players.every((player) => zone.has(player)) };
+      yield {
+        subject,
+        rule,
+        isReady: awaits !== A_MAP && !rules.has(awaits) && players.every((player) => zone.has(player)),
+      };
   }
 }

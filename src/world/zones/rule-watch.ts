@@ -5,6 +5,7 @@ import type { LatLon } from '../../base/earth.ts';
 import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { birthLog } from './birth-logs.ts';
 import { isPaused } from './letters.ts';
+import { movingTo } from './moving-maps.ts';
 import { rowId } from './pointers.ts';
 import { hasWaitingTimers, holderIn, holderOf, playerSubject } from './waiting-rules.ts';
 import type { Pointer, WaitingRule } from './zone-state.ts';
@@ -13,6 +14,9 @@ import type { ZoneGuard } from './zoning.ts';
 
 /** A try runs on without absent rows until it has named this many players. That ends a loop that waits for an exception. */
 const GATHERED_MAX = 256;
+
+/** A rule that waits for a map has this in place of a timer's ID. */
+export const A_MAP = 'a map';
 
 /** Says what a rule has needed. */
 export interface Needs {
@@ -31,7 +35,7 @@ export interface Needs {
   readonly unknownRow: string | undefined;
   /** The log that knows of that row, if the call must go there. */
   readonly knownAt: number | undefined;
-  /** This waiting timer must run first. */
+  /** This waiting timer must run first, or `A_MAP` must arrive. */
   readonly awaits: string | undefined;
 }
 
@@ -50,6 +54,8 @@ export function isLacking({ lacksPlayers, pointer, placeAt, knownAt, awaits }: N
 export class RuleWatch implements ZoneGuard {
   /** The sets of players that undone timers and turns have needed. The end of the entry claims them. */
   claims: (readonly number[])[] = [];
+  /** Undone rules of these players need the map in that log. The end of the entry sends the players there. */
+  leaving: { readonly player: number; readonly log: number }[] = [];
   /** It is set while a rule of a zoned feature runs. */
   #zone: Zone | undefined;
   readonly #players = new Set<number>();
@@ -63,6 +69,7 @@ export class RuleWatch implements ZoneGuard {
   #hasReadPlayer = false;
   #isInsisting = false;
   #fetched = 0;
+  #leaves: RuleWatch['leaving'][number] | undefined;
   /** It's set within `behindTimers`. A time limit can cut a query off, so queries must not set it. */
   #heedsTimers = false;
   /** A timer has this place among those that wait. Other rules have none. */
@@ -171,6 +178,26 @@ export class RuleWatch implements ZoneGuard {
 
   looked(place: LatLon): void {
     this.#place ??= place;
+    this.usesPlace(place);
+  }
+
+  hasMovingMap(): boolean {
+    return this.#zone !== undefined && this.#zone.state.moving.size > 0;
+  }
+
+  usesPlace(place: LatLon): void {
+    if (this.#zone !== undefined && movingTo(this.#zone, place) !== undefined) this.awaitsMap();
+  }
+
+  awaitsMap(): void {
+    this.#awaits = A_MAP;
+  }
+
+  follows(player: number, place: LatLon): void {
+    const zone = this.#zone;
+    if (zone?.has(player) !== true) return;
+    this.awaitsMap();
+    if (movingTo(zone, place) === undefined) this.#leaves = { player, log: zone.owners.logAt(place) };
   }
 
   wasAbsent(): boolean {
@@ -179,7 +206,8 @@ export class RuleWatch implements ZoneGuard {
     const isAbsent = this.#lacksPlayers || (this.#pointer ?? this.#awaits) !== undefined || isPaused(zone);
     if (isAbsent) undoOutput(this.#printed);
     if (isAbsent) this.undone = { holds: [...this.#holds], players: [...this.#players], awaits: this.#awaits ?? '' };
-    if (this.#lacksPlayers) this.claims.push([...this.#players]);
+    if (this.#leaves !== undefined) this.leaving.push(this.#leaves);
+    else if (this.#lacksPlayers) this.claims.push([...this.#players]);
     this.#reset();
     return isAbsent;
   }
@@ -191,7 +219,7 @@ export class RuleWatch implements ZoneGuard {
   get #needs(): Needs {
     const place = this.#hasFound ? undefined : this.#place;
     const owner = place === undefined ? this.#followedTo : this.#zone?.owners.logAt(place);
-    return {
+    const needs = {
       players: [...this.#players],
       lacksPlayers: this.#lacksPlayers,
       pointer: this.#pointer,
@@ -202,6 +230,9 @@ export class RuleWatch implements ZoneGuard {
       knownAt: this.#knownAt,
       awaits: this.#awaits,
     };
+    // No other log could run the rule now, so nothing may send it on, or count against its hops.
+    if (this.#awaits !== A_MAP) return needs;
+    return { ...needs, pointer: undefined, placeAt: undefined, unknownRow: undefined, knownAt: undefined };
   }
 
   /** An insisting query takes its players to the log that made the row, as it takes them to a place. */
@@ -232,5 +263,6 @@ export class RuleWatch implements ZoneGuard {
     this.#hasReadPlayer = false;
     this.#isInsisting = false;
     this.#fetched = 0;
+    this.#leaves = undefined;
   }
 }

@@ -21,7 +21,7 @@ import {
   hasSameFields,
   renamesIn,
 } from './carried-values.ts';
-import type { CarriedRow, Partition, Zoning } from './zoning.ts';
+import type { CarriedRow, Partition, Portion, Zoning } from './zoning.ts';
 
 /**
  * Says which column decides a row's partition. With `row`, the column has the key of a row in the table `of`. With
@@ -99,13 +99,26 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
 
   take(state: State, partition: Partition): readonly CarriedRow[] {
     let room = partition.kind === 'player' ? (partition.max ?? Infinity) : Infinity;
+    const portion = partition.kind === 'tile' ? partition.room : undefined;
     return this.#tables.flatMap((table) => {
+      if (isFull(portion)) return [];
       const rows = this.#rowsIn(state, table, partition)
         .filter((row) => table.travels?.(row) !== false)
         .slice(0, room);
       room -= rows.length;
-      if (isPlaced(table.home)) return rows.flatMap((row) => this.#takeWithOthers(state, table, row));
+      if (isPlaced(table.home)) return this.#takeThings(state, table, rows, portion);
       return rows.map((row) => takeRow(state, table, row));
+    });
+  }
+
+  hasLargeThing(state: State, tile: ZoneTile, rowsMax: number): boolean {
+    return this.#tables.some((table) => {
+      const others = this.#belongingTo(table);
+      if (others.reduce((sum, other) => sum + storedIn(state, other).size, 0) <= rowsMax) return false;
+      return this.#rowsIn(state, table, { kind: 'tile', tile }).some((row) => {
+        const key = storedIn(state, table).keyOf(row);
+        return others.reduce((sum, other) => sum + rowsWith(storedIn(state, other), other, key).length, 0) > rowsMax;
+      });
     });
   }
 
@@ -182,12 +195,30 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     }
   }
 
+  #belongingTo({ name }: KnownTable): readonly KnownTable[] {
+    return this.#tables.filter(({ home }) => home.kind === 'row' && home.of === name);
+  }
+
+  #takeThings(state: State, table: KnownTable, rows: readonly AnyRow[], room?: Portion): readonly CarriedRow[] {
+    const taken: CarriedRow[] = [];
+    for (const row of rows) {
+      if (isFull(room)) break;
+      for (const carried of this.#takeWithOthers(state, table, row)) {
+        taken.push(carried);
+        if (room === undefined) continue;
+        room.rows -= 1;
+        room.bytes -= carried.bytes.length;
+      }
+    }
+    return taken;
+  }
+
   #takeWithOthers(state: State, table: KnownTable, row: AnyRow): readonly CarriedRow[] {
     const key = storedIn(state, table).keyOf(row);
     const anchor = { table: table.name, key: keyText(key) };
-    const others = this.#tables
-      .filter(({ home }) => home.kind === 'row' && home.of === table.name)
-      .flatMap((other) => rowsWith(storedIn(state, other), other, key).map((each) => [other, each] as const));
+    const others = this.#belongingTo(table).flatMap((other) =>
+      rowsWith(storedIn(state, other), other, key).map((each) => [other, each] as const),
+    );
     return [[table, row] as const, ...others].map(([of, each]) => takeRow(state, of, each, anchor));
   }
 
@@ -197,6 +228,10 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
       this.#tables.find((each) => each.name === wanted);
     return named(name) ?? this.#tables.find(({ plan }) => plan.wasNamed === name) ?? named(was);
   }
+}
+
+export function isFull(room: Portion | undefined): boolean {
+  return room !== undefined && (room.rows <= 0 || room.bytes <= 0);
 }
 
 /** Whether the rows live in a tile by themselves. */

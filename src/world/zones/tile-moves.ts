@@ -5,13 +5,22 @@
 // 2. A move never times out or turns back. Only a new move brings a tile back.
 // 3. Only its own seals and openings change which tiles a log serves.
 import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
-import { isInside, quartersOf, type TileOwner, type TileOwners, type ZoneTile } from '../../base/zone-tiles.ts';
+import {
+  isInside,
+  quartersOf,
+  tileName,
+  type TileOwner,
+  type TileOwners,
+  type ZoneTile,
+} from '../../base/zone-tiles.ts';
 import type { LetterBody, MovingRow } from '../../wire/zones/zone-letters.ts';
 import { afterOpening, beforeSeal } from './copied-news.ts';
 import { isBehind, post } from './letters.ts';
+import { movesInPortions, PORTION } from './moving-maps.ts';
 import { putPlaced, takeRows } from './moving-rows.ts';
 import { sendAlong } from './player-moves.ts';
 import { point } from './pointers.ts';
+import { isFull } from './table-zoning.ts';
 import { sendRules } from './waiting-rules.ts';
 import type { Zone } from './zone.ts';
 
@@ -50,7 +59,7 @@ export function seal(
   if (pieces.some(({ log }) => log !== zone.number)) return rejected('not-served');
   const owner = { ...tile, log: to, generation: newest + 1 };
   const takeBack = zone.means.mark();
-  const refusal = send(zone, owner);
+  const refusal = movesInPortions(zone, tile) ? sendMap(zone, owner) : send(zone, owner);
   if (refusal !== undefined) {
     takeBack();
     return rejected(refusal);
@@ -64,11 +73,43 @@ function send(zone: Zone, owner: TileOwner): SealRefusal | undefined {
   const rows = rowsIn(zone, owner);
   if (rows === undefined || rows.length > TILE_ROWS_MAX || bytesOf(rows) > TILE_BYTES_MAX) return 'too-many-rows';
   beforeSeal(zone, owner, owner.log);
+  sendLast(zone, owner, rows);
+  return isBehind(zone, owner.log) ? 'outbox-full' : undefined;
+}
+
+function sendMap(zone: Zone, owner: TileOwner): SealRefusal | undefined {
+  // A thing and the rows that belong to it travel in one portion.
+  if (zone.zoned.some(({ feature, state }) => feature.zoning?.hasLargeThing?.(state, owner, TILE_ROWS_MAX)))
+    return 'too-many-rows';
+  beforeSeal(zone, owner, owner.log);
+  sendPortion(zone, owner);
+  return isBehind(zone, owner.log) ? 'outbox-full' : undefined;
+}
+
+/** Sends the next portion of each map whose target has confirmed the last one. */
+export function sendPortions(zone: Zone): void {
+  for (const { owner, stamp } of [...zone.state.moving])
+    if (owner.log !== zone.number && zone.peer(owner.log).confirmed >= stamp) sendPortion(zone, owner);
+}
+
+function sendPortion(zone: Zone, owner: TileOwner): void {
+  const [id, room] = [tileName(owner), { ...PORTION }];
+  const rows = takeRows(zone, { kind: 'tile', tile: owner, room });
+  if (!isFull(room)) {
+    zone.state.moving.delete(id);
+    return sendLast(zone, owner, rows);
+  }
+  sendRules(zone, owner.log, rows);
+  const stamp = post(zone, owner.log, 'portion', { owner, rows });
+  zone.state.moving.put({ id, owner, stamp });
+  point(zone, rows, owner.log, stamp);
+}
+
+function sendLast(zone: Zone, owner: TileOwner, rows: readonly MovingRow[]): void {
   sendRules(zone, owner.log, rows);
   const stamp = post(zone, owner.log, 'tile', { owner, rows });
   zone.setPeer(owner.log, { tile: stamp });
   point(zone, rows, owner.log, stamp);
-  return isBehind(zone, owner.log) ? 'outbox-full' : undefined;
 }
 
 function bytesOf(rows: readonly MovingRow[]): number {
@@ -89,8 +130,14 @@ function rowsIn(zone: Zone, tile: ZoneTile): readonly MovingRow[] | undefined {
   }
 }
 
+export function takePortion(zone: Zone, { owner, rows }: LetterBody<'portion'>): void {
+  zone.state.moving.put({ id: tileName(owner), owner, stamp: 0 });
+  putPlaced(zone, rows);
+}
+
 export function open(zone: Zone, { owner, rows }: LetterBody<'tile'>): void {
   zone.set({ isSpare: false });
+  zone.state.moving.delete(tileName(owner));
   zone.learn(owner);
   putPlaced(zone, rows);
   afterOpening(zone, owner);

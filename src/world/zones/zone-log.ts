@@ -98,6 +98,7 @@ export class ZoneLog implements ZoneHooks {
     this.zone.nowMs = timeMs;
     this.zone.secret = secret;
     this.#watch.claims = [];
+    this.#watch.leaving.length = 0;
     this.#events.reset();
     this.#underWayAt = -1;
     return this;

@@ -108,6 +108,11 @@ function laterTablesWith(undoLog: UndoLog) {
     ),
     /** Each log has a row for itself. The region's log also notes the secret that it has sent to each zone. */
     secrets: createTable({ ...own, name: '$zones.secrets', columns: secret, key: 'log' }, undoLog),
+    /** Lists the maps that leave or arrive in portions. `stamp` is that of the last portion that this log has sent. */
+    moving: createTable(
+      { ...own, name: '$zones.moving', columns: { id: anyText, owner: tileOwner, stamp: count }, key: 'id' },
+      undoLog,
+    ),
   };
 }
 

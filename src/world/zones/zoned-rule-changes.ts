@@ -125,9 +125,9 @@ function featuresOf({ all }: RunningFeatures): readonly Feature[] {
 }
 
 /** A region's log is divided while a zone has a tile or a player. A zone is divided while it has one. */
-export function isDivided({ head, away, held }: ZoneState, { number, zoneOf }: Surroundings): boolean {
+export function isDivided({ head, away, held, moving }: ZoneState, { number, zoneOf }: Surroundings): boolean {
   const owners = new TileOwners(zoneOf ?? number, head.get().owners);
-  if (zoneOf !== undefined) return held.size > 0 || tilesOf(owners, number).length > 0;
+  if (zoneOf !== undefined) return held.size + moving.size > 0 || tilesOf(owners, number).length > 0;
   return away.size > 0 || owners.all.some(({ log }) => log !== number && tilesOf(owners, log).length > 0);
 }
 

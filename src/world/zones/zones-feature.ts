@@ -21,7 +21,7 @@ import type { Zone } from './zone.ts';
 const SENTENCE_MAX = 250;
 
 const stored = withLaterTables(ofTables<ZoneState>(createZoneState), ({ rules, secrets }) => [rules, secrets]);
-const { create, save, slices, load, undoLog } = stored;
+const { create, save, slices, load, undoLog } = withLaterTables(stored, ({ moving }) => [moving], 2);
 
 export const zonesFeature: Feature<ZoneState> = {
   name: calls.ZONES,
@@ -79,9 +79,9 @@ function realPlayers(players: readonly number[]): readonly number[] {
 
 function standingOf(zone: Zone): calls.ZoneStanding {
   const { owners } = zone.head;
-  const { kept, waiting } = zone.state;
+  const { kept, waiting, moving } = zone.state;
   const whys = kept.newest(calls.SENTENCES_MAX).flatMap(({ why }) => why || []);
-  const left = zone.isRegion ? [] : leftIn(zone);
+  const left = [...(moving.size > 0 ? [calls.SENDS_PORTIONS] : []), ...(zone.isRegion ? [] : leftIn(zone))];
   return {
     owners,
     isEmpty: !zone.isRegion && left.length === 0,

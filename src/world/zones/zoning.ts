@@ -6,8 +6,14 @@
 import type { LatLon } from '../../base/earth.ts';
 import type { TileOwners, ZoneTile } from '../../base/zone-tiles.ts';
 
+export interface Portion {
+  rows: number;
+  bytes: number;
+}
+
 export type Partition =
-  | { readonly kind: 'tile'; readonly tile: ZoneTile }
+  /** With `room`, a feature subtracts each thing that it gives up, and stops once no room is left. */
+  | { readonly kind: 'tile'; readonly tile: ZoneTile; readonly room?: Portion }
   /** With `max`, a feature gives up at most that many of the player's rows. */
   | { readonly kind: 'player'; readonly player: number; readonly max?: number }
   | { readonly kind: 'row'; readonly table: string; readonly key: string }
@@ -34,6 +40,8 @@ export interface Zoning<State = unknown> {
   readonly homes?: ReadonlyMap<string, string>;
   /** Deletes the rows of a partition and returns them, with the rows that belong to them. No rule runs. */
   take(state: State, partition: Partition): readonly CarriedRow[];
+  /** Returns whether more than `rowsMax` rows belong to one thing of this tile. */
+  hasLargeThing?(state: State, tile: ZoneTile, rowsMax: number): boolean;
   /** Inserts a row as it was. Returns a sentence instead, and changes nothing, if its key is taken or it doesn't fit. */
   put(state: State, row: CarriedRow): string | undefined;
   /** Whether this code has the row's table with exactly its columns. Otherwise `put` converts the row, as a publish does. */
@@ -101,6 +109,14 @@ export interface ZoneGuard {
   isGathering(): boolean;
   /** The rule asks for the rows around a place. Unless it finds a row by its key, the first such place decides its log. */
   looked(place: LatLon): void;
+  /** Returns whether a map leaves or arrives in portions. Otherwise nobody needs to call `usesPlace`. */
+  hasMovingMap?(): boolean;
+  /** The rule uses something at this place. It must wait if the map there moves in portions. */
+  usesPlace?(place: LatLon): void;
+  /** The rule must wait for a map or a player that is about to arrive. */
+  awaitsMap?(): void;
+  /** The rule stays with this player, and needs the map at this place. So the player's rows go to that map's log. */
+  follows?(player: number, place: LatLon): void;
   /**
    * Returns whether the rules since the last call needed something that another log has. Timers and turns ask after each
    * row. They then undo that row's rule and run it again later, when the players' rows have come.

@@ -15,8 +15,6 @@ export const woods = feature('regional', { herbs })
     //! Property 'lon' is missing in type '{ lat: number; }' but required in type 'Spot'.
   })
   .queries({
-    // A query asks where its player stands.
-
     // A query finds rows by place.
     close: takes({ place: t.place }, ({ herbs }, { place }) => herbs.near(place, 30)),
     //! This expression is not callable.
