@@ -17,6 +17,7 @@ import type {
   OutsideQueryContext,
   Parts,
   PartsThatAre,
+  QueryContext,
   QueryContextIn,
   ReadParts,
   ToldIn,

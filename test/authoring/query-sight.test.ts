@@ -91,3 +91,22 @@ test('a query that lacks the level or the positions says what to write', async (
     await assert.rejects(played, advice);
   }
 });
+
+test("on the Earth, a query at any gateway sees the target of its player's move at once", async () => {
+  const [from, to] = [
+    { lat: 488_570_000, lon: 23_520_000 },
+    { lat: 488_670_000, lon: 23_520_000 },
+  ];
+  const shrine = feature('regional', { stones: table({ id: t.id, place: t.place }) })
+    .commands({ pray: ({ move, player }) => move(player, to) })
+    .queries({ isThere: ({ isNear }) => isNear(to, 3) });
+  await simulate(world({ shrine }, OPTIONS), { seed: 3, walking: true }, async (game) => {
+    for (const gateway of ['eu', 'asia'] as const) {
+      const me = await game.player(`from-${gateway}`, gateway);
+      await me.position.enter(from);
+      assert.equal(await me.shrine.isThere().orThrow(), false);
+      await me.shrine.pray().orThrow();
+      assert.equal(await me.shrine.isThere().orThrow(), true);
+    }
+  });
+});

@@ -53,7 +53,7 @@ test('a new zone gets its first tile only once it has the newest sanction', asyn
 });
 
 test('a confirmed call follows its row into a zone, and both people get its one answer', async () => {
-  const yard = feature('regional', { posts: table({ id: t.id, place: t.place, coats: t.counter }) }).commandsBy(
+  const yard = feature('regional', { posts: table({ id: t.id, place: t.place, coats: t.int.default(0) }) }).commandsBy(
     'operator',
     {
       raise: takes({ place: t.place }, ({ posts }, { place }) => posts.insert({ place }).id),

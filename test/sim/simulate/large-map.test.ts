@@ -9,7 +9,7 @@ import { TableZoning } from '../../../src/world/zones/table-zoning.ts';
 const blank = { width: 64, height: 64, objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] };
 const town = feature('regional', {
   maps: tilemaps({ inn: blank, isle: blank }, { start: 'isle' }),
-  books: table({ id: t.id, place: t.place, text: t.text(2_000), reads: t.counter, dustsAt: t.time.optional }),
+  books: table({ id: t.id, place: t.place, text: t.text(2_000), reads: t.int.default(0), dustsAt: t.time.optional }),
   notes: table({ id: t.id, book: t.int.index }).zonedBy('book', { of: 'books' }),
   land: layer({ isPaved: t.flag.default(false) }),
 })
