@@ -4,7 +4,6 @@
 import { tableNamed, type WithTables } from '../world/counting.ts';
 import type { HeldGoods, StaffRight } from '../world/stock-traits.ts';
 import { call, type DescribedCall } from '../authoring/call.ts';
-import type { Rejection } from '../wire/calls/offer.ts';
 import { rejected } from '../base/errors.ts';
 import { t } from '../wire/columns.ts';
 import type { Surroundings } from '../world/feature.ts';
@@ -44,10 +43,10 @@ export function goodsInRows<Row extends object>(rows: GoodsInRows<Row>): (state:
 export function returningGoods<State extends { readonly here: Surroundings }, Kept>(
   list: (state: State) => readonly Kept[],
   giveBack: (state: State, kept: Kept) => boolean,
-): DescribedCall<State, undefined, { readonly sent: number; readonly left: number } | Rejection<'unknown-call'>> {
-  return call({ returns: { sent: t.int, left: t.int }, refuses: ['unknown-call'] }, (state: State) => {
-    // Copies of 0.3.0 give this answer too.
-    if (!isRevised(state.here, 'returned-goods')) return rejected('unknown-call');
+): DescribedCall<State, undefined, { readonly sent: number; readonly left: number }> {
+  return call({ returns: { sent: t.int, left: t.int } }, (state: State) => {
+    // Copies of 0.3.0 give this answer too. Any call can get it, so none declares it.
+    if (!isRevised(state.here, 'returned-goods')) return rejected('unknown-call') as never;
     const all = list(state);
     let sent = 0;
     for (const kept of all) if (sent < RETURNED_AT_ONCE_MAX && giveBack(state, kept)) sent += 1;

@@ -405,5 +405,6 @@ test('every reason to refuse comes up, and no other', () => {
     const args = { recipe: 'sextant', item };
     seen.apply(crafting as Feature, 'start', { state, args, player: 1 });
   }
+  seen.serve('crafting.returnGoods', null);
   for (const [call, answers] of answersOf(crafting)) assert.deepEqual(new Set(seen.reasons.get(call)), answers, call);
 });

@@ -52,6 +52,7 @@ test('every call answers each of its declared refusals, and no other', () => {
   refuseMail(seen);
   refuseLand(seen);
   refuseFreight(seen);
+  for (const name of ['guilds', 'freight', 'stash']) seen.serve(`${name}.returnGoods`, null);
   refuseShards(seen);
   refuseInSpace(seen);
   const played = new Set([...seen.reasons.keys()].map((call) => call.slice(0, call.indexOf('.'))));
