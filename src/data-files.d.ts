@@ -19,6 +19,11 @@ declare module '*.tmj' {
   export default map;
 }
 
+declare module '*.ldtk' {
+  const levels: Readonly<Record<string, import('bluemarble').MapData>>;
+  export default levels;
+}
+
 // Some tools on Windows write endings in capitals.
 declare module '*.CSV' {
   export { default } from '*.csv';
@@ -34,4 +39,8 @@ declare module '*.TMX' {
 
 declare module '*.TMJ' {
   export { default } from '*.tmj';
+}
+
+declare module '*.LDTK' {
+  export { default } from '*.ldtk';
 }

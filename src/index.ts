@@ -95,6 +95,7 @@ export { InvalidInputError } from './base/errors.ts';
 export { type NodeId, nodeId } from './base/id.ts';
 export type { BlocksOption } from './base/blocks-option.ts';
 export type { MapPick } from './base/map-blocks.ts';
+export type { MapEdge } from './base/tile-edges.ts';
 export type { MapData } from './base/tile-grid.ts';
 export { Checkpoints } from './runtime/checkpoints.ts';
 export type { CopyStorage } from './runtime/copy-journal.ts';

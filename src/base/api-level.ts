@@ -55,6 +55,10 @@ export const FIRST_LEVELS = {
   'free-tiles': 3,
   /** `tilemaps` has the option `together`. With `perZone` too, a rule that uses the tiles of unjoined maps is a finding. */
   'joined-maps': 4,
+  /** Refuses a map whose tiles or objects may block beyond its layer of walls. */
+  'certain-walls': 3,
+  /** Maps may have thin walls, fences and one-way tiles. */
+  'tile-edges': 4,
   /** `.met` takes unseen rows and short distances, and its rule gets the player. */
   'close-meetings': 3,
   /** Refuses a second `.at` for a column, which would never run. */

@@ -35,7 +35,7 @@ export interface MapObjectData extends Point {
   readonly properties: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** The default export of a `.tmx` or `.tmj` file. Pass it to `tilemaps`. */
+/** The default export of a `.tmx` or `.tmj` file, or a level of an `.ldtk` file. Pass it to `tilemaps`. */
 export interface MapData {
   readonly kind: 'map';
   /** The file's path, for messages. */
@@ -52,6 +52,8 @@ export interface TileGrid {
   readonly height: number;
   /** Row by row from the top. A tile's number is its index here: `y * width + x`. It's empty for a blank map. */
   readonly tiles: Uint8Array;
+  /** A byte for each tile, as `tile-edges.ts` describes. It's absent if only whole tiles block. */
+  readonly edges?: Uint8Array | undefined;
 }
 
 /** A blank map has no drawing, and is ground everywhere. */

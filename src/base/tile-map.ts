@@ -3,6 +3,7 @@
 // The region's primary, the rules and the clients all decide by this code. It computes in whole units of latitude and
 // longitude, so that the C# client gets the same results.
 import type { LatLon } from './earth.ts';
+import { edgeStops } from './tile-edges.ts';
 import { drawnAt, GROUND, type Point, type TileGrid, WALL } from './tile-grid.ts';
 import { STOPS_SIGHT, STOPS_STEPS, type TileCover } from './tile-layers.ts';
 
@@ -116,6 +117,7 @@ export class TileMap {
   /** Visits the tiles of a line in order. Through an exact corner, both tiles beside it must be clear too. */
   #clearShare(from: LatLon, to: LatLon, highest: number, closed: ClosedTiles): number {
     const { origin, unitsPerTile: side } = this.plot;
+    const hasEdges = this.grid.edges !== undefined;
     const u = from.lon - origin.lon;
     const v = origin.lat - from.lat;
     const du = to.lon - from.lon;
@@ -133,6 +135,8 @@ export class TileMap {
       const order = x === endX ? 1 : y === endY ? -1 : toEdgeX * Math.abs(dv) - toEdgeY * Math.abs(du);
       if (order === 0 && (this.#stops(x + stepX, y, highest, closed) || this.#stops(x, y + stepY, highest, closed)))
         return toEdgeX / (2 * Math.abs(du));
+      const lastX = x;
+      const lastY = y;
       if (order <= 0) {
         x += stepX;
         toEdgeX += 2 * side;
@@ -141,7 +145,8 @@ export class TileMap {
         y += stepY;
         toEdgeY += 2 * side;
       }
-      if (this.#stops(x, y, highest, closed))
+      const isBarred = hasEdges && edgeStops(this.grid, this.#tile(lastX, lastY), x - lastX, y - lastY) > highest;
+      if (isBarred || this.#stops(x, y, highest, closed))
         return order <= 0 ? (toEdgeX / 2 - side) / Math.abs(du) : (toEdgeY / 2 - side) / Math.abs(dv);
     }
     return 1;

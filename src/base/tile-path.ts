@@ -1,10 +1,11 @@
-// Finds a path around walls, water and closed doors, and returns it as straight legs.
+// Finds a path around walls, water, edges and closed doors, and returns it as straight legs.
 //
 // Rules call it through `maps.walk`, and clients for a click. Replays depend on its results, so they must never change.
 // Invariants: costs are integers, ties have a fixed order, and a diagonal step needs both tiles beside it.
 // Source: A* (Hart, Nilsson and Raphael, 1968), with the octile distance as its estimate.
 import type { LatLon } from './earth.ts';
-import { GROUND, isBlank } from './tile-grid.ts';
+import { edgeStops } from './tile-edges.ts';
+import { GROUND, isBlank, type TileGrid } from './tile-grid.ts';
 import { STOPS_STEPS } from './tile-layers.ts';
 import type { ClosedTiles, TileMap } from './tile-map.ts';
 
@@ -107,6 +108,8 @@ class Search {
   #closed: ClosedTiles | undefined;
   #to: LatLon = { lat: 0, lon: 0 };
   #ground: Uint8Array = new Uint8Array(0);
+  /** The grid, if it has edges. */
+  #edged: TileGrid | undefined;
   #width = 0;
   #height = 0;
   #goalX = 0;
@@ -181,6 +184,7 @@ class Search {
     const { width, height, tiles } = map.grid;
     this.#map = map;
     this.#ground = tiles;
+    this.#edged = map.grid.edges === undefined ? undefined : map.grid;
     this.#width = width;
     this.#height = height;
     this.#goalX = goal % width;
@@ -232,8 +236,14 @@ class Search {
     return this.#closed?.has(tile) !== true && ((this.#map?.cover?.stopsAt(x, y) ?? 0) & STOPS_STEPS) === 0;
   }
 
-  /** Queues a tile, unless a path to it is known that costs no more. */
+  #isBarred(grid: TileGrid, node: number, x: number, y: number): boolean {
+    const from = this.#tileOf[node] ?? 0;
+    return edgeStops(grid, from, x - (from % grid.width), y - Math.floor(from / grid.width)) !== GROUND;
+  }
+
+  /** Queues a tile, unless an edge bars the step, or a path to it is known that costs no more. */
   #reach(x: number, y: number, cost: number, parent: number): void {
+    if (this.#edged !== undefined && parent >= 0 && this.#isBarred(this.#edged, parent, x, y)) return;
     const tile = y * this.#width + x;
     const sparse = this.#sparseNodeOf;
     let node = (sparse === undefined ? this.#nodeOf[tile] : sparse.get(tile)) ?? 0;

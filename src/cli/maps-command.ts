@@ -1,4 +1,4 @@
-// `bluemarble maps`: draws what blocks on a world's maps, or on one Tiled file.
+// `bluemarble maps`: draws what blocks on a world's maps, or on one map file.
 import { type Command, InvalidArgumentError } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { checkedBlocks } from '../base/blocks-option.ts';
@@ -17,14 +17,15 @@ export function mapsCommand(program: Command): void {
     .command('maps')
     .summary('draw what blocks on your maps')
     .description('Draws each map as servers see it: # is a wall, ~ water, . ground and @ the spawn point.')
-    .argument('[file]', 'a world file, or one .tmx or .tmj file', folder, folder('world.ts'))
-    .option('--only <maps>', 'only these maps of a world file, separated by commas', names)
+    .argument('[file]', 'a world file, or one .tmx, .tmj, .json or .ldtk file', folder, folder('world.ts'))
+    .option('--only <maps>', 'only these maps of a world file or an LDtk project, separated by commas', names)
     .option('--blocks <picks>', "for a map file: a layer's name, or the option blocks of tilemaps() as JSON", blocksIn);
   withJson(command)
     .addHelpText(
       'after',
       `
 No world has to run. The drawing leaves out the rows and tiles that rules write.
+Between tiles, | and = are thin walls, : and - are fences, and < > ^ v show the only way to cross.
 
 Examples:
   bluemarble maps

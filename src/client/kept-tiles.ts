@@ -4,27 +4,34 @@
 import { fromBase64Url } from '../base/base64url.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { TileGrid } from '../base/tile-grid.ts';
-import { type MapNews, tiles } from '../wire/space/map-calls.ts';
+import { type MapNews, SIDES_PER_TILE, tiles } from '../wire/space/map-calls.ts';
 import { knownFields } from './known-fields.ts';
 
-/** A tile takes a byte. Beyond this, the client forgets the maps that it visited longest ago. */
+/** A tile takes a byte, or two with edges. Beyond this, the client forgets the maps that it visited longest ago. */
 const KEPT_TILES_MAX: number = 2 ** 24;
 
-type NamedGrid = Pick<MapNews, 'hash' | 'width' | 'height' | 'isBlank'>;
+type NamedGrid = Pick<MapNews, 'hash' | 'edgesHash' | 'width' | 'height' | 'isBlank'>;
 
 export class FetchedGrid implements TileGrid {
   readonly hash: string;
   readonly width: number;
   readonly height: number;
   readonly tiles: Uint8Array;
-  /** The first tile that is still missing. It's `null` once the grid is complete. */
+  readonly edges: Uint8Array | undefined;
+  readonly #edgesHash: string | undefined;
+  /** Names what the next page belongs to: first the tiles, and then the edges. */
+  nextHash: string;
+  /** The first tile or side that is still missing. It's `null` once the grid is complete. */
   next: number | null;
 
-  constructor({ hash, width, height, isBlank = false }: NamedGrid) {
+  constructor({ hash, edgesHash, width, height, isBlank = false }: NamedGrid) {
     this.hash = hash;
     this.width = width;
     this.height = height;
     this.tiles = new Uint8Array(isBlank ? 0 : width * height);
+    this.edges = edgesHash === undefined ? undefined : new Uint8Array(width * height);
+    this.#edgesHash = edgesHash;
+    this.nextHash = hash;
     this.next = isBlank ? null : 0;
   }
 
@@ -32,13 +39,19 @@ export class FetchedGrid implements TileGrid {
   add(value: unknown): void {
     const page = knownFields(tiles.value, value, 'position.tiles');
     const bytes = fromBase64Url(page.tiles);
-    const from = this.next ?? this.tiles.length;
-    const count = (page.next ?? this.tiles.length) - from;
-    if (count <= 0 || from + count > this.tiles.length || bytes.length !== Math.ceil(count / 4)) {
+    const edges = this.nextHash === this.hash ? undefined : this.edges;
+    const total = this.tiles.length * (edges === undefined ? 1 : SIDES_PER_TILE);
+    const from = this.next ?? total;
+    const count = (page.next ?? total) - from;
+    if (count <= 0 || from + count > total || bytes.length !== Math.ceil(count / 4)) {
       throw new InvalidInputError(`a page of ${bytes.length} bytes doesn't hold ${count} tiles`);
     }
-    for (let at = 0; at < count; at++) this.tiles[from + at] = ((bytes[at >> 2] ?? 0) >> (2 * (at & 3))) & 3;
-    this.next = from + count < this.tiles.length ? from + count : null;
+    if (edges !== undefined) edges.set(bytes, Math.floor(from / SIDES_PER_TILE));
+    else for (let at = 0; at < count; at++) this.tiles[from + at] = ((bytes[at >> 2] ?? 0) >> (2 * (at & 3))) & 3;
+    this.next = from + count < total ? from + count : null;
+    if (this.next !== null || this.#edgesHash === undefined || this.nextHash === this.#edgesHash) return;
+    this.nextHash = this.#edgesHash;
+    this.next = 0;
   }
 }
 

@@ -27,7 +27,7 @@ const wholeFields = object({
 /** Throws `InvalidInputError` for what no gateway sends. */
 export function readMapNews(value: unknown): MapNews {
   const fields = knownFields(wholeFields, value, MAP_PUSH);
-  const { metresPerTile, speed, doors, isBlank, hasLayers } = value as Readonly<Record<string, unknown>>;
+  const { metresPerTile, speed, doors, isBlank, hasLayers, edgesHash } = value as Readonly<Record<string, unknown>>;
   const areNumbers = typeof metresPerTile === 'number' && typeof speed === 'number';
   if (!areNumbers || metresPerTile <= 0 || speed < 0 || !Array.isArray(doors)) {
     throw new InvalidInputError(`${MAP_PUSH} lacks the side of a tile, the speed or the doors`);
@@ -35,5 +35,14 @@ export function readMapNews(value: unknown): MapNews {
   if (isBlank !== true && Math.max(fields.width, fields.height) > SIDE_TILES_MAX)
     throw new InvalidInputError(`${MAP_PUSH} names more tiles than a drawn map has`);
   const columns = doors.map((each): DoorColumn => knownFields(door, each, MAP_PUSH));
-  return { ...fields, metresPerTile, speed, doors: columns, isBlank: isBlank === true, hasLayers: hasLayers === true };
+  const edges = typeof edgesHash === 'string' && isBlank !== true && { edgesHash };
+  return {
+    ...fields,
+    ...edges,
+    metresPerTile,
+    speed,
+    doors: columns,
+    isBlank: isBlank === true,
+    hasLayers: hasLayers === true,
+  };
 }

@@ -207,7 +207,7 @@ export class MapStay {
     const grid = this.#current?.grid;
     if (grid === undefined || grid.next === null || this.#isFetching) return;
     this.#isFetching = true;
-    this.#link.ask('position.tiles', { hash: grid.hash, from: grid.next }, (outcome) => {
+    this.#link.ask('position.tiles', { hash: grid.nextHash, from: grid.next }, (outcome) => {
       this.#isFetching = false;
       const isAdded = outcome.kind === 'done' && isValid(() => grid.add(outcome.value));
       if (grid !== this.#current?.grid) return this.#fetch();

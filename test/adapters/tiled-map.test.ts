@@ -142,6 +142,35 @@ test('an object inherits from its template and then from its tile', () => {
 });
 
 const WALLS = [tiles('walls')];
+const STAGGERED = { orientation: 'staggered', staggeraxis: 'y', staggerindex: 'odd' };
+// Each object lies on the second tile of the second row, which is 32 by 16 pixels.
+for (const [what, drawing, object, rows, middle] of [
+  ['oblong tiles', {}, { x: 32, y: 16, width: 32, height: 16 }, ROWS, [1.5, 1.5, 1]],
+  ['skewed tiles', { orientation: 'oblique', skewx: 8 }, { x: 48, y: 24 }, ROWS, [1.5, 1.5, 0]],
+  ['isometric tiles', { orientation: 'isometric' }, { x: 16, y: 16, width: 16, height: 16 }, ROWS, [1.5, 1.5, 1]],
+  [
+    'a tall isometric picture',
+    { orientation: 'isometric' },
+    { gid: 1, x: 32, y: 32, width: 32, height: 90 },
+    ROWS,
+    [1.5, 1.5, 1],
+  ],
+  ['staggered rows', STAGGERED, { x: 64, y: 16 }, ['####', '#..#', '#.##'], [2.5, 1.5, 0]],
+  [
+    'staggered even rows',
+    { ...STAGGERED, staggerindex: 'even' },
+    { x: 48, y: 16 },
+    ['###', '#.#', '#.#', '.##'],
+    [1.5, 2.5, 0],
+  ],
+  ['staggered columns', { ...STAGGERED, staggeraxis: 'x' }, { x: 32, y: 32 }, ['###', '#.#', '#..'], [2.5, 2.5, 0]],
+] as const) {
+  test(`a map with ${what} gives a square grid, and an object stays on its tile`, () => {
+    const map = read(saved([...WALLS, things({ id: 1, ...object })], { tilewidth: 32, tilesets: LINKED, ...drawing }));
+    assert.deepEqual([map.rows, ...map.objects.map(({ x, y, width }) => [x, y, width])], [rows, middle]);
+  });
+}
+
 const LONG = Buffer.alloc(1024 * 1024);
 const LARGEST = { width: 2048, height: 2048 };
 for (const [what, text, message] of [
@@ -149,8 +178,7 @@ for (const [what, text, message] of [
   ['an empty XML map', '<?xml version="1.0"?><map/>', /a\.tmj: "tilewidth" is missing/],
   ['a merge conflict', '{\n<<<<<<< HEAD', /a\.tmj, line 2, column 1/],
   ['a tileset', '{"type":"tileset"}', /a\.tmj: this is no Tiled map/],
-  ['an isometric map', saved(WALLS, { orientation: 'isometric' }), /a\.tmj: isometric maps.*Orthogonal/],
-  ['oblong tiles', saved(WALLS, { tileheight: 8 }), /16 by 8 pixels/],
+  ['a hexagonal map', saved(WALLS, { orientation: 'hexagonal' }), /a\.tmj: "hexagonal" maps.*four sides/],
   ['a huge map', saved(WALLS, { width: 1e9 }), /at most 2048/],
   ['a misspelled layer', saved([tiles('wals')]), /no layer is named walls.*"wals"/],
   ['walls of objects', saved([{ ...things(), name: 'walls' }]), /The candidates are "walls"/],

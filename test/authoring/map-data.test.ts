@@ -1,7 +1,7 @@
 // `mapDataOf` completes a plain grid, and names the row or object of each mistake.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { mapDataOf, type PlainGrid } from '../../src/authoring/maps/map-data.ts';
+import { mapDataOf } from '../../src/authoring/maps/map-data.ts';
 
 const rows = ['###', '#.~'];
 const spawn = { type: 'spawn', x: 1.5, y: 1.5 };
@@ -14,7 +14,8 @@ test('a plain grid gets defaults, and a checked map stays as it is', () => {
 
 for (const [what, given, message] of [
   ['a path', './cell.tmj', /"cell" is ".\/cell.tmj", which is no map.*import/],
-  ['a Tiled map in a .json file', { layers: [], tilewidth: 16 }, /Rename its file to end in \.tmj/],
+  ["a copy of a Tiled map's JSON", { layers: [], tilewidth: 16 }, /Pass the import itself/],
+  ['a whole LDtk project', { Town: { kind: 'map' } }, /holds several maps/],
   ['an empty grid', { rows: [] }, /"cell" has no tiles/],
   ['a short row', { rows: ['###', '#.'] }, /rows\[1\] has 2 tiles, but the first row has 3/],
   ['an unknown letter', { rows: ['# #'] }, /rows\[0\] has " " at x 1/],
@@ -30,6 +31,6 @@ for (const [what, given, message] of [
   ],
 ] as const) {
   test(`${what} is refused by name`, () => {
-    assert.throws(() => mapDataOf(given as unknown as PlainGrid, 'cell'), message);
+    assert.throws(() => mapDataOf(given, 'cell'), message);
   });
 }

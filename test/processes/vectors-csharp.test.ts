@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { checkLiveQueries, liveSeeds } from '../support/live/property.ts';
 import { compileCSharp, CSHARP, librarySources, startMono, withoutMono } from '../support/mono.ts';
 import { type Driver, lineDriver, runAllVectors } from '../support/vectors/runner.ts';
-import { anyLine, judgedLine } from '../support/vectors/tile-lines.ts';
+import { anyLine, anyLineWithEdges, judgedLine } from '../support/vectors/tile-lines.ts';
 
 async function run(t: TestContext, option: string, culture: string): Promise<Driver> {
   const program = await compileCSharp(
@@ -24,10 +24,10 @@ async function run(t: TestContext, option: string, culture: string): Promise<Dri
 test('the C# client passes the vectors', { skip: withoutMono }, async (t) => {
   const drive = await run(t, '-checked-', 'invariant');
   await t.test('it judges random lines on random maps as the server does', async () => {
-    const agrees = fc.asyncProperty(anyLine, async (line) =>
+    const agrees = fc.asyncProperty(fc.oneof(anyLine, anyLineWithEdges), async (line) =>
       assert.deepEqual(await drive({ do: 'line', ...line }), judgedLine(line)),
     );
-    await fc.assert(agrees, { numRuns: 300 });
+    await fc.assert(agrees, { numRuns: 600 });
   });
   await t.test('a live query shows what the same query returns when it is asked', async () => {
     for (const seed of liveSeeds(3)) await checkLiveQueries(drive, seed);

@@ -8,8 +8,9 @@ import type { InheritedTile } from './linked-files.ts';
 import { propertiesOf } from './map-objects.ts';
 import { checkTileCount, forEachTile, PAINTED_TILES_MAX } from './tile-layers.ts';
 import type { DrawnLayer, TiledMap } from './tiled-map.ts';
+import { editorOf } from './tiled-part.ts';
 
-const UNPICKED = -1;
+export const UNPICKED = -1;
 /** Each edge of a shape is tried on each of its rows. This limits the time and the memory that a small file can take. */
 const CROSSINGS_MAX = 4_000_000;
 
@@ -31,25 +32,61 @@ export interface Painting {
   readonly found: ReadonlySet<number>;
 }
 
-export function paintBlocks(map: TiledMap, { walls, water, ground }: Blocks): Painting {
-  const giving = (picks: readonly MapPick[], gives: number) => picks.map((pick) => ({ ...pick, gives }));
-  const picks = [...giving(ground, GROUND), ...giving(walls, WALL), ...giving(water, WATER)];
-  return paint(map, ({ path }) => picks.filter(({ layer }) => path.some((name) => isNamed(name, layer))));
+/** Returns the value that a tile or an object paints. Asking for the traits of a tile reads its tileset. */
+type ValueOf = (traits: () => Traits) => number;
+
+/** The tiles and objects that `spared` picks block only at their edges. */
+export function paintBlocks(
+  map: TiledMap,
+  { walls, water, ground }: Blocks,
+  spared: (layer: DrawnLayer) => readonly MapPick[] = () => [],
+): Painting {
+  const picksFor = (layer: DrawnLayer) => [
+    ...giving(ground, GROUND),
+    ...giving(spared(layer), UNPICKED),
+    ...giving(walls, WALL),
+    ...giving(water, WATER),
+  ];
+  return paint(map, (layer) => picksOn(layer, picksFor(layer)));
+}
+
+export function giving(picks: readonly MapPick[], gives: number): readonly ValuedPick[] {
+  return picks.map((pick) => ({ ...pick, gives }));
+}
+
+export function picksOn<Pick extends MapPick>({ path }: DrawnLayer, picks: readonly Pick[]): readonly Pick[] {
+  return picks.filter(({ layer }) => path.some((name) => isNamed(name, layer)));
+}
+
+export function pickedValue(picks: readonly ValuedPick[], traits: () => Traits): number {
+  return picks.find((pick) => isWholeLayer(pick) || fits(pick, traits()))?.gives ?? UNPICKED;
 }
 
 /** `picksOf` returns the picks that apply to a layer. Throws `InvalidInputError`. */
 export function paint(map: TiledMap, picksOf: (layer: DrawnLayer) => readonly ValuedPick[]): Painting {
-  const painter = new Painter(map);
   const all = map.layers.map((layer) => ({ layer, picks: picksOf(layer) }));
   // Ground frees nothing below the first layer that blocks, so those layers stay packed.
   const first = all.findIndex(({ picks }) => picks.some(({ gives }) => gives !== GROUND));
   const picked = first < 0 ? [] : all.slice(first).filter(({ picks }) => picks.length > 0);
-  checkTileCount(
-    map.part,
-    picked.flatMap(({ layer }) => (layer.hasTiles ? layer.part : [])),
-  );
-  for (const { layer, picks } of picked) painter.paint(layer, picks);
-  return { rows: painter.rows(), found: painter.found };
+  const painter = new Painter(map, (below, value) => (value === GROUND ? GROUND : Math.max(below, value)));
+  painter.paint(picked.map(({ layer, picks }) => [layer, (traits) => pickedValue(picks, traits)]));
+  const named = picked.flatMap(({ picks }) => picks.flatMap(({ layer, gives }) => (layer === undefined ? [] : gives)));
+  return { rows: lettersOf(withinFile(painter.grid, map), map), found: new Set([...painter.found, ...named]) };
+}
+
+/** The corners of a staggered map's grid lie outside its file, so they are walls. */
+function withinFile(grid: Uint8Array, { projection: { staggered, tileOf } }: TiledMap): Uint8Array {
+  if (staggered === undefined) return grid;
+  const within = new Uint8Array(grid.length).fill(WALL);
+  for (let y = 0; y < staggered.height; y++)
+    for (let x = 0; x < staggered.width; x++) within[tileOf(x, y)] = grid[tileOf(x, y)] ?? WALL;
+  return within;
+}
+
+function lettersOf(grid: Uint8Array, { size: { width, height } }: TiledMap): readonly string[] {
+  const letters = Buffer.from(grid);
+  for (let at = 0; at < letters.length; at++) letters[at] = TILE_LETTERS.charCodeAt(letters[at] ?? GROUND);
+  return Array.from({ length: height }, (_, y) => letters.toString('latin1', y * width, (y + 1) * width));
 }
 
 export function traitsOf(tile: InheritedTile): Traits {
@@ -74,7 +111,7 @@ function hasShape(tile: InheritedTile | undefined): boolean {
 }
 
 /** A regular expression would backtrack for hours over a name with many stars. */
-function isNamed(name: string, pattern: string | undefined): boolean {
+export function isNamed(name: string, pattern: string | undefined): boolean {
   if (pattern === undefined) return true;
   const text = name.trim().toLowerCase();
   const [first = '', ...pieces] = pattern.trim().toLowerCase().split('*');
@@ -94,58 +131,62 @@ function isWholeLayer(pick: ValuedPick): boolean {
   return Object.keys(pick).every((field) => field === 'layer' || field === 'gives');
 }
 
-class Painter {
-  readonly found = new Set<number>();
+/** Paints a byte for each tile. */
+export class Painter {
+  /** Has each value that a tile or an object has given. */
+  readonly found: Set<number> = new Set();
+  readonly grid: Uint8Array;
   readonly #map: TiledMap;
-  readonly #grid: Uint8Array;
+  readonly #mix: (below: number, value: number) => number;
   #covered = 0;
   #crossings = 0;
 
-  constructor(map: TiledMap) {
+  constructor(map: TiledMap, mix: (below: number, value: number) => number) {
     this.#map = map;
-    this.#grid = new Uint8Array(map.size.width * map.size.height);
+    this.#mix = mix;
+    this.grid = new Uint8Array(map.size.width * map.size.height);
   }
 
-  paint(layer: DrawnLayer, picks: readonly ValuedPick[]): void {
-    for (const pick of picks) if (pick.layer !== undefined) this.found.add(pick.gives);
-    if (layer.hasTiles) this.#paintTiles(layer, picks);
-    else this.#paintObjects(layer, picks);
+  paint(layers: readonly (readonly [DrawnLayer, ValueOf])[]): void {
+    checkTileCount(
+      this.#map.part,
+      layers.flatMap(([layer]) => (layer.hasTiles ? layer.part : [])),
+    );
+    for (const [layer, valueOf] of layers) {
+      if (layer.hasTiles) this.#paintTiles(layer, valueOf);
+      else this.#paintObjects(layer, valueOf);
+    }
   }
 
-  rows(): readonly string[] {
-    const { width, height } = this.#map.size;
-    const letters = Buffer.from(this.#grid);
-    for (let at = 0; at < letters.length; at++) letters[at] = TILE_LETTERS.charCodeAt(letters[at] ?? GROUND);
-    return Array.from({ length: height }, (_, y) => letters.toString('latin1', y * width, (y + 1) * width));
-  }
-
-  #paintTiles({ part, offset }: DrawnLayer, picks: readonly ValuedPick[]): void {
+  #paintTiles({ part, offset }: DrawnLayer, valueOf: ValueOf): void {
     const map = this.#map;
     const values = new Map<number, number>();
     forEachTile(map.part, part, (x, y, gid) => {
       let value = values.get(gid);
       if (value === undefined) {
-        value = this.#valueOf(picks, () => traitsOf(map.links.tileWith(gid, map, part)));
+        value = valueOf(() => traitsOf(map.links.tileWith(gid, map, part)));
         values.set(gid, value);
+        this.found.add(value);
       }
-      if (value !== UNPICKED) this.#put(y * map.size.width + x, value);
+      if (value !== UNPICKED) this.#put(map.projection.tileOf(x, y), value);
     });
     if ((offset.x === 0 && offset.y === 0) || values.values().every((value) => value === UNPICKED)) return;
     throw part.refusal(
       `it blocks, so it can't have an offset, but it has ${offset.x}, ${offset.y} pixels. ` +
-        'In Tiled, set the offsets of the layer and its groups to 0.',
+        `In ${editorOf(map.file)}, set the offsets of the layer and its groups to 0.`,
     );
   }
 
-  #paintObjects({ part, objects }: DrawnLayer, picks: readonly ValuedPick[]): void {
+  #paintObjects({ part, objects }: DrawnLayer, valueOf: ValueOf): void {
     const { size } = this.#map;
     for (const { data, tile, shape } of objects) {
-      const value = this.#valueOf(picks, () => ({ ...data, tile }));
+      const value = valueOf(() => ({ ...data, tile }));
       if (value === UNPICKED) continue;
+      this.found.add(value);
       if (value !== GROUND && runsBetweenTiles(shape, size)) {
         throw part.refusal(
-          `${objectLabel(data)} is a line between tiles, but only whole tiles can block. ` +
-            'Move it onto tiles, or pick the other objects by their class under blocks.',
+          `${objectLabel(data)} is a line between tiles, so it covers none. ` +
+            'Pick it under fences or thinWalls in the option blocks, or move it onto tiles.',
         );
       }
       this.#crossings += shape.points.length * rowsOf(shape, size).length;
@@ -160,13 +201,7 @@ class Painter {
     }
   }
 
-  #valueOf(picks: readonly ValuedPick[], traits: () => Traits): number {
-    const value = picks.find((pick) => isWholeLayer(pick) || fits(pick, traits()))?.gives ?? UNPICKED;
-    this.found.add(value);
-    return value;
-  }
-
   #put(tile: number, value: number): void {
-    this.#grid[tile] = value === GROUND ? GROUND : Math.max(this.#grid[tile] ?? GROUND, value);
+    this.grid[tile] = this.#mix(this.grid[tile] ?? GROUND, value);
   }
 }

@@ -35,7 +35,7 @@ function hasTiles([, left, right]: Span): boolean {
   return left < right;
 }
 
-function edgesOf({ points, isLine }: Shape): readonly Edge[] {
+export function edgesOf({ points, isLine }: Shape): readonly Edge[] {
   const edges = points.map((to, at): Edge => [points.at(at - 1) ?? to, to]);
   return edges.slice(isLine ? 1 : 0).filter(([a, b]) => a.x !== b.x || a.y !== b.y);
 }

@@ -93,7 +93,7 @@ export function parseTiled(text: string, file: string): TiledPart {
   return new TiledPart(/^\s*<[?!a-z]/i.test(text) ? xmlAsJson(text, file) : parseWithOrigins(text, file), file);
 }
 
-function linkedPath(from: string, link: string): string {
+export function linkedPath(from: string, link: string): string {
   const path = link.replaceAll('\\', '/');
   return win32.isAbsolute(path) ? path : posix.join(posix.dirname(from), path);
 }

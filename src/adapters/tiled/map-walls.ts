@@ -1,9 +1,9 @@
-// Decides what blocks on a Tiled map: by the option `blocks`, or else by the names of its layers.
+// Decides what blocks on a Tiled map by the names of its layers, and advises on the option `blocks`.
 //
 // It never chooses between candidates that disagree. Such a map gets a sentence that names them.
 // Layers named walls and water give the rows that 0.2.0 read, also when in doubt. So unchanged files keep their digest.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Blocks, MapPick } from '../../base/map-blocks.ts';
+import type { MapPick } from '../../base/map-blocks.ts';
 import { WALL, WATER } from '../../base/tile-grid.ts';
 import { fits, paint, paintBlocks, type Traits, traitsOf } from './blocked-rows.ts';
 import { forEachTile } from './tile-layers.ts';
@@ -21,6 +21,10 @@ export interface UsualRows {
   readonly rows: readonly string[];
   /** Says why `tilemaps` needs the option `blocks`. */
   readonly doubt: string | undefined;
+  /** No layer has a name that blocks. */
+  readonly isUnnamed?: boolean;
+  /** A layer of collisions gives other walls. No API level accepts that. */
+  readonly isContradicted?: boolean;
 }
 
 /** Reads a map without the option. */
@@ -28,20 +32,24 @@ export function usualRows(map: TiledMap): UsualRows {
   const rows = orRefusal(() => namedRows(map));
   // The option may pick other layers, so the import must not fail.
   if (rows instanceof InvalidInputError) return { rows: [], doubt: rows.message };
-  const why = rows.length === 0 ? 'no layer is named walls, water or collisions' : whyInDoubt(map, rows);
-  if (why === undefined) return { rows, doubt: undefined };
-  return { rows: map.layers.some(valueByName) ? rows : [], doubt: `${map.file}: ${why}. ${adviceFor(map)}` };
+  const doubted = (why: string): string => `${map.file}: ${why}. ${adviceFor(map)}`;
+  if (rows.length === 0)
+    return { rows, doubt: doubted('no layer is named walls, water or collisions'), isUnnamed: true };
+  const mixed = map.doubt ?? whyMixed(map);
+  if (mixed !== undefined) return { rows: [], doubt: doubted(mixed) };
+  const rival = rivalOf(map, rows);
+  if (rival === undefined) return { rows, doubt: undefined };
+  return {
+    rows: map.layers.some(valueByName) ? rows : [],
+    doubt: doubted(`it's unclear what blocks, because ${asCode(rival)} gives other walls than the names of its layers`),
+    isContradicted: namesCollisions(rival),
+  };
 }
 
-/** Throws `InvalidInputError` if the option finds nothing, because a name is probably misspelled. */
-export function pickedRows(map: TiledMap, blocks: Blocks): readonly string[] {
-  const { rows, found } = paintBlocks(map, blocks);
-  const { walls, water } = blocks;
-  const isWaterEnough = found.has(WATER) && walls.every(({ layer }) => layer === undefined);
-  if (found.has(WALL) || isWaterEnough || walls.length + water.length === 0) return rows;
-  throw map.part.refusal(
-    `nothing in it fits ${listed((walls.length > 0 ? walls : water).map(asCode))}. ${adviceFor(map)}`,
-  );
+/** Returns whether any candidate for `blocks` would give walls. */
+export function seemsToBlock(map: TiledMap): boolean {
+  const open = paint(map, () => []).rows.join('');
+  return candidatesIn(map).some((pick) => wallsBy(map, pick) !== open);
 }
 
 /** The innermost name counts. */
@@ -61,21 +69,37 @@ function namedRows(map: TiledMap): readonly string[] {
   return paint(map, (layer) => [valueOf(layer) ?? []].flat().map((gives) => ({ gives }))).rows;
 }
 
-function whyInDoubt(map: TiledMap, rows: readonly string[]): string | undefined {
+function whyMixed(map: TiledMap): string | undefined {
   const mixed = map.layers.some(valueByName)
     ? undefined
     : map.layers.find((layer) => isCollisions(layer) && kindsOn(map, layer) > 1);
-  if (mixed !== undefined)
-    return `the layer ${shown(mixed.path.join('/'))} has different ${mixed.hasTiles ? 'tiles' : 'classes'}, and some may be ground`;
+  return (
+    mixed &&
+    `the layer ${shown(mixed.path.join('/'))} has different ${mixed.hasTiles ? 'tiles' : 'classes'}, and some may be ground`
+  );
+}
+
+function namesCollisions({ layer = '' }: MapPick): boolean {
+  return COLLISIONS.test(layer);
+}
+
+function wallsBy(map: TiledMap, pick: MapPick): string | InvalidInputError {
+  return orRefusal(() => paintBlocks(map, { walls: [pick], water: [], ground: [] }).rows.join(''));
+}
+
+/** Returns a pick that gives other walls. A layer of collisions comes first. */
+function rivalOf(map: TiledMap, rows: readonly string[]): MapPick | undefined {
   const taken = rows.join('');
-  const rival = suspectsIn(map).find((pick) => {
-    const other = orRefusal(() => paintBlocks(map, { walls: [pick], water: [], ground: [] }).rows.join(''));
+  const suspects = suspectsIn(map).toSorted(
+    (one, other) => Number(namesCollisions(other)) - Number(namesCollisions(one)),
+  );
+  return suspects.find((pick) => {
+    const other = wallsBy(map, pick);
     if (other instanceof InvalidInputError) return true;
     // A painted layer of collisions also says where walls are only art.
-    const isComplete = COLLISIONS.test(pick.layer ?? '') && other.includes('#');
+    const isComplete = namesCollisions(pick) && other.includes('#');
     return blocksMore(other, taken) || (isComplete && blocksMore(taken, other));
   });
-  return rival && `it's unclear what blocks, because ${asCode(rival)} gives other walls than the names of its layers`;
 }
 
 function blocksMore(one: string, other: string): boolean {
@@ -104,7 +128,7 @@ function suspectsIn(map: TiledMap): readonly MapPick[] {
   ];
 }
 
-function isBlockingName(name: string): boolean {
+export function isBlockingName(name: string): boolean {
   return BLOCKING.has(name.trim().toLowerCase());
 }
 
@@ -116,26 +140,35 @@ export function describedTiles(map: TiledMap): readonly Traits[] {
   });
 }
 
-function adviceFor(map: TiledMap): string {
-  const names = [...new Set(map.layers.flatMap(({ path }) => path))];
-  const named = names.filter(isBlockingName).map((layer) => ({ layer }));
+function layerNames(map: TiledMap): readonly string[] {
+  return [...new Set(map.layers.flatMap(({ path }) => path))];
+}
+
+function candidatesIn(map: TiledMap): readonly MapPick[] {
+  const named = layerNames(map)
+    .filter(isBlockingName)
+    .map((layer) => ({ layer }));
   const shapes = [{ hasShape: true }].filter((pick) => describedTiles(map).some((tile) => fits(pick, tile)));
-  const candidates = [...new Set([...suspectsIn(map), ...named, ...shapes].map(asCode))];
+  return [...suspectsIn(map), ...named, ...shapes];
+}
+
+export function adviceFor(map: TiledMap): string {
+  const candidates = [...new Set(candidatesIn(map).map(asCode))];
   const [first] = candidates;
   if (first !== undefined)
     return `The candidates are ${listed(candidates)}. Choose in the options of tilemaps(), as in blocks: ${first}.`;
   return (
-    `Its layers are: ${listed(names.map(shown)) || 'none'}. Name the layer that blocks in the options of tilemaps(), ` +
+    `Its layers are: ${listed(layerNames(map).map(shown)) || 'none'}. Name the layer that blocks in the options of tilemaps(), ` +
     'as in blocks: "walls". If nothing blocks on this map, give it an empty layer of that name.'
   );
 }
 
-function asCode(pick: MapPick): string {
+export function asCode(pick: MapPick): string {
   const fields = Object.entries(pick).map(([field, value]) => `${field}: ${JSON.stringify(value)}`);
   return fields.length === 1 && pick.layer !== undefined ? JSON.stringify(pick.layer) : `{ ${fields.join(', ')} }`;
 }
 
-function listed(texts: readonly string[]): string {
+export function listed(texts: readonly string[]): string {
   return (
     texts.slice(0, LISTED_MAX).join(', ') + (texts.length > LISTED_MAX ? ` and ${texts.length - LISTED_MAX} more` : '')
   );

@@ -6,13 +6,14 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { MapObjectData, Point } from '../../base/tile-grid.ts';
 import { LinkedFiles, type ReadPart, type TileOwner } from './linked-files.ts';
 import { type DrawnObject, drawnObjectOf } from './map-objects.ts';
+import { type Projection, projectionOf } from './projection.ts';
 import { type MapSize, mapSizeOf } from './tile-layers.ts';
 import { DEPTH_MAX, shown, type TiledPart } from './tiled-part.ts';
 
 /** Many objects can inherit one large template, so a small file could give a huge map. */
 const OBJECT_CHARS_MAX: number = 16 * 1024 * 1024;
 /** An object that repeats an ID gets one this much higher. Objects that Tiled adds later don't change it. */
-const REPEATED_IDS = 500_000;
+export const REPEATED_IDS = 500_000;
 /** An object on the far edge moves this far inside, in tiles. Its place then rounds onto the map. */
 const INSIDE = 0.125;
 
@@ -35,21 +36,28 @@ export interface TiledMap extends TileOwner {
   /** The tile layers and object layers, from the bottom up. Hidden layers count too. */
   readonly layers: readonly DrawnLayer[];
   readonly links: LinkedFiles;
+  readonly projection: Projection;
+  /** Says why the names of the layers can't decide what blocks. Only a converted level has it. */
+  readonly doubt?: string | undefined;
 }
 
 /** `read` returns the map, its tilesets and its templates. Throws `InvalidInputError`. */
 export function openTiledMap(file: string, read: ReadPart): TiledMap {
   const part = read(file);
   if (part === undefined) throw new InvalidInputError(`${file} doesn't exist. Name a .tmx or .tmj file.`);
-  checkShape(part);
+  if (part.text('type', 'map') !== 'map' || !part.has('layers'))
+    throw part.refusal('this is no Tiled map. Import the .tmx or .tmj file that Tiled saves for a map.');
+  const tile = { x: part.integer('tilewidth', 1), y: part.integer('tileheight', 1) };
+  const placed = layersIn({ part, path: [], offset: { x: 0, y: 0 } }, file);
+  const tileLayers = placed.map((layer) => layer.part).filter((layer) => layer.text('type') === 'tilelayer');
   const shared = {
     file,
     tilesets: part.parts('tilesets', []),
     links: new LinkedFiles(read),
-    pixelsPerTile: part.number('tilewidth'),
+    projection: projectionOf(part, tile, mapSizeOf(part, tileLayers)),
   };
   let chars = 0;
-  const layers = layersIn({ part, path: [], offset: { x: 0, y: 0 } }, file).map((layer): DrawnLayer => {
+  const layers = placed.map((layer): DrawnLayer => {
     const hasTiles = layer.part.text('type') === 'tilelayer';
     const objects = (hasTiles ? [] : layer.part.parts('objects')).map((given) => {
       const object = drawnObjectOf(given, { ...shared, offset: layer.offset });
@@ -59,8 +67,7 @@ export function openTiledMap(file: string, read: ReadPart): TiledMap {
     });
     return { ...layer, hasTiles, objects };
   });
-  const tileLayers = layers.flatMap((layer) => (layer.hasTiles ? layer.part : []));
-  return { ...shared, part, layers, size: mapSizeOf(part, tileLayers) };
+  return { ...shared, part, layers, size: shared.projection.size };
 }
 
 /** Returns the objects that rules get. */
@@ -96,25 +103,6 @@ function withOwnIds(objects: readonly MapObjectData[]): readonly MapObjectData[]
     taken.add(id);
     return { ...object, id };
   });
-}
-
-function checkShape(map: TiledPart): void {
-  if (map.text('type', 'map') !== 'map' || !map.has('layers')) {
-    throw map.refusal('this is no Tiled map. Import the .tmx or .tmj file that Tiled saves for a map.');
-  }
-  const orientation = map.text('orientation', 'orthogonal');
-  if (orientation !== 'orthogonal') {
-    throw map.refusal(
-      `${orientation} maps aren't supported. In Tiled, set Orientation to Orthogonal under Map > Map Properties.`,
-    );
-  }
-  const [width, height] = [map.integer('tilewidth', 1), map.integer('tileheight', 1)];
-  if (width !== height) {
-    throw map.refusal(
-      `its tiles are ${width} by ${height} pixels, but they must be square. ` +
-        'In Tiled, make Tile Width and Tile Height equal under Map > Map Properties.',
-    );
-  }
 }
 
 /** Returns the layers of a group and of all groups in it. */

@@ -14,7 +14,7 @@ export class TiledPart {
   readonly fields: Fields;
 
   constructor(value: unknown, place: string) {
-    if (!isObject(value)) throw damaged(place, `Tiled writes an object here, not ${shown(value)}`);
+    if (!isObject(value)) throw damaged(place, `${editorOf(place)} writes an object here, not ${shown(value)}`);
     this.place = place;
     this.fields = value;
   }
@@ -49,6 +49,12 @@ export class TiledPart {
     return value.map((item: unknown) => new TiledPart(item, this.place));
   }
 
+  numbers(name: string): readonly number[] {
+    const value: unknown = this.fields[name];
+    if (Array.isArray(value) && value.every(Number.isFinite)) return value;
+    throw this.#wrong(name, 'a list of numbers');
+  }
+
   part(name: string): TiledPart {
     return new TiledPart(this.fields[name], this.place);
   }
@@ -80,7 +86,12 @@ export class TiledPart {
 }
 
 export function damaged(place: string, clause: string): InvalidInputError {
-  return new InvalidInputError(`${place}: ${clause}. Save the file again in Tiled, or restore it.`);
+  return new InvalidInputError(`${place}: ${clause}. Save the file again in ${editorOf(place)}, or restore it.`);
+}
+
+/** The reader of LDtk projects shares this class. */
+export function editorOf(place: string): string {
+  return /\.ldtkl?(?:,|$)/i.test(place) ? 'LDtk' : 'Tiled';
 }
 
 export function shown(value: unknown): string {

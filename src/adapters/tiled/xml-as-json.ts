@@ -4,7 +4,9 @@
 import type { Fields } from './tiled-part.ts';
 import { parseXml, type XmlElement } from './xml-elements.ts';
 
-const NUMBERS = new Set('id gid firstgid x y width height rotation tilewidth tileheight offsetx offsety'.split(' '));
+const NUMBERS = new Set(
+  'id gid firstgid x y width height rotation tilewidth tileheight offsetx offsety skewx skewy'.split(' '),
+);
 const LAYERS = ['layer', 'objectgroup', 'imagelayer', 'group'];
 
 export function xmlAsJson(xml: string, file: string): Fields {

@@ -1,6 +1,7 @@
 // Checks that a map can be played on, and prepares it for its plots. A refusal names the file and the object.
 import { InvalidInputError } from '../../base/errors.ts';
 import { KEY_BYTES, keyedHash } from '../../base/keyed-hash.ts';
+import { type MapEdge, withEdges } from '../../base/tile-edges.ts';
 import {
   drawnAt,
   GROUND,
@@ -27,11 +28,12 @@ export interface MapUse {
   readonly spawns?: ReadonlyMap<string, Point> | undefined;
 }
 
-export function blueprintOf(data: MapData, use: MapUse): Blueprint {
+export function blueprintOf(data: MapData, use: MapUse, edges: readonly MapEdge[] = []): Blueprint {
   const { name, isInstanced, metresPerTile, shift } = use;
-  const { grid, digest } = knownGrids.of(name, data.rows, () => ({
-    grid: gridOf(data.rows),
-    digest: digestOf(data.rows),
+  const texts = edges.length === 0 ? data.rows : [...data.rows, JSON.stringify(edges)];
+  const { grid, digest } = knownGrids.of(name, texts, () => ({
+    grid: withEdges(gridOf(data.rows), edges),
+    digest: digestOf(texts),
   }));
   const metres = Math.max(grid.width, grid.height) * metresPerTile;
   if (metres > MAP_METRES_MAX) {

@@ -2,6 +2,7 @@
 //
 // A replay runs these checks again on kept code. So a stricter check or another default needs an API level.
 import { InvalidInputError } from '../../base/errors.ts';
+import { EDGE_KINDS, type MapEdge, SIDES } from '../../base/tile-edges.ts';
 import { type MapData, type MapObjectData, objectLabel, SIDE_TILES_MAX, TILE_LETTERS } from '../../base/tile-grid.ts';
 import { quoted } from '../data/given-rows.ts';
 
@@ -22,11 +23,16 @@ export interface PlainGrid {
   readonly objects?: readonly PlainObject[];
 }
 
+/** The default export of a Tiled map that ends in `.json`. */
+export interface TiledJson {
+  readonly tilewidth: number;
+  readonly layers: readonly unknown[];
+}
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns a checked copy with all defaults. `name` is the map's key in `tilemaps`. Throws `InvalidInputError`. */
-export function mapDataOf(given: MapData | PlainGrid, name: string): MapData {
-  const map: unknown = given;
+export function mapDataOf(map: unknown, name: string): MapData {
   if (!isFields(map) || !Array.isArray(map['rows'])) throw new InvalidInputError(whyNoMap(map, name));
   const file = map['kind'] === 'map' && typeof map['file'] === 'string' ? map['file'] : `The map "${name}"`;
   const rows = checkedRows(map['rows'], file);
@@ -55,10 +61,27 @@ export function checkedObjects(
   return objects;
 }
 
+/** Checks one map's list of the option `edges`. */
+export function checkedEdges(listed: unknown, { file, rows }: MapData): readonly MapEdge[] {
+  return [listed ?? []].flat().map((given: unknown) => {
+    const { x, y, side, kind } = Object(given) as MapEdge;
+    const isOnMap = Number.isInteger(x) && Number.isInteger(y) && rows[y]?.[x] !== undefined;
+    if (isOnMap && SIDES.includes(side) && EDGE_KINDS.includes(kind)) return { x, y, side, kind };
+    throw new InvalidInputError(
+      `${file} has ${JSON.stringify(given)} under edges. Write the whole x and y of one of its tiles, ` +
+        `a side (${SIDES.join(', ')}) and a kind (${EDGE_KINDS.join(', ')}).`,
+    );
+  });
+}
+
 function whyNoMap(given: unknown, name: string): string {
   if (isFields(given) && Array.isArray(given['layers']) && 'tilewidth' in given) {
-    return `The map "${name}" is a Tiled map that was read as plain JSON. Rename its file to end in .tmj, and import that.`;
+    return `The map "${name}" is a copy of a Tiled file's JSON. Pass the import itself, as in import map from './map.json'.`;
   }
+  if (isFields(given) && 'jsonVersion' in given)
+    return `The map "${name}" is an LDtk project that was read as plain JSON. Rename its file to end in .ldtk, and import that.`;
+  if (isFields(given) && Object.values(given).some((level) => isFields(level) && level['kind'] === 'map'))
+    return `The map "${name}" holds several maps. Pass each of them, as in tilemaps({ ...${name} }, options).`;
   return (
     `The map "${name}" is ${quoted(given)}, which is no map. ` +
     `Pass an imported file, as in import map from './map.tmj', or a grid like { rows: ['###', '#.#', '###'] }.`

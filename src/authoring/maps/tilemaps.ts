@@ -1,7 +1,9 @@
 // `tilemaps()`: checks a world's maps and their options, and returns the part by which regional features use them.
-import { type BlocksOption, checkedBlocks, withBlocks } from '../../base/blocks-option.ts';
+import { type BlocksOption, checkedBlocks, mustFitSomeMap, withBlocks } from '../../base/blocks-option.ts';
 import { UNITS_PER_METRE } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import type { Blocks, ReadReport } from '../../base/map-blocks.ts';
+import type { MapEdge } from '../../base/tile-edges.ts';
 import { type MapData, type Point, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import { type Atlas, type Blueprint, MAPS_MAX, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
 import { LARGE_MAPS_MAX, MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
@@ -10,8 +12,8 @@ import { PLOTS } from '../../world/maps/terrain.ts';
 import type { Capability } from '../capability.ts';
 import type { Call } from '../entry.ts';
 import { blankBlueprintOf, type BlankMap, isBlankMap } from './blank-map.ts';
-import { blueprintOf } from './blueprint.ts';
-import { mapDataOf, type PlainGrid } from './map-data.ts';
+import { blueprintOf, type MapUse } from './blueprint.ts';
+import { checkedEdges, mapDataOf, type PlainGrid, type TiledJson } from './map-data.ts';
 import type { Maps } from './maps-api.ts';
 import { mapsApi, readMaps } from './rule-maps.ts';
 import { checkedTogether } from './together-option.ts';
@@ -27,6 +29,7 @@ const OPTIONS = [
   'shifted',
   'acceptedEdits',
   'blocks',
+  'edges',
   'spawns',
 ];
 const NAME_BYTES_MAX = 64;
@@ -41,8 +44,10 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly instanced?: readonly Instanced[];
   /** Lists maps that stay in one zone, as in `[['inn', 'cellar']]`, so one rule may use them all. It needs API level 4. */
   readonly together?: readonly (readonly Name[])[];
-  /** Says what blocks in Tiled maps, as in `'Collision'` or `{ property: 'collides' }`. By default, layers' names do. */
+  /** Says what blocks in map files, as in `'Collision'` or `{ property: 'collides' }`. By default, layers' names do. */
   readonly blocks?: BlocksOption;
+  /** Adds thin walls, fences and one-way edges, by map. It needs API level 4. */
+  readonly edges?: { readonly [Each in Name]?: readonly MapEdge[] };
   /** The tile on which players appear, by map. With this option, `spawn` objects mean something only to your rules. */
   readonly spawns?: { readonly [Each in Name]?: Point };
   /** The side of a tile, from 0.25 to 100 metres. The default is 1. */
@@ -72,11 +77,11 @@ export interface Tilemaps<Name extends string = string, Instanced extends string
 }
 
 /**
- * Makes a world take place on maps instead of the Earth. Pass Tiled files or plain grids by name. Call it once, and list
+ * Makes a world take place on maps instead of the Earth. Pass map files or plain grids by name. Call it once, and list
  * the result among the parts of each regional feature that uses maps.
  */
 export function tilemaps<Name extends string, const Instanced extends NoInfer<Name> = never>(
-  maps: Readonly<Record<Name, MapData | PlainGrid | BlankMap>>,
+  maps: Readonly<Record<Name, MapData | TiledJson | PlainGrid | BlankMap>>,
   options: TilemapsOptions<NoInfer<Name>, Instanced>,
 ): Tilemaps<Name, Instanced> {
   const names = Object.keys(Object(maps) as object).sort();
@@ -88,13 +93,14 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
   const renamed = checkedRenames(names, formerly, removed);
   const [blocks, spawns] = [checkedBlocks(options.blocks), checkedSpawns(names, options.spawns)];
   const unitsPerTile = Math.round(metresPerTile * UNITS_PER_METRE);
+  const edges = edgesByMap(names, options.edges);
+  const reports: ReadReport[] = [];
   const blueprints = names.map((name) => {
     const shift = shifts.get(name) ?? { x: 0, y: 0 };
     const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile, shift, spawns };
-    const given: MapData | PlainGrid | BlankMap = maps[name as Name];
-    if (isBlankMap(given)) return [name, blankBlueprintOf(given, use)] as const;
-    return [name, blueprintOf(mapDataOf(withBlocks(given, blocks), name), use)] as const;
+    return [name, prepared(maps[name as Name], use, { blocks, reports, edges: edges.get(name) })] as const;
   });
+  mustFitSomeMap(reports);
   mustStayApart([...new Map(blueprints).values()], metresPerTile);
   return {
     kind: 'capability',
@@ -110,17 +116,40 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
       removed,
       acceptedEdits,
       together: checkedTogether(names, instanced, options.together),
+      usesEdges: blocks?.edges !== undefined || 'edges' in options,
+      doubt: reports.find(({ doubt }) => doubt !== undefined)?.doubt,
     },
     open: (state, call) => mapsApi(state as Plots, call as Call) as Maps<Name, Instanced>,
     look: (state) => readMaps(state as Plots) as Partial<Maps<Name, Instanced>>,
   };
 }
 
+function prepared(
+  given: unknown,
+  use: MapUse,
+  o: { readonly blocks: Blocks | undefined; readonly edges: unknown; readonly reports: ReadReport[] },
+): Blueprint {
+  if (isBlankMap(given)) {
+    if (o.edges !== undefined) refuse(`got edges for "${use.name}", which has no drawing: give that map rows`);
+    return blankBlueprintOf(given, use);
+  }
+  const { map, edges } = withBlocks(given, o.blocks, o.reports);
+  const data = mapDataOf(map, use.name);
+  return blueprintOf(data, use, [...edges, ...checkedEdges(o.edges, data)]);
+}
+
+function edgesByMap(names: readonly string[], edges: unknown): ReadonlyMap<string, unknown> {
+  const lists = new Map<string, unknown>(Object.entries(Object(edges) as object));
+  const unknown = lists.keys().find((name) => !names.includes(name));
+  if (unknown !== undefined) refuse(`got "${unknown}" under edges: name one of ${names.join(', ')}`);
+  return lists;
+}
+
 /** Node runs world files without checking their types. */
 function checkedOptions(
   names: readonly string[],
   options: TilemapsOptions,
-): Required<Omit<TilemapsOptions, 'blocks' | 'spawns' | 'together'>> {
+): Required<Omit<TilemapsOptions, 'blocks' | 'edges' | 'spawns' | 'together'>> {
   const {
     start,
     instanced = [],

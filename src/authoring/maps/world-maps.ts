@@ -2,6 +2,7 @@
 //
 // In a world with maps, every regional feature needs `$plots`, whether it lists the maps or not. Its `move` writes
 // stays, and its things vanish with their instance.
+import { supports } from '../../base/api-level.ts';
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
@@ -22,7 +23,6 @@ import { digestOf } from './blueprint.ts';
 import { having } from '../zones/table-homes.ts';
 import { placedColumnsOf } from './placed-columns.ts';
 import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
-import { supports } from '../../base/api-level.ts';
 
 /** Returns `undefined` for a world without maps. Throws `InvalidInputError` with a sentence for the author. */
 export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): WorldMaps | undefined {
@@ -39,6 +39,11 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
   const apiLevel = Math.max(...entries.map(([, feature]) => feature['~plan'].apiLevel));
   if (atlas.together !== undefined && !supports({ apiLevel }, 'joined-maps'))
     throw new InvalidInputError('the option together needs API level 4: write apiLevel: 4 in the options of world()');
+  if (atlas.doubt !== undefined && supports({ apiLevel }, 'certain-walls')) throw new InvalidInputError(atlas.doubt);
+  if (atlas.usesEdges === true && !supports({ apiLevel }, 'tile-edges'))
+    throw new InvalidInputError(
+      'thin walls, fences and one-way tiles need API level 4: write apiLevel: 4 in the options of world()',
+    );
   return { atlas, layers, doorColumns, apiLevel, digest: digestOf([editions, atlas.start, hearers]) };
 }
 

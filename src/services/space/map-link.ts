@@ -6,7 +6,7 @@ import type { Place } from '../../wire/calls/calls.ts';
 import { parsedJson } from '../../wire/json-checks.ts';
 import type { ChunkMessageOf } from '../../wire/space/chunk-messages.ts';
 import { CHUNKS_PUSH } from '../../wire/space/chunks.ts';
-import { MAP_PUSH, type MapNews } from '../../wire/space/map-calls.ts';
+import { MAP_PUSH, type MapNews, SIDES_PER_TILE } from '../../wire/space/map-calls.ts';
 import { type Correction, encodeCorrection } from '../../wire/space/motion.ts';
 import { formatPush } from '../../wire/clients/player.ts';
 import type { Placement } from '../../wire/space/space.ts';
@@ -96,6 +96,7 @@ export class MapLink {
   #push(viewer: MapViewer, map: string, place: Place | null): boolean {
     const news: MapNews = { ...(parsedJson(map, MAP_PUSH) as Omit<MapNews, 'place'>), place };
     if (news.isBlank !== true) this.#pages.named(news.hash, news.width * news.height);
+    if (news.edgesHash !== undefined) this.#pages.named(news.edgesHash, news.width * news.height * SIDES_PER_TILE);
     return viewer.offer(formatPush(MAP_PUSH, JSON.stringify(news)));
   }
 }

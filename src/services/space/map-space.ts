@@ -6,7 +6,7 @@ import { invariant } from '../../base/errors.ts';
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { packTiles } from '../../wire/space/map-calls.ts';
+import { EDGES_ENDING, packEdges, packTiles, SIDES_PER_TILE } from '../../wire/space/map-calls.ts';
 import type { SpaceMessage } from '../../wire/space/space.ts';
 import { SAVED_STAYS_MAX, type SavedStay, type Terrain } from '../../world/maps/terrain.ts';
 import { Residents } from '../../world/space/residents.ts';
@@ -120,11 +120,16 @@ export class MapSpace {
   }
 
   sendTiles(gateway: NodeId, { hash, from }: Extract<SpaceMessage, { kind: 'want-tiles' }>): void {
-    const map = Array.from(this.#terrain.all()).find((each) => each.hash === hash);
+    const gridHash = hash.replace(EDGES_ENDING, '');
+    const map = Array.from(this.#terrain.all()).find((each) => each.hash === gridHash);
     // A zone may have opened an instance of which this log has yet to hear.
-    const unheard = this.#o.log.zone?.() && this.#terrain.gridWith?.(hash);
-    const tiles = (map?.tiles.grid ?? unheard)?.tiles ?? new Uint8Array(0);
-    this.#o.toGateway(gateway, { kind: 'tiles', hash, from, count: tiles.length, packed: packTiles(tiles, from) });
+    const unheard = this.#o.log.zone?.() && this.#terrain.gridWith?.(gridHash);
+    const { tiles = new Uint8Array(0), edges = new Uint8Array(0) } = map?.tiles.grid ?? unheard ?? {};
+    const page =
+      hash === gridHash
+        ? { count: tiles.length, packed: packTiles(tiles, from) }
+        : { count: edges.length * SIDES_PER_TILE, packed: packEdges(edges, from) };
+    this.#o.toGateway(gateway, { kind: 'tiles', hash, from, ...page });
   }
 
   get #terrain(): Terrain {

@@ -53,6 +53,8 @@ export interface MapNews {
   readonly isInstance: boolean;
   /** Names the tiles, for `position.tiles`. */
   readonly hash: string;
+  /** Names the edges between tiles, for `position.tiles`. It's absent if only whole tiles block. */
+  readonly edgesHash?: string | undefined;
   readonly width: number;
   readonly height: number;
   /** A blank map is ground everywhere, and has no tiles to fetch. */
@@ -72,6 +74,16 @@ export interface MapNews {
 /** A page of `position.tiles` holds at most this many tiles. */
 export const PAGE_TILES = 131_072;
 
+/** Edges travel like a grid with this many values for each tile, one for each side. */
+export const SIDES_PER_TILE = 4;
+/** A map's `edgesHash` is its `hash` and this ending. */
+export const EDGES_ENDING = '-edges';
+
+/** Returns the page of edges that begins at side number `from`. A grid keeps them packed already. */
+export function packEdges(all: Uint8Array, from: number): Uint8Array {
+  return all.subarray(from / SIDES_PER_TILE, (from + PAGE_TILES) / SIDES_PER_TILE);
+}
+
 /** Packs the page that begins at tile number `from`. */
 export function packTiles(all: Uint8Array, from: number): Uint8Array {
   const page = all.subarray(from, from + PAGE_TILES);
@@ -90,7 +102,7 @@ export const tiles: Shape<
   { readonly tiles: string; readonly next: number | null },
   'no-such-map'
 > = shape(
-  object({ hash: text(1, 64), from: integer(0, 2 ** 22) }),
-  object({ tiles: text(0, PAGE_TILES), next: nullable(integer(0, 2 ** 22)) }),
+  object({ hash: text(1, 64), from: integer(0, 2 ** 24) }),
+  object({ tiles: text(0, PAGE_TILES), next: nullable(integer(0, 2 ** 24)) }),
   ['no-such-map'],
 );

@@ -19,7 +19,7 @@ export interface Blueprint {
   readonly spawn: Point;
   /** How many tiles the drawing has moved within its grid. The grid lies that far left of and above its plot's origin. */
   readonly shift: Point;
-  /** Names the tiles, their size and their shift. */
+  /** Names the tiles, their edges, their size and their shift. */
   readonly hash: string;
   /** Names all that `hash` does, and the objects. */
   readonly edition: string;
@@ -41,6 +41,10 @@ export interface Atlas {
   readonly acceptedEdits: readonly string[];
   /** Has the list of maps that stay in one zone, under each of their names. */
   readonly together?: ReadonlyMap<string, readonly string[]> | undefined;
+  /** Whether the options name edges between tiles, even if no map has one. */
+  readonly usesEdges?: boolean;
+  /** Says why a map's walls may be wrong. Kept code has no doubts. */
+  readonly doubt?: string | undefined;
 }
 
 /** Finds a map by today's name, or by its former one. */

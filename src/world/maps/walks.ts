@@ -6,6 +6,8 @@
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import { edgeStops } from '../../base/tile-edges.ts';
+import { GROUND } from '../../base/tile-grid.ts';
 import { firstLeg } from '../../base/tile-path.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
@@ -83,7 +85,7 @@ function placeNow(spot: Spot, nowMs: number): LatLon {
   throw new InvalidInputError("maps.walk and maps.canSee take places: pass a row's place, or map.placeOf({ x, y })");
 }
 
-/** Returns the same walk if it's free. Otherwise it ends one millisecond before it would enter a blocked tile. */
+/** Returns the same walk if it's free. Otherwise it ends one millisecond before it would meet an obstacle. */
 function beforeWalls({ tiles, closed }: Ground, walk: Spot): Spot {
   const { way } = walk;
   if (!way) return walk;
@@ -103,7 +105,8 @@ function beforeWalls({ tiles, closed }: Ground, walk: Spot): Spot {
     const nextX = acrossMs === ms ? x + Math.sign(way.east) : x;
     const nextY = downMs === ms ? y - Math.sign(way.north) : y;
     const cutsCorner = acrossMs === downMs && !(isFree(nextX, y) && isFree(x, nextY));
-    if (cutsCorner || !isFree(nextX, nextY)) return { ...walk, way: { ...way, until: way.since + ms - 1 } };
+    const isBarred = tiles.grid.edges && edgeStops(tiles.grid, y * width + x, nextX - x, nextY - y) !== GROUND;
+    if (cutsCorner || isBarred || !isFree(nextX, nextY)) return { ...walk, way: { ...way, until: way.since + ms - 1 } };
     x = nextX;
     y = nextY;
   }

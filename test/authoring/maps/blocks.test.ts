@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { keepModule, loadKept } from '../../../src/adapters/node/code/kept-module.ts';
+import { keepModule, loadKept, tryKept, withStandIns } from '../../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../../src/adapters/node/code/module-file.ts';
 import { systemEntropy as entropy } from '../../../src/adapters/node/keys/secrets.ts';
 import type { Terminal } from '../../../src/adapters/node/terminal.ts';
@@ -51,7 +51,8 @@ const maps = tilemaps({ inn, town: { ...town } }, ${JSON.stringify({ start: 'inn
 export default world({ field: feature('regional', { maps }) }, { stock: [] });`;
   save('world.js', source);
   const file = join(project, 'world.js');
-  return { project, file, save, saveMap, read: () => readWorldFile(file) };
+  const nameLevel = (level: number): void => save('world.js', source.replace('stock:', `apiLevel: ${level}, stock:`));
+  return { project, file, nameLevel, save, saveMap, read: () => readWorldFile(file) };
 }
 
 const ART_AND_COLLISIONS = tiles('walls', '00001') + tiles('collisions', '00101');
@@ -76,6 +77,8 @@ const PICKED: readonly (readonly [string, string, BlocksOption | undefined, stri
   ['a polygon', objects('a', drawn('polygon', '0,0 40,0 0,20')), 'a', '###..#....'],
   ['an ellipse', objects('a', '<object width="50" height="30"><ellipse/></object>'), 'a', '.###.#####.###.'],
   ['a turned rectangle', objects('a', box(20, 90, 'rotation="90"')), 'a', '.#....#...'],
+  ['no layer at all', tiles('floor', '11111'), undefined, '.....'],
+  ['an unused property', tiles('floor', '11111'), { property: 'collides' }, '.....'],
   ['an empty list', tiles('walls', '11111'), [], '.....'],
 ];
 for (const [what, layers, blocks, walls] of PICKED) {
@@ -92,10 +95,14 @@ for (const [what, layers, blocks, walls] of PICKED) {
 for (const [what, layers, blocks, message] of [
   ['collisions beside walls', ART_AND_COLLISIONS, undefined, /town\.TMX: .*candidates are "collisions", .*"walls"/],
   ['walls beyond the collisions', tiles('walls', '00111') + tiles('collisions', '00100'), undefined, /unclear/],
-  ['colliding tiles beside walls', tiles('walls', '00001') + tiles('a', '20000'), undefined, /property: "collides"/],
   ['a mask of two tiles', tiles('Collision', '13131'), undefined, /"Collision" has different tiles/],
   ['a misspelled layer', ART_AND_COLLISIONS, 'colisions', /nothing in it fits "colisions".*"collisions"/],
   ['a line between tiles', objects('a', drawn('polyline', '10,0 10,10')), 'a', /object 0 is a line between tiles/],
+  ['a property that nobody has picked', tiles('floor', '12111'), undefined, /candidates are . property: "collides"/],
+  ['misspelled fences', objects('a'), { walls: [], fences: 'b' }, /fits "b" under fences/],
+  ['a misspelled list of sides', objects('a'), { walls: [], oneWay: { enter: 'b' } }, /"b" . under oneWay/],
+  ['an unknown side', tiles('a', '30000'), { walls: [], oneWay: { exit: 'depth' } }, /tile 2 of "land" has "9"/],
+  ['fences below level 4', objects('a'), { walls: [], fences: 'a' }, /write apiLevel: 4/],
   ['an unknown field', ART_AND_COLLISIONS, { layers: 'a' }, /under blocks: pass a layer's name/],
   ['a value without its property', ART_AND_COLLISIONS, { value: 1 }, /add the property/],
 ] as const) {
@@ -191,4 +198,94 @@ test("a studio is warned once of fences and one-way tiles, which don't block", a
     mock.calls.map((call) => String(call.arguments[0]).split('. ')[0]),
     ['land.tsx marks one-way tiles with "enter_from"', 'town.TMX has fences between tiles'],
   );
+});
+
+for (const [what, layer] of [
+  ['colliding roofs', tiles('roofs', '20000')],
+  ['a layer named solid', tiles('solid', '10000')],
+  ['a collider object', objects('a', box(0, 10, 'type="collider"'))],
+] as const) {
+  test(`a map with ${what} keeps the walls of 0.2.0 and warns, and level 3 refuses it`, async (t) => {
+    const { mock } = t.mock.method(process, 'emitWarning', () => {});
+    const { read, nameLevel } = studioWith(t, tiles('walls', '00001') + layer);
+    assert.equal(wallsOf((await read()).features), '....#');
+    assert.match(String(mock.calls[0]?.arguments[0]), /unclear what blocks/);
+    nameLevel(3);
+    await assert.rejects(read(), /unclear what blocks/);
+  });
+}
+
+const sided = (x: number, name: string, value: string): string =>
+  `<object x="${x}" width="10" height="10"><properties><property name="${name}" value="${value}"/></properties></object>`;
+const FENCE = objects('a', drawn('polyline', '21,0 19,10 40,11'));
+for (const [what, layers, blocks, lines] of [
+  [
+    'a fence beside named walls',
+    tiles('walls', '0000000001') + FENCE,
+    { fences: 'a' },
+    ['@ .:. . .', '    - -', '. . . . #'],
+  ],
+  [
+    'a thin wall around a box',
+    objects('a', box(10, 20)),
+    { walls: 'a', thinWalls: 'a' },
+    ['@|. .|. .', '  = =', '. . . . .'],
+  ],
+  [
+    'a slanted fence',
+    objects('a', drawn('polyline', '30,20 10,0')),
+    { walls: [], fences: 'a' },
+    ['@ .:. . .', '    -', '. . .:. .'],
+  ],
+  [
+    'a ledge',
+    tiles('a', '0400100000'),
+    { walls: 'a', oneWay: { right: { class: 'bridge' } } },
+    ['@>.>. . #', '  -', '. . . . .'],
+  ],
+  [
+    'lists of sides',
+    objects('a', sided(10, 'in', 'Left, south'), sided(30, 'out', 'down'), drawn('polyline', '10,10 10,20')) +
+      objects('b', sided(40, 'in', '')),
+    { walls: 'a', oneWay: { enter: 'in', exit: 'out' } },
+    ['@ .>.>. #', '      v', '.|. . . .'],
+  ],
+] as const) {
+  test(`edges come from ${what}, also in kept code`, async (t) => {
+    const { project, file, read, nameLevel } = studioWith(t, layers, blocks, 2);
+    nameLevel(4);
+    const printed: string[] = [];
+    const terminal = { print: (text: string): void => void printed.push(text) } as Terminal;
+    await drawMaps({ file, only: ['town'], blocks: undefined, isJson: false }, terminal);
+    assert.deepEqual(printed[0]?.split('\n').slice(1, -1), lines);
+    const code = await read();
+    keepCode(project, code);
+    rmSync(join(project, 'town.TMX'));
+    assert.deepEqual(atlasOf(keptFeatures(project, code.digest)), atlasOf(code.features));
+  });
+}
+
+test('a .json file stays plain JSON until tilemaps gets it, and one map with walls is enough', async (t) => {
+  const { project, file, save } = studioWith(t, tiles('floor', '11111'));
+  const layers = [{ type: 'tilelayer', name: 'rocks', data: [0, 1] }];
+  save('inn.json', JSON.stringify({ width: 2, height: 1, tilewidth: 8, tileheight: 8, layers }));
+  save('world.js', "export { default } from './inn.json';");
+  assert.equal((await loadModule(file, '')).sources[1]?.format, 'json');
+  for (const attribute of ['', "with { type: 'json' }"]) {
+    save(
+      'world.js',
+      `import { tilemaps } from 'bluemarble'; import town from './town.TMX'; import inn from './inn.json' ${attribute};
+const maps = tilemaps({ inn, town }, { start: 'inn', spawns: { inn: { x: 0, y: 0 } }, blocks: 'rocks' });
+export default [inn.tilewidth, ...maps['~atlas'].blueprints.values().map(({ grid }) => grid.tiles.join(''))];`,
+    );
+    const code = await loadModule(file, '');
+    keepModule(join(project, 'code'), code.digest, code);
+    for (const exports of [
+      code.exports,
+      loadKept(join(project, 'code'), code.digest),
+      await tryKept(withStandIns(code)),
+    ])
+      assert.deepEqual(exports['default'], [8, '02', '00000']);
+    assert.deepEqual(code.reads.reads, []);
+  }
 });

@@ -1,7 +1,8 @@
 // Mutates Tiled files, the maps that a world keeps of them, and the chunks of layers.
 import assert from 'node:assert/strict';
 import { parseTiled } from '../../../src/adapters/tiled/linked-files.ts';
-import { pickedRows, usualRows } from '../../../src/adapters/tiled/map-walls.ts';
+import { obstaclesOn } from '../../../src/adapters/tiled/map-obstacles.ts';
+import { usualRows } from '../../../src/adapters/tiled/map-walls.ts';
 import { objectsOn, openTiledMap } from '../../../src/adapters/tiled/tiled-map.ts';
 import { blueprintOf } from '../../../src/authoring/maps/blueprint.ts';
 import { mapDataOf } from '../../../src/authoring/maps/map-data.ts';
@@ -21,13 +22,14 @@ const PICKS = checkedBlocks({
   walls: [{ class: 'rock' }, { property: 'collides' }, { hasShape: true }],
   ground: 'low',
 });
+const EDGES = checkedBlocks({ walls: [], fences: '*', oneWay: { enter: 'collides', down: { class: 'rock' } } });
 const USE = { name: 'fuzzed', isStart: false, isInstanced: false, metresPerTile: 1, shift: { x: 0, y: 0 } };
 
 const drawTiled: Draw = (random) => {
   const files = drawTiledFiles(random);
   const name = anyOf(random, ['map', 'map', 'map', 'tileset', 'template']);
   files[name] = mutatedText(files[name] ?? '', random);
-  return () => judgeMap(() => imported(files, anyOf(random, [undefined, EVERYTHING, PICKS])));
+  return () => judgeMap(() => imported(files, anyOf(random, [undefined, EVERYTHING, PICKS, EDGES])));
 };
 
 const drawKept: Draw = (random) => {
@@ -57,7 +59,7 @@ function imported(files: Readonly<Record<string, string>>, blocks: Blocks | unde
   return {
     kind: 'map',
     file: 'map',
-    rows: blocks ? pickedRows(map, blocks) : usualRows(map).rows,
+    rows: blocks ? obstaclesOn(map, blocks).rows : usualRows(map).rows,
     objects: objectsOn(map),
   };
 }

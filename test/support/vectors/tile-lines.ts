@@ -8,6 +8,7 @@ import type { Fields } from './files.ts';
 /** A vector of `tile-lines.json`. */
 export interface TileLine extends Plot {
   readonly rows: readonly string[];
+  readonly edges?: readonly number[];
   readonly closed: readonly number[];
   readonly from: LatLon;
   readonly to: LatLon;
@@ -32,9 +33,17 @@ export const anyLine: fc.Arbitrary<TileLine> = fc
     return fc.tuple(place, place).map(([from, to]) => ({ ...map, from, to }));
   });
 
+const sides = fc
+  .array(fc.constantFrom(0, 0, 0, 0, 1, 2), { minLength: 4, maxLength: 4 })
+  .map((values) => values.reduce((byte: number, value) => byte * 4 + value, 0));
+
+export const anyLineWithEdges: fc.Arbitrary<TileLine> = fc
+  .tuple(anyLine, fc.array(sides, { minLength: SIDE * SIDE, maxLength: SIDE * SIDE }))
+  .map(([line, edges]) => ({ ...line, edges }));
+
 export function judgedLine(line: TileLine): Fields {
   const { from, to } = line;
-  const map = new TileMap(gridOf(line.rows), line);
+  const map = new TileMap({ ...gridOf(line.rows), edges: line.edges && Uint8Array.from(line.edges) }, line);
   const closed = new Set(line.closed);
   return {
     canStep: map.canStep(from, to, closed),

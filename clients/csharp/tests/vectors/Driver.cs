@@ -99,7 +99,8 @@ namespace BlueMarble.Vectors
         private static JsonValue Judged(JsonValue line)
         {
             List<string> rows = line["rows"].ToList(row => row.AsString);
-            var grid = new FetchedGrid("", rows[0].Length, rows.Count);
+            var grid = new FetchedGrid("", rows[0].Length, rows.Count, false, line["edges"].IsNull ? null : "edges");
+            if (grid.Edges != null) line["edges"].ToList(sides => (byte)sides.AsLong).CopyTo(grid.Edges);
             string.Concat(rows).Select(letter => (byte)TileLetters.IndexOf(letter)).ToArray().CopyTo(grid.Tiles, 0);
             var lines = new TileLines(grid, PlaceIn(line["origin"]), line["unitsPerTile"].AsLong);
             var closed = new HashSet<int>(line["closed"].ToList(tile => (int)tile.AsLong));

@@ -1,4 +1,4 @@
-// Turns the CSV files, JSON files and Tiled maps that a studio's code imports into modules.
+// Turns the CSV files, JSON files and maps that a studio's code imports into modules.
 //
 // `import-trace.ts` uses it while a world file loads, and `register.ts` for a whole process. A world keeps the cells of a
 // CSV file and not its bytes. So a newer parser can't change a replay, and encodings and line ends don't change a digest.
@@ -13,7 +13,8 @@ import { tablesIn } from '../../csv/tables.ts';
 import { parseWithOrigins } from '../../json/json-origins.ts';
 import { plainText } from './code-digest.ts';
 import { dataTextOf } from './data-text.ts';
-import { MapImport } from './map-import.ts';
+import type { MapImportOptions } from './map-import.ts';
+import { type DataModule, jsonMapModule, mapModule } from './map-modules.ts';
 
 /** Machines send each other kept code in one message. The limit is for all data files of a world file together. */
 const DATA_BYTES_MAX: number = 16 * 1024 * 1024;
@@ -22,12 +23,7 @@ const [CSV, JSON_FILE, TILED] = ['bluemarble-csv', 'bluemarble-json', 'bluemarbl
 /** A generated module calls the JSON parser under this global symbol, because a build has no path to import it by. */
 const PARSER = 'bluemarble.parse-json';
 
-export interface DataModule {
-  /** The text of an ES module. */
-  readonly source: string;
-  /** The world stores this, and counts it in the digest. Read it after the load, because `tilemaps` adds to a map. */
-  readonly kept: { readonly text: Uint8Array; readonly format: string; readonly standIn?: string };
-}
+export type { DataModule };
 
 export class DataImports {
   readonly #folder: string;
@@ -50,7 +46,7 @@ export class DataImports {
     if (!url.startsWith('file:') || ![...context.conditions].includes('import')) return resolved;
     const { type } = context.importAttributes ?? {};
     if (/\.[ct]sv$/i.test(url) && type === undefined) return { ...resolved, format: CSV };
-    if (/\.tm[jx]$/i.test(url) && type === undefined) {
+    if (/\.(?:tm[jx]|ldtk)$/i.test(url) && type === undefined) {
       return { ...resolved, format: TILED };
     }
     // Node.js 24 passes on a `require` in an imported CommonJS module as the import of a URL.
@@ -65,7 +61,7 @@ export class DataImports {
     if (format !== CSV && format !== JSON_FILE && format !== TILED) return undefined;
     const path = fileURLToPath(url);
     const file = relative(this.#folder, path).replaceAll(sep, '/');
-    if (format === TILED) return this.#mapModule(file);
+    if (format === TILED) return mapModule(this.#mapOptions(file));
     return format === CSV ? this.#csvModule(path, file) : this.#jsonModule(path, file);
   }
 
@@ -75,18 +71,12 @@ export class DataImports {
     const source = `export default ${JSON.stringify(cells)};\n`;
     const text = Buffer.from(source);
     this.#countParsed(text.length, file);
-    return { source, kept: { text, format: 'module' } };
+    return { source, kept: () => ({ text, format: 'module' }) };
   }
 
-  #mapModule(file: string): DataModule {
-    const kept: { text: Uint8Array; format: string; standIn?: string } = { text: new Uint8Array(), format: 'module' };
-    const keep = (text: Uint8Array): void => {
-      this.#countParsed(text.length - kept.text.length, file);
-      kept.text = text;
-    };
-    const { source } = new MapImport({ file, folder: this.#folder, found: this.#found, doubted: this.#doubted, keep });
-    kept.standIn = source;
-    return { source, kept };
+  #mapOptions(file: string): MapImportOptions {
+    const count = (bytes: number): void => this.#countParsed(bytes, file);
+    return { file, folder: this.#folder, found: this.#found, doubted: this.#doubted, count };
   }
 
   #countParsed(bytes: number, file: string): void {
@@ -104,8 +94,9 @@ export class DataImports {
     const refusal = this.#bytes > DATA_BYTES_MAX ? [tooLarge(file)] : [];
     if (this.#hasParsedFile && refusal.length > 0) throw new InvalidInputError(tooLarge(file));
     const words = JSON.stringify([Buffer.from(plainText(bytes)).toString(), file, ...refusal]);
-    const source = `export default globalThis[Symbol.for('${PARSER}')](...${words});\n`;
-    return { source, kept: { text: bytes, format: 'json' } };
+    const parsed = `globalThis[Symbol.for('${PARSER}')](...${words})`;
+    if (words.includes('tilewidth')) return jsonMapModule(this.#mapOptions(file), bytes, parsed);
+    return { source: `export default ${parsed};\n`, kept: () => ({ text: bytes, format: 'json' }) };
   }
 }
 

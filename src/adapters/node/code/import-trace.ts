@@ -168,7 +168,7 @@ export class ImportTrace {
     const sources: ModuleSource[] = [];
     for (const url of urls) {
       const { text, format, imports, data } = lastTraced.get(url) ?? this.#theirs.get(url) ?? untraced();
-      sources.push({ url, ...(data ?? { text: text ?? readFileSync(fileURLToPath(url)), format }), imports });
+      sources.push({ url, ...(data?.() ?? { text: text ?? readFileSync(fileURLToPath(url)), format }), imports });
       for (const target of imports.values()) if (!target.startsWith(OURS)) urls.add(target);
     }
     return sources;

@@ -1,15 +1,15 @@
-// Reads Tiled maps from disk, and remembers each result until one of its files changes.
+// Reads Tiled maps and LDtk projects from disk, and remembers each result until one of its files changes.
 //
 // `map-import.ts` calls it. So a save in `dev` parses only the changed maps, and all maps share a parsed tileset.
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { InvalidInputError } from '../../../base/errors.ts';
-import { parseTiled } from '../../tiled/linked-files.ts';
-import { partialBlocks } from '../../tiled/partial-blocks.ts';
+import { levelNames, openLevel } from '../../ldtk/ldtk-project.ts';
+import { parseTiled, type ReadPart } from '../../tiled/linked-files.ts';
 import { openTiledMap, type TiledMap } from '../../tiled/tiled-map.ts';
-import type { TiledPart } from '../../tiled/tiled-part.ts';
+import { editorOf, type TiledPart } from '../../tiled/tiled-part.ts';
 import { sha256 } from './code-digest.ts';
-import { dataTextOf, warnOnce } from './data-text.ts';
+import { dataTextOf } from './data-text.ts';
 
 /** A map's file is larger than what the world keeps of it, because it also has the layers that only clients draw. */
 const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
@@ -34,17 +34,31 @@ export interface MapFile {
   /** The path from `folder`, with forward slashes. */
   readonly file: string;
   readonly folder: string;
+  /** The map's name in an LDtk project. */
+  readonly level?: string | undefined;
   /** Gets each file that the map needs, also a missing one. */
   found(path: string): void;
 }
 
 /** Returns what `read` makes of the map. The same `purpose` must mean the same `read`. Throws `InvalidInputError`. */
-export function readMapFile<Value>(
-  { file, folder, found }: MapFile,
+export function readMapFile<Value>(mapFile: MapFile, purpose: string, read: (map: TiledMap) => Value): Value {
+  const { file, level } = mapFile;
+  return readFiles(mapFile, purpose, (parts) =>
+    read(level === undefined ? openTiledMap(file, parts) : openLevel(file, level, parts)),
+  );
+}
+
+/** Lists the maps of an LDtk project. Throws `InvalidInputError`. */
+export function readLevelNames(project: MapFile): readonly string[] {
+  return readFiles(project, 'levels', (parts) => levelNames(project.file, parts));
+}
+
+function readFiles<Value>(
+  { file, folder, level, found }: MapFile,
   purpose: string,
-  read: (map: TiledMap) => Value,
+  read: (parts: ReadPart) => Value,
 ): Value {
-  const key = JSON.stringify([folder, file, purpose]);
+  const key = JSON.stringify([folder, file, level, purpose]);
   const watchedHash = (path: string): string => {
     found(path);
     return hashOf(path);
@@ -52,14 +66,12 @@ export function readMapFile<Value>(
   const last = results.get(key);
   if (last?.hashes.entries().every(([path, hash]) => watchedHash(path) === hash) === true) return last.value as Value;
   const used = new Map<string, string>();
-  const map = openTiledMap(file, (name) => {
+  const value = read((name) => {
     const path = resolve(folder, name);
     const hash = watchedHash(path);
     used.set(path, hash);
     return hash === MISSING ? undefined : parsedFile(path, name, hash);
   });
-  const value = read(map);
-  partialBlocks(map).forEach(warnOnce);
   remember(results, key, { value, hashes: used });
   return value;
 }
@@ -85,7 +97,9 @@ function parsedFile(path: string, file: string, hash: string): TiledPart {
   if (statSync(path).size > FILE_BYTES_MAX) {
     throw new InvalidInputError(
       `${file} exceeds ${FILE_BYTES_MAX / 1024 / 1024} MB. ` +
-        'In Tiled, choose a compressed Tile Layer Format under Map > Map Properties.',
+        (editorOf(file) === 'LDtk'
+          ? 'In LDtk, save smaller levels to separate files.'
+          : 'In Tiled, choose a compressed Tile Layer Format under Map > Map Properties.'),
     );
   }
   const bytes = readFileSync(path);

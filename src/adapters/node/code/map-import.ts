@@ -1,97 +1,117 @@
-// Turns one import of a Tiled map into a module, and into the text that a world keeps of it.
+// Gives a studio's code one imported map, and writes the text that a world keeps of it.
 //
-// `data-imports.ts` calls it. The module asks this process for the map, so `tilemaps` can still say what blocks. The kept
+// `map-modules.ts` calls it. A module asks this process for the map, so `tilemaps` can still say what blocks. The kept
 // text has the rows that `tilemaps` got, so no replay needs the reader. Without `blocks`, it's the text of 0.2.0.
-import { resolve } from 'node:path';
 import { InvalidInputError } from '../../../base/errors.ts';
-import { type Blocks, READ_ROWS, type ReadRows } from '../../../base/map-blocks.ts';
+import { type Blocks, type Obstacles, READ_ROWS, type ReadReport, type ReadRows } from '../../../base/map-blocks.ts';
 import type { MapData } from '../../../base/tile-grid.ts';
-import { pickedRows, usualRows } from '../../tiled/map-walls.ts';
+import { obstaclesOn, type ReadObstacles } from '../../tiled/map-obstacles.ts';
+import { usualRows } from '../../tiled/map-walls.ts';
 import { objectsOn, type TiledMap } from '../../tiled/tiled-map.ts';
 import { sha256 } from './code-digest.ts';
+import { warnOnce } from './data-text.ts';
 import { type MapFile, readMapFile } from './map-files.ts';
 import { withReader } from './routed-reads.ts';
 
-/** A generated module finds `imports` under this global symbol, because a build has no path to import it by. */
-const IMPORTS = 'bluemarble.map-imports';
-/** The latest import of each file, by its path. All copies of this package in a process share it. */
-const imports = (Reflect.get(globalThis, Symbol.for(IMPORTS)) ?? new Map()) as Map<string, MapImport>;
-
-type Rows = readonly string[];
+type Picked = readonly string[] | Obstacles;
 
 interface Reading {
   readonly map: MapData;
-  readonly doubt: string | undefined;
   readonly text: Uint8Array;
   readonly hash: string;
   /** The last text that had picked rows. All versions of an unchanged map share it. */
-  picked?: { readonly rows: readonly Rows[]; readonly text: Uint8Array };
+  picked?: { readonly all: readonly ReadObstacles[]; readonly text: Uint8Array };
 }
 
 export interface MapImportOptions extends MapFile {
-  /** Gets the text to keep, and again whenever that changes. */
-  keep(text: Uint8Array): void;
-  /** Gets the doubt about a map that 0.2.0 accepted. Without it, `tilemaps` throws. */
+  /** Gets the size of the kept text, and then each change of that size. */
+  count(bytes: number): void;
+  /** Gets the doubt about a map whose collisions contradict its walls. Without it, `tilemaps` throws. */
   readonly doubted?: ((sentence: string) => void) | undefined;
 }
 
 export class MapImport {
-  /** The text of an ES module. It's short, because Node never frees a module. */
-  readonly source: string;
+  /** The text of the ES module that a world keeps. `tilemaps` adds to it. */
+  text: Uint8Array;
   readonly #o: MapImportOptions;
   readonly #reading: Reading;
   /** The rows that differ from the imported ones, by the JSON of their `Blocks`. */
-  readonly #picked = new Map<string, Rows>();
+  readonly #picked = new Map<string | undefined, ReadObstacles>();
 
   /** Throws `InvalidInputError` for a map that no option could make usable. */
   constructor(options: MapImportOptions) {
     this.#o = options;
     this.#reading = readMapFile(options, '', readingOf);
-    options.keep(this.#reading.text);
-    const path = resolve(options.folder, options.file);
-    Reflect.set(globalThis, Symbol.for(IMPORTS), imports.set(path, this));
-    // The hash gives an edited map another `data:` URL.
-    this.source = `export default globalThis[Symbol.for('${IMPORTS}')].get(${JSON.stringify(path)}).map(); // ${this.#reading.hash}\n`;
+    this.text = this.#reading.text;
+    options.count(this.text.length);
+  }
+
+  get hash(): string {
+    return this.#reading.hash;
+  }
+
+  /** The kept text as an expression, for a module that has more than this map. JSON has no line break. */
+  get expression(): string {
+    return `(() => {\n${Buffer.from(this.text)
+      .toString()
+      .replace(/(?<=^|\n)export default /, 'return ')}})()`;
   }
 
   /** Returns a copy, because a studio's code may change it. */
   map(): MapData {
     const { map } = this.#reading;
-    const value: ReadRows = (blocks) => (blocks === undefined ? this.#checkDoubt() : this.#rowsWith(blocks));
+    const value: ReadRows = (blocks, reports) => this.#pick(blocks, reports);
     const objects = map.objects.map((object) => ({ ...object, properties: { ...object.properties } }));
     return { ...map, rows: Object.defineProperty([...map.rows], Symbol.for(READ_ROWS), { value }), objects };
   }
 
-  #checkDoubt(): undefined {
-    const { map, doubt } = this.#reading;
-    if (doubt === undefined) return;
-    if (map.rows.length === 0 || this.#o.doubted === undefined) throw new InvalidInputError(doubt);
-    this.#o.doubted(doubt);
+  #pick(blocks: Blocks | undefined, reports: ReadReport[]): Picked | undefined {
+    const [reading, key] = [this.#reading, blocks && JSON.stringify(blocks)];
+    const read = readObstacles(this.#o, blocks);
+    if (read.doubt !== undefined) this.#doubt(read.doubt, read);
+    reports.push(read);
+    if (read.edges.length === 0 && isSame(read.rows, reading.map.rows)) return undefined;
+    const all = [...this.#picked.set(key, read).values()];
+    if (reading.picked === undefined || !isSame(all, reading.picked.all))
+      reading.picked = { all, text: pickedText(reading.map, this.#picked) };
+    this.#o.count(reading.picked.text.length - this.text.length);
+    this.text = reading.picked.text;
+    return pickedOf(read);
   }
 
-  #rowsWith(blocks: Blocks): Rows | undefined {
-    const [reading, key] = [this.#reading, JSON.stringify(blocks)];
-    // The world must not keep these files as if the studio's code had read them.
-    const rows = withReader(undefined, () => readMapFile(this.#o, key, (map) => pickedRows(map, blocks)));
-    if (isSame(rows, reading.map.rows)) return undefined;
-    const all = [...this.#picked.set(key, rows).values()];
-    if (reading.picked === undefined || !isSame(all, reading.picked.rows))
-      reading.picked = { rows: all, text: pickedText(reading.map, this.#picked) };
-    this.#o.keep(reading.picked.text);
-    return rows;
+  /** Release 0.2.0 had no doubts, so most are only a warning here. `world()` knows the API level, and may refuse them. */
+  #doubt(sentence: string, { isContradicted }: ReadObstacles): void {
+    if (isContradicted !== true) return warnOnce(sentence);
+    if (this.#o.doubted === undefined) throw new InvalidInputError(sentence);
+    this.#o.doubted(sentence);
   }
+}
+
+/** Prints the map's warnings. Throws `InvalidInputError`. */
+export function readObstacles(mapFile: MapFile, blocks: Blocks | undefined): ReadObstacles {
+  const purpose = `blocks ${JSON.stringify(blocks)}`;
+  // The world must not keep these files as if the studio's code had read them.
+  const read = withReader(undefined, () => readMapFile(mapFile, purpose, (map) => obstaclesOn(map, blocks)));
+  read.warnings.forEach(warnOnce);
+  return read;
+}
+
+/** Without edges, release 0.3.0 can run the kept text. */
+function pickedOf({ rows, edges }: Obstacles): Picked {
+  return edges.length === 0 ? rows : { rows, edges };
 }
 
 function readingOf(tiled: TiledMap): Reading {
-  const { rows, doubt } = usualRows(tiled);
+  const { rows } = usualRows(tiled);
   const map: MapData = { kind: 'map', file: tiled.file, rows, objects: objectsOn(tiled) };
   const text = Buffer.from(`export default ${literalOf(map)};\n`);
-  return { map, doubt, text, hash: sha256(text) };
+  return { map, text, hash: sha256(text) };
 }
 
-function pickedText(map: MapData, picked: ReadonlyMap<string, Rows>): Uint8Array {
+function pickedText(map: MapData, picked: ReadonlyMap<string | undefined, Obstacles>): Uint8Array {
+  const entries = Array.from(picked, ([key, read]) => `[${JSON.stringify(key)},${JSON.stringify(pickedOf(read))}]`);
   return Buffer.from(
-    `const map = ${literalOf(map)};\nconst picked = new Map(${JSON.stringify([...picked])});\n` +
+    `const map = ${literalOf(map)};\nconst picked = new Map([${entries.join()}]);\n` +
       `Object.defineProperty(map.rows, Symbol.for('${READ_ROWS}'), { value: (blocks) => picked.get(JSON.stringify(blocks)) });\n` +
       'export default map;\n',
   );

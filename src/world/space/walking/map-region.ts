@@ -10,7 +10,7 @@ import { type PlayerId, playerId } from '../../../base/id.ts';
 import { drawnAt, GROUND, isBlank } from '../../../base/tile-grid.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { isInBounds } from '../../../wire/space/chunks.ts';
-import type { MapNews } from '../../../wire/space/map-calls.ts';
+import { EDGES_ENDING, type MapNews } from '../../../wire/space/map-calls.ts';
 import { MOTION_PLAYER_MAX, type MotionUpdate } from '../../../wire/space/motion.ts';
 import type { Entered } from '../../../wire/space/position-calls.ts';
 import type { Placement } from '../../../wire/space/space.ts';
@@ -435,6 +435,10 @@ function newsOf({ map, speed }: Stay, { doorColumns: doors }: Terrain): Omit<Map
   const { id, name, isInstance, hash, metresPerTile } = map;
   const { width, height } = map.tiles.grid;
   const { origin, unitsPerTile } = map.tiles.plot;
-  const traits = { ...(isBlank(map.tiles.grid) && { isBlank: true }), ...(map.layers && { hasLayers: true }) };
+  const traits = {
+    ...(isBlank(map.tiles.grid) && { isBlank: true }),
+    ...(map.layers && { hasLayers: true }),
+    ...(map.tiles.grid.edges && { edgesHash: hash + EDGES_ENDING }),
+  };
   return { id, name, isInstance, hash, width, height, origin, unitsPerTile, metresPerTile, doors, speed, ...traits };
 }

@@ -1,7 +1,8 @@
 // Says whether two places lie in one room: an area of ground between walls, water and doors.
 //
 // A new primary asks it for each player whom a gateway brings back. It explores each room once, and only on demand.
-// Layers change rooms at any time, and a blank map is too large to explore. There it searches a short way instead.
+// Layers change rooms at any time, edges may join them in one direction, and a blank map is too large to explore.
+// There it searches a short way instead.
 import { GROUND, isBlank } from '../../../base/tile-grid.ts';
 import { findPath } from '../../../base/tile-path.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
@@ -20,7 +21,7 @@ const CLAIM_VISITS_MAX = 4_096;
 const QUICKLY_EXPLORED_TILES_MAX: number = 2 ** 16;
 
 export function hasFixedRooms({ tiles }: OpenMap): boolean {
-  return tiles.cover === undefined && !isBlank(tiles.grid);
+  return tiles.cover === undefined && tiles.grid.edges === undefined && !isBlank(tiles.grid);
 }
 
 export class Rooms {

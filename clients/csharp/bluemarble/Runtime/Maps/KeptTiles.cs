@@ -8,33 +8,51 @@ namespace BlueMarble
 {
     internal sealed class FetchedGrid
     {
+        private const int SidesPerTile = 4;
+
         public readonly string Hash;
         public readonly int Width;
         public readonly int Height;
         /// <summary>Row by row from the top. It's empty for a blank map, which is ground everywhere.</summary>
         public readonly byte[] Tiles;
+        /// <summary>Two bits for each side of each tile, as in `src/base/tile-edges.ts`. It's null if only whole tiles block.</summary>
+        public readonly byte[] Edges;
 
-        public FetchedGrid(string hash, int width, int height, bool isBlank = false)
+        private readonly string _edgesHash;
+        private bool _isAtEdges;
+
+        public FetchedGrid(string hash, int width, int height, bool isBlank = false, string edgesHash = null)
         {
             Hash = hash;
             Width = width;
             Height = height;
             Tiles = new byte[isBlank ? 0 : width * height];
+            Edges = isBlank || edgesHash == null ? null : new byte[width * height];
+            _edgesHash = edgesHash;
         }
 
-        /// <summary>The first tile that is still missing.</summary>
+        /// <summary>Names what the next page belongs to: first the tiles, and then the edges.</summary>
+        public string NextHash => _isAtEdges ? _edgesHash : Hash;
+
+        /// <summary>The first tile or side that is still missing.</summary>
         public int Next { get; private set; }
 
-        public bool IsComplete => Next == Tiles.Length;
+        public bool IsComplete => Next == Total;
+
+        private int Total => Tiles.Length * (_isAtEdges ? SidesPerTile : 1);
 
         /// <summary>Takes the answer of `position.tiles` for `Next`. Returns false if it doesn't fit the grid.</summary>
         public bool TryAdd(JsonValue page)
         {
             byte[] bytes = BytesOrNull(page["tiles"].AsString);
-            long count = (page["next"].IsNull ? Tiles.Length : page["next"].AsLong) - Next;
-            if (bytes == null || count <= 0 || Next + count > Tiles.Length || bytes.Length != (count + 3) / 4) return false;
-            for (int at = 0; at < count; at++) Tiles[Next + at] = (byte)(bytes[at >> 2] >> 2 * (at & 3) & 3);
+            long count = (page["next"].IsNull ? Total : page["next"].AsLong) - Next;
+            if (bytes == null || count <= 0 || Next + count > Total || bytes.Length != (count + 3) / 4) return false;
+            if (_isAtEdges) bytes.CopyTo(Edges, Next / SidesPerTile);
+            else for (int at = 0; at < count; at++) Tiles[Next + at] = (byte)(bytes[at >> 2] >> 2 * (at & 3) & 3);
             Next += (int)count;
+            if (Next < Total || Edges == null || _isAtEdges) return true;
+            _isAtEdges = true;
+            Next = 0;
             return true;
         }
 
@@ -54,16 +72,16 @@ namespace BlueMarble
 
     internal sealed class KeptTiles
     {
-        // A tile takes a byte. Beyond this, the client forgets the maps that it visited longest ago.
+        // A tile takes a byte, or two with edges. Beyond this, the client forgets the maps that it visited longest ago.
         private const int KeptTilesMax = 1 << 24;
 
         // The latest visit comes last.
         private readonly List<FetchedGrid> _grids = new List<FetchedGrid>();
 
         /// <summary>Returns the map's grid, which may still lack tiles.</summary>
-        public FetchedGrid Of(string hash, int width, int height, bool isBlank)
+        public FetchedGrid Of(string hash, int width, int height, bool isBlank, string edgesHash)
         {
-            FetchedGrid grid = _grids.Find(each => each.Hash == hash && each.Width == width && each.Height == height) ?? new FetchedGrid(hash, width, height, isBlank);
+            FetchedGrid grid = _grids.Find(each => each.Hash == hash && each.Width == width && each.Height == height) ?? new FetchedGrid(hash, width, height, isBlank, edgesHash);
             _grids.Remove(grid);
             _grids.Add(grid);
             int count = 0;

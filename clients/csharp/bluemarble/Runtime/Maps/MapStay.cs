@@ -54,7 +54,7 @@ namespace BlueMarble
         public void Heard(JsonValue news, bool isAppearing)
         {
             if (!IsValid(news)) return;
-            FetchedGrid grid = _kept.Of(news["hash"].AsString, (int)news["width"].AsLong, (int)news["height"].AsLong, news["isBlank"].AsBool);
+            FetchedGrid grid = _kept.Of(news["hash"].AsString, (int)news["width"].AsLong, (int)news["height"].AsLong, news["isBlank"].AsBool, news["edgesHash"].AsString);
             Place origin = Place.FromJson(news["origin"]);
             bool isSameMap = Current?.Lines.Grid == grid && Current.Id == news["id"].AsLong && Current.Lines.Origin == origin &&
                 Current.HasLayers == news["hasLayers"].AsBool;
@@ -170,7 +170,7 @@ namespace BlueMarble
 
         private void Ask(FetchedGrid grid)
         {
-            JsonValue args = JsonValue.Object().With("hash", grid.Hash).With("from", grid.Next);
+            JsonValue args = JsonValue.Object().With("hash", grid.NextHash).With("from", grid.Next);
             _session.Call("position.tiles", CallFacts.Position, args, null, outcome =>
             {
                 _isFetching = false;

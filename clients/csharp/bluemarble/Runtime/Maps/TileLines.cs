@@ -98,6 +98,7 @@ namespace BlueMarble
             {
                 long order = x == endX ? 1 : y == endY ? -1 : toEdgeX * Math.Abs(dv) - toEdgeY * Math.Abs(du);
                 if (order == 0 && (Stops(x + stepX, y, highest, closed) || Stops(x, y + stepY, highest, closed))) return false;
+                if (Grid.Edges != null && EdgeStops(Tile(x, y), order <= 0 ? stepX : 0, order >= 0 ? stepY : 0) > (int)highest) return false;
                 if (order <= 0)
                 {
                     x += stepX;
@@ -121,6 +122,19 @@ namespace BlueMarble
             if (StopsAt == null || (isLast && highest != TileKind.Ground)) return false;
             return (StopsAt((int)x, (int)y) & (highest == TileKind.Ground ? KnownChunks.StopsSteps : KnownChunks.StopsSight)) != 0;
         }
+
+        // Returns what the edges stop on the way to a neighbour, as a `TileKind`. A diagonal needs both ways around the corner.
+        private int EdgeStops(int tile, int across, int down)
+        {
+            if (tile < 0) return 0;
+            int sideways = across > 0 ? 2 : 6;
+            int upright = down > 0 ? 4 : 0;
+            if (across == 0 || down == 0) return SideAt(tile, down == 0 ? sideways : upright);
+            int acrossFirst = Math.Max(SideAt(tile, sideways), SideAt(tile + across, upright));
+            return Math.Max(acrossFirst, Math.Max(SideAt(tile, upright), SideAt(tile + down * Grid.Width, sideways)));
+        }
+
+        private int SideAt(int tile, int shift) => Grid.Edges[tile] >> shift & 3;
 
         // Rounds down, also below zero.
         private long TilesIn(long units) => (units >= 0 ? units : units - UnitsPerTile + 1) / UnitsPerTile;
