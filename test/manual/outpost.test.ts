@@ -18,9 +18,13 @@ test('a player of another shard chops, builds and stores without waiting for the
   homes.pass(1_000);
   assert.deepEqual(region.query(1, 'outpost.look', { id }).value.stacks, { wood: 2 });
   assert.deepEqual([homes.goodsOf(1).stacks, homes.faults], [[{ kind: 'wood', count: 1, locked: 0 }], []]);
+  const { gold } = homes.goodsOf(1);
+  for (let sale = 0; sale < 2; sale++) region.ask(1, 'outpost.sell');
+  homes.pass(1_000);
+  assert.equal(homes.goodsOf(1).gold, gold + 3);
   // `sim` and `chaos` judge a world by this replay.
   const replay = new EconomyReplay(economyScopeOf([outpost]) ?? assert.fail());
   for (const { here, features, entries } of homes.logs) replay.replay(here, onlyThese(features), entries);
   const { stacks, audit, requests, openRequests, activity } = replay.findings();
-  assert.deepEqual([[...stacks, ...audit, ...requests, ...openRequests], activity.requestsDone], [[], 3]);
+  assert.deepEqual([[...stacks, ...audit, ...requests, ...openRequests], activity.requestsDone], [[], 4]);
 });

@@ -56,6 +56,14 @@ test('a node says once who it is, and how it is in bytes and milliseconds', () =
   assert.deepEqual(read('peers_connected'), alone(1));
 });
 
+test('a node counts refused orders by log, rule and reason', () => {
+  const refused = { rule: 'forge.smelt', reason: 'bag-full' };
+  const read = readOf(statusOf('eu', { refusedOrders: [{ ...refused, log: 2, times: 3, unhandled: 1 }] }));
+  const labels = { ...refused, log: 'economy' };
+  assert.deepEqual(read('orders_refused_total'), [{ labels, value: 3 }]);
+  assert.deepEqual(read('orders_unhandled_total'), [{ labels, value: 1 }]);
+});
+
 test('a member of a group tells role, term and places; the leader also how far others trail', () => {
   const labels = { group: 'economy' };
   for (const [name, role] of [

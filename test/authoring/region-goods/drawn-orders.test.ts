@@ -1,0 +1,27 @@
+// Random rules order goods while leaders die, nodes are cut off and rows change zones. `ORDER_SEEDS=20` plays more.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { playOrders } from '../../support/drawn-orders.ts';
+
+const SEEDS = Number(process.env['ORDER_SEEDS'] ?? 1);
+
+test("each rule's goods move wholly or not at all, and its answer and rows say which", async () => {
+  const [done, refused] = [new Array<string>(), new Array<string>()];
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const played = await playOrders({ seed, apiLevel: 4, isDivided: seed % 4 > 0, rounds: 3 });
+    assert.deepEqual(played.faults, [], `seed ${seed}`);
+    done.push(...played.done);
+    refused.push(...played.refused);
+  }
+  assert.deepEqual(new Set([...done, ...refused]), new Set(['command', 'cost', 'timer', 'turn', 'handler', 'met']));
+  assert.ok(done.length >= 10 && refused.length >= 10, `${done.length} rules were done, and ${refused.length} refused`);
+});
+
+test('at API level 3 the same play moves goods in part, and warns of each rule', async (context) => {
+  const { mock } = context.mock.method(process, 'emitWarning', () => {});
+  const { faults } = await playOrders({ seed: 1, apiLevel: 3, isDivided: false, rounds: 1 });
+  assert.match(faults.join(), /is off by/);
+  const warnings = mock.calls.map((call) => call.arguments[0]).join('\n');
+  assert.match(warnings, /^yard.cost moves goods in several steps.*apiLevel: 4/m);
+  assert.match(warnings, /^An order of yard.command was refused with "/m);
+});
