@@ -147,7 +147,10 @@ export class EntryWork {
       if (this.#isAgain) return;
       if (this.#o.homes.hooks?.isLacking !== true) this.#o.failed({ log: this.#o.here.name, at, cause, againMs });
     },
-    restrictionOf: (owner) => this.#restrictions.of(this.#parts, owner, this.#step?.timeMs ?? 0),
+    restrictionOf: (owner, purpose) =>
+      purpose === 'order'
+        ? this.#restrictions.holdOn(owner, this.#step?.timeMs ?? 0)
+        : this.#restrictions.of(this.#parts, owner, this.#step?.timeMs ?? 0),
   };
 
   /** What `$zones` needs of the entry under way. */

@@ -39,8 +39,8 @@ export interface NestedCommandContext extends CommandId {
   changed(): number;
   /** Has the node report what threw; the entry goes on. `againMs` says when the log runs that work again by itself. */
   failed(at: string, cause: unknown, againMs?: number): void;
-  /** Why a player's gold and items may not go to others now. */
-  restrictionOf(owner: number): Restriction | undefined;
+  /** Why a player's gold and items may not go to others now. A region answers only for an `order`, and knows only holds. */
+  restrictionOf(owner: number, purpose?: 'order'): Restriction | undefined;
   /** The commands of this name among features that can change each other's states, as `feature.command`. */
   commandsNamed(name: string): readonly string[];
 }

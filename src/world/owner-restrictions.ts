@@ -26,8 +26,13 @@ export class OwnerRestrictions {
   of(parts: readonly RunningFeature[], owner: number, nowMs: number): Restriction | undefined {
     const part = this.#partIn(parts);
     if (part === null) return undefined;
-    if (inForce(this.#sanctions()?.of(owner) ?? [], 'hold', nowMs) !== undefined) return 'goods-held';
+    if (this.holdOn(owner, nowMs) !== undefined) return 'goods-held';
     return isBoundSession((part.state as BoundOwners).sessionOf(owner) ?? 0) ? 'may-not-give' : undefined;
+  }
+
+  /** Every log learns of holds, also one without goods. */
+  holdOn(owner: number, nowMs: number): 'goods-held' | undefined {
+    return inForce(this.#sanctions()?.of(owner) ?? [], 'hold', nowMs) && 'goods-held';
   }
 
   /** Notes the session of a player's command, if it changes whether they are bound. */

@@ -90,8 +90,14 @@ function runWaiting(it: Context, id: number, start: Rule['start']): boolean {
 
 const yard = parts
   .commands({
-    build: takes({ place: t.place }, (it, { place }) => it.mills.insert({ place, waiting: [], noted: [], refused: [] }).id),
-    push: takes({ id: t.int, place: t.place }, ({ mills }, { id, place }) => void (mills.get(id) && mills.update(id, { place }))),
+    build: takes(
+      { place: t.place },
+      (it, { place }) => it.mills.insert({ place, waiting: [], noted: [], refused: [] }).id,
+    ),
+    push: takes(
+      { id: t.int, place: t.place },
+      ({ mills }, { id, place }) => void (mills.get(id) && mills.update(id, { place })),
+    ),
     command: takes(asked, (it, { rule }) => run(it, ruleIn(rule))),
     cost: takes(asked, (it, { rule }) => run(it, ruleIn(rule)), { costs: () => ({ gold: 1 }) }),
     later: takes(asked, ({ mills, send, now }, { rule }) => {
@@ -109,8 +115,12 @@ const yard = parts
     }),
   })
   .on(parts, 'started', (it, { rule }) => run(it, ruleIn(rule)))
-  .at('mills.timerAt', (it, { id }) => it.mills.update(id, { timerAt: runWaiting(it, id, 'timer') ? it.now + 5 : null }))
-  .at('mills.turnAt', (it, { id }) => it.mills.update(id, { turnAt: runWaiting(it, id, 'turn') ? it.now + 5 : null }), { sees: 5 })
+  .at('mills.timerAt', (it, { id }) =>
+    it.mills.update(id, { timerAt: runWaiting(it, id, 'timer') ? it.now + 5 : null }),
+  )
+  .at('mills.turnAt', (it, { id }) => it.mills.update(id, { turnAt: runWaiting(it, id, 'turn') ? it.now + 5 : null }), {
+    sees: 5,
+  })
   .met('mills.place', 5, (it, { id }) => runWaiting(it, id, 'met'))
   .reported('ended', { id: t.int, number: t.int }, ({ mills }, { kind }, { id, number }) => {
     const [mill, list] = [mills.get(id), kind === 'done' ? 'noted' : 'refused'] as const;
@@ -137,7 +147,9 @@ async function open({ seed, apiLevel, isDivided }: PlayOptions) {
   let number = 0;
   const start = async (drawn: Omit<Rule, 'number'>): Promise<void> => {
     const [me, rule] = [pick(players), { ...drawn, number: ++number }];
-    const said = await me.yard[rule.start === 'command' || rule.start === 'cost' ? rule.start : 'later']({ rule: JSON.stringify(rule) });
+    const said = await me.yard[rule.start === 'command' || rule.start === 'cost' ? rule.start : 'later']({
+      rule: JSON.stringify(rule),
+    });
     played.push({ rule, caller: me.session.player, answer: said.kind === 'done' ? said.value : said.kind });
   };
   return { game, players, mills, random, pick, played, start, apiLevel };
@@ -152,13 +164,19 @@ function drawRule({ random, pick, players, mills, apiLevel }: Play): Omit<Rule, 
     return { from, to: pick(sides.filter((side) => side !== from)), kind, count: random.integer(1, 5) };
   });
   const start = pick([...STARTS, 'command', 'cost'] as const);
-  return { start, mill: pick(mills), steps, isReported: (start !== 'command' && start !== 'cost') || random.integer(0, 3) === 0 };
+  return {
+    start,
+    mill: pick(mills),
+    steps,
+    isReported: (start !== 'command' && start !== 'cost') || random.integer(0, 3) === 0,
+  };
 }
 
 async function playRound(play: Play, round: number): Promise<void> {
   const { game, players, mills, random, pick } = play;
   const [calls, faultAt] = [new Array<PromiseLike<unknown>>(), random.integer(0, RULES_PER_ROUND - 1)];
-  const shards = game.topology.zones.length > 0 ? (['economy', 'economy-2', 'economy-3'] as const) : (['economy'] as const);
+  const shards =
+    game.topology.zones.length > 0 ? (['economy', 'economy-2', 'economy-3'] as const) : (['economy'] as const);
   const logs = ['eu', ...game.topology.zones] as const;
   const faults = [
     () => game.kill(`leader of ${pick(shards)}`),
@@ -192,7 +210,8 @@ async function judge({ players, mills, played }: Play) {
     const [seals, name] = [count('seals', rule), JSON.stringify(rule)];
     if (seals !== 0 && seals !== 2) faults.push(`${name} has ${seals} seals`);
     if (answer === (seals > 0 ? 'rejected' : rule.number)) faults.push(`${name} has the wrong answer ${answer}`);
-    if ((rule.isReported || isAmongBags(rule)) && count('noted', rule) !== seals / 2) faults.push(`${name} has wrong rows`);
+    if ((rule.isReported || isAmongBags(rule)) && count('noted', rule) !== seals / 2)
+      faults.push(`${name} has wrong rows`);
     if (count('noted', rule) + count('refused', rule) > 1) faults.push(`${name} was reported twice`);
     if (seals > 0 && rule.start === 'cost') book(caller, 0, 'gold', -1);
     for (const step of seals > 0 ? rule.steps : []) {
@@ -202,7 +221,8 @@ async function judge({ players, mills, played }: Play) {
   }
   for (const me of players) {
     const { gold, stacks } = await me.holdings.mine().orThrow();
-    for (const held of [...stacks, { kind: 'gold', count: gold - FIRST_COUNT }]) book(me.session.player, 0, held.kind, -held.count);
+    for (const held of [...stacks, { kind: 'gold', count: gold - FIRST_COUNT }])
+      book(me.session.player, 0, held.kind, -held.count);
   }
   for (const row of rows) {
     for (const side of ['left', 'right'] as const) {

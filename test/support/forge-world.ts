@@ -7,7 +7,13 @@ const goods = holdings.with({
 });
 const parts = feature('regional', {
   goods,
-  ovens: table({ id: t.int.key, runs: t.counter, firesAt: t.time.optional, paysAt: t.time.optional, bag: goods.bag(2) }),
+  ovens: table({
+    id: t.int.key,
+    runs: t.counter,
+    firesAt: t.time.optional,
+    paysAt: t.time.optional,
+    bag: goods.bag(2),
+  }),
   reports: table({ id: t.id, text: t.text(80) }),
 });
 type Context = Pick<ContextOf<typeof parts>, 'goods' | 'ovens'>;
@@ -58,7 +64,10 @@ const forge = parts
       it.goods.earn(it.player, 1);
       return it.ask(bank, 'lend');
     },
-    wind: takes({ timer: t.word('firesAt', 'paysAt') }, (it, { timer }) => void it.ovens.update(1, { [timer]: it.now + 1 })),
+    wind: takes(
+      { timer: t.word('firesAt', 'paysAt') },
+      (it, { timer }) => void it.ovens.update(1, { [timer]: it.now + 1 }),
+    ),
   })
   .commandsBy('service', { grant: (it) => void it.goods.earn(1, 5) })
   .queries({
@@ -67,6 +76,7 @@ const forge = parts
       const held = oven && it.goods.of(oven.bag);
       return held ? { runs: oven.runs, gold: held.gold, items: held.items.length, ...held.stacks } : reject('no-oven');
     },
+    bag: ({ ovens }) => Number(ovens.get(1)?.bag.split(':')[1]),
     reports: ({ reports }) => Array.from(reports.all(), ({ text }) => text),
   })
   .at('ovens.firesAt', smelt)

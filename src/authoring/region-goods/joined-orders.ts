@@ -12,6 +12,9 @@ import { Foresight } from './foresight.ts';
 import type { OrderedWork, Payment } from './order-types.ts';
 import { bagsNamedBy, namesPlayer } from './order-work.ts';
 import { nextEventId, type OrdersState, sendToEconomy } from './orders-state.ts';
+import { refusalOf } from '../../wire/economy/restriction-calls.ts';
+import { nestedContextOf } from '../../world/nested-context.ts';
+import { restrictedAs } from '../bags/goods-moves.ts';
 
 export interface ReadyOrder {
   readonly work: OrderedWork;
@@ -73,7 +76,20 @@ function earlyRefusal(
       `${work.kind}()${work.kind === 'give' ? ` of "${work.given.slice(0, 32)}"` : ''} was refused`,
     );
   }
-  return isInDoubt && mustBeSure ? refuse(rule, BAG_BUSY, 'an open order of the bag must end first') : undefined;
+  if (isInDoubt && mustBeSure) return refuse(rule, BAG_BUSY, 'an open order of the bag must end first');
+  return options.heedsOwners ? holdRefusal(rule, orders) : undefined;
+}
+
+/** A hold is no fault of the rule, so no rule throws for it. A timer tries again later. */
+function holdRefusal(
+  { state, call, options, by }: EndedRule,
+  orders: readonly ReadyOrder[],
+): Decision<never> | undefined {
+  const givers = orders.flatMap(({ work }) => ('from' in work ? restrictedAs(work.from) : []));
+  const held = givers.find((owner) => nestedContextOf(call.entry).restrictionOf(owner, 'order') !== undefined);
+  if (held === undefined) return undefined;
+  state.alerts.count(call.here, { rule: by.call, reason: 'goods-held' }, options.hasCaller === true);
+  return refusalOf('goods-held', held);
 }
 
 const HALF_DONE =

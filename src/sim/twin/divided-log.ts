@@ -184,7 +184,7 @@ function choosing(context: RuleContext, { draws, restrictions }: Choices): RuleC
   if (own === undefined) return context;
   const chance = chanceBy((min, max) => noted(own.int(min, max), (value) => draws.push({ min, max, value })));
   const means = nestedContextOf(context);
-  const restrictionOf: typeof means.restrictionOf = (owner) =>
-    noted(means.restrictionOf(owner), (found) => restrictions.set(owner, found));
+  const restrictionOf: typeof means.restrictionOf = (owner, purpose) =>
+    noted(means.restrictionOf(owner, purpose), (found) => restrictions.set(owner, found));
   return Object.assign({ ...context, chance }, { within: { ...means, restrictionOf } });
 }

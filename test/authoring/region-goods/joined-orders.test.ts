@@ -51,7 +51,10 @@ function begin(ore: number, apiLevel = 4) {
 test('one ore gives one ingot, and a refused command leaves its row alone', () => {
   const { logs, ask, read } = begin(1);
   const calls = [ask('smelt'), ask('smelt')];
-  assert.deepEqual([calls.map((each) => each()), read()], [['waits', 'not-enough-items'], { ...EMPTY, runs: 1, ingot: 1 }]);
+  assert.deepEqual(
+    [calls.map((each) => each()), read()],
+    [['waits', 'not-enough-items'], { ...EMPTY, runs: 1, ingot: 1 }],
+  );
   logs.pass(500);
   assert.deepEqual([calls[0]?.(), read()], [1, { ...EMPTY, runs: 1, ingot: 1 }]);
 });
@@ -131,16 +134,28 @@ test('a refused order refunds the cost', () => {
 test('a door takes a key, and no stick', () => {
   const { logs, play } = begin(0);
   const [stick, key] = logs.goodsOf(ANN).items.map(({ id }: Loose) => ({ id }));
-  assert.deepEqual([play('turn', stick), play('turn', key, BOB), play('turn', key)], ['wrong-kind', 'not-yours', 'open']);
-  assert.deepEqual([2, 1, 1].map((count) => play('unlock', { count }, BOB)), ['not-enough-items', 'open', 'not-enough-items']);
-  assert.deepEqual([ANN, BOB].flatMap((player) => logs.goodsOf(player).items.map(({ kind }: Loose) => kind)), ['stick', 'stick']);
+  assert.deepEqual(
+    [play('turn', stick), play('turn', key, BOB), play('turn', key)],
+    ['wrong-kind', 'not-yours', 'open'],
+  );
+  assert.deepEqual(
+    [2, 1, 1].map((count) => play('unlock', { count }, BOB)),
+    ['not-enough-items', 'open', 'not-enough-items'],
+  );
+  assert.deepEqual(
+    [ANN, BOB].flatMap((player) => logs.goodsOf(player).items.map(({ kind }: Loose) => kind)),
+    ['stick', 'stick'],
+  );
 });
 
 test('a command that a refusal would leave half done throws, and names the safe form', () => {
   const { logs, play, read, gold } = begin(0);
   const answers = [play('careless'), play('borrow'), said(logs.region.serve('forge.grant', null))];
   assert.deepEqual([answers, read(), gold()], [Array(3).fill('faulty-call'), EMPTY, [10, 10]]);
-  assert.match(logs.faults.map(({ cause }) => cause).join(), /add \.reportTo.*order in \.replied.*only a player can wait/);
+  assert.match(
+    logs.faults.map(({ cause }) => cause).join(),
+    /add \.reportTo.*order in \.replied.*only a player can wait/,
+  );
 });
 
 test('older source keeps its meaning, and status names its risky rules', () => {
@@ -149,7 +164,10 @@ test('older source keeps its meaning, and status names its risky rules', () => {
   assert.deepEqual([play('unlock', { count: 1 }), play('rain', { count: 1 })], ['unknown-kind', 'faulty-call']);
   assert.match(String(logs.faults[0]?.cause), /earn\(\).*apiLevel: 4/);
   const sentences = orderSentences(ordersView([orderAlertsIn(file)])).join();
-  assert.match(sentences, /forge.smelt was refused with "not-enough-items".*forge.careless changes rows.*forge.smelt moves goods/);
+  assert.match(
+    sentences,
+    /forge.smelt was refused with "not-enough-items".*forge.careless changes rows.*forge.smelt moves goods/,
+  );
 });
 
 test('status counts each refusal once, however many tries and copies it has', () => {
@@ -164,10 +182,13 @@ test('status counts each refusal once, however many tries and copies it has', ()
   assert.match(orderSentences(view).join(), /paysAt was refused.*\(times: 1\).*has handled: 2/);
 });
 
-test("a refusal that nobody handles fails a studio's test", async () => {
+test("a held oven changes no row, and a refusal that nobody handles fails a studio's test", async () => {
   const game = await simulate(forgeWorldAt(4), { seed: 1 });
   const ann = await game.player('ann');
   await ann.forge.load({ count: 1 }).orThrow();
+  const player = await ann.forge.bag().orThrow();
+  await game.call('moderation.hold', { player, reason: 'A check.', by: 'mia', forMs: 60_000 }).orThrow();
+  assert.deepEqual([said(await ann.forge.smelt()), said(await ann.forge.look())], ['goods-held', { ...EMPTY, ore: 1 }]);
   await ann.forge.wind({ timer: 'paysAt' }).orThrow();
   await assert.rejects(game.pass('1 s'), /forge.ovens.paysAt was refused with "not-enough-gold".*reportTo/);
 });
@@ -182,7 +203,10 @@ test("the audit log has a rule's moves under its command, and an undo follows th
   });
   for (const entry of hub.entries) machine.apply(entry);
   const sales = lines.filter(({ call }) => call === 'forge.buy');
-  assert.deepEqual(sales.map(({ player, moves }) => [player, moves.length]), [[ANN, 2]]);
+  assert.deepEqual(
+    sales.map(({ player, moves }) => [player, moves.length]),
+    [[ANN, 2]],
+  );
   assert.ok(lines.every(({ commandId }) => /^\d+\.\d+$/.test(commandId)));
   const taint = new GoodsTaint({ fromMs: 0, toMs: Infinity, call: 'forge.craft', item: 'key', rightful: 0 });
   for (const line of lines) taint.take({ ...line, log: 'economy' });
@@ -219,7 +243,10 @@ test('a world changes its API level both ways while orders and costs are under w
   assert.deepEqual(stored.publish(forgeWorldAt(3)), []);
   stored.restart();
   exchange();
-  assert.deepEqual(calls.map((each) => each()), [1, null, 2, 'not-enough-gold', 1]);
+  assert.deepEqual(
+    calls.map((each) => each()),
+    [1, null, 2, 'not-enough-gold', 1],
+  );
   assert.deepEqual(look(), { ...EMPTY, runs: 2, gold: 4, ore: 2, ingot: 2 });
 });
 
