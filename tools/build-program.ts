@@ -9,7 +9,7 @@ import { type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'r
 
 const ROOT: string = join(import.meta.dirname, '..');
 const SOURCES: string = join(ROOT, 'src');
-const STARTED = ['cli/main', 'cli/sim-worker'];
+const STARTED = ['cli/main', 'cli/probe-worker', 'cli/sim-worker'];
 const PARTS = 'parts';
 /**
  * What is loaded together lies together: a module belongs to the first part that needs it. Players' clients run in

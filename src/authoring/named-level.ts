@@ -10,6 +10,7 @@ import {
   supports,
 } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import { standIn } from '../base/sealing/stand-in.ts';
 import type { Feature } from '../world/feature.ts';
 import { checkedFeature, withWrappedHooks } from '../world/findings/checked-feature.ts';
 import type { SomeFeature } from './plan.ts';
@@ -32,6 +33,7 @@ export function takeNamedLevel(given: GivenWorld, isDivisible: boolean): GivenWo
   const apiLevel = readLevel(named);
   needApiLevel(apiLevel, `apiLevel: ${apiLevel}`);
   const isSealed = supports({ apiLevel }, 'sealed-code');
+  if (isSealed) standIn?.prepareSealing?.();
   const planOf: typeof sealedPlan = isSealed ? sealedPlan : (_name, plan) => plan;
   // A later check reports entries that aren't features.
   const levelled = Object.entries(given.features).map(([name, feature]) => [

@@ -44,7 +44,7 @@ export function testCommand(program: Command): void {
     )
     .argument('[words...]', 'files, and options of `node --test`')
     .option('--twin', 'run the twin test instead: do your rules behave alike with shards and zones?')
-    .option('--world <file>', 'with --twin: your world file', 'world.ts')
+    .option('--world <file>', 'your world file', 'world.ts')
     .option('--seeds <n>', 'with --twin: how many seeds to play', wholeNumber(1, SEED_MAX), 10)
     .option('--from <n>', 'with --twin: the first seed', wholeNumber(0, SEED_MAX), 1)
     .option('--calls <n>', 'with --twin: about how many calls each seed makes (default: 300)', wholeNumber(30, 10_000))
@@ -63,6 +63,7 @@ Examples:
   bluemarble test --twin --seeds 100
 
 A test file without tests gets a warning, and passes.
+If all tests pass, two processes play your world file. From API level 4, the command fails if they disagree.
 
 Exit codes: 0 all passed; 1 some failed, or the twin test found a difference; 2 wrong usage of --twin.`,
     )
@@ -74,7 +75,9 @@ Exit codes: 0 all passed; 1 some failed, or the twin test found a difference; 2 
         process.exitCode = await runTwinTest({ ...options, world: folder(options.world) }, openTerminal());
         return;
       }
-      const stray = Object.keys(options).find((name) => command.getOptionValueSource(name) === 'cli');
+      const stray = Object.keys(options).find(
+        (name) => name !== 'world' && command.getOptionValueSource(name) === 'cli',
+      );
       if (stray !== undefined) command.error(`error: --${stray} goes with --twin`);
       const { asTestPattern, WITH_DATA_IMPORTS } = await import('../adapters/node/code/studio-project.ts');
       const patterns = words.map((word, place) =>
@@ -82,8 +85,17 @@ Exit codes: 0 all passed; 1 some failed, or the twin test found a difference; 2 
       );
       const runner = spawn(process.execPath, [WITH_DATA_IMPORTS, '--test', ...patterns], { stdio: 'inherit' });
       const [code] = (await once(runner, 'exit')) as [number | null];
-      process.exitCode = code ?? 1;
+      process.exitCode = code === 0 && !words.includes('--watch') ? await compareWorld(options.world) : (code ?? 1);
     });
+}
+
+/** Returns the exit code. */
+async function compareWorld(file: string): Promise<number> {
+  if (!existsSync(file)) return 0;
+  const { compareProcesses } = await import('../dev/two-processes.ts');
+  const found = await compareProcesses(file);
+  if (found !== undefined) openTerminal().note(`${found.text}\n`);
+  return found?.isRefused === true ? 1 : 0;
 }
 
 interface RunOptions {

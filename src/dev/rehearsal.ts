@@ -24,6 +24,7 @@ import type { Feature } from '../world/feature.ts';
 import { namedCalls } from '../world/named-calls.ts';
 import { copiedWorld } from './copied-world.ts';
 import { divisionOf, type TrialOptions, tryDivision } from './division-trial.ts';
+import { compareProcesses } from './two-processes.ts';
 
 const SEEDS_MAX = 8;
 /** No seed begins later. */
@@ -63,7 +64,12 @@ export async function rehearseChange(change: ChangeToTry, options: RehearsalOpti
     lines.push(tests.count === 0 ? 'Your project has no tests.' : `Your project's tests pass: ${tests.count}`);
   if (hasSimulation) {
     note('Simulating the change …');
-    const said = await simulated(change, limitMs ?? SILENCE_MS_MAX);
+    const [said, compared] = await Promise.all([
+      simulated(change, limitMs ?? SILENCE_MS_MAX),
+      change.own && compareProcesses(file),
+    ]);
+    if (compared?.isRefused === true) throw notPublished(compared.text, file, '--no-simulation');
+    if (compared !== undefined) note(compared.text);
     if (said.kind === 'failed') throw notPublished(said.why, file, '--no-simulation');
     if (said.kind === 'untried') throw notSimulated(said.why, file);
     lines.push(...said.lines);

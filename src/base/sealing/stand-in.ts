@@ -16,6 +16,8 @@ export interface StandIn {
   nowMs(): number | undefined;
   /** Returns a number from 0 to below 1, or `undefined` if the code gets none. */
   random(): number | undefined;
+  /** Installs the guards of sealed rules. A loader can't see a level that the file computes. */
+  prepareSealing?(): void;
 }
 
 export let standIn: StandIn | undefined;

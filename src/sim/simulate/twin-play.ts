@@ -47,7 +47,7 @@ export interface TwinSeed extends Pick<GameOptions, 'seed' | 'shards' | 'zones'>
   readonly alive?: () => void;
 }
 
-interface Face {
+export interface Face {
   readonly session: { readonly player: number };
   readonly position: Position;
 }
@@ -132,12 +132,8 @@ class TwinPlay {
   }
 
   async #call(player: Face, { call, args }: Deed): Promise<void> {
-    const [feature = '', name = ''] = call.split('.');
-    const calls = player as unknown as Record<string, Record<string, (args: unknown) => Promise<Outcome<unknown>>>>;
-    const isOwn = this.#game.judged.workload.calls.get(call)?.by === 'player';
-    const asked = isOwn ? calls[feature]?.[name]?.(args) : this.#game.call(call, args, this.#region);
     // The judge compares the exceptions of rules.
-    const outcome = await Promise.resolve(asked).catch(() => undefined);
+    const outcome = await callDrawn(this.#game, player, { call, args }, this.#region);
     if (outcome?.kind === 'done') this.#actions.learn(player.session.player, call, outcome.value);
     if (outcome?.kind !== 'uncertain' || !this.#isCalm || this.#o.accept?.includes(call) === true) return;
     const where = `for player ${player.session.player}`;
@@ -183,6 +179,20 @@ class TwinPlay {
   get #topology(): Topology {
     return this.#game.judged.cluster.world.topology;
   }
+}
+
+/** Makes a player's or an operator's call. Resolves to `undefined` if it throws. */
+export async function callDrawn(
+  game: SimulatedGame,
+  player: Face,
+  { call, args }: Deed,
+  region: Region,
+): Promise<Outcome<unknown> | undefined> {
+  const [feature = '', name = ''] = call.split('.');
+  const calls = player as unknown as Record<string, Record<string, (args: unknown) => Promise<Outcome<unknown>>>>;
+  const isOwn = game.judged.workload.calls.get(call)?.by === 'player';
+  const asked = isOwn ? calls[feature]?.[name]?.(args) : game.call(call, args, region);
+  return Promise.resolve(asked).catch(() => undefined);
 }
 
 /** Returns a place on the northern edge of the first zone. */

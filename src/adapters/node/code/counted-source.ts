@@ -6,6 +6,7 @@ import type { LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { countStep, countWaitingStep } from '../../../base/step-budget.ts';
 import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
+import { LoadMarks, type MarkScope } from './load-marks.ts';
 import { loadParser, treeOf } from './syntax-tree.ts';
 import { type WrittenSource, writtenSource } from './written-source.ts';
 
@@ -44,7 +45,7 @@ interface Insertion extends Position {
   readonly asyncUntil?: Position;
 }
 
-/** Changes the result of a load hook. A module that isn't counted only gets its stack traces corrected. */
+/** Changes the result of a load hook. A module that isn't counted only gets its marks, and corrected stack traces. */
 export type CountSteps = (url: string, loaded: LoadFnOutput, isCounted?: boolean) => LoadFnOutput;
 
 /** By the name that a module has in stack traces. */
@@ -53,25 +54,28 @@ const origins = new Map<string, WrittenSource>();
 let areStacksCorrected = false;
 
 /** Call it before you register a load hook, because it loads the parser. Worlds without a studio's code never do. */
-export function stepCounter(): CountSteps {
+export function stepCounter(scope?: MarkScope): CountSteps {
   if (!areStacksCorrected) correctStacks();
   areStacksCorrected = true;
   loadParser();
   Object.defineProperty(globalThis, COUNTER, { value: countStep, configurable: true });
   Object.defineProperty(globalThis, WAITING_COUNTER, { value: countWaitingStep, configurable: true });
+  const loadMarks = new LoadMarks(scope);
   return (url, loaded, isCounted = true) => {
     const { format, source } = loaded;
     if (!source || !CODE_FORMAT.test(format ?? 'module') || DATA_FILE.test(url)) return loaded;
     const text = typeof source === 'string' ? source : new TextDecoder().decode(source);
     const origin = writtenSource(text);
     if (origin !== undefined) origins.set(url, origin);
-    if (!isCounted) return loaded;
-    const insertions = insertionsIn(treeOf(text, origin === undefined && /\.[cm]?ts(?:\?|$)/.test(url)));
+    const tree = isCounted ? treeOf(text, origin === undefined && /\.[cm]?ts(?:\?|$)/.test(url)) : undefined;
+    if (isCounted && tree === undefined) return loaded;
+    const marks = loadMarks.of(url, text);
+    const insertions = [...(marks === undefined ? [] : [marks.opening]), ...insertionsIn(tree)];
     if (insertions.length === 0) return loaded;
     inserted.set(url, insertions).set(fileURLToPath(url), insertions);
     const pieces = insertions.map(({ index, text: step }, at) => step + text.slice(index, insertions[at + 1]?.index));
     const map = isDebugged ? sourceMapComment(url, text, insertions, origin) : '';
-    return { ...loaded, source: text.slice(0, insertions[0]?.index) + pieces.join('') + map };
+    return { ...loaded, source: text.slice(0, insertions[0]?.index) + pieces.join('') + (marks?.closing ?? '') + map };
   };
 }
 

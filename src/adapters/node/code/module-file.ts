@@ -8,7 +8,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { format, inspect } from 'node:util';
 import { API_LEVEL, enterApiLevel } from '../../../base/api-level.ts';
-import { guardsOf } from '../../../base/rule-guard.ts';
+import { install } from '../../../base/sealing/guard.ts';
+import { guardMachine } from '../../../base/sealing/seal.ts';
 import { outputGuards } from '../../../base/rule-output.ts';
 import { type CodeDigests, codeDigests } from './code-digest.ts';
 import { markOfReads, ReadRecorder, type RecordedReads } from './file-reads.ts';
@@ -156,6 +157,6 @@ let areGuarded = false;
 export function guardRules(): void {
   if (areGuarded) return;
   areGuarded = true;
-  const guards = [...guardsOf(globalThis), ...outputGuards(console, { ...console }, { format, inspect })];
-  for (const { holder, name, guard } of guards) Reflect.set(holder, name, guard);
+  guardMachine(globalThis);
+  install(outputGuards(console, { ...console }, { format, inspect }));
 }

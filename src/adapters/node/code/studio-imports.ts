@@ -7,24 +7,29 @@ import { compiledSource } from './compiled-source.ts';
 import { stepCounter } from './counted-source.ts';
 import { registerDataImports } from './data-imports.ts';
 import { OURS } from './import-trace.ts';
+import { WorldModules } from './world-modules.ts';
 
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 /** In older versions of Node.js, a load hook may take `require.cache` from all CommonJS packages. */
 const IS_LOAD_HOOK_HARMLESS: boolean = major >= 26 || (major === 24 && minor >= 24);
 
-/** `isCounted` chooses the modules whose steps count. */
-export function registerStudioImports(isCounted?: (url: string) => boolean): void {
+/** `isCounted` chooses the modules whose steps count. `modules` chooses those that load as on a server. */
+export function registerStudioImports(
+  isCounted?: (url: string) => boolean,
+  modules: WorldModules = new WorldModules(() => false, false),
+): void {
   const imports = new BundlerImports();
   const compiled = (url: string): string | undefined =>
     url.startsWith(OURS) ? undefined : compiledSource(url, imports);
   const registerLoad = (): void => {
-    const countSteps = stepCounter();
+    const countSteps = stepCounter(modules);
     registerHooks({
       load(url, context, next) {
         const source = compiled(url);
         if (source !== undefined)
           return countSteps(url, { format: 'module', source, shortCircuit: true }, isCounted?.(url) === true);
-        return isCounted?.(url) === true ? countSteps(url, next(url, context)) : next(url, context);
+        if (isCounted === undefined || !url.startsWith('file:') || url.startsWith(OURS)) return next(url, context);
+        return countSteps(url, next(url, context), isCounted(url));
       },
     });
   };
@@ -33,6 +38,7 @@ export function registerStudioImports(isCounted?: (url: string) => boolean): voi
   registerHooks({
     resolve(specifier, context, next) {
       const resolved = imports.resolve(specifier, context, next);
+      if (context.parentURL?.startsWith(OURS) === false) modules.noteImport(context.parentURL, specifier, resolved.url);
       if (!hasLoadHook && compiled(resolved.url) !== undefined) {
         hasLoadHook = true;
         registerLoad();

@@ -5,6 +5,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
 import { ruleUnderWay } from '../../../base/rule-guard.ts';
+import { withStandIn } from '../../../base/sealing/stand-in.ts';
 import { isWithinBudget } from '../../../base/step-budget.ts';
 import type { LogIns, StoreLogIn } from '../../../wire/accounts/log-ins.ts';
 import { isFromAsyncCode, isFromCallback } from '../code/counted-source.ts';
@@ -18,7 +19,8 @@ export interface FaultHandlers {
 
 /** Runs a studio's code. Every timer, socket and promise that it starts belongs to the studio. */
 export function asStudioWork<Result>(run: () => Result): Result {
-  return studioWork.run(true, run);
+  // A module that throws while it loads would leave its stand-in behind.
+  return studioWork.run(true, () => withStandIn(undefined, run));
 }
 
 /** Returns the same log-ins, whose functions run as the studio's work. */

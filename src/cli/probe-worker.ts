@@ -1,0 +1,62 @@
+// Loads a world file as a server does, and plays it. `dev/two-processes.ts` starts it twice, and compares the answers.
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
+import { answerParent } from '../adapters/node/processes/one-answer.ts';
+import { catchStrayFaults } from '../adapters/node/processes/stray-faults.ts';
+import { StartError } from '../adapters/node/start-error.ts';
+import { authoredWith } from '../base/api-level.ts';
+import { RuleError } from '../base/rule-guard.ts';
+import { standIn } from '../base/sealing/stand-in.ts';
+import type { Probe, ProbeTask } from '../dev/two-processes.ts';
+import { readWorldFile } from '../host/code/world-file.ts';
+
+/** Code without any of these words can't ask its machine, and needs no play. */
+const MAY_ASK =
+  /\b(?:process(?:\.\w|\[|\?\.|;)|= process\b|crypto\b|Date[.(]|Intl\b|Temporal\b|performance\.|globalThis\b|import\.meta|Math\.random|= Math\b(?!\.)|WeakRef|toLocale|localeCompare|require\()|['"](?:node:\w|(?:os|fs|process)['"])/;
+
+async function probe({ file, unlike }: ProbeTask): Promise<Probe> {
+  if (unlike !== undefined) poseAsAnother(unlike);
+  const read = noteVariables();
+  const world = await readWorldFile(file, undefined, { acceptsDoubts: true });
+  const texts = world.code?.sources.map(({ text }) => new TextDecoder().decode(text)) ?? [];
+  if (!texts.some((text) => MAY_ASK.test(text))) return { kind: 'plain' };
+  const { playProbe } = await import('../sim/simulate/probe-play.ts');
+  // A node that has run for longer has other values in its modules' variables.
+  if (unlike !== undefined) await playProbe(world, 2);
+  const notes = await playProbe(world, 1);
+  // Node.js reads variables of its own during a `require`.
+  const variables = [...read].filter((name) => texts.some((text) => text.includes(name)));
+  return { kind: 'played', isSealed: authoredWith(world.features, 'sealed-code'), variables, notes };
+}
+
+function poseAsAnother(variables: readonly string[]): void {
+  for (const name of variables) process.env[name] = process.env[name] === '1' ? '2' : '1';
+  const [host, cores, count] = [os.hostname(), os.cpus(), os.availableParallelism()];
+  Object.assign(os, {
+    hostname: () => `not-${host}`,
+    cpus: () => [...cores, ...cores],
+    availableParallelism: () => 2 * count,
+  });
+  syncBuiltinESMExports();
+}
+
+/** Collects the names that the studio's code looks up in the environment. */
+function noteVariables(): ReadonlySet<string> {
+  const names = new Set<string>();
+  process.env = new Proxy(process.env, {
+    get(variables, name) {
+      if (standIn !== undefined && typeof name === 'string' && !(name in Object.prototype)) names.add(name);
+      return Reflect.get(variables, name);
+    },
+    set: (variables, name, value) => Reflect.set(variables, name, value),
+  });
+  return names;
+}
+
+catchStrayFaults({ ofStudio() {}, ofEngine: () => process.exit(1) });
+void answerParent((task: ProbeTask) =>
+  probe(task).catch((cause: unknown): Probe => {
+    if (!(cause instanceof StartError)) throw cause;
+    return { kind: cause.cause instanceof RuleError ? 'refused' : 'unloaded', why: cause.message };
+  }),
+);
