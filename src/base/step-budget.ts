@@ -13,7 +13,7 @@ export const STEPS_MAX = 20_000_000;
 export const SPARE_STEPS_MAX = 100_000_000;
 /** More would keep a plain loop busy for so long that its node counts as hanging. */
 export const DECLARED_STEPS_MAX = 500_000_000;
-/** Writes and messages take memory until the rule ends. A rule that has spent this many steps on them gets no more. */
+/** Writes, messages and growing lists take memory. A rule that has spent this many steps on them gets no spare ones. */
 const COSTLY_STEPS_MAX = STEPS_MAX / 2;
 /** A rule gets this many steps while it keeps running out of them. */
 export const REDUCED_STEPS_MAX = 100_000;
@@ -68,6 +68,12 @@ let freeStepsCheck: (() => void) | undefined;
 /** Counts one step. After the limit, each further step throws again, so a rule can't catch the error and go on. */
 export function countStep(): void {
   if (--stepsLeft < 0) runOut();
+}
+
+/** Counts a round of a loop that adds to a collection. If it's endless, spare steps would fill the heap. */
+export function countGrowingStep(): void {
+  costlySteps += 1;
+  if (--stepsLeft < 0) runOut(countGrowingStep);
 }
 
 /**
@@ -184,7 +190,7 @@ export function checkFreeSteps(check: () => void): void {
   if (!isWithinBudget()) stepsLeft = FREE_STEPS;
 }
 
-function runOut(): void {
+function runOut(counter: () => void = countStep): void {
   if (runningLimit === undefined) {
     const check = isWithinBudget() ? undefined : freeStepsCheck;
     check?.();
@@ -207,7 +213,7 @@ function runOut(): void {
         (isSealed() && runningLimit >= STEPS_MAX ? '. The option `steps` gives a rule a larger budget' : ''),
       runningLimit < STEPS_MAX,
     );
-    stackFrom(overrun, countStep);
+    stackFrom(overrun, counter);
     limits.exceeded(runningRule);
   }
   throw overrun;

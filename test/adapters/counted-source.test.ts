@@ -79,3 +79,16 @@ test("a node tells the errors of a studio's async functions from those that inte
     );
   }
 });
+
+test('an endless loop that fills a collection gets no spare steps', async (t) => {
+  const [module] = await loadBoth(t, {
+    'main.ts': `const list = { length: 0, push: Boolean };
+      export const fill = () => { while (list.length < 3) list.push({}); };
+      export const count = () => { let sum = 0; while (sum < 21e6) sum++; return sum; };`,
+  });
+  const { fill, count } = module as Record<'fill' | 'count', () => unknown>;
+  const usual = useStepLimits({ of: () => 20_000_000, exceeded() {}, hasSpare: () => true });
+  t.after(() => useStepLimits(usual));
+  assert.throws(() => withinBudget('fill', fill), /more than 20000000 steps/);
+  assert.equal(withinBudget('count', count), 21e6);
+});

@@ -4,7 +4,7 @@
 // It only inserts text within lines. Stack traces get their places corrected, also those of compiled modules.
 import type { LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { countStep, countWaitingStep } from '../../../base/step-budget.ts';
+import { countGrowingStep, countStep, countWaitingStep } from '../../../base/step-budget.ts';
 import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
 import { LoadMarks, type MarkScope } from './load-marks.ts';
 import { loadParser, treeOf } from './syntax-tree.ts';
@@ -13,6 +13,10 @@ import { type WrittenSource, writtenSource } from './written-source.ts';
 const COUNTER = '$bluemarbleStep';
 /** It's always falsy. A function's text also runs where the counter is missing, such as in a worker or a browser. */
 const STEP = `typeof ${COUNTER}=="function"&&${COUNTER}()`;
+const GROWING_COUNTER = '$bluemarbleGrows';
+const GROWING_STEP = `typeof ${GROWING_COUNTER}=="function"&&${GROWING_COUNTER}()`;
+/** Logs replay by this list. */
+const GROWING_METHOD = /^(?:push|unshift|add|set)$/;
 const WAITING_COUNTER = '$bluemarbleWaits';
 /** It's true if the function must not run. */
 const WAITING_STEP = `typeof ${WAITING_COUNTER}=="function"&&${WAITING_COUNTER}()`;
@@ -36,6 +40,7 @@ interface SyntaxNode {
   readonly async?: boolean;
   /** Marks `for await`. */
   readonly await?: boolean;
+  readonly callee?: { readonly property?: { readonly name?: string } };
   readonly directives?: readonly SyntaxNode[];
 }
 
@@ -59,6 +64,7 @@ export function stepCounter(scope?: MarkScope): CountSteps {
   areStacksCorrected = true;
   loadParser();
   Object.defineProperty(globalThis, COUNTER, { value: countStep, configurable: true });
+  Object.defineProperty(globalThis, GROWING_COUNTER, { value: countGrowingStep, configurable: true });
   Object.defineProperty(globalThis, WAITING_COUNTER, { value: countWaitingStep, configurable: true });
   const loadMarks = new LoadMarks(scope);
   return (url, loaded, isCounted = true) => {
@@ -130,13 +136,18 @@ function* nodesIn(tree: object | undefined): Generator<SyntaxNode> {
   }
 }
 
+function isGrowing({ callee }: SyntaxNode): boolean {
+  return GROWING_METHOD.test(callee?.property?.name ?? '');
+}
+
 function isAwait(node: SyntaxNode): boolean {
   return node.type === 'AwaitExpression' || node.await === true;
 }
 
 /** Each text is a prefix. A closing bracket could join two lines of code that has no semicolons. */
 function insertionFor({ type, body, async: isAsync }: SyntaxNode): Insertion | undefined {
-  if (LOOP.test(type)) return { ...body.loc.start, text: ` if(${STEP});else ` };
+  if (LOOP.test(type))
+    return { ...body.loc.start, text: ` if(${nodesIn(body).some(isGrowing) ? GROWING_STEP : STEP});else ` };
   if (!FUNCTION.test(type)) return undefined;
   const step = isAsync === true && nodesIn(body).some(isAwait) ? WAITING_STEP : STEP;
   if (body.type !== 'BlockStatement') return { ...body.loc.start, text: `${step}?0:` };
