@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, t, table, takes, world } from 'bluemarble';
 import { addReadSteps, addSteps, countStep } from '../../src/base/step-budget.ts';
+import { onlyThese } from '../../src/world/feature-versions.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { REVISE } from '../../src/world/revision.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
-import { ALONE, unrevisedMachine } from '../support/unrevised-machine.ts';
+import { ALONE } from '../support/unrevised-machine.ts';
 
 /** Takes the steps of a long loop without its time. */
 function work(millions: number, add = addReadSteps): number {
@@ -45,7 +47,7 @@ test('without apiLevel, a rule may compute for 100 million steps, but writes no 
 
 test('entries that 0.3.0 decided get no spare steps', () => {
   const group = new AuthoredGroup(world({ league }));
-  group.machine = unrevisedMachine(group.features, ALONE, 1);
+  group.machine = createVersionedMachine({ ...onlyThese(group.features), foundingRevision: 1 }, ALONE).machine;
   const ann = group.player(1);
   assert.equal(ann('league.rank', { millions: 21 }), 'faulty-call');
   group.apply(REVISE);

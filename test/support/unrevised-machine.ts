@@ -1,4 +1,4 @@
-// The state machine of a log that an earlier release has founded. The default is one before 0.3.0.
+// The state machine of a log that a release before 0.3.0 has founded.
 import type { StateMachine } from '../../src/protocols/state-machine.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../src/world/feature.ts';
@@ -6,10 +6,6 @@ import { createVersionedMachine } from '../../src/world/group-machine.ts';
 
 export const ALONE: Surroundings = { number: 0, name: 'old', otherRegions: [], homeOf: () => undefined };
 
-export function unrevisedMachine(
-  features: readonly Feature[],
-  here: Surroundings = ALONE,
-  foundingRevision: number = 0,
-): StateMachine {
-  return createVersionedMachine({ ...onlyThese(features), foundingRevision }, here).machine;
+export function unrevisedMachine(features: readonly Feature[], here: Surroundings = ALONE): StateMachine {
+  return createVersionedMachine({ ...onlyThese(features), foundingRevision: 0 }, here).machine;
 }
