@@ -32,7 +32,7 @@ function needsRow(path: string, source: string): boolean {
 test('each behaviour for the past has a kind, a release, and files and tests that exist', () => {
   for (const { kind, behaviour, release, files, tests } of rows) {
     assert.match(kind, /^(bytes|entries|clients|nodes)$/, behaviour);
-    assert.match(release, kind === 'nodes' ? /^0\.[23]\.0$/ : /^(\d+\.\d+\.\d+|[0-9a-f]{7})$/, behaviour);
+    assert.match(release, kind === 'nodes' ? /^0\.3\.0$/ : /^(\d+\.\d+\.\d+|[0-9a-f]{7})$/, behaviour);
     assert.ok(files.length > 0 && tests.length > 0 && tests.every((path) => path.endsWith('.test.ts')), behaviour);
   }
   const paths = rows.flatMap(({ files, tests }) => [...files, ...tests]);

@@ -2,7 +2,7 @@
 //
 // Each step returns a new feature. Arguments, results, refusals, rows, pushes and events are inferred, so that an
 // author writes no types. `world.ts` runs features.
-import { loadingApiLevel, NAMED_API_LEVEL, needApiLevel } from '../base/api-level.ts';
+import { loadingApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import type { Call, FeatureOffer, Rejection } from '../wire/calls/offer.ts';
@@ -447,7 +447,6 @@ function withMaxAge(plan: FeaturePlan, queries: Runs, maxAgeMs = 0): FeaturePlan
 }
 
 function withChanged(plan: FeaturePlan, part: string, run: Run): FeaturePlan {
-  needApiLevel(NAMED_API_LEVEL, '.changed');
   return { ...plan, changed: [...(plan.changed ?? []), { part, run }] };
 }
 

@@ -4,7 +4,7 @@
 // `up.ts` and `backup` use it for a world whose nodes may know a later topology than `world.json`.
 import { StartError } from '../adapters/node/start-error.ts';
 import { changedParts } from '../services/changes/topology-parts.ts';
-import { isInLog } from '../services/topology/beside-0.2.0.ts';
+import { isInLog } from '../services/topology/topology-mode.ts';
 import { highestOf, wasChanged } from '../services/topology/growth.ts';
 import { networkOf } from '../services/topology/network.ts';
 import { parseTopology, type Topology } from '../services/topology/topology.ts';

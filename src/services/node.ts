@@ -36,7 +36,7 @@ import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
 import { openRegionNode } from './region-node.ts';
 import { unerasedLogs } from './restore/later-erasures.ts';
-import { isInLog, isSparse } from './topology/beside-0.2.0.ts';
+import { isInLog, isSparse } from './topology/topology-mode.ts';
 import { holdersOf } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';

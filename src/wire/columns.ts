@@ -3,7 +3,6 @@
 // A column is a type, its check and its bytes at once (`schema.ts`), and a Standard Schema, so that web forms can use
 // it. Its traits, such as `key`, stand in its type: `authoring` derives tables from them, `offer.ts` what clients say.
 // Source: the interface of https://standardschema.dev, version 1.
-import { NAMED_API_LEVEL, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Place } from './calls/calls.ts';
 import { type Parcel, surveyedParcel } from './calls/land-calls.ts';
@@ -275,7 +274,6 @@ export const t = {
   slug: (max: number): Column<string> => column(text(1, max, /^[a-z-]+$/, 'a-z and -'), { kept: text(1, max) }),
   /** A designer's key, such as `Iron_Sword2` or `mod:ore/tin`. It has 1 to `max` ASCII letters, digits, and `_ - . : /`. */
   identifier(max: number): Column<string> {
-    needApiLevel(NAMED_API_LEVEL, 't.identifier');
     return column(text(1, max, /^[\w.:/-]+$/, 'A-Z, a-z, 0-9 and _ - . : /'), { kept: text(1, max) });
   },
   /**

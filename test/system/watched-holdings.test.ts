@@ -7,7 +7,7 @@ import { simulate } from 'bluemarble/test';
 import { GroupCalls } from '../../src/services/calls/group-calls.ts';
 import { decodeQuery } from '../../src/wire/calls/command.ts';
 import { RUN } from '../../src/wire/clients/live-news.ts';
-import { look } from '../../src/wire/clients/live-queries.ts';
+import { looking } from '../../src/wire/clients/live-queries.ts';
 import { decodeWith } from '../../src/wire/schema.ts';
 import { SECOND } from '../support/linked-shards.ts';
 
@@ -33,7 +33,7 @@ function countRuns({ mock }: TestContext): () => readonly number[] {
   return () => {
     const looks = asks.calls.map((each) => each.arguments[0]).filter(({ call }) => call.name.endsWith(RUN));
     asks.resetCalls();
-    return [...new Set(looks.map(({ body }) => decodeWith(look.args, decodeQuery(body).args).player))].sort();
+    return [...new Set(looks.map(({ body }) => decodeWith(looking, decodeQuery(body).args).player))].sort();
   };
 }
 

@@ -5,7 +5,7 @@ import { TRIMMED, UNRECORDED } from '../../wire/staff/audit-log.ts';
 import { type LogSpan, missingFrom, uncovered } from '../../wire/staff/audit-spans.ts';
 import type { ArchivedLog, ArchiveGap } from '../../runtime/ports.ts';
 
-/** Another machine's answer. A refusal has a sentence, and a release before 0.3.0 sends no spans. */
+/** Another machine's answer. A refusal has a sentence. */
 interface Answer {
   readonly kind: string;
   readonly sentence?: string;
@@ -21,7 +21,7 @@ const SEE_RUNBOOK = 'See "The audit history is incomplete" in docs/operate/runbo
 export interface HistoryGaps {
   /** Has a sentence for each fault that makes the history incomplete. */
   readonly missing: readonly string[];
-  /** Has a sentence for lines that were trimmed, never recorded, or that 0.2.0 can't confirm. No command fails. */
+  /** Has a sentence for lines that were trimmed or never recorded. No command fails. */
   readonly expected: readonly string[];
   /** Whether the world is older than its audit logs. */
   readonly beganLate?: boolean;
@@ -53,15 +53,13 @@ export function missingHistory(
       return isArchiveSilent ? 'lost' : 'trimmed';
     return beganLate && gap.after === 0 ? 'early' : 'lost';
   });
-  const isKnown = answers.every((answer) => answer.spans !== undefined);
   // An early release left no mark that tells the two causes apart.
   const causes = lost?.some(({ after }) => after === 0) === true && !isArchiveSilent ? BOTH_CAUSES : '';
   return {
     beganLate,
-    missing: sentenceOn(lost, (entries) =>
-      isKnown
-        ? `This history is incomplete: no audit log that was read has ${entries}. ${causes}${SEE_RUNBOOK}`
-        : `This history may lack ${entries}, because release 0.2.0 doesn't say what it has. Finish the upgrade.`,
+    missing: sentenceOn(
+      lost,
+      (entries) => `This history is incomplete: no audit log that was read has ${entries}. ${causes}${SEE_RUNBOOK}`,
     ),
     expected: [
       ...sentenceOn(trimmed, (entries) => `This history lacks ${entries}, because the audit log was trimmed.`),

@@ -3,11 +3,9 @@
 // `newest-lines.ts` calls it. Nodes gather lines in memory, and a follower applies an entry later than its leader.
 // 1. The copies of a log name their last entries. If enough of them do, no answered call lies beyond the highest.
 // 2. The log is whole once any copy has written its lines up to there. So one silent node doesn't matter.
-import { LINE_DELAY_MS_MAX } from '../../adapters/node/audit/audit-log-appender.ts';
 import type { NodeId } from '../../base/id.ts';
 import { listed } from '../../base/listed.ts';
 import { majority } from '../../base/quorum.ts';
-import { pauseFor } from '../../runtime/in-pieces.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { confirmedOf, type LogPlan } from '../../services/changes/unfinished-changes.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
@@ -24,10 +22,6 @@ const SILENT_MS_MAX = 5_000;
 const ANSWER_MS_MAX = 10_000;
 /** A stalled node holds up the first round for this long. Later rounds leave a slow node more time. */
 const ANSWER_MS_MIN = 1_000;
-/** Release 0.2.0 writes by its timer alone. This leaves it as much time again for the write itself. */
-const OLD_RELEASE_MS: number = 2 * LINE_DELAY_MS_MAX;
-const OLD_RELEASE_CAUSE =
-  "Nodes of release 0.2.0 can't confirm their writes. To be sure, repeat this after the upgrade.";
 
 export interface WriteAsker {
   readonly clock: Clock;
@@ -60,12 +54,10 @@ export async function waitForRecentLines(
     );
     await pauseUntil(clock, beganMs + PATIENCE_MS_MAX - clock.monotonicMs(), round);
   }
-  const old = all.filter(({ verdict }) => verdict === 'old');
-  if (old.length > 0) await pauseFor(clock, OLD_RELEASE_MS);
-  const lacking = all.filter(({ verdict }) => verdict === 'awaited' || verdict === 'down');
+  const lacking = all.filter(({ verdict }) => verdict !== 'whole');
   return {
     missing: lacking.length === 0 ? [] : [sentenceOn(lacking)],
-    expected: old.length === 0 ? [] : [`${mayLack(old)} ${OLD_RELEASE_CAUSE}`],
+    expected: [],
   };
 }
 
@@ -86,16 +78,14 @@ function sentenceOn(lacking: readonly AwaitedLog[]): string {
 class AwaitedLog {
   readonly plan: LogPlan;
   readonly holders: readonly string[];
-  /** `old`: only a wait can help, because of release 0.2.0. `down`: too few nodes run, so no wait can help. */
-  verdict: 'awaited' | 'whole' | 'old' | 'down' = 'awaited';
+  /** `down`: too few nodes run, so no wait can help. */
+  verdict: 'awaited' | 'whole' | 'down' = 'awaited';
   /** The holders that didn't answer in the latest round. */
   absent: readonly string[] = [];
   /** While the members change, either set may have committed an entry. */
   readonly #voterSets: readonly (readonly string[])[];
   /** No call that was answered before the first round has a higher position. */
   #needed = Infinity;
-  /** The lowest end that each copy has named. */
-  readonly #ends = new Map<string, number>();
 
   constructor(plan: LogPlan, topology: Topology) {
     const lost = lostIn(topology).map(({ id }) => id);
@@ -110,26 +100,17 @@ class AwaitedLog {
     const holdersThat = (...states: readonly NodeWriting['state'][]): readonly string[] =>
       this.holders.filter((name) => states.includes(answers.find(({ node }) => node === name)?.state ?? 'silent'));
     const copies = answers.flatMap((answer) => this.#copyIn(answer));
-    const sure = copies.flatMap(({ node, written, last }) => (last === undefined ? [] : { node, written, last }));
-    for (const { node, last } of sure) this.#ends.set(node, Math.min(last, this.#ends.get(node) ?? last));
-    // A copy that has yet to apply its entries may be the only one that has an answered call.
-    const witnesses = sure
-      .filter(({ node, written }) => written >= (this.#ends.get(node) ?? 0))
-      .map(({ node }) => node);
+    const sure = copies.flatMap(({ node, last }) => (last === undefined ? [] : { node, last }));
     // Any majority of a round gives a true limit. The lowest counts, because a log grows, and a lone end may be dropped.
     for (const { last } of sure) {
       const within = sure.filter((copy) => copy.last <= last).map(({ node }) => node);
       if (this.#areEnough(within)) this.#needed = Math.min(this.#needed, last);
     }
-    const [old, running] = [holdersThat('old'), holdersThat('answered', 'old', 'silent')];
     // A leader that has crashed may have been alone in knowing that its last entry was committed.
     const isStopped = holdersThat('stopped').length === this.holders.length;
-    // A region's primary may be any of its silent copies.
-    const hasPrimary = 'members' in this.plan || holdersThat('silent').length === 0;
     this.absent = holdersThat('silent', 'stopped', 'crashed');
     if (isStopped || copies.some(({ written }) => written >= this.#needed)) this.verdict = 'whole';
-    else if (old.length > 0 && hasPrimary && this.#areEnough([...witnesses, ...old])) this.verdict = 'old';
-    else if (!this.#areEnough(running)) this.verdict = 'down';
+    else if (!this.#areEnough(holdersThat('answered', 'silent'))) this.verdict = 'down';
   }
 
   #copyIn(answer: NodeWriting): readonly (WrittenLog & { readonly node: string })[] {

@@ -10,7 +10,7 @@ import type { WorldNode } from '../../services/node.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { type NodeWriting, WRITTEN_PATH, type WrittenLog } from '../../wire/staff/written-lines.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
-import { isAnswerOf, readJsonOf, replyOfNode } from '../ask-node.ts';
+import { replyOfNode } from '../ask-node.ts';
 import { findWorld, isHere, KEY_FILE, type World } from '../world-folder.ts';
 import { positionsIn } from './line-positions.ts';
 
@@ -43,10 +43,8 @@ async function askToWrite({ folder, topology }: World, plan: NodePlan, answerMs:
   const logs = reply instanceof Uint8Array ? logsSent(reply) : undefined;
   if (logs !== undefined) return { node, state: 'answered', logs };
   const looksDead = holderOf(`${folder}/${node}`) === undefined;
-  if (reply !== NO_SUCH_PATH) return { node, state: reply === undefined && looksDead ? 'crashed' : 'silent' };
   // Another program may have the port of a crashed node.
-  const isAlive = !looksDead || isAnswerOf(await readJsonOf(plan, '/v1/status', answerMs), topology.world, node);
-  return { node, state: isAlive ? 'old' : 'crashed' };
+  return { node, state: looksDead && (reply === undefined || reply === NO_SUCH_PATH) ? 'crashed' : 'silent' };
 }
 
 /** Returns `undefined` for an answer of another program, which may have the port of a crashed node. */

@@ -46,7 +46,7 @@ export type PartAnswer =
   | { readonly kind: 'released'; readonly heldMs: number }
   /** In base64; empty at the end. */
   | { readonly kind: 'piece'; readonly bytes: string }
-  /** It has the SHA-256 of each file of code, by path. Release 0.2.0 refuses the step. */
+  /** It has the SHA-256 of each file of code, by path. */
   | { readonly kind: 'hashes'; readonly hashes: Readonly<Record<string, string>> }
   | { readonly kind: 'kept' }
   | { readonly kind: 'dropped' }

@@ -13,15 +13,8 @@ export interface WorkInHand {
 export function workInHand({ inHand, machines }: Pick<ChangeableWorld, 'inHand' | 'machines'>): readonly WorkInHand[] {
   const { work, purpose } = inHand;
   const elsewhere = [...(machines?.reports ?? [])].flatMap(([host, report]) => {
-    if (report.inHand === undefined) return [];
-    return { work: `${report.inHand} from ${host}`, purpose: report.purpose ?? releasedPurpose(report.inHand) };
+    if (report.inHand === undefined || report.purpose === undefined) return [];
+    return { work: `${report.inHand} from ${host}`, purpose: report.purpose };
   });
   return work === undefined || purpose === undefined ? elsewhere : [{ work, purpose }, ...elsewhere];
-}
-
-/** A supervisor of 0.2.0 reports only its clause. That release's words can't change any more. */
-function releasedPurpose(work: string): WorkPurpose {
-  const [, node] = /^(\S+) is being replaced$/.exec(work) ?? [];
-  if (node !== undefined) return { kind: 'replace', node };
-  return { kind: /^the log of \S+ moves /.test(work) ? 'move-log' : 'other' };
 }

@@ -50,10 +50,7 @@ async function askMachines({ machines, topology }: Others, question: WriteQuesti
       const isDown = !machines.reports.has(host) && !machines.outOfReach.includes(host);
       return asked.flatMap((node) => (isDown && node.host === host ? { node: node.name, state: 'crashed' } : []));
     }
-    // Release 0.2.0 refuses the request. So does any release if this certificate has limited rights.
-    const { nodes = [], limit } = machines.reports.get(host) ?? {};
-    return nodes.flatMap(({ name, condition }) =>
-      limit === undefined && condition === 'up' ? { node: name, state: 'old' } : [],
-    );
+    // A machine refuses the request if this certificate has limited rights.
+    return [];
   });
 }

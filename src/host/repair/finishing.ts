@@ -34,7 +34,7 @@ export class ReplacementDriver {
       membersOf: (group) => world.membersOf(group),
       isUp: (node) => running.includes(node),
     });
-    // Only leaders beside nodes of 0.2.0 obey this. All others exchange their members by themselves.
+    // Only leaders whose topology is still in files obey this. All others exchange their members by themselves.
     for (const { group, next } of exchanges) if (next !== undefined) this.#exchange(group, next);
   }
 

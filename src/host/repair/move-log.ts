@@ -6,7 +6,7 @@
 // 2. After any earlier failure, the group reopens at the old location. A node that exited does so when it restarts.
 import type { LogHome, LogStep, LogStepDone } from '../../services/calls/operation.ts';
 import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
-import { isInLog } from '../../services/topology/beside-0.2.0.ts';
+import { isInLog } from '../../services/topology/topology-mode.ts';
 import { type GroupPlan, nodePlan } from '../../services/topology/topology.ts';
 import { editedOffline, withKeptTopologies } from '../logged-topology.ts';
 import { type ChangeableWorld, type ChangeResult, leaderOf, type WorldHome } from './changeable-world.ts';

@@ -6,7 +6,7 @@
 // Invariant: only one replacement starts at a time, because each derives its topology from the previous one.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import { isInLog } from '../../services/topology/beside-0.2.0.ts';
+import { isInLog } from '../../services/topology/topology-mode.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { GroupPlan, NodePlan, Topology } from '../../services/topology/topology.ts';
 import { placement } from '../../system/placement.ts';

@@ -159,7 +159,7 @@ async function printRows(
 ): Promise<Lacks | string> {
   const { groups, regions } = world.topology;
   const listings = new FirstListings(world.topology);
-  // Release 0.2.0 doesn't say what it has taken, and exports must work during an upgrade.
+  // A log that can't move rows yet doesn't say what it has taken.
   const taken = Object.fromEntries(regions.map(({ number }) => [number, Infinity]));
   const awaitsNothing = { sent: {}, taken, isUnpacking: false };
   const withoutTraffic = new Set<string>();
@@ -204,11 +204,8 @@ async function printRows(
       return hindrance ?? `Rows are on their way to ${late.log}, so this export is not complete. ${REPEAT}`;
     if (isMoving)
       missing.push(`Rows kept moving between the logs of ${logs[0]?.log}, so one may be missing. Repeat the export.`);
-    const older = logs.length > 1 && logs.find(({ log }) => withoutTraffic.has(log));
-    if (older)
-      expected.push(
-        `${older.log} doesn't report moving rows yet, so one may be missing. Repeat this after the upgrade.`,
-      );
+    const unready = logs.length > 1 && logs.find(({ log }) => withoutTraffic.has(log));
+    if (unready) expected.push(`${unready.log} doesn't report moving rows yet, so one may be missing. ${REPEAT}`);
   }
   return { silent: [], missing, expected };
 }

@@ -10,7 +10,7 @@ import { serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/com
 import { REASON_MAX, skipUndo } from '../../wire/calls/saga-calls.ts';
 import { type Infer, integer, list, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { MOVED_AT_ONCE, movePlayers, playerAfter } from '../../wire/economy/shard-calls.ts';
-import { isInLog } from '../topology/beside-0.2.0.ts';
+import { isInLog } from '../topology/topology-mode.ts';
 import { homeIn, shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
 

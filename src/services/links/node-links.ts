@@ -10,7 +10,7 @@ import type { NodeStatus } from '../../wire/status/status.ts';
 import { BatchedSender, withOwnLink } from '../calls/batched-sender.ts';
 import { TopologyCopies } from '../changes/topology-copies.ts';
 import { type MomentLinksOptions, withMoments } from '../moments/moment-links.ts';
-import { isSparse } from '../topology/beside-0.2.0.ts';
+import { isSparse } from '../topology/topology-mode.ts';
 import type { KnownTopology } from '../topology/lineage.ts';
 import { nodePlan, regionNodesOf, type Topology } from '../topology/topology.ts';
 import { GatewaySearch } from './gateway-search.ts';

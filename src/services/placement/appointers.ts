@@ -13,7 +13,7 @@ import { type PlacedRegion, placedRegions } from '../../wire/topology/placement.
 import { pushedChanges, recallRegion, type StampedRegion } from '../../wire/topology/placement-groups.ts';
 import type { WitnessedNode } from '../../wire/status/status.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
-import { hasPanels } from '../topology/beside-0.2.0.ts';
+import { hasPanels } from '../topology/topology-mode.ts';
 import { findRegion, holdersOf, spreadPollMs } from '../topology/growth.ts';
 import { groupOfSite, homeGroupOf, isNewGroup, placementGroups, timingOf, watchedBy } from '../topology/sites.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';

@@ -11,7 +11,7 @@ import type { BatchedSender } from '../calls/batched-sender.ts';
 import { type AskingRoute, GroupCalls } from '../calls/group-calls.ts';
 import type { Operation } from '../calls/operation.ts';
 import type { NodeSetting } from '../node-role.ts';
-import { hasPanels } from '../topology/beside-0.2.0.ts';
+import { hasPanels } from '../topology/topology-mode.ts';
 import { holdersOf } from '../topology/growth.ts';
 import {
   groupOfSite,

@@ -6,7 +6,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { FeatureVersions } from '../../world/feature-versions.ts';
-import { isInLog } from './beside-0.2.0.ts';
+import { isInLog } from './topology-mode.ts';
 import { withGatewaysOf, withReplacementsOf } from './file-edits.ts';
 import { highestOf } from './growth.ts';
 import { foundingsIn, type LiveCode, withFoundings } from './log-rules.ts';

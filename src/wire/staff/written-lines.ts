@@ -17,9 +17,8 @@ export interface WrittenLog {
 export type NodeWriting =
   | { readonly node: string; readonly state: 'answered'; readonly logs: readonly WrittenLog[] }
   /**
-   * - `old`: it runs release 0.2.0, which takes no such request.
    * - `silent`: it may be running, and didn't answer in time.
    * - `stopped`: it ended in order, so it has written its lines.
    * - `crashed`: it has ended, maybe without writing its lines.
    */
-  | { readonly node: string; readonly state: 'old' | 'silent' | 'stopped' | 'crashed' };
+  | { readonly node: string; readonly state: 'silent' | 'stopped' | 'crashed' };

@@ -83,18 +83,6 @@ test('nobody waits for a world that is down, and only a crashed one may lack lin
   assert.equal(waitedMs, 0);
 });
 
-test('nodes of 0.2.0 get a second and a note, but only if the others prove nothing', async () => {
-  const { noted, ...rest } = await judge(economy, ['old', 'old', [9, 9]]);
-  assert.match(noted, /may lack the newest lines of economy.*0\.2\.0 can't confirm/);
-  assert.deepEqual(rest, { said: '', waitedMs: 1_000 });
-  assert.deepEqual(await judge(economy, ['old', [9, 9], [9, 9]]), AT_ONCE);
-});
-
-test("a node of 0.2.0 doesn't vouch for an entry that a new follower has yet to apply", async () => {
-  assert.match((await judge(economy, ['silent', 'old', [8, 9]])).said, /may lack/);
-  assert.equal((await judge(economy, ['silent', 'old', [8, 9]], ['silent', 'old', [9, 12]])).said, '');
-});
-
 test('followers that stopped in order prove nothing beside a leader that crashed', async () => {
   assert.match((await judge(economy, ['crashed', 'stopped', 'stopped'])).said, /may lack/);
 });
@@ -106,8 +94,4 @@ test("a former leader's uncommitted entries don't count against a whole majority
     [101, 101],
   ];
   assert.deepEqual(await judge(economy, copies), AT_ONCE);
-});
-
-test("a replica of 0.2.0 doesn't vouch for a silent primary", async () => {
-  assert.match((await judge(west, ['silent', 'old', [9, undefined]])).said, /newest lines of west/);
 });

@@ -1,4 +1,4 @@
-// A node of 0.2.0 answers a request to write with 404. So may any program that took a crashed node's port.
+// Any program that took a crashed node's port may answer a request to write with 404.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,13 +10,9 @@ import { takeLock } from '../../../src/adapters/node/files/data-folder.ts';
 import { askNodesToWrite } from '../../../src/host/audit/write-request.ts';
 import { StaffedWorld } from '../../support/staffed-world.ts';
 
-test('a 404 counts as an older release only while the node is alive', async (t) => {
+test('a 404 counts as a crash only if no process holds the folder', async (t) => {
   const { folder } = await StaffedWorld.open(t, studioWorld({}));
-  let status: object | undefined;
-  const server = createServer(({ url }, response) => {
-    if (url === '/v1/status' && status !== undefined) response.end(JSON.stringify(status));
-    else response.writeHead(404).end();
-  }).listen(0, '127.0.0.1');
+  const server = createServer((_request, response) => response.writeHead(404).end()).listen(0, '127.0.0.1');
   t.after(() => server.close());
   await once(server, 'listening');
   const file = JSON.parse(readFileSync(`${folder}/world.json`, 'utf8'));
@@ -26,12 +22,8 @@ test('a 404 counts as an older release only while the node is alive', async (t) 
   const ask = () => askNodesToWrite(folder, { kind: 'write-lines', nodes: [node.name], answerMs: 60_000 });
 
   const lock = takeLock(`${folder}/${node.name}`);
-  assert.deepEqual(await ask(), [{ node: node.name, state: 'old' }]);
+  assert.deepEqual(await ask(), [{ node: node.name, state: 'silent' }]);
   rmSync(lock);
   writeFileSync(`${folder}/${node.name}/lock-${process.pid}-earlier`, '');
   assert.deepEqual(await ask(), [{ node: node.name, state: 'crashed' }]);
-  status = { world: 'another', name: node.name };
-  assert.deepEqual(await ask(), [{ node: node.name, state: 'crashed' }]);
-  status = { world: file.topology.world, name: node.name };
-  assert.deepEqual(await ask(), [{ node: node.name, state: 'old' }], 'it runs in another container');
 });

@@ -78,11 +78,6 @@ test('even the change of a gateway waits while a log moves, whatever the words a
   assert.match(await answerBeside(DRAIN, [other, move]), /yet, because any words from m1/);
 });
 
-test('a machine of 0.2.0 names its move only in words', async () => {
-  assert.match(await answerBeside(DRAIN, [{ inHand: 'the log of economy moves into etcd' }]), WAITS);
-  assert.doesNotMatch(await answerBeside(DRAIN, [{ inHand: 'a changed file is published' }]), WAITS);
-});
-
 test('a replacement passes only the lock that was taken for its own node', async () => {
   const wish = {
     kind: 'replace-node',
@@ -91,7 +86,9 @@ test('a replacement passes only the lock that was taken for its own node', async
   } as const;
   const refused = /^Nothing was changed, because .*must finish first/;
   const own: Reported = { inHand: 'any words', purpose: { kind: 'replace', node: 'eu' } };
-  for (const reported of [own, { inHand: 'eu is being replaced' }])
-    assert.doesNotMatch(await answerBeside(wish, [reported]), /^Nothing was changed,/);
-  assert.match(await answerBeside(wish, [{ inHand: 'west-eu is being replaced' }]), refused);
+  assert.doesNotMatch(await answerBeside(wish, [own]), /^Nothing was changed,/);
+  assert.match(
+    await answerBeside(wish, [{ inHand: 'any words', purpose: { kind: 'replace', node: 'west-eu' } }]),
+    refused,
+  );
 });

@@ -46,7 +46,7 @@ test('staff read what a world has about a player', async (t) => {
     const [region] = file.topology.regions;
     describe({ regions: [region, { ...region, number: 200, name: 'zone', zoneOf: region.number }] });
     const node = seed.node(REGION);
-    let [looksLeft, isOldRelease] = [1, false];
+    let [looksLeft, isUnready] = [1, false];
     const page = (keys: number[], more: object) => {
       const rows = keys.map((key) => ({ of: 'camp.tents', key, row: {} }));
       return done({ rows, next: null, traffic: { sent: {}, taken: {}, isUnpacking: false, ...more } });
@@ -54,7 +54,7 @@ test('staff read what a world has about a player', async (t) => {
     const call: typeof node.call = async (asked) => {
       if (asked.call === FIND_PERSONAL && asked.region === region.name) return page([1], { sent: { 200: 5 } });
       if (asked.region !== 'zone') return node.call?.(asked) ?? assert.fail();
-      if (isOldRelease) return done({ rows: [], next: null });
+      if (isUnready) return done({ rows: [], next: null });
       return looksLeft-- > 0 ? page([], {}) : page([2], { taken: { [region.number]: 5 } });
     };
     seed.nodes.set(REGION, { ...node, call });
@@ -66,7 +66,7 @@ test('staff read what a world has about a player', async (t) => {
     );
     looksLeft = Infinity;
     assert.match((await exported()).err, /on their way to zone, so this export is not complete/);
-    isOldRelease = true;
+    isUnready = true;
     const { code, out } = await exported();
     assert.equal(code, 0);
     assert.match(String(JSON.parse(out).incomplete), /zone doesn't report moving rows/);

@@ -10,7 +10,7 @@ import type { Watcher } from '../../../src/services/gateway/live-requests.ts';
 import { patched } from '../../../src/wire/clients/differences.ts';
 import { decodeQuery } from '../../../src/wire/calls/command.ts';
 import { type News, news, type RunResult } from '../../../src/wire/clients/live-news.ts';
-import { look, type WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
+import { type WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
 import { decodeWith, integer, nothing, object, type Schema } from '../../../src/wire/schema.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -74,7 +74,7 @@ class Log {
         const told: News = { after, beganAt: this.rulesOrder, topics: changed };
         return settle({ kind: 'done', order, value: told as never }, this.epoch);
       }
-      const { call } = decodeWith(look.args, decodeQuery(body).args);
+      const { call } = decodeWith(looking, decodeQuery(body).args);
       this.looks.push(call);
       if (this.throws) return settle({ ...rejected('faulty-call'), order });
       const value: RunResult = {

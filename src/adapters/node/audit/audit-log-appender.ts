@@ -11,7 +11,7 @@ import { syncFolder } from '../files/publish.ts';
 
 const WRITTEN_AT_ONCE = 64 * 1024;
 /** No line waits longer for its write. */
-export const LINE_DELAY_MS_MAX = 500;
+const LINE_DELAY_MS_MAX = 500;
 
 export class AuditLogAppender {
   readonly #out: sonicBoom.SonicBoom;

@@ -7,6 +7,7 @@ import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from '
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { BundlerImports, withEndings } from './bundler-imports.ts';
+import { needApiLevel } from '../../../base/api-level.ts';
 import { compiledSource, packagePlaces } from './compiled-source.ts';
 import { type CountSteps, stepCounter } from './counted-source.ts';
 import type { DataImports, DataModule } from './data-imports.ts';
@@ -126,6 +127,7 @@ export class ImportTrace {
       }
       const compiled = compiledSource(url, this.#imports);
       if (compiled !== undefined) {
+        needApiLevel(4, 'TypeScript that must be compiled');
         lastTraced.set(url, Object.assign(source, { text: Buffer.from(compiled), format: 'module' }));
         return this.#countSteps(address, { format: 'module', source: compiled, shortCircuit: true });
       }

@@ -1,8 +1,7 @@
-// Answers what a node may do while nodes of 0.2.0 may still run beside it. Nothing else depends on a world's mode.
+// Answers what a node may do while its world's topology is still in files. Nothing else depends on a world's mode.
 //
 // 0.2.0 kept a topology in files until a command changed it. Such a world linked all nodes, sent pushes to all gateways,
-// and had all global nodes as witnesses. Its supervisors replaced nodes. It behaves so until its last node is new.
-// Delete this file, and each branch that asks it, once 0.2.0 no longer has to run beside this release.
+// and had all global nodes as witnesses. Its supervisors replaced nodes. A world behaves so at revision 0.
 import { FOUNDED_REGIONS_MAX } from '../../wire/topology/placement.ts';
 import type { Topology } from './topology.ts';
 
