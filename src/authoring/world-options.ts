@@ -16,7 +16,7 @@ import {
 } from '../world/world-setup.ts';
 import type { MadeStock } from './made-stock.ts';
 import { isTopologyName, type TopologyName } from '../wire/topology/topology-names.ts';
-import { FIRST_LEVELS, needApiLevel, supports } from '../base/api-level.ts';
+import { FIRST_LEVELS, supports } from '../base/api-level.ts';
 import type { SomeFeature } from './plan.ts';
 
 /** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */

@@ -9,8 +9,8 @@ import { LiveQueries } from '../../../src/services/gateway/live-queries.ts';
 import type { Watcher } from '../../../src/services/gateway/live-requests.ts';
 import { patched } from '../../../src/wire/clients/differences.ts';
 import { decodeQuery } from '../../../src/wire/calls/command.ts';
-import { type News, news, type RunResult } from '../../../src/wire/clients/live-news.ts';
-import { type WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
+import { type News, news, run, type RunResult } from '../../../src/wire/clients/live-news.ts';
+import type { WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
 import { decodeWith, integer, nothing, object, type Schema } from '../../../src/wire/schema.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -74,7 +74,7 @@ class Log {
         const told: News = { after, beganAt: this.rulesOrder, topics: changed };
         return settle({ kind: 'done', order, value: told as never }, this.epoch);
       }
-      const { call } = decodeWith(looking, decodeQuery(body).args);
+      const { call } = decodeWith(run.args, decodeQuery(body).args);
       this.looks.push(call);
       if (this.throws) return settle({ ...rejected('faulty-call'), order });
       const value: RunResult = {
