@@ -169,6 +169,10 @@ const life = feature('regional', {
 })
   .commands({
     dig: ({ graves, player }) => void graves.insert({ player }),
+    bury({ goods, player }) {
+      goods.take(player, 'all', { endOffers: 'all' });
+      return goods.take(player, { gold: 1 });
+    },
     die: takes({ into: t.word('urn', 'bag') }, ({ goods, graves, player }, { into }) =>
       goods.move(player, (graves.get(player) ?? assert.fail())[into], 'all', { endOffers: 'all' }),
     ),
@@ -185,6 +189,7 @@ for (const how of [{}, { shards: 3 }, { twin: true }]) {
       await ann.pawn.pledge({ gold: 60, items, ore: 1 }).orThrow();
       await ann.life.dig().orThrow();
       assert.equal(reasonOf(await ann.life.die({ into: 'urn' })), 'bag-full');
+      assert.equal(reasonOf(await ann.life.bury()), 'not-enough-gold');
       assert.equal(await ann.pawn.fine().orThrow(), 'not-enough-gold');
       const kept = async () => [await ann.pawn.has().orThrow(), (await ann.holdings.mine().orThrow()).goldLocked];
       assert.deepEqual([await kept(), pushes], [[true, 60], 0]);

@@ -23,6 +23,19 @@ const PICTURES: Record<string, readonly Shape[]> = {
     ['#9d968e', 21, 17, 18, 14, 2],
   ],
   chest: [SHADOW, ['#7c4a22', 5, 10, 30, 25, 4], ['#b0733a', 5, 10, 30, 11, 4], ['#f5d365', 17, 17, 6, 8, 2]],
+  furnace: [SHADOW, ['#55504d', 22, -2, 9, 14, 2], ['#77706a', 5, 7, 30, 28, 7], ['#2a2422', 12, 19, 16, 16, 6]],
+  fire: [
+    ['#f07a2a', 14, 22, 12, 12, 6],
+    ['#ffd95e', 17, 27, 6, 7, 3],
+  ],
+  stall: [
+    SHADOW,
+    ['#6d4a2b', 6, 6, 3, 20, 1],
+    ['#6d4a2b', 31, 6, 3, 20, 1],
+    ['#b0733a', 4, 21, 32, 14, 3],
+    ['#c9473c', 2, 0, 36, 11, 4],
+    ['#f6efdc', 15, 0, 10, 11, 0],
+  ],
   corpse: [
     SHADOW,
     ['#f3eee0', 9, 9, 22, 19, 10],
@@ -86,8 +99,10 @@ export function draw(pen: Pen, me: Me, aim: Point | undefined): void {
   const cornerOf = ({ x, y }: Point) => ({ x: x - 0.5, y: y - 0.5 });
   for (const thing of [...map.things.values()].sort((a, b) => a.y - b.y)) {
     if (thing.of === 'isle.traps') paint(pen, cornerOf(thing), PICTURES['trap']);
-    if (me.position.isOf(thing, 'isle.boxes'))
-      paint(pen, cornerOf(thing), PICTURES[thing.row.team ? 'chest' : 'corpse']);
+    if (me.position.isOf(thing, 'isle.boxes')) {
+      paint(pen, cornerOf(thing), PICTURES[thing.row.team ? thing.row.piece : 'corpse']);
+      if (thing.row.smeltsAt !== null) paint(pen, cornerOf(thing), PICTURES['fire']);
+    }
     if (me.position.isOf(thing, 'isle.settlers') && thing.key !== me.session.player) {
       paint(pen, cornerOf(thing), settler('#b8573c'));
       label(pen, thing, `${thing.row.name} ${'♥'.repeat(thing.row.hearts)}`);

@@ -4,15 +4,17 @@ import type world from '../world.ts';
 
 export type Me = Player<typeof world>;
 type Counts = Readonly<Record<string, number>>;
-type Piece = 'wall' | 'chest' | 'trap';
+type Piece = 'wall' | 'chest' | 'trap' | 'furnace' | 'stall';
+type Contents = { readonly stacks: Counts; readonly perIngot: number };
 
-const KINDS = ['wood', 'stone', 'berry'];
+const WARES = ['wood', 'stone', 'berry'] as const;
 const SENTENCES: Record<string, string> = {
   'too-far': 'You can’t reach that. Walk closer.',
   'too-soon': 'Catch your breath first.',
   'no-room': 'You can build only on free grass.',
   'not-enough-items': 'You need more goods for that.',
-  locked: 'This chest belongs to somebody else.',
+  'price-changed': 'The price has just changed.',
+  locked: 'That belongs to somebody else.',
   peace: 'Nobody fights on the square.',
   friend: 'They are in your clan.',
   uncertain: 'The world hasn’t answered yet.',
@@ -55,7 +57,8 @@ export class Panels {
   tool: Piece | 'hand' = 'hand';
   readonly #me: Me;
   #bag: Counts = {};
-  #open: { box: number; counts: Counts; stop: () => void } | undefined;
+  #teams: readonly unknown[] = [];
+  #open: { box: number; row: MapThing['row']; contents?: Contents; stop: () => void } | undefined;
 
   constructor(me: Me, costs: Record<Piece, Counts>) {
     this.#me = me;
@@ -64,6 +67,7 @@ export class Panels {
       part('bag').textContent = listed(this.#bag) || 'Your bag is empty.';
       this.#showBox();
     });
+    me.isle.me.watch(({ teams }) => (this.#teams = teams));
     this.#showTools(costs);
     showSettler(me);
   }
@@ -76,41 +80,61 @@ export class Panels {
     part('box').hidden = true;
     if (!next) return false;
     const box = Number(next.key);
-    const show = (counts: Counts) => {
-      if (this.#open) this.#open.counts = counts;
+    const show = (contents: Contents) => {
+      if (this.#open) this.#open.contents = contents;
       part('box').hidden = false;
       this.#showBox();
     };
     const refuse = () => {
-      part('box').hidden = true;
-      void explain(this.#me.isle.look({ box }));
+      // A player who walks away from an open box needs no explanation.
+      if (!this.#open?.contents) void explain(this.#me.isle.look({ box }));
+      this.openNext([]);
     };
-    part('box-title').textContent = next.row['team'] === null ? 'Corpse' : 'Chest';
-    this.#open = { box, counts: {}, stop: this.#me.isle.look.watch({ box }, show, refuse) };
+    part('box-title').textContent = next.row['team'] === null ? 'corpse' : String(next.row['piece']);
+    this.#open = { box, row: next.row, stop: this.#me.isle.look.watch({ box }, show, refuse) };
     return true;
   }
 
   #showBox(): void {
-    if (!this.#open) return;
-    const { box, counts } = this.#open;
-    const carry = (label: string, way: 'in' | 'out', kind: string, count = 0) =>
+    if (!this.#open?.contents) return;
+    const {
+      box,
+      row,
+      contents: { stacks, perIngot },
+    } = this.#open;
+    const { isle } = this.#me;
+    const action = (label: string, isPossible: unknown, call: () => Parameters<typeof explain>[0]) =>
       Object.assign(
-        button(() => explain(this.#me.isle.carry({ box, way, kind, count })), label),
-        { disabled: !count },
+        button(() => explain(call()), label),
+        { disabled: !isPossible },
       );
-    const rows = KINDS.map((kind) =>
-      make(
-        'div',
-        make('span', `${counts[kind] ?? 0} ${kind}`),
-        carry('Take', 'out', kind, counts[kind]),
-        carry('Store', 'in', kind, this.#bag[kind]),
-      ),
-    );
+    const carry = (label: string, way: 'in' | 'out', kind: string, count = 0) =>
+      action(label, count, () => isle.carry({ box, way, kind, count }));
+    const buy = (kind: (typeof WARES)[number]) =>
+      action(`Buy ${perIngot}`, this.#bag['ingot'] && (stacks[kind] ?? 0) >= perIngot, () =>
+        isle.buy({ box, kind, count: perIngot }),
+      );
+    const price = (label: string, count: number) =>
+      action(label, count >= 1 && count <= 50, () => isle.price({ box, count }));
+    const line = (kind: string, ...buttons: Node[]) =>
+      make('div', make('span', `${stacks[kind] ?? 0} ${kind}`), ...buttons);
+
+    const isCustomer = row['piece'] === 'stall' && !this.#teams.includes(row['team']);
+    const rows = isCustomer
+      ? WARES.map((kind) => line(kind, buy(kind)))
+      : [...WARES, 'ingot'].map((kind) =>
+          line(kind, carry('Take', 'out', kind, stacks[kind]), carry('Store', 'in', kind, this.#bag[kind])),
+        );
+    if (row['piece'] === 'furnace') rows.push(make('div', '2 stone and 1 wood make 1 ingot.'));
+    if (row['piece'] === 'stall') {
+      const buttons = isCustomer ? [] : [price('−', perIngot - 1), price('+', perIngot + 1)];
+      rows.push(make('div', `1 ingot buys ${perIngot}. `, ...buttons));
+    }
     part('box-rows').replaceChildren(...rows);
   }
 
   #showTools(costs: Record<Piece, Counts>): void {
-    const buttons = (['hand', 'wall', 'chest', 'trap'] as const).map((tool, at) => {
+    const buttons = (['hand', 'wall', 'chest', 'trap', 'furnace', 'stall'] as const).map((tool, at) => {
       const choose = () => {
         this.tool = tool;
         for (const [other, element] of buttons.entries()) element.ariaPressed = String(other === at);
@@ -121,7 +145,7 @@ export class Panels {
         make('small', tool === 'hand' ? 'harvest, open, strike' : listed(costs[tool])),
       );
     });
-    const all = [...buttons, button(() => explain(this.#me.isle.eat({})), '[5] eat', make('small', '2 berry'))];
+    const all = [...buttons, button(() => explain(this.#me.isle.eat({})), '[7] eat', make('small', '2 berry'))];
     // A key presses the button that has its code as ID.
     for (const [at, element] of all.entries()) element.id = `Digit${at + 1}`;
     part('tools').append(...all);

@@ -1,6 +1,7 @@
 // Tests that one player can't block or rob the others.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { feature, world as worldOf } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { goTo, type Hero, newHero, type Quest, reasonOf, seen, slay, takePortal, world } from './play.ts';
 
@@ -17,6 +18,7 @@ test('a full bag locks no lot, and the last blow steals no kill', async () => {
   await cid.heroes.unequip({ item }).orThrow();
   const { lot } = await cid.market.open({ item, buyout: 500 }).orThrow();
   await bob.market.bid({ lot, gold: 30 }).orThrow();
+  assert.equal(reasonOf(await ann.trade.give({ to: bob.session.player, gold: 1, items: [] })), 'call-closed');
   for (const count of [440, 20]) await fillBag(game, bob, count);
   assert.equal(reasonOf(await bob.market.bid({ lot, gold: 31 })), 'bag-full');
   await game.pass('301 s');
@@ -57,5 +59,31 @@ test('a party has one vault at a time, and a hero who is kicked there keeps thei
   await slay(game, [ann], 'skeleton');
   await game.pass('1 s');
   assert.ok((await xpOf(bob)) > 0);
+  game.check();
+});
+
+test('if a death takes goods, neither a lot nor a bid saves any, and the other hero loses nothing', async () => {
+  const [{ goods, unless }, { endLots, market }] = [
+    await import('../rules/goods.ts'),
+    await import('../rules/market.ts'),
+  ];
+  const doom = feature('linearizable', { goods }).commands({
+    die: (it) => unless(it.goods.take(it.player, 'all', { endOffers: 'all' })),
+  });
+  const options = { apiLevel: 4, stock: [], newPlayers: { gold: 60, items: ['dagger'] } };
+  const game = await simulate(worldOf({ market: market.endOffers(endLots), doom }, options));
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  for (const seller of [ann, bob]) {
+    const item = (await seller.holdings.mine().orThrow()).items[0]?.id ?? 0;
+    const { lot } = await seller.market.open({ item, buyout: 99 }).orThrow();
+    await (seller === ann ? bob : ann).market.bid({ lot, gold: 30 }).orThrow();
+  }
+  await ann.doom.die().orThrow();
+  await game.pass('301 s');
+  const left = [await ann.holdings.mine().orThrow(), await bob.holdings.mine().orThrow()];
+  assert.deepEqual(
+    left.map(({ gold, goldLocked, items }) => `${gold} ${goldLocked} ${items.length}`),
+    ['0 0 0', '60 0 1'],
+  );
   game.check();
 });
