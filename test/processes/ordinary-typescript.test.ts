@@ -8,6 +8,7 @@ import { test, type TestContext } from 'node:test';
 import { keepModule, loadKept } from '../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/code/module-file.ts';
 import { WITH_DATA_IMPORTS } from '../../src/adapters/node/code/studio-project.ts';
+import { importsIn } from '../../src/adapters/node/code/syntax-tree.ts';
 import { openGamePage } from '../../src/adapters/node/http/game-page.ts';
 
 const GAME = {
@@ -123,6 +124,8 @@ test("a game's page gets compiled modules, also by imports without an ending", a
   const page = await openGamePage({ folder: projectOf(t, { ...GAME, 'index.html': '' }), port: 0, gateways: () => '' });
   t.after(() => page.close());
   assert.equal((await fetch(`${page.address}shared`)).url, `${page.address}shared/index.ts`);
+  const imported = importsIn(await (await fetch(`${page.address}world.ts`)).text());
+  assert.deepEqual(imported, ['/shared/index.ts', '/shared/dice.ts', '/shared/prices.json'], 'each has one address');
   const script = await (await fetch(`${page.address}shared/dice.js`)).text();
   assert.equal((await import(`data:text/javascript,${encodeURIComponent(script)}`)).Shape.Cube, 6);
 });

@@ -30,7 +30,17 @@ export function treeOf(text: string, isTyped: boolean): Program | undefined {
 
 /** Lists what a module of JavaScript imports before it runs. */
 export function importsIn(script: string): readonly string[] {
-  return (treeOf(script, false)?.body ?? []).flatMap((each) =>
-    'source' in each && each.source ? [each.source.value] : [],
+  return specifiersIn(script).map(({ value }) => value);
+}
+
+/** Gives each of those imports the specifier that `change` returns. */
+export function withImports(script: string, change: (specifier: string) => string): string {
+  return specifiersIn(script).reduceRight(
+    (text, { value, start, end }) => text.slice(0, start ?? 0) + JSON.stringify(change(value)) + text.slice(end ?? 0),
+    script,
   );
+}
+
+function specifiersIn(script: string): readonly { value: string; start?: number | null; end?: number | null }[] {
+  return (treeOf(script, false)?.body ?? []).flatMap((each) => ('source' in each && each.source ? [each.source] : []));
 }

@@ -5,11 +5,12 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { extname, join, sep } from 'node:path';
+import { extname, join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 import { BundlerImports, withEndings } from '../code/bundler-imports.ts';
 import { compiledSource, strippedTypes } from '../code/compiled-source.ts';
+import { withImports } from '../code/syntax-tree.ts';
 import { http } from './listen.ts';
 import { isFromHere, listenSomewhere } from './page-server.ts';
 import { isSameToken } from '../keys/world-key.ts';
@@ -118,7 +119,7 @@ function fileAt(path: string, { folder, gateways }: GamePageOptions): Reply {
       `${path} has over ${FILE_BYTES_MAX / 2 ** 20} MiB. Split it, or serve it with another web server.`,
     );
   const type = TYPES[extname(file)] ?? 'application/octet-stream';
-  if (extname(file) === '.ts') return { code: 200, type, body: withoutTypes(path, file) };
+  if (extname(file) === '.ts') return { code: 200, type, body: withoutTypes(folder, path, file) };
   if (extname(file) === '.html') return { code: 200, type, body: withWorld(readFileSync(file, 'utf8'), gateways()) };
   return { code: 200, type, body: readFileSync(file) };
 }
@@ -154,12 +155,23 @@ function fileIn(folder: string, path: string): string | undefined {
 }
 
 /** A file that can't be read as TypeScript says so in the browser's console. */
-function withoutTypes(path: string, file: string): string {
+function withoutTypes(folder: string, path: string, file: string): string {
   try {
-    return compiledSource(pathToFileURL(file).href, new BundlerImports()) ?? strippedTypes(readFileSync(file, 'utf8'));
+    const imports = new BundlerImports();
+    const compiled = compiledSource(pathToFileURL(file).href, imports);
+    if (compiled === undefined) return strippedTypes(readFileSync(file, 'utf8'));
+    // A browser knows no aliases, and runs a module once for each address by which it's imported.
+    return withImports(compiled, (specifier) => addressOf(folder, imports.targetOf(specifier, file)) ?? specifier);
   } catch (cause) {
     return `throw new SyntaxError(${JSON.stringify(`${path}: ${cause instanceof Error ? cause.message : String(cause)}`)});`;
   }
+}
+
+/** Returns `undefined` for a package, and for a file that the page doesn't serve. */
+function addressOf(folder: string, file: string | undefined): string | undefined {
+  const names = file === undefined ? [] : relative(realpathSync(folder), file).split(sep);
+  if (names.includes('node_modules') || fileIn(folder, `/${names.join('/')}`) === undefined) return undefined;
+  return encodeURI(`/${names.join('/')}`);
 }
 
 /** Before its first script, a page hears where the client and the world are. */
