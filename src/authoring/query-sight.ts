@@ -3,6 +3,7 @@
 // `logged-calls.ts` uses it for plain queries, and `watched.ts` for live ones. See `world/query-place.ts`.
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import { addOutput } from '../base/rule-output.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import type { QueryContext } from '../world/feature.ts';
 import { PLACE_NEEDED } from '../world/query-place.ts';
@@ -12,6 +13,8 @@ import type { FeaturePlan } from './plan.ts';
 import { lacksPositions } from './positions.ts';
 import { reachOf } from './shown-parts.ts';
 import { type OwnSight, standsNear } from './sight.ts';
+
+const NEEDS_LEVEL = 'in a query needs API level 4: write apiLevel: 4 in the options of world()';
 
 type Context = Record<string, unknown>;
 
@@ -26,17 +29,33 @@ export type QuerySight<State = { readonly call: Call }> = (
 /** Returns `undefined` unless this is a studio's regional feature. */
 export function querySight(plan: FeaturePlan): QuerySight | undefined {
   if (plan.guarantee !== 'regional' || plan.isStock === true) return undefined;
-  if (!supports(plan, 'placed-queries')) return withoutLevel;
+  if (!supports(plan, 'placed-queries')) return withoutLevel();
   return reachOf(plan) === 'undeclared' ? withoutPositions : withPlace;
 }
 
-const withoutLevel: QuerySight = (_state, _asked, context, run) => {
-  if (!('isNear' in context)) context['isNear'] = lacksLevel;
-  return run();
-};
+/** An older query may share a function with commands, and expect no `standsAt`. So reading it only warns, once. */
+function withoutLevel(): QuerySight {
+  let hasWarned = false;
+  const standsAt: PropertyDescriptor = {
+    configurable: true,
+    get(): undefined {
+      if (!hasWarned) addOutput(`standsAt ${NEEDS_LEVEL}`);
+      hasWarned = true;
+      return undefined;
+    },
+    set(value: unknown) {
+      Object.defineProperty(this, 'standsAt', { value, writable: true, enumerable: true });
+    },
+  };
+  return (_state, _asked, context, run) => {
+    if (!('isNear' in context)) context['isNear'] = lacksLevel;
+    add(context, 'standsAt', standsAt);
+    return run();
+  };
+}
 
 function lacksLevel(): never {
-  throw new InvalidInputError('isNear in a query needs API level 4: write apiLevel: 4 in the options of world()');
+  throw new InvalidInputError(`isNear ${NEEDS_LEVEL}`);
 }
 
 const withoutPositions: QuerySight = (_state, _asked, context, run) => {

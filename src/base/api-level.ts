@@ -53,7 +53,7 @@ export const FIRST_LEVELS = {
   'stock-options': 2,
   /** Rules have `maps.isFree`. */
   'free-tiles': 3,
-  /** `tilemaps` has the option `together`. With `perZone` too, a rule that uses the tiles of unjoined maps is a finding. */
+  /** `together` and `partOf` join maps. With `perZone` too, a rule that uses the tiles of unjoined maps is a finding. */
   'joined-maps': 4,
   /** Refuses a map whose tiles or objects may block beyond its layer of walls. */
   'certain-walls': 3,

@@ -79,6 +79,8 @@ export const FIRST_REVISIONS = {
   'true-maps': 2,
   /** A large map moves between zones in portions. */
   'map-portions': 2,
+  /** A split is undone if it meets a tile that is too large to move. */
+  'undone-splits': 2,
   /** A confirmed staff call follows its row into another zone. */
   'confirmed-hops': 2,
   /** A zone's event finds a row that another zone has made. */

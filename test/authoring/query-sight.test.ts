@@ -110,3 +110,16 @@ test("on the Earth, a query at any gateway sees the target of its player's move 
     }
   });
 });
+
+test("below API level 4, a query's standsAt stays undefined, and says once what to write", async ({ mock }) => {
+  const printed = mock.method(console, 'log', () => {});
+  const shop = feature('regional', { positions }).queries({ isHere: ({ standsAt }) => standsAt !== undefined });
+  await simulate(world({ shop }, { ...OPTIONS, apiLevel: 3 }), { seed: 1 }, async (game) => {
+    const ann = await game.player('ann');
+    for (let turn = 0; turn < 2; turn++) assert.equal(await ann.shop.isHere().orThrow(), false);
+  });
+  assert.equal(
+    printed.mock.calls.filter((call) => /standsAt .* write apiLevel: 4/.test(call.arguments.join())).length,
+    1,
+  );
+});

@@ -124,8 +124,10 @@ function openInstance(
   const floor = moment.isRevised && partOf !== undefined ? Number(partOf?.id) : undefined;
   if (floor !== undefined && register.open(floor)?.isInstance !== true)
     throw new InvalidInputError('partOf is no open instance: pass a map that maps.open() has returned');
-  const id = instances.open(blueprint, moment, { lastsMs, partOf: floor });
+  const beside = floor !== undefined && supports(plots.maps, 'joined-maps') ? register.open(floor)?.plot : undefined;
+  const id = instances.open(blueprint, moment, { lastsMs, partOf: floor, beside });
   const instance = id === undefined ? undefined : register.withId(id);
+  if (instance !== undefined) ground.opens(instance.plot, beside);
   return instance && gameMapOf(instance);
 }
 

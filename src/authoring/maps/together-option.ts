@@ -16,7 +16,7 @@ export function checkedTogether(
     for (const name of list) {
       if (!names.includes(name)) refuse(name, `name one of ${names.join(', ')}`);
       if (instanced.includes(name))
-        refuse(name, 'each instance may lie in another zone, so draw its floors side by side on one map');
+        refuse(name, 'it is instanced, so join its floors with maps.open(name, { partOf })');
       if (lists.has(name)) refuse(name, 'name each map once, and join the lists that share it');
       lists.set(name, [...list]);
     }

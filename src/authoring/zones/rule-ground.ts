@@ -12,7 +12,7 @@ import { NAMED_PLAYERS_MAX } from '../../world/zones/zoned-calls.ts';
 import type { ZoneGuard } from '../../world/zones/zoning.ts';
 import { supports } from '../../base/api-level.ts';
 import type { FindingKind } from '../../world/findings/findings.ts';
-import { plotsJoinedWith } from '../../world/maps/joined-maps.ts';
+import { hasJoinedMaps, plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import { isRevised } from '../../world/revision.ts';
 
@@ -45,6 +45,8 @@ class RuleGround {
   /** Says whether the rule has used a map of this log that is joined with a map of another log. */
   #isTorn = false;
   #isLacking = false;
+  /** Has the plots that this rule has opened. A `floor` belongs to an older dungeon, and an `instance` may lie anywhere. */
+  #opened: Map<number, 'floor' | 'instance'> | undefined;
 
   get isChecked(): boolean {
     return reach.isZoned && !reach.isPerZone;
@@ -67,6 +69,7 @@ class RuleGround {
     this.#astray = undefined;
     this.#isTorn = false;
     this.#isLacking = false;
+    this.#opened = undefined;
     if (movement !== 'query') reach.touches(context.player ?? 0);
   }
 
@@ -100,15 +103,25 @@ class RuleGround {
     this.#watch?.awaitsMap?.();
   }
 
+  /** The rule has opened an instance. `beside` is the plot of a floor that is joined with it. */
+  opens(plot: number, beside: number | undefined): void {
+    if (!this.needsTrueMaps) return;
+    this.#opened ??= new Map();
+    this.#opened.set(plot, beside === undefined ? 'instance' : (this.#opened.get(beside) ?? 'floor'));
+  }
+
   /** The rule uses a further thing, which `what` names for the author. */
-  uses(what: string, plot: number): void {
+  uses(what: string, plot: number, how: 'finds' | 'warns' = 'finds'): void {
     if (this.zone !== undefined) this.#reaches(plot);
     if (this.#first === undefined) {
       this.#first = what;
       this.#plot = plot;
     } else if (!reach.hasFinding && !this.#liesWithFirst(plot)) {
       const isOnMaps = plot !== NO_MAP && (this.#plot !== NO_MAP || this.#first === PLAYERS_ROWS);
-      reach.finds(this.#kind(isOnMaps), `uses ${this.#first} and ${what === this.#first ? 'another one' : what}`);
+      reach[how](
+        how === 'warns' ? 'two-maps' : this.#kind(isOnMaps),
+        `uses ${this.#first} and ${what === this.#first ? 'another one' : what}`,
+      );
     }
   }
 
@@ -116,6 +129,7 @@ class RuleGround {
   usesMap(what: string, place: LatLon): void {
     if (reach.isZoned) this.#watch?.usesPlace?.(place);
     if (!this.isChecked) return;
+    this.#checkAge(what, place);
     this.uses(what, plotAt(place));
     this.#needsMap(what, place);
   }
@@ -123,9 +137,9 @@ class RuleGround {
   /** Does the same for a map's tiles or doors. `perZone` doesn't excuse these, because an unknown wall would look free. */
   usesTiles(what: string, place: LatLon): void {
     this.usesMap(what, place);
-    if (!reach.isPerZone || !this.needsTrueMaps) return;
-    if (supports(this.#plots?.maps, 'joined-maps')) this.uses(what, plotAt(place));
-    else this.followPlayer();
+    if (!reach.isPerZone || !reach.isZoned || (reach.isStrict && !this.needsTrueMaps)) return;
+    this.#checkAge(what, place);
+    this.uses(what, plotAt(place), this.#severity);
     this.#needsMap(what, place);
   }
 
@@ -140,6 +154,16 @@ class RuleGround {
     return zoneGuardOf(this.#context);
   }
 
+  get #severity(): 'finds' | 'warns' {
+    return supports(this.#plots?.maps, 'joined-maps') ? 'finds' : 'warns';
+  }
+
+  /** A rule can't follow its new instance into another log, because it would open another one there. */
+  #checkAge(what: string, place: LatLon): void {
+    if (this.#opened?.get(plotAt(place)) === 'instance')
+      reach[this.#severity]('new-instance', `opens an instance, and uses ${what} there`);
+  }
+
   #needsMap(what: string, place: LatLon): void {
     this.guard?.looked(place);
     if (this.zone?.serves(place) === false) this.lacks(what, true);
@@ -147,9 +171,12 @@ class RuleGround {
 
   /** Joined maps are apart only for a moment, during a move or after a publish. So a rule that needs both waits. */
   #reaches(plot: number): void {
-    if (this.followPlayer() || this.#isTorn || this.#plots?.maps.atlas.together === undefined) return;
+    if (this.followPlayer() || this.#isTorn || this.#plots === undefined || !hasJoinedMaps(this.#plots)) return;
     const isHere = (each: number): boolean => this.zone?.serves(cornerOf(each)) === true;
-    this.#isTorn = !plotsJoinedWith(this.#plots, plot).every(isHere) && isHere(plot);
+    // Waiting undoes the rule, so a floor that it has opened would never arrive.
+    const isAwaited = (each: number): boolean => !isHere(each) && this.#opened?.has(each) !== true;
+    this.#isTorn =
+      plotsJoinedWith(this.#plots, plot).some(isAwaited) && isHere(plot) && this.#opened?.has(plot) !== true;
     if (this.#isTorn && this.#isLacking) this.wait();
   }
 

@@ -39,6 +39,7 @@ export const splitZone: ChangeKind<SplitZone> = {
     code === undefined ? "Only a node knows the world's features." : withZoneSplit(now, change, { code, running }),
   awaited(now, change) {
     const zone = zoneOfSplit(now, change);
+    if (zone?.tooLarge !== undefined) return zone.isMerging === true ? clausesOf(now, zone) : tooLarge(zone);
     if (zone === undefined || zone.isMerging === true) return 'Another command has merged the new zone meanwhile.';
     return zone.isSpare === true ? `${noTiles(change)} ${staysSpare(zone)}` : clausesOf(now, zone);
   },
@@ -65,6 +66,15 @@ function clausesOf(now: Topology, zone: RegionPlan): readonly string[] {
 
 function staysSpare({ name }: RegionPlan): string {
   return `The empty zone ${name} stays as a spare, and a later split uses it again.`;
+}
+
+function tooLarge(zone: RegionPlan): string {
+  const rest =
+    zone.isSpare === true ? staysSpare(zone) : `${zone.name} goes on with the cells that it couldn't give back.`;
+  return (
+    `The split has stopped, because cell ${zone.tooLarge}, or a single thing in it, has more rows than one move can carry. ` +
+    `Remove some rows, or name another place with --at or --map. ${rest}`
+  );
 }
 
 function noTiles({ from, around, map = null }: ZoneSplit): string {

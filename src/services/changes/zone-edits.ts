@@ -3,7 +3,7 @@
 // `zone split` and `zone merge` write the goals, and `tile-mover.ts` records each finished step. Each edit may run again
 // after it has been made, and then changes nothing.
 import type { NodeId } from '../../base/id.ts';
-import { isInside, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
+import { isInside, tileName, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { Atlas } from '../../world/maps/atlas.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
@@ -16,7 +16,7 @@ import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import { freeNodes, usableNodes } from '../topology/free-nodes.ts';
 import { holdersOf, nextLogNumber, tileOwnersOf, zoneName, zonesOf } from '../topology/growth.ts';
 import { featuresNow, featureVersionsOf, type WorldCode } from '../topology/log-rules.ts';
-import type { TakenArea } from '../topology/tile-plans.ts';
+import type { TakenArea, WantedMove } from '../topology/tile-plans.ts';
 import type { NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { listed } from '../../base/listed.ts';
 
@@ -74,7 +74,8 @@ export function withZoneSplit(now: Topology, change: ZoneSplit, { code, running 
   if (home === undefined) return noFreeNode(change.on, free, region);
   const goal = { takes: { from: source.number, around: change.around, map: change.map ?? null }, nonce: change.nonce };
   const spare = zonesOf(now, region.number).find(({ copies, wanted }) => copies[0] === home.id && wanted === undefined);
-  if (spare !== undefined) return withZone(now, spare.number, ({ isSpare: _, ...zone }) => ({ ...zone, ...goal }));
+  if (spare !== undefined)
+    return withZone(now, spare.number, ({ isSpare: _, tooLarge: _tile, ...zone }) => ({ ...zone, ...goal }));
   if (usableNodes(now, region, running).length < ZONE_COPIES)
     return `A zone needs ${ZONE_COPIES} running region nodes. \`bluemarble status\` shows which are down.`;
   const copies = copiesFor(now, region, home, running);
@@ -142,6 +143,17 @@ export function withZoneMerged(now: Topology, name: string): Topology | string {
   if (busy !== undefined) return stillMoving(busy);
   const moves = (now.moves ?? []).filter(({ to }) => to !== zone.number);
   return withZone({ ...now, moves }, zone.number, ({ takes: _, ...rest }) => ({ ...rest, isMerging: true }));
+}
+
+/** Turns a split into a merge, because this move is too large. A waiting split would hold up backups and other zones. */
+export function withSplitUndone(now: Topology, move: WantedMove): Topology | string {
+  const [zone, tooLarge] = [now.regions.find(({ number }) => number === move.to), tileName(move)];
+  if (zone === undefined || now.moves?.some((each) => each.to === move.to && tileName(each) === tooLarge) !== true)
+    return now;
+  return withZoneMerged(
+    withZone(now, move.to, (plan) => ({ ...plan, tooLarge })),
+    zone.name,
+  );
 }
 
 /** Records the tiles that a zone takes. A zone that gets none is spare. */

@@ -18,7 +18,7 @@ import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import type { SightCheck } from '../../wire/space/audiences.ts';
 import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage } from '../../wire/space/space.ts';
 import type { SpaceStatus } from '../../wire/status/status.ts';
-import { MAPS_ORIGIN, type OpenMap, type Terrain } from '../../world/maps/terrain.ts';
+import { MAPS_ORIGIN, type Terrain } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { Region } from '../../world/space/region.ts';
 import type { Residents } from '../../world/space/residents.ts';
@@ -371,9 +371,9 @@ export class Spaces {
       });
   }
 
-  /** Lists the open maps and instances, if this node is the primary of a log that has maps. */
-  mapsOf(log: number): Iterable<OpenMap> | undefined {
-    return this.#terrainOf(log)?.all();
+  /** Returns the maps and instances, if this node is the primary of a log that has maps. */
+  mapsOf(log: number): Terrain | undefined {
+    return this.#terrainOf(log);
   }
 
   #learn(owners: readonly TileOwner[]): void {

@@ -94,6 +94,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     zoneOf: log,
     isMerging: boolean(),
     isSpare: boolean(),
+    tooLarge: text(1, 32),
     takes,
     nonce: count,
   },

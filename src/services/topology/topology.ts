@@ -177,6 +177,8 @@ export interface RegionPlan {
   readonly isMerging?: boolean;
   /** Whether this zone has been merged. It owns no tile, and a later split may use it again. */
   readonly isSpare?: boolean;
+  /** Names the tile that was too large for this zone's last split, which was therefore undone. */
+  readonly tooLarge?: string;
   /** What a new zone takes, until the other log's primary has chosen the tiles. */
   readonly takes?: TakenArea;
   /** Identifies the last `zone split` that has used this zone, so that its repeats make no second one. */

@@ -5,13 +5,18 @@
 // Invariant: no chosen tile is smaller than a plot, because a map has no edges.
 import { isInside, quartersOf, tileAround, tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
 import type { Atlas } from '../../world/maps/atlas.ts';
-import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT, PLOT_SHIFT, plotShiftAt } from '../../world/maps/plot-grid.ts';
+import {
+  BLOCK_SHIFT,
+  isPlotIn,
+  FIRST_INSTANCE_PLOT,
+  originOf,
+  PLOT_COUNT,
+  PLOT_SHIFT,
+  plotShiftAt,
+} from '../../world/maps/plot-grid.ts';
 import type { OpenMap } from '../../world/maps/terrain.ts';
 import { type Ground, shareOf } from '../changes/tile-choice.ts';
 import { namesJoinedWith } from '../../world/maps/joined-maps.ts';
-
-/** Sixteen tiles of this size hold all plots of instances. */
-const BLOCK_SHIFT = 24;
 
 /** The plots of a map and of those joined with it, or a tile with plots for instances. */
 interface Piece {
@@ -45,20 +50,27 @@ export function choosePlots(
 
 /**
  * Returns a map of this log that lies apart from the first map of its list, and the log that must get it next. A publish
- * may have joined them. Maps go from zone to zone by way of the region's own log.
+ * may have joined them, or a split may have parted two floors.
+ * Maps go from zone to zone by way of the region's own log.
  */
 export function strayPlot(
   { log, owners }: Pick<Ground, 'log' | 'owners'>,
-  world: { readonly atlas: Atlas; readonly open: Iterable<OpenMap> },
+  joined: readonly (readonly number[])[],
 ): { readonly tile: ZoneTile; readonly to: number } | undefined {
-  const logOf = ({ tiles }: OpenMap): number => owners.logAt(tiles.plot.origin);
-  const maps = [...world.open].filter(({ isInstance }) => !isInstance);
-  for (const [first, ...others] of joinedMaps(world.atlas, maps)) {
-    const stray = others.find((map) => logOf(map) === log);
-    if (first === undefined || stray === undefined || logOf(first) === log) continue;
-    return { tile: plotOf(stray), to: log === owners.region ? logOf(first) : owners.region };
+  const logOf = (plot: number): number => owners.logAt(originOf(plot));
+  for (const [first, ...others] of joined) {
+    if (first === undefined || logOf(first) === log) continue;
+    const stray = others.find((plot) => logOf(plot) === log);
+    if (stray === undefined) continue;
+    const place = originOf(stray);
+    return { tile: tileAt(place, plotShiftAt(place)), to: log === owners.region ? logOf(first) : owners.region };
   }
   return undefined;
+}
+
+/** Returns the tile that a merge moves next. A list's first map goes last, so the others can return if the merge stops. */
+export function nextToMerge(tiles: readonly ZoneTile[], joined: readonly (readonly number[])[]): ZoneTile | undefined {
+  return tiles.find((tile) => !joined.some(([first]) => first !== undefined && isPlotIn(first, tile))) ?? tiles[0];
 }
 
 /** Returns the lists of `together`, each in its order, and a list for each other map. */

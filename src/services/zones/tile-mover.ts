@@ -30,7 +30,7 @@ import {
 } from '../../wire/zones/zones.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { PLOT_SHIFT, plotShiftAt } from '../../world/maps/plot-grid.ts';
-import type { OpenMap } from '../../world/maps/terrain.ts';
+import type { Terrain } from '../../world/maps/terrain.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
 import { askService } from '../calls/ask-service.ts';
@@ -39,10 +39,11 @@ import type { TopologyEdit } from '../changes/topology-log.ts';
 import type { Task, TaskSource } from '../changes/reconciler.ts';
 import { completeSanctions } from '../groups/shard-sanctions.ts';
 import type { NodeSetting } from '../node-role.ts';
+import { isWorldRevised } from '../releases.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
-import { choosePlots, strayPlot } from './plot-choice.ts';
+import { choosePlots, nextToMerge, strayPlot } from './plot-choice.ts';
 import { ReturningPlayers } from './returning-players.ts';
 import { allTiles, type Ground, halfOfPlayers, shareOf, tileOfCrowd, tilesAround } from '../changes/tile-choice.ts';
 import {
@@ -52,6 +53,7 @@ import {
   withMergeStopped,
   withMoveDivided,
   withOwners,
+  withSplitUndone,
   withZoneEmptied,
 } from '../changes/zone-edits.ts';
 
@@ -73,8 +75,8 @@ export interface TileMoverOptions {
   readonly sets: ReadonlyMap<number, MovingLog>;
   /** Returns the players who stand in a log's tiles, or `undefined` while they still come back after a failover. */
   playersIn(log: number): readonly { readonly player: number; readonly place: LatLon }[] | undefined;
-  /** Lists the open maps and instances, or returns `undefined` while the log has none to show. */
-  mapsOf(log: number): Iterable<OpenMap> | undefined;
+  /** Returns the maps and instances, or `undefined` while the log has none to show. */
+  mapsOf(log: number): Pick<Terrain, 'all' | 'joinedPlots'> | undefined;
 }
 
 /** One log at one look. */
@@ -174,19 +176,23 @@ export class TileMover implements TaskSource {
     const isWhole = shareOf(move, { owners, log: plan.number }) === 'all';
     const waiting = isWhole ? await this.#seal(turn, { shift, x, y }, to) : TOO_LARGE;
     if (waiting !== TOO_LARGE) return waiting;
-    if (!this.#canDivide(move)) return tooManyRows(move);
-    return this.#change((now) => withMoveDivided(now, move, quartersOf(move)));
+    if (this.#canDivide(move)) return this.#change((now) => withMoveDivided(now, move, quartersOf(move)));
+    if (!isWorldRevised(this.#setting, 'undone-splits')) return tooManyRows(move);
+    return this.#change((now) => withSplitUndone(now, move));
   }
 
-  /** Brings joined maps together. A split or merge that is under way does that by itself. */
+  /** Brings joined maps together. It waits for the end of a split or merge. */
   async #rejoin(turn: Turn): Promise<Waiting> {
     const { plan, region, owners } = turn;
-    const atlas = atlasIn(featuresNow(this.#setting));
-    if (atlas?.together === undefined || movingZones(this.#setting.topology, region).length > 0) return undefined;
-    const stray = strayPlot({ log: plan.number, owners }, { atlas, open: this.#o.mapsOf(plan.number) ?? [] });
+    if (movingZones(this.#setting.topology, region).length > 0) return undefined;
+    const stray = strayPlot({ log: plan.number, owners }, this.#joinedIn(plan));
     if (stray === undefined) return undefined;
     const waiting = await this.#seal(turn, stray.tile, stray.to);
     return waiting === TOO_LARGE ? tooManyRows(stray.tile) : waiting;
+  }
+
+  #joinedIn({ number }: RegionPlan): readonly (readonly number[])[] {
+    return this.#o.mapsOf(number)?.joinedPlots?.() ?? [];
   }
 
   async #choose(turn: Turn, { number, nonce, takes }: RegionPlan): Promise<Waiting> {
@@ -216,7 +222,7 @@ export class TileMover implements TaskSource {
   #tilesFor(ground: Ground, takes: RegionPlan['takes']): readonly ZoneTile[] | undefined {
     const atlas = atlasIn(featuresNow(this.#setting));
     if (atlas !== undefined) {
-      const open = this.#o.mapsOf(ground.log);
+      const open = this.#o.mapsOf(ground.log)?.all();
       return open && choosePlots(ground, { atlas, open }, takes?.map ?? null);
     }
     const around = takes?.around ?? null;
@@ -234,7 +240,7 @@ export class TileMover implements TaskSource {
     const { plan, region, set, isEmpty } = turn;
     const ground = this.#groundOf(turn);
     if (ground === undefined) return undefined;
-    let [tile] = allTiles(ground);
+    let tile = nextToMerge(allTiles(ground), this.#joinedIn(plan));
     if (tile === undefined && isEmpty)
       return plan.isSpare === true ? undefined : this.#change((now) => withZoneEmptied(now, plan.number));
     // A later split may have filled this zone again, and this node may not have heard of it yet.

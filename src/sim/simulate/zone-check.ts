@@ -68,7 +68,7 @@ export class ZoneCheck {
     const { zoned, faults } = zonedFeatures(features, names);
     const scans = zoned.flatMap(({ name }) => [...(this.#scans.get(name) ?? [])]);
     const atEdges = [...this.#findings].flatMap(([text, kind]) =>
-      kind === 'near' || kind === 'two-things' ? text : [],
+      kind === 'near' || kind === 'two-things' || kind === 'two-maps' ? text : [],
     );
     return { faults, scans: [...scans, ...atEdges].toSorted() };
   }

@@ -14,9 +14,10 @@ const KINDS = {
   'two-things': ['zones', `They may be in two zones. Use one rule for each. ${PER_ZONE}`],
   'two-maps': [
     'zones',
-    "They may be in two zones. Join maps with together: [['inn', 'cellar']] in the options of tilemaps(), from API level 4. " +
+    "They may be in two zones. From API level 4, join maps with together: [['inn', 'cellar']] in the options of tilemaps(), and instances with partOf. " +
       'Or insert a row with a t.id and a timer on the other map, and let that timer do the work there',
   ],
+  'new-instance': ['zones', 'The instance may open in another zone. Do that work in .opened'],
   'own-key': ['zones', `A zone doesn't know the keys of another. Make the key a t.id. ${PER_ZONE}`],
   crowd: ['zones', "A zone would have to fetch them all. Use fewer players' rows at a time"],
   'ledger-scan': ['shards', "A shard has only its own players' goods. Keep the total in your own state"],
@@ -56,12 +57,12 @@ export class Findings {
   }
 
   /** `access` continues a sentence that begins with the rule. It must not contain a player's text. */
-  count(rule: string, kind: FindingKind, access: string): void {
+  count(rule: string, kind: FindingKind, access: string, isStrict: boolean = this.isStrict): void {
     const ofRule = this.#byRule.get(rule) ?? new Map<string, Finding & { times: number }>();
     let finding = ofRule.get(access);
     if (finding === undefined) {
       const text = describeFinding(rule, kind, access);
-      finding = { rule, breaksIn: divisionOf(kind), text, isStrict: this.isStrict, times: 0 };
+      finding = { rule, breaksIn: divisionOf(kind), text, isStrict, times: 0 };
       if (ofRule.size < PER_RULE_MAX) this.#byRule.set(rule, ofRule.set(access, finding));
     }
     finding.times += 1;

@@ -50,6 +50,7 @@ class RuleReach {
   /** This error is made at the access, so its stack shows the author's line. */
   #error: Error | undefined;
   #unknown: Access | undefined;
+  #warning: Access | undefined;
   /** Most rules touch one or two players, and a set would cost each rule an allocation. */
   readonly #players: number[] = [];
   #playerCount = 0;
@@ -83,6 +84,7 @@ class RuleReach {
     this.#first = undefined;
     this.#error = undefined;
     this.#unknown = undefined;
+    this.#warning = undefined;
   }
 
   get isChecking(): boolean {
@@ -104,6 +106,11 @@ class RuleReach {
     this.#first = { kind, access };
     if (this.isStrict && this.#log?.[FAILS_EARLY] === true)
       this.#error = new InvalidInputError(withWayOut(describeFinding(this.#rule.at, kind, access)));
+  }
+
+  /** Only a later API level makes this access a finding that fails. */
+  warns(kind: FindingKind, access: string): void {
+    this.#warning ??= { kind, access };
   }
 
   /** This log is divided, and can't know the true result of the access. */
@@ -143,6 +150,8 @@ class RuleReach {
     if (rule === undefined) return undefined;
     if (this.#first !== undefined && !runsAgain(this.#log))
       rule.findings?.count(rule.at, this.#first.kind, this.#first.access);
+    else if (this.#warning !== undefined && !runsAgain(this.#log))
+      rule.findings?.count(rule.at, this.#warning.kind, this.#warning.access, false);
     if (this.#error !== undefined) throw this.#error;
     if (this.#unknown === undefined) return undefined;
     const { kind, access } = this.#unknown;

@@ -38,6 +38,13 @@ export class Floors {
     this.rows.put(floor);
   }
 
+  /** Lists the floors of this instance's dungeon, in the same order in every log. The first floor leads. */
+  idsWith(id: number): readonly number[] {
+    const first = this.firstOf(id);
+    const ids = first === undefined ? [] : this.rows.by('first', first).map((floor) => floor.id);
+    return ids.sort((one, other) => Number(other === first) - Number(one === first) || one - other);
+  }
+
   /** Returns `undefined` for an instance that stands alone. */
   firstOf(id: number): number | undefined {
     return this.rows.get(id)?.first;

@@ -34,6 +34,8 @@ export interface Opening {
   readonly lastsMs?: number | undefined;
   /** The new instance is a further floor of this one. */
   readonly partOf?: number | undefined;
+  /** It should lie in the same log as this plot. */
+  readonly beside?: number | undefined;
 }
 
 export class Instances {
@@ -57,10 +59,10 @@ export class Instances {
   }
 
   /** Returns the new instance's ID, or `undefined` at the limit. */
-  open(blueprint: Blueprint, moment: Moment, { lastsMs, partOf }: Opening): number | undefined {
+  open(blueprint: Blueprint, moment: Moment, { lastsMs, partOf, beside }: Opening): number | undefined {
     const { nowMs } = moment;
     if (this.#plots.rows.count('isInstance', true) >= INSTANCES_MAX) return undefined;
-    const added = this.#copies.addInstance(blueprint, nowMs);
+    const added = this.#copies.addInstance(blueprint, nowMs, beside);
     if (added === undefined) return undefined;
     const inherited = partOf === undefined ? null : (this.#plots.rows.get(partOf)?.closesAtMs ?? null);
     const closesAtMs = lastsMs === undefined ? inherited : nowMs + lastsMs;

@@ -1,9 +1,17 @@
-// Finds the maps that the option `together` joins. They stay in one zone, so one rule may use them all.
+// Finds the maps that `together` or `partOf` joins. They stay in one zone, so one rule may use them all.
 //
 // `rule-ground.ts` asks for rules, and `plot-choice.ts` for splits.
+import { supports } from '../../base/api-level.ts';
 import type { Atlas } from './atlas.ts';
 import { cornerOf } from './plot-grid.ts';
-import type { Plots } from './plots.ts';
+import type { Floors } from './floors.ts';
+import type { PlotRegister } from './plot-register.ts';
+
+interface RegionMaps {
+  readonly maps: { readonly atlas: Atlas; readonly apiLevel?: number };
+  readonly register: PlotRegister;
+  readonly floors: Floors;
+}
 
 const NONE: readonly number[] = [];
 
@@ -12,8 +20,26 @@ export function namesJoinedWith({ together }: Atlas, name: string): readonly str
   return together?.get(name) ?? [name];
 }
 
-/** Returns the plots of the list that has this plot's map. It's empty for a map that stands alone. */
-export function plotsJoinedWith({ maps: { atlas }, register }: Plots, plot: number): readonly number[] {
-  const names = plot < 0 ? undefined : atlas.together?.get(register.at(cornerOf(plot))?.name ?? '');
-  return names?.flatMap((name) => register.named(name)?.plot ?? []) ?? NONE;
+/** Returns whether any maps may be joined. */
+export function hasJoinedMaps({ maps, floors }: RegionMaps): boolean {
+  return maps.atlas.together !== undefined || (floors.rows.size > 0 && supports(maps, 'joined-maps'));
+}
+
+/** Returns the plots of this map's list or dungeon, in the same order for each of them. A lone map has none. */
+export function plotsJoinedWith(plots: RegionMaps, plot: number): readonly number[] {
+  const { maps, register, floors } = plots;
+  const map = plot < 0 || !hasJoinedMaps(plots) ? undefined : register.at(cornerOf(plot));
+  if (map === undefined) return NONE;
+  if (map.isInstance) return floors.idsWith(map.id).flatMap((id) => register.rows.get(id)?.plot ?? []);
+  return maps.atlas.together?.get(map.name)?.flatMap((name) => register.named(name)?.plot ?? []) ?? NONE;
+}
+
+/** Returns the plots of each list and each dungeon. */
+export function allJoinedPlots(plots: RegionMaps): readonly (readonly number[])[] {
+  const lists = new Map<number, readonly number[]>();
+  for (const { plot } of hasJoinedMaps(plots) ? plots.register.rows : []) {
+    const list = lists.has(plot) ? NONE : plotsJoinedWith(plots, plot);
+    for (const each of list) lists.set(each, list);
+  }
+  return [...new Set(lists.values())];
 }

@@ -11,6 +11,7 @@ import type { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneLink } from '../zones/zoning.ts';
 import type { Blueprint } from './atlas.ts';
 import type { Floor } from './floors.ts';
+import { plotBeside } from './plot-beside.ts';
 import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT } from './plot-grid.ts';
 import type { PlotRegister, PlotRow } from './plot-register.ts';
 import { PLOTS } from './terrain.ts';
@@ -78,21 +79,22 @@ export class PlotCopies {
     this.tell({ kind: 'maps', rows, lastId: this.#plots.lastId, isFirst: to !== undefined }, to);
   }
 
-  /** Returns `undefined` if this log has no plot left. */
-  addInstance(blueprint: Blueprint, nowMs: number): PlotRow | undefined {
+  /** Returns `undefined` if this log has no plot left. If it can, it takes a plot in the same log as the plot `beside`. */
+  addInstance(blueprint: Blueprint, nowMs: number, beside?: number): PlotRow | undefined {
     const { link } = this;
-    if (link === undefined) return this.#plots.addInstance(blueprint, nowMs);
-    const free = link.number === link.region ? this.#nextFree() : this.reserved.oldest;
+    if (link === undefined)
+      return this.#plots.addInstance(blueprint, nowMs, this.#freeBeside(beside, this.#plots.lastId));
+    const free = link.number === link.region ? this.#nextFree(beside) : this.#nextReserved(beside);
     if (free === undefined) return undefined;
     this.reserved.delete(free.plot);
     return this.#plots.addReserved(blueprint, free, nowMs);
   }
 
   /** The region's own log fills up a zone's reservations, as far as plots are free. */
-  reserveFor(log: number): void {
+  reserveFor(log: number, beside?: number): void {
     const rows: Reservation[] = [];
     for (let held = [...this.reserved].filter((each) => each.log === log).length; held < RESERVED_PER_ZONE; held++) {
-      const free = this.#nextFree();
+      const free = this.#nextFree(beside);
       if (free === undefined) break;
       rows.push(this.reserved.insert({ ...free, log }));
     }
@@ -105,14 +107,38 @@ export class PlotCopies {
     for (const row of rows) this.reserved.put(row);
   }
 
-  #nextFree(): Pick<PlotRow, 'id' | 'plot'> | undefined {
-    const { totals, rows } = this.#plots;
+  #nextReserved(beside: number | undefined): Reservation | undefined {
+    const { reserved, link } = this;
+    const near =
+      beside === undefined
+        ? undefined
+        : plotBeside(
+            beside,
+            Array.from(reserved, ({ plot }) => plot),
+            link?.owners,
+          );
+    return near === undefined ? reserved.oldest : reserved.get(near);
+  }
+
+  #nextFree(beside: number | undefined): Pick<PlotRow, 'id' | 'plot'> | undefined {
+    const { totals } = this.#plots;
     const before = totals.get(FIRST_TOTALS.key) ?? FIRST_TOTALS;
+    const near = this.#freeBeside(beside, before.lastId);
+    const [plot] = near === undefined ? this.#freeAfter(before.lastPlot - FIRST_INSTANCE_PLOT) : [near];
+    if (plot === undefined) return undefined;
+    const lastPlot = near === undefined ? plot : before.lastPlot;
+    return { id: totals.put({ ...before, lastId: before.lastId + 1, lastPlot }).lastId, plot };
+  }
+
+  /** Each search starts elsewhere, so that a plot seldom gets a new floor right after its last one has closed. */
+  #freeBeside(beside: number | undefined, lastId: number): number | undefined {
+    return beside === undefined ? undefined : plotBeside(beside, this.#freeAfter(lastId), this.link?.owners);
+  }
+
+  *#freeAfter(start: number): Generator<number> {
     for (let step = 1; step <= INSTANCE_PLOTS; step++) {
-      const plot = FIRST_INSTANCE_PLOT + ((before.lastPlot - FIRST_INSTANCE_PLOT + step * STRIDE) % INSTANCE_PLOTS);
-      if (rows.count('plot', plot) > 0 || this.reserved.has(plot)) continue;
-      return { id: totals.put({ ...before, lastId: before.lastId + 1, lastPlot: plot }).lastId, plot };
+      const plot = FIRST_INSTANCE_PLOT + ((start + step * STRIDE) % INSTANCE_PLOTS);
+      if (this.#plots.rows.count('plot', plot) === 0 && !this.reserved.has(plot)) yield plot;
     }
-    return undefined;
   }
 }

@@ -9,6 +9,8 @@ import { MAPS_ORIGIN } from './terrain.ts';
 
 /** A plot is a zone's tile of this size, about 11.7 km. */
 export const PLOT_SHIFT = 20;
+/** Sixteen tiles of this size hold all plots of instances. A split prefers to move them whole. */
+export const BLOCK_SHIFT = 24;
 const PLOT_UNITS = 2 ** PLOT_SHIFT;
 const COLUMNS = 128;
 /** Rows alternate north and south of the equator. Within 1.3 degrees of it, a tile is square to 0.03 %. */

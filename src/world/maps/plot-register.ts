@@ -169,14 +169,14 @@ export class PlotRegister {
     this.totals.put({ ...this.#totals, code: this.#code.digest, lastId, stamp, settled: stamp });
   }
 
-  /** Plots take turns, so that a late message about a closed instance concerns no new one. */
-  addInstance(blueprint: Blueprint, nowMs: number): PlotRow {
+  /** Plots take turns, so that a late message about a closed instance concerns no new one. A floor has a `chosen` plot. */
+  addInstance(blueprint: Blueprint, nowMs: number, chosen?: number): PlotRow {
     const { lastId, lastPlot } = this.#totals;
     let plot = lastPlot;
     do plot = plot + 1 === PLOT_COUNT ? FIRST_INSTANCE_PLOT : plot + 1;
     while (this.rows.count('plot', plot) > 0);
     this.totals.put({ ...this.#totals, lastId: lastId + 1, lastPlot: plot });
-    return this.addReserved(blueprint, { id: lastId + 1, plot }, nowMs);
+    return this.addReserved(blueprint, { id: lastId + 1, plot: chosen ?? plot }, nowMs);
   }
 
   addReserved(blueprint: Blueprint, { id, plot }: Pick<PlotRow, 'id' | 'plot'>, nowMs: number): PlotRow {

@@ -2,6 +2,7 @@
 //
 // `$zones` calls it. `plot-copies.ts` sends the news that it takes.
 // Invariant: only the log that serves a plot runs `.opened` there. The next owner hears what has run, before it gets the plot.
+import { supports } from '../../base/api-level.ts';
 import { decodeCarried } from '../zones/carried-values.ts';
 import { playerTable, TableZoning } from '../zones/table-zoning.ts';
 import type { CarriedRow, Copying, Partition } from '../zones/zoning.ts';
@@ -108,11 +109,12 @@ function takeMaps({ register }: Plots, { rows, lastId, isFirst }: PlotNews & { k
   register.countFrom(isFirst ? lastId : Math.max(lastId, register.lastId));
 }
 
-function takeInstance({ register, instances, copies }: Plots, row: PlotRow, moment: Moment): void {
+function takeInstance({ register, instances, copies, maps }: Plots, row: PlotRow, moment: Moment): void {
   register.addCopy(row, moment.nowMs);
   instances.begin(row, moment);
   const opener = copies.reserved.get(row.plot)?.log;
   if (opener === undefined) return;
   copies.reserved.delete(row.plot);
-  copies.reserveFor(opener);
+  // Floors would otherwise use up all of a zone's reservations in one log.
+  copies.reserveFor(opener, supports(maps, 'joined-maps') ? row.plot : undefined);
 }

@@ -13,6 +13,7 @@ import { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneGuard } from '../zones/zoning.ts';
 import { Floors } from './floors.ts';
 import { Instances } from './instances.ts';
+import { allJoinedPlots } from './joined-maps.ts';
 import type { LaidMap } from './laid-map.ts';
 import type { PlotsFeature } from './maps-change.ts';
 import { PlotCopies } from './plot-copies.ts';
@@ -72,6 +73,10 @@ export class Plots implements Terrain {
 
   gridWith(hash: string): TileGrid | undefined {
     return [...this.maps.atlas.blueprints.values()].find((each) => each.hash === hash)?.grid;
+  }
+
+  joinedPlots(): readonly (readonly number[])[] {
+    return allJoinedPlots(this);
   }
 
   all(): readonly LaidMap[] {

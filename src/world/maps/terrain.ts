@@ -83,6 +83,8 @@ export interface Terrain {
   mapAt(place: LatLon): OpenMap | undefined;
   /** Lists the maps, and then the instances. */
   all(): Iterable<OpenMap>;
+  /** Lists the plots that must share a log: that of each list's first plot. */
+  joinedPlots?(): readonly (readonly number[])[];
   /** Finds tiles in the world's code, whether or not a map with them is open. */
   gridWith?(hash: string): TileGrid | undefined;
   readonly doorColumns: readonly DoorColumn[];

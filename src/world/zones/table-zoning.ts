@@ -23,6 +23,9 @@ import {
 } from './carried-values.ts';
 import type { CarriedRow, Partition, Portion, Zoning } from './zoning.ts';
 
+/** A seal counts the bytes only of things with more rows, because it must not encode a whole map. */
+const UNWEIGHED_ROWS_MAX = 1_000;
+
 /**
  * Says which column decides a row's partition. With `row`, the column has the key of a row in the table `of`. With
  * `object`, it has the ID of an object of a map.
@@ -111,13 +114,17 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     });
   }
 
-  hasLargeThing(state: State, tile: ZoneTile, rowsMax: number): boolean {
+  hasLargeThing(state: State, tile: ZoneTile, max: Portion): boolean {
     return this.#tables.some((table) => {
       const others = this.#belongingTo(table);
-      if (others.reduce((sum, other) => sum + storedIn(state, other).size, 0) <= rowsMax) return false;
+      if (others.reduce((sum, other) => sum + storedIn(state, other).size, 0) <= UNWEIGHED_ROWS_MAX) return false;
       return this.#rowsIn(state, table, { kind: 'tile', tile }).some((row) => {
         const key = storedIn(state, table).keyOf(row);
-        return others.reduce((sum, other) => sum + rowsWith(storedIn(state, other), other, key).length, 0) > rowsMax;
+        const rows = others.flatMap((other) => rowsWith(storedIn(state, other), other, key));
+        if (rows.length <= UNWEIGHED_ROWS_MAX) return false;
+        const bytesOf = (each: AnyRow): number =>
+          encodeCarried({ row: each, timers: undefined, ...table.names }).length;
+        return rows.length > max.rows || rows.reduce((sum, each) => sum + bytesOf(each), 0) > max.bytes;
       });
     });
   }

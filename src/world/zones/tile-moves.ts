@@ -79,11 +79,14 @@ function send(zone: Zone, owner: TileOwner): SealRefusal | undefined {
 
 function sendMap(zone: Zone, owner: TileOwner): SealRefusal | undefined {
   // A thing and the rows that belong to it travel in one portion.
-  if (zone.zoned.some(({ feature, state }) => feature.zoning?.hasLargeThing?.(state, owner, TILE_ROWS_MAX)))
+  const max = { rows: TILE_ROWS_MAX, bytes: TILE_BYTES_MAX };
+  if (zone.zoned.some(({ feature, state }) => feature.zoning?.hasLargeThing?.(state, owner, max)))
     return 'too-many-rows';
+  // A portion may overflow into the backlog. Otherwise a large first one would never find room.
+  if (isBehind(zone, owner.log)) return 'outbox-full';
   beforeSeal(zone, owner, owner.log);
   sendPortion(zone, owner);
-  return isBehind(zone, owner.log) ? 'outbox-full' : undefined;
+  return undefined;
 }
 
 /** Sends the next portion of each map whose target has confirmed the last one. */

@@ -40,8 +40,8 @@ export interface Zoning<State = unknown> {
   readonly homes?: ReadonlyMap<string, string>;
   /** Deletes the rows of a partition and returns them, with the rows that belong to them. No rule runs. */
   take(state: State, partition: Partition): readonly CarriedRow[];
-  /** Returns whether more than `rowsMax` rows belong to one thing of this tile. */
-  hasLargeThing?(state: State, tile: ZoneTile, rowsMax: number): boolean;
+  /** Returns whether more rows or bytes than `max` belong to one thing of this tile. */
+  hasLargeThing?(state: State, tile: ZoneTile, max: Portion): boolean;
   /** Inserts a row as it was. Returns a sentence instead, and changes nothing, if its key is taken or it doesn't fit. */
   put(state: State, row: CarriedRow): string | undefined;
   /** Whether this code has the row's table with exactly its columns. Otherwise `put` converts the row, as a publish does. */

@@ -125,6 +125,10 @@ for (const apart of [['isle'], ['cellar', 'isle']]) {
       const ann = await game.player('ann');
       await ann.position.enter();
       await ann.mine.wall().orThrow();
+      await ann.mine.peek().orThrow();
+      assert.deepEqual(game.findings(), []);
+      await ann.mine.dig().orThrow();
+      assert.match(game.findings().join(), /mine\.dig uses .* together: /, 'a warning comes before the split');
       const ids: number[] = [];
       for (const map of apart) await game.split('eu', { map });
       for (const map of ['isle', 'cellar'] as const) ids.push(await ann.mine.kindle({ map }).orThrow());
@@ -156,7 +160,7 @@ test('a wrong together says what to write', () => {
     tilemaps({ a: blank, b: blank, c: blank }, { start: 'a', instanced: ['c'], together: together as never });
   assert.throws(make(['a', 'b']), /pass lists of maps/);
   assert.throws(make([['a', 'd']]), /name one of a, b, c/);
-  assert.throws(make([['a', 'c']]), /side by side on one map/);
+  assert.throws(make([['a', 'c']]), /partOf/);
   assert.throws(make([['a', 'b'], ['b']]), /name each map once/);
   assert.throws(() => mineWorld(3, JOINED), /write apiLevel: 4/);
 });
