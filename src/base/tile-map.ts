@@ -73,6 +73,11 @@ export class TileMap {
     return this.#clearShare(from, to, GROUND, closed) === 1;
   }
 
+  /** Whether a free step can be taken back. Only a map with edges can have steps that can't. */
+  canReturn(from: LatLon, to: LatLon, closed: ClosedTiles): boolean {
+    return this.grid.edges === undefined || this.canStep(to, from, closed);
+  }
+
   /** Returns the share of the line that lies before the first obstacle. It's 1 exactly if `canStep` is true. */
   freeShare(from: LatLon, to: LatLon, closed: ClosedTiles): number {
     return this.#clearShare(from, to, GROUND, closed);

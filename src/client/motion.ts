@@ -158,6 +158,8 @@ export class MotionLane {
     // The region sees only straight lines between updates, and its prediction stops at a wall.
     else if (walls !== undefined && !(canStep(walls, told, this.#step) && canStep(walls, told, predicted)))
       this.#told = undefined;
+    // Rules see a player beyond a one-way edge only after an update from there.
+    else if (walls?.tiles.canReturn(told, this.#step, walls.closed) === false) this.#told = undefined;
   }
 
   /** The world has put the player at this place on a map. The next update confirms it. */

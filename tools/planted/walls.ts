@@ -24,7 +24,7 @@ export const inWalls: readonly PlantedFault[] = [
     changes: [
       {
         file: 'world/space/walking/map-follower.ts',
-        from: `untilWall(map, track, placeOn(track, predictedMs))`,
+        from: `untilLedge(map, track, placeOn(track, predictedMs))`,
         to: `placeOn(track, predictedMs)`,
       },
     ],

@@ -186,7 +186,7 @@ export class Painter {
       if (value !== GROUND && runsBetweenTiles(shape, size)) {
         throw part.refusal(
           `${objectLabel(data)} is a line between tiles, so it covers none. ` +
-            'Pick it under fences or thinWalls in the option blocks, or move it onto tiles.',
+            'Pick it under fences or thinWalls in the option blocks, beside your walls, or move it onto tiles.',
         );
       }
       this.#crossings += shape.points.length * rowsOf(shape, size).length;

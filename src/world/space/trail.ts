@@ -33,14 +33,16 @@ type Reach = (from: Place, to: Place) => Place;
 
 export class Trail {
   readonly #reach: Reach;
+  readonly #predictedReach: Reach;
   #track: Track;
   /** The legs end here, on the track's line. */
   #end: Place;
   #legs: Leg[];
   #takenAtMs: number | undefined;
 
-  /** `start` is where the log has the player. */
-  constructor(track: Track, start: Place = track, reach: Reach = (_, to) => to) {
+  /** `start` is where the log has the player. A prediction may have to end earlier than a step. */
+  constructor(track: Track, start: Place = track, reach: Reach = (_, to) => to, predictedReach: Reach = reach) {
+    this.#predictedReach = predictedReach;
     this.#reach = reach;
     this.#track = track;
     this.#end = track;
@@ -67,7 +69,7 @@ export class Trail {
 
   /** Returns the legs since the last call. They follow the prediction up to `untilMs`. */
   take(untilMs: number): readonly Leg[] {
-    this.#extend(this.#reach(this.#end, predict(this.#track, untilMs)));
+    this.#extend(this.#predictedReach(this.#end, predict(this.#track, untilMs)));
     const legs = untilMs - (this.#takenAtMs ?? untilMs) > UNREAD_MS ? [legAt(this.#end)] : this.#legs;
     this.#legs = [];
     this.#takenAtMs = untilMs;

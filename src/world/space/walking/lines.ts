@@ -47,6 +47,15 @@ export function untilWall({ tiles, closed }: OpenMap, from: Place, to: Place): P
   return tiles.canStep(from, end, closed) ? end : tiles.reach({ lat: from.lat, lon: from.lon }, end, closed);
 }
 
+/** Also ends before a one-way edge. Otherwise a client could claim a velocity, act beyond the edge, and turn back. */
+export function untilLedge(map: OpenMap, from: Place, to: Place): Place {
+  const { tiles, closed } = map;
+  const end = untilWall(map, from, to);
+  if (tiles.canReturn(from, end, closed)) return end;
+  const isOpen = (place: Place): boolean => tiles.canStep(from, place, closed) && tiles.canReturn(from, place, closed);
+  return farthest({ lat: from.lat, lon: from.lon }, end, isOpen);
+}
+
 /** Predicts a track as if there were no walls. */
 export function placeOn(track: Track, atMs: number): Place {
   return { lat: latAt(track, atMs), lon: lonAt(track, atMs) };

@@ -4,11 +4,12 @@
 // Invariant: the place lies on the accepted way, or on a free line from its end.
 import type { Track } from '../../../base/dead-reckoning.ts';
 import { drawnAt, GROUND } from '../../../base/tile-grid.ts';
+import { NO_DOORS } from '../../../base/tile-map.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
 import { SPARE_MM } from '../follower.ts';
-import { along, mmPerUnit, placeOn, unitsBetween, untilWall } from './lines.ts';
+import { along, mmPerUnit, placeOn, unitsBetween, untilLedge } from './lines.ts';
 
 /** Players walk at their top speed all the time, so a follower must be faster to catch up after a stall. */
 export const CATCH_UP = 1.5;
@@ -69,7 +70,7 @@ export class MapFollower {
   #advance(nowMs: number): Place {
     const { map, track, speed } = this.#player;
     const predictedMs = Math.max(track.atMs, Math.min(nowMs, track.atMs + SILENT_MS));
-    const predicted = untilWall(map, track, placeOn(track, predictedMs));
+    const predicted = untilLedge(map, track, placeOn(track, predictedMs));
     let reachUnits = (Math.max(0, nowMs - this.#atMs) * Math.max(speed, SPEED_MIN) * CATCH_UP) / mmPerUnit(map);
     if (reachUnits < STRIDE_UNITS_MIN) return predicted;
     for (;;) {
@@ -78,7 +79,7 @@ export class MapFollower {
       if (units > reachUnits) {
         const place = along(this.#place, next, reachUnits / units);
         // Rounding can put a place of a free line into a wall's corner. Then the next stride is longer, and passes it.
-        if (drawnAt(map.tiles.grid, map.tiles.tileAt(place)) === GROUND) this.#goTo(place, nowMs);
+        if (isOnWay(map, this.#place, place)) this.#goTo(place, nowMs);
         return predicted;
       }
       this.#goTo(next, nowMs);
@@ -91,4 +92,10 @@ export class MapFollower {
     this.#place = place;
     this.#atMs = Math.max(this.#atMs, nowMs);
   }
+}
+
+/** The corner of a thin wall has ground behind it. */
+function isOnWay({ tiles }: OpenMap, from: Place, place: Place): boolean {
+  if (tiles.grid.edges !== undefined && !tiles.canStep(from, place, NO_DOORS)) return false;
+  return drawnAt(tiles.grid, tiles.tileAt(place)) === GROUND;
 }

@@ -8,13 +8,13 @@ import { HEARTBEAT_MS, SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
 import { Trail } from '../trail.ts';
 import { Detours } from './detours.ts';
-import { mmPerUnit, placeOn, standing, unitsBetween, untilWall } from './lines.ts';
+import { mmPerUnit, placeOn, standing, unitsBetween, untilLedge, untilWall } from './lines.ts';
 import { type Followed, MapFollower } from './map-follower.ts';
 import { type Pace, TOLERANCE } from './pace.ts';
 
 const NO_BENDS: readonly Place[] = [];
 
-/** `other-room` is an accepted step that may have passed a doorway. */
+/** `other-room` is an accepted step that may have passed a doorway or a one-way edge. */
 export type StepVerdict = 'same-room' | 'other-room' | 'too-fast' | 'blocked';
 
 export class Walker implements Followed {
@@ -61,7 +61,12 @@ export class Walker implements Followed {
 
   /** Records the player's way from the first call on. `start` is where the log has them. */
   keepTrail(start: Place): Trail {
-    return (this.#trail ??= new Trail(this.#track, start, (from, to) => untilWall(this.map, from, to)));
+    return (this.#trail ??= new Trail(
+      this.#track,
+      start,
+      (from, to) => untilWall(this.map, from, to),
+      (from, to) => untilLedge(this.map, from, to),
+    ));
   }
 
   /** After a refused step, the player stands at the last accepted place. */
@@ -82,9 +87,8 @@ export class Walker implements Followed {
     this.stepTiles = mm / scale / tiles.plot.unitsPerTile;
     const { north, east } = this.#withinSpeed(believed(reported, to.lat), scale);
     this.#turn(bends, to, { lat: to.lat, lon: to.lon, north, east, atMs: reported.atMs }, nowMs);
-    const missesDoors =
-      isPlain || [...bends, to].every((end, leg) => tiles.canStep(bends[leg - 1] ?? from, end, doors));
-    return missesDoors && !doors.has(tiles.tileAt(from)) ? 'same-room' : 'other-room';
+    const staysInRoom = isPlain ? tiles.canReturn(from, to, doors) : isWithinRoom(this.map, from, [...bends, to]);
+    return staysInRoom && !doors.has(tiles.tileAt(from)) ? 'same-room' : 'other-room';
   }
 
   /** A rule may have built an obstacle on the predicted way. */
@@ -145,6 +149,13 @@ export class Walker implements Followed {
     if (speed <= speedMax) return velocity;
     return { north: Math.trunc((north * speedMax) / speed) + 0, east: Math.trunc((east * speedMax) / speed) + 0 };
   }
+}
+
+function isWithinRoom({ tiles, doors }: OpenMap, from: Place, ends: readonly Place[]): boolean {
+  return ends.every((end, leg) => {
+    const start = ends[leg - 1] ?? from;
+    return tiles.canStep(start, end, doors) && tiles.canReturn(start, end, doors);
+  });
 }
 
 function unitsAlong(from: Place, bends: readonly Place[], to: Place): number {

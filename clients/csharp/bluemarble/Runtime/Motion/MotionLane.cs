@@ -110,7 +110,9 @@ namespace BlueMarble
             Place predicted = _sent.Value.At(nowMs);
             // The region sees only straight lines between updates, and its prediction stops at a wall.
             bool isClear = map == null || map.CanStepBetween(_sent.Value.Place, place) && map.CanStepBetween(_sent.Value.Place, predicted);
-            if (isClear && predicted.DistanceTo(place) < StrayMetres) return;
+            // Rules see a player beyond a one-way edge only after an update from there.
+            bool canReturn = map?.Lines.Grid.Edges == null || map.CanStepBetween(place, _sent.Value.Place);
+            if (isClear && canReturn && predicted.DistanceTo(place) < StrayMetres) return;
             _sent = null;
             _strayedAtMs = nowMs;
         }
