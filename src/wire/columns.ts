@@ -46,9 +46,10 @@ export interface ColumnFacts<Value = unknown> {
   readonly fields?: Columns | undefined;
   /** A bag column gives each new row a bag with this many places. */
   readonly bagSize?: number;
-  /** These two are the options of `goods.bag()`. */
+  /** These three are the options of `goods.bag()`. */
   readonly bagOwner?: string | undefined;
   readonly bagHeir?: string | null | undefined;
+  readonly ifOwnerGone?: 'keep' | undefined;
 }
 
 /**

@@ -11,7 +11,7 @@ const goods = holdings.with({
   kinds: [{ kind: 'medal' }, { kind: 'token', stack: 9 }],
   untradeable: ['medal', 'token'],
 });
-const OWN = { owner: 'player' };
+const OWN = { owner: 'player', ifOwnerGone: 'keep' } as const;
 const OPTIONS = { stock: [], newPlayers: { gold: 10, items: ['medal', 'token'] } };
 
 /** A test sets the rule that `bank.run` runs next. */

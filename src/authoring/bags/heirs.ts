@@ -4,6 +4,9 @@
 // 1. Goods that don't fit stay in the bag, and the timer tries again. So do goods that staff hold.
 // 2. A bag is listed as abandoned while its heir waits. So staff can reach it, also after a return to API level 3.
 // 3. A bag leaves that list when its row comes back. Its heir then gets nothing more.
+// 4. A deleted or erased heir gets nothing, as with gifts. Staff hear of the bag, and a restored character gets it.
+import { noteLimit } from '../../base/reached-limits.ts';
+import { isGone } from '../../world/player-status.ts';
 import { HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { t } from '../../wire/columns.ts';
 import { type Bag, bagOf } from '../../wire/economy/bags.ts';
@@ -12,7 +15,7 @@ import { itemHoldings } from '../holdings.ts';
 import type { ItemHoldings } from '../item-holdings.ts';
 import type { FeaturePlan } from '../plan.ts';
 import { removed, table } from '../table.ts';
-import type { bequeathed, Carried } from '../../wire/economy/orders.ts';
+import { type bequeathed, type Carried, GOODS } from '../../wire/economy/orders.ts';
 
 // Logs replay by these figures, so they must stay.
 /** Each wait takes a tenth of the time so far. So a player who makes room gets the rest soon, and absent ones cost little. */
@@ -28,7 +31,7 @@ const parts = feature('linearizable', {
   abandoned: abandonedBags,
   heirs: table({ bag: t.int.key, heir: t.player.optional, triesAt: t.time }),
 });
-type Context = Pick<ContextOf<typeof parts>, 'goods' | 'abandoned' | 'heirs' | 'now'>;
+type Context = Pick<ContextOf<typeof parts>, 'goods' | 'abandoned' | 'heirs' | 'here' | 'now'>;
 
 type Bequest = Carried<typeof bequeathed>;
 
@@ -47,16 +50,16 @@ export function withHeirs(plan: FeaturePlan, hasHeirs: boolean): FeaturePlan {
 
 /** Takes the context of a rule of `$goods`. Only the timer needs the heir's shard, so no later event waits for that. */
 export function noteHeir(context: object, bequest: Bequest): void {
-  const { goods, abandoned, heirs, now } = context as Omit<Context, 'heirs'> & Partial<Context>;
+  const { goods, abandoned, heirs, here, now } = context as Omit<Context, 'heirs'> & Partial<Context>;
   abandoned.put({ bag: bequest.bag, reportedAt: now });
   if (heirs !== undefined) heirs.put({ ...bequest, triesAt: now + 1 });
   // During a publish, the hub may have older code than the region. It then tries only once.
-  else if (handOver(goods, bequest)) abandoned.delete(bequest.bag);
+  else if (handOver({ goods, here }, bequest)) abandoned.delete(bequest.bag);
 }
 
-function tryHeir({ goods, abandoned, heirs, now }: Context, bequest: Bequest): void {
+function tryHeir({ goods, abandoned, heirs, here, now }: Context, bequest: Bequest): void {
   const [{ bag }, listed] = [bequest, abandoned.get(bequest.bag)];
-  if (listed === undefined || handOver(goods, bequest)) {
+  if (listed === undefined || handOver({ goods, here }, bequest)) {
     abandoned.delete(bag);
     heirs.delete(bag);
     return;
@@ -66,10 +69,16 @@ function tryHeir({ goods, abandoned, heirs, now }: Context, bequest: Bequest): v
 }
 
 /** Returns whether the bag is empty now. */
-function handOver(goods: ItemHoldings, { bag, heir }: Bequest): boolean {
+function handOver({ goods, here }: Pick<Context, 'goods' | 'here'>, { bag, heir }: Bequest): boolean {
   const from = bagOf(bag, HELD_ITEMS_MAX);
   if (goods.restriction(bag) === 'goods-held') return false;
   if (heir === null) return goods.try.take(from, 'all') === undefined;
+  const { gold = 0, items = [], stacks = {} } = goods.of(from) ?? {};
+  if (gold + items.length + Object.keys(stacks).length === 0) return true;
+  if (isGone(here, heir)) {
+    noteLimit('abandoned-bags', GOODS);
+    return false;
+  }
   if (goods.try.move(from, heir, 'all') === undefined) return true;
   moveWhatFits(goods, from, heir);
   return false;

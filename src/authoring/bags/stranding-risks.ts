@@ -1,10 +1,12 @@
-// Finds the bag columns whose rows can end without a rule, and whose goods would then wait for staff.
+// Finds the bag columns whose rows or owners can end without a rule, and whose goods would then wait for staff.
 //
 // From API level 4 on, `refuse-bags.ts` refuses such a column. Older code gets the same sentence as a warning.
+import type { ColumnFacts } from '../../wire/columns.ts';
 import type { FeaturePlan } from '../plan.ts';
+import { playerStatus } from '../player-status.ts';
 import { placedColumnsOf } from '../maps/placed-columns.ts';
 import type { Table } from '../table.ts';
-import { having, playersOf } from '../zones/table-homes.ts';
+import { playersOf } from '../zones/table-homes.ts';
 import { bagFactsOf, hasHeir } from './row-bags.ts';
 
 /** Returns a sentence for each such column, which says what to write. */
@@ -13,7 +15,9 @@ export function strandingRisks(feature: string, plan: FeaturePlan): readonly str
     if (part.kind !== 'table') return [];
     return [...bagFactsOf(part.columns)].flatMap(([column, facts]) => {
       const risk =
-        erasureRisk(part) ?? mapRisk(plan, part, hasHeir(facts) ? undefined : heirAdvice(part, facts.bagSize));
+        erasureRisk(part) ??
+        mapRisk(plan, part, hasHeir(facts) ? undefined : heirAdvice(part, facts.bagSize)) ??
+        ownerRisk(plan, [name, part], facts);
       return risk === undefined ? [] : [`${feature}.${name}.${column} would strand its goods ${risk}`];
     });
   });
@@ -28,11 +32,33 @@ function hasInstances({ maps }: FeaturePlan): boolean {
   return maps?.atlas.blueprints.values().some(({ isInstanced }) => isInstanced) === true;
 }
 
-/** An erasure can't blank a key, so it deletes the row. */
+/** An erasure deletes a row if it can't blank one of its texts. */
 function erasureRisk(table: Table): string | undefined {
-  const key = having(table, 'key').find((name) => table.columns[name]?.['~column'].personal?.kind === 'text');
-  if (key === undefined || playersOf(table).length === 0) return undefined;
-  return `when an erasure deletes the row for the personal text in its key "${key}": make the key a t.id`;
+  if (playersOf(table).length === 0) return undefined;
+  const when = 'when an erasure deletes the row for the personal text in';
+  for (const [name, column] of Object.entries(table.columns)) {
+    const { personal, traits } = column['~column'];
+    if (personal?.kind !== 'text') continue;
+    if (traits.includes('key')) return `${when} its key "${name}": make the key a t.id`;
+    // Two erased players can't have the same blank in a unique column.
+    if (personal.blank !== null && traits.includes('unique'))
+      return `${when} "${name}": end that column with .optional`;
+  }
+  return undefined;
+}
+
+/** Nothing may refuse an erasure, so the file must decide beforehand. `.changed` reaches no things in other zones. */
+function ownerRisk(plan: FeaturePlan, [name, table]: readonly [string, Table], facts: ColumnFacts): string | undefined {
+  if (facts.bagOwner === undefined || facts.ifOwnerGone === 'keep') return undefined;
+  const { parts, due, changed = [] } = plan;
+  const needsTimer = plan.guarantee === 'regional' && placedColumnsOf(table) !== undefined;
+  const hasTimer = due.some(({ at, metres }) => at.startsWith(`${name}.`) && metres === undefined);
+  if (hasTimer && Object.values(parts).includes(playerStatus)) return undefined;
+  if (!needsTimer && changed.some(({ part }) => parts[part] === playerStatus)) return undefined;
+  return (
+    "when its owner is deleted or erased: add the option ifOwnerGone: 'keep' to leave them with that player. " +
+    `Or add the part status: playerStatus, and decide in ${needsTimer ? "a timer of the bag's row" : ".changed('status', rule)"}`
+  );
 }
 
 /** `advice` is absent if the bag has an heir. */

@@ -13,12 +13,14 @@ import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 /** The value of a column from `goods.bag()`. Pass it to `goods.move`, `of`, `give`, `take` or `fits`. */
 export type Bag = string & { readonly brand: 'Bag' };
 
-/** The options of `goods.bag()`. Each names a `t.player` column of the same table, and needs API level 4. */
+/** The options of `goods.bag()`. They need API level 4. `owner` and `heir` name `t.player` columns of the same table. */
 export interface BagOptions {
   /** The bag belongs to this player. It takes their untradeable goods, and they're its heir by default. */
   readonly owner?: string;
   /** This player gets the goods if a regional row ends with them, as with its instance. `null` destroys them. */
   readonly heir?: string | null;
+  /** A deleted or erased owner keeps the goods, like those that they carry. Without this, one of your rules must decide. */
+  readonly ifOwnerGone?: 'keep';
 }
 
 /** Players' numbers have 32 bits. */
@@ -93,11 +95,20 @@ export const bagSchema = text(22, 42, BAG, 'a bag') as Schema<string> as Schema<
 export function bagColumn(size: number, options?: BagOptions): Column<Bag, 'bag'> {
   if (!Number.isInteger(size) || size < 1 || size > HELD_ITEMS_MAX)
     throw new InvalidInputError(`a bag has 1 to ${HELD_ITEMS_MAX} places, and not ${size}: write goods.bag(24)`);
-  const { owner: bagOwner, heir: bagHeir, ...others }: BagOptions = Object(options);
+  const { owner: bagOwner, heir: bagHeir, ifOwnerGone, ...others }: BagOptions = Object(options);
   if (Object.keys(others).length > 0)
-    throw new InvalidInputError("a bag has only the options owner and heir: write goods.bag(24, { owner: 'player' })");
+    throw new InvalidInputError(
+      "a bag has only the options owner, heir and ifOwnerGone: write goods.bag(24, { heir: 'player' })",
+    );
+  if (ifOwnerGone !== undefined && (ifOwnerGone !== 'keep' || bagOwner === undefined))
+    throw new InvalidInputError(
+      "ifOwnerGone needs an owner, and can only be 'keep': write { owner: 'player', ifOwnerGone: 'keep' }",
+    );
   const parse = (_input: unknown, path: string): never => refuseBag(path);
-  return column({ ...bagSchema, parse }, { kept: bagSchema, traits: ['bag'], bagSize: size, bagOwner, bagHeir });
+  return column(
+    { ...bagSchema, parse },
+    { kept: bagSchema, traits: ['bag'], bagSize: size, bagOwner, bagHeir, ifOwnerGone },
+  );
 }
 
 /** Returns a schema of arguments that refuses a bag in any text. Node runs a rule even if its types are wrong. */

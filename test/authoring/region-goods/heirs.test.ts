@@ -130,7 +130,7 @@ test('a rule may delete a row behind its last order, and a refusal leaves the go
 });
 
 test("a player's own bag in a region heeds their hold, and returns their untradeable goods", async () => {
-  const { game, ann, bob } = await opened({ bag: { owner: 'owner' } }, { shards: 3 });
+  const { game, ann, bob } = await opened({ bag: { owner: 'owner', ifOwnerGone: 'keep' } }, { shards: 3 });
   const id = await ann.life.die({ on: 'field' }).orThrow();
   assert.equal(await goodsOf(ann), '0');
   await game.call('moderation.hold', { player: ann.session.player, ...HOLD }).orThrow();
