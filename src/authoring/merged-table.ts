@@ -4,7 +4,7 @@
 // (`protocols/crdt`). Where there are counters no row can be removed: a count from another copy would bring it back.
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { addSteps, STEPS_OF } from '../base/step-budget.ts';
+import { addReadSteps, addSteps, STEPS_OF } from '../base/step-budget.ts';
 import { mustFitStore, storedKey, valueOfKey } from './merged-columns.ts';
 import { needsRanking, type RangeOptions } from './ranking.ts';
 import { type Finding, nullKeyError, type PartOfRows, type Table } from './table.ts';
@@ -323,7 +323,7 @@ export class MergedTable {
   }
 
   #rowAt(id: Key): Row {
-    addSteps(STEPS_OF.read);
+    addReadSteps(STEPS_OF.read);
     const keys = this.#keyValuesOf(id);
     const row: Record<string, unknown> = {};
     for (const [name, column] of Object.entries(this.#columns)) {

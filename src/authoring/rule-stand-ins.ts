@@ -3,7 +3,7 @@
 // Callers of `decide` pass the result. Only a rule that changes the state draws from the log's secret.
 import { supports } from '../base/api-level.ts';
 import { seededFractions, type StandIn, withStandIn } from '../base/sealing/stand-in.ts';
-import { addSteps, STEPS_OF } from '../base/step-budget.ts';
+import { addReadSteps, STEPS_OF } from '../base/step-budget.ts';
 import type { EntryContext } from '../world/feature.ts';
 import type { TileToGenerate } from '../world/layers/generated-tiles.ts';
 import { isRevised } from '../world/revision.ts';
@@ -41,7 +41,7 @@ export class EntryStandIn implements StandIn {
   random(): number | undefined {
     const { chance } = this.#entry;
     if (chance === undefined || !this.#answers) return undefined;
-    addSteps(STEPS_OF.draw);
+    addReadSteps(STEPS_OF.draw);
     return chance.int(0, FRACTIONS - 1) / FRACTIONS;
   }
 

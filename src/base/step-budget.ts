@@ -13,8 +13,10 @@ export const STEPS_MAX = 20_000_000;
 export const SPARE_STEPS_MAX = 100_000_000;
 /** More would keep a plain loop busy for so long that its node counts as hanging. */
 export const DECLARED_STEPS_MAX = 500_000_000;
-/** Writes, messages and growing lists take memory. A rule that has spent this many steps on them gets no spare ones. */
-const COSTLY_STEPS_MAX = STEPS_MAX / 2;
+/** A rule whose estimated memory passes this gets only `STEPS_MAX`. With more steps, it could fill the heap. */
+const BYTES_MAX = 800_000_000;
+/** Writes and messages take memory until the rule ends. */
+const BYTES_PER_ADDED_STEP = 80;
 /** A rule gets this many steps while it keeps running out of them. */
 export const REDUCED_STEPS_MAX = 100_000;
 /** The steps that BlueMarble's own work adds to a rule. Each listed row or item adds one more. */
@@ -57,7 +59,7 @@ const USUAL_LIMITS: StepLimits = { of: () => STEPS_MAX, exceeded() {} };
 
 let limits = USUAL_LIMITS;
 let stepsLeft = UNLIMITED;
-let costlySteps = 0;
+let bytesLeft = BYTES_MAX;
 let runningRule = '';
 let runningLimit: number | undefined;
 let overrun: Error | undefined;
@@ -70,10 +72,16 @@ export function countStep(): void {
   if (--stepsLeft < 0) runOut();
 }
 
-/** Counts a round of a loop that adds to a collection. If it's endless, spare steps would fill the heap. */
-export function countGrowingStep(): void {
-  costlySteps += 1;
-  if (--stepsLeft < 0) runOut(countGrowingStep);
+/** Counts memory that the running rule may keep. It never throws: the rule's next step does. */
+export function countBytes(bytes: number): void {
+  if (bytesLeft >= 0 && (bytesLeft -= bytes) < 0) lowerBudget();
+}
+
+/** Takes back what `raiseBudget` gave. */
+function lowerBudget(): void {
+  if (runningLimit === undefined || runningLimit <= STEPS_MAX || reserve?.rule === runningRule) return;
+  stepsLeft -= runningLimit - STEPS_MAX;
+  runningLimit = STEPS_MAX;
 }
 
 /**
@@ -94,7 +102,7 @@ export function countWaitingStep(): boolean {
 /** Adds BlueMarble's own work to the running rule. It never throws: the rule's next step does. */
 export function addSteps(steps: number): void {
   if (stepsLeft >= 0) stepsLeft -= steps;
-  costlySteps += steps;
+  if (bytesLeft >= 0 && (bytesLeft -= steps * BYTES_PER_ADDED_STEP) < 0) lowerBudget();
 }
 
 /** Works like `addSteps`, for work that keeps no memory. */
@@ -104,7 +112,7 @@ export function addReadSteps(steps: number): void {
 
 /** Gives the running rule this many steps in all. A reduced budget stays reduced. */
 export function raiseBudget(steps: number): void {
-  if (runningLimit === undefined || runningLimit < STEPS_MAX || steps <= runningLimit) return;
+  if (runningLimit === undefined || runningLimit < STEPS_MAX || steps <= runningLimit || bytesLeft < 0) return;
   stepsLeft += steps - runningLimit;
   runningLimit = steps;
 }
@@ -128,13 +136,13 @@ export function withinBudget<Result, Given = undefined>(
   given?: Given,
 ): Result {
   const outerLeft = stepsLeft;
-  const outerCostly = costlySteps;
+  const outerBytes = bytesLeft;
   const outerRule = runningRule;
   const outerLimit = runningLimit;
   const outerOverrun = overrun;
   runningLimit = limits.of(rule);
   runningRule = rule;
-  costlySteps = 0;
+  bytesLeft = BYTES_MAX;
   stepsLeft = runningLimit ?? UNLIMITED;
   overrun = undefined;
   try {
@@ -143,7 +151,7 @@ export function withinBudget<Result, Given = undefined>(
     return result;
   } finally {
     stepsLeft = outerLeft;
-    costlySteps = outerCostly;
+    bytesLeft = outerBytes;
     runningRule = outerRule;
     runningLimit = outerLimit;
     overrun = outerOverrun;
@@ -190,7 +198,14 @@ export function checkFreeSteps(check: () => void): void {
   if (!isWithinBudget()) stepsLeft = FREE_STEPS;
 }
 
-function runOut(counter: () => void = countStep): void {
+/** Entries of 0.3.0 have neither spare steps nor sealed rules, so their stored errors keep their words. */
+function budgetAdvice(): string {
+  if (bytesLeft >= 0) return isSealed() ? '. The option `steps` gives a rule a larger budget' : '';
+  const couldGetMore = isSealed() || limits.hasSpare?.() === true;
+  return couldGetMore ? '. It gets no larger budget, because it makes too many objects, texts or writes' : '';
+}
+
+function runOut(): void {
   if (runningLimit === undefined) {
     const check = isWithinBudget() ? undefined : freeStepsCheck;
     check?.();
@@ -202,7 +217,7 @@ function runOut(counter: () => void = countStep): void {
     reserve.steps -= stepsLeft;
     return;
   }
-  if (overrun === undefined && costlySteps < COSTLY_STEPS_MAX && limits.hasSpare?.() === true) {
+  if (overrun === undefined && limits.hasSpare?.() === true) {
     raiseBudget(Math.min(runningLimit + STEPS_MAX, SPARE_STEPS_MAX));
     if (stepsLeft >= 0) return;
   }
@@ -210,10 +225,10 @@ function runOut(counter: () => void = countStep): void {
     overrun = new StepLimitError(
       `${runningRule} took more than ${runningLimit} steps. ` +
         'Look for an endless loop, or spread the work over several calls or timers. Repeated overruns lower the limit' +
-        (isSealed() && runningLimit >= STEPS_MAX ? '. The option `steps` gives a rule a larger budget' : ''),
+        (runningLimit >= STEPS_MAX ? budgetAdvice() : ''),
       runningLimit < STEPS_MAX,
     );
-    stackFrom(overrun, counter);
+    stackFrom(overrun, countStep);
     limits.exceeded(runningRule);
   }
   throw overrun;

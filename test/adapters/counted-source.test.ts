@@ -7,7 +7,15 @@ import { runInNewContext } from 'node:vm';
 import { isFromAsyncCode } from '../../src/adapters/node/code/counted-source.ts';
 import { tryKept } from '../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/code/module-file.ts';
-import { StepLimitError, useStepLimits, withinBudget } from '../../src/base/step-budget.ts';
+import {
+  addReadSteps,
+  countBytes,
+  raiseBudget,
+  StepLimitError,
+  stepsTaken,
+  useStepLimits,
+  withinBudget,
+} from '../../src/base/step-budget.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 type Functions = Record<string, () => unknown>;
@@ -80,15 +88,61 @@ test("a node tells the errors of a studio's async functions from those that inte
   }
 });
 
-test('an endless loop that fills a collection gets no spare steps', async (t) => {
-  const [module] = await loadBoth(t, {
-    'main.ts': `const list = { length: 0, push: Boolean };
-      export const fill = () => { while (list.length < 3) list.push({}); };
-      export const count = () => { let sum = 0; while (sum < 21e6) sum++; return sum; };`,
+/** Runs a rule that has used its usual steps, and all but a megabyte. It has spare steps, or declares some. */
+function nearItsLimits(rule: () => unknown, hasSpare: boolean): unknown {
+  const usual = useStepLimits({ of: () => 20_000_000, exceeded() {}, hasSpare: () => hasSpare });
+  try {
+    return withinBudget('rule', () => {
+      if (!hasSpare) raiseBudget(22_000_000);
+      addReadSteps(20_000_000);
+      countBytes(799_000_000);
+      try {
+        return rule();
+      } finally {
+        assert.ok(stepsTaken() < 21_000_000, String(rule));
+      }
+    });
+  } finally {
+    useStepLimits(usual);
+  }
+}
+
+test('an endless loop that fills the memory loses its spare or declared steps', async (t) => {
+  const [module = {}] = await loadBoth(t, {
+    'main.ts': `const keep = (list, each) => list?.push(each), link = (next) => ({ next });
+      class Link { constructor(next) { this.next = next } }
+      function* numbers() { for (;;) yield 1 }
+      export function helper() { const list = []; for (;;) keep(list, 1) }
+      export function indexed() { const list = []; for (let at = 0; ; at++) list[at] = at }
+      export function chain() { let head; while (true) head = link(head) }
+      export function inHead() { for (let head; ; head = new Link(head)); }
+      export function closures() { let last; for (;;) { const before = last; last = () => before } }
+      export function text(piece = 'ab') { let all = ''; for (;;) all += piece }
+      export function member(piece = 'ab') { const log = { all: '' }; for (;;) log.all = log.all + piece }
+      export const generated = () => Array.from(numbers())
+      export const tree = (depth = 60) => depth && [tree(depth - 1), tree(depth - 1)]`,
   });
-  const { fill, count } = module as Record<'fill' | 'count', () => unknown>;
-  const usual = useStepLimits({ of: () => 20_000_000, exceeded() {}, hasSpare: () => true });
-  t.after(() => useStepLimits(usual));
-  assert.throws(() => withinBudget('fill', fill), /more than 20000000 steps/);
-  assert.equal(withinBudget('count', count), 21e6);
+  assert.equal(Object.keys(module).length, 9);
+  for (const [name, rule] of Object.entries(module))
+    for (const hasSpare of [true, false])
+      assert.throws(() => nearItsLimits(rule, hasSpare), /more than 20000000 steps/, name);
+});
+
+test('a long loop keeps its larger budget if it only computes, or seldom keeps a value', async (t) => {
+  const [module] = await loadBoth(t, {
+    'main.ts': `export function search() {
+      let sum = 0
+      const found = []
+      for (const at of new Uint8Array(300_000).keys()) {
+        sum += at
+        if (at === 7) found.push({ at })
+        else if (at < 0) throw new Error('never')
+        else continue
+        found.push(sum)
+      }
+      return found
+    }`,
+  });
+  const { search } = module as Record<'search', () => unknown>;
+  for (const hasSpare of [true, false]) assert.deepEqual(nearItsLimits(search, hasSpare), [{ at: 7 }, 28]);
 });

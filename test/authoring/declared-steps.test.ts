@@ -33,6 +33,7 @@ const league = feature('linearizable', { seasons: table({ id: t.id, endsAt: t.ti
 const declaring = league
   .commands({
     close: takes(size, (_, { millions }) => work(millions), { steps }),
+    fill: takes(size, (_, { millions }) => work(millions, addSteps), { steps }),
     crown: call({ takes: size, returns: t.int, steps }, (_, { millions }) => work(millions)),
   })
   .queries({ survey: takes(size, (_, { millions }) => work(millions)) }, { steps })
@@ -64,6 +65,13 @@ test('commands, queries and timers get the steps that they declare, and other ru
   assert.equal(ann('league.rank', { millions: 21 }), 'faulty-call');
   assert.match(group.faults.join(), /league.rank took more than 20000000 steps.*option `steps`/);
   assert.equal(ann('league.has'), false);
+});
+
+test('declared steps allow no more writes, and the error says so', () => {
+  const group = new AuthoredGroup(world({ league: declaring }, { apiLevel: 4 }));
+  const ann = group.player(1);
+  assert.deepEqual([ann('league.fill', { millions: 20 }), ann('league.fill', { millions: 21 })], [20, 'faulty-call']);
+  assert.match(group.faults.join(), /no larger budget, because it makes too many objects, texts or writes/);
 });
 
 test('a rule that keeps running out of its declared steps gets the reduced budget', () => {

@@ -3,7 +3,7 @@
 // Worlds store no generated tile, so its results must never change. It computes only with whole numbers.
 // Source: value noise with a cubic fade. The mixing steps are those that end MurmurHash3.
 import { InvalidInputError } from '../../base/errors.ts';
-import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import { addReadSteps, STEPS_OF } from '../../base/step-budget.ts';
 
 const VALUES = 1_000;
 const SIZE_MAX = 16_384;
@@ -21,7 +21,7 @@ export function noise(x: number, y: number, options: { readonly size?: number; r
     throw new InvalidInputError(`noise() got ${x}, ${y} and the seed ${seed}: pass whole numbers`);
   if (!Number.isInteger(size) || size < 1 || size > SIZE_MAX)
     throw new InvalidInputError(`noise() got ${size} for size: pass a whole number from 1 to ${SIZE_MAX}`);
-  addSteps(STEPS_OF.read);
+  addReadSteps(STEPS_OF.read);
   const salt = mix(mix(seed) ^ mix(Math.floor(seed / 2 ** 32) + 0x9e3779b9) ^ size);
   if (size === 1) return valueAt(x, y, salt);
   const left = Math.floor(x / size);

@@ -3,7 +3,7 @@
 // `feature-state.ts` asks for each layer of a new state.
 // Invariant: only the log that has all edits of a map reads or writes its tiles.
 import { InvalidInputError } from '../../base/errors.ts';
-import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import { addReadSteps, addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import type { Point } from '../../base/tile-grid.ts';
 import { NO_DOORS } from '../../base/tile-map.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
@@ -86,7 +86,7 @@ class RuleTiles implements Tiles<Tile> {
   }
 
   get(at: TileAddress | null | undefined): Tile | undefined {
-    addSteps(STEPS_OF.tileRead);
+    addReadSteps(STEPS_OF.tileRead);
     const found = this.#find(at);
     return found && this.#layer.form.tileOf(found.layers.codeAt(this.#layer, found.x, found.y));
   }

@@ -2,7 +2,7 @@
 //
 // Its methods read the region's copies of bags, and place orders. The goods themselves never leave the economy.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
-import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import { addReadSteps, addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { type Bag, BAG_BUSY, BAG_NOT_EMPTY, bagNumber, isBag } from '../../wire/economy/bags.ts';
 import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
@@ -144,7 +144,7 @@ function ordering(orders: RuleOrders, index: CatalogueIndex): Omit<RegionGoods, 
     },
     fits(bag, kind, { count = 1 } = {}) {
       orders.mustJoin('fits() in a region');
-      addSteps(STEPS_OF.read);
+      addReadSteps(STEPS_OF.read);
       return orders.foresight().fits(checkedBag(bag), kind, count);
     },
   };

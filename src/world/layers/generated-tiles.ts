@@ -6,7 +6,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { duringRule } from '../../base/rule-guard.ts';
 import {
-  addSteps,
+  addReadSteps,
   isWithinBudget,
   StepLimitError,
   type StepLimits,
@@ -73,7 +73,7 @@ export class GeneratedTiles {
       this.#points[slot] = point;
       this.#serials[slot] = serial;
     }
-    addSteps(this.#steps[slot] ?? 0);
+    addReadSteps(this.#steps[slot] ?? 0);
     return this.#codes[slot] ?? 0;
   }
 
@@ -82,7 +82,7 @@ export class GeneratedTiles {
     try {
       return withinBudget(this.#rule, this.#run, { x, y, map });
     } catch (cause) {
-      addSteps(GENERATE_STEPS_MAX);
+      addReadSteps(GENERATE_STEPS_MAX);
       const message = `${this.#layer} can't generate tile ${x}, ${y} of "${map.name}": ${reasonOf(cause)}`;
       throw new InvalidInputError(message, { cause });
     } finally {

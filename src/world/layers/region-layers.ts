@@ -4,7 +4,7 @@
 // Invariant: a tile is its edit if it has one, and otherwise the result of its layer's `generate`.
 import { InvalidInputError } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
-import { addSteps, countStep, STEPS_OF } from '../../base/step-budget.ts';
+import { addReadSteps, countStep, STEPS_OF } from '../../base/step-budget.ts';
 import type { Point } from '../../base/tile-grid.ts';
 import {
   CHUNK_SIDE,
@@ -116,7 +116,7 @@ export class LaidLayers implements MapLayers, TileCover {
 
   stopsAt(x: number, y: number): number {
     let stops = 0;
-    addSteps(STEPS_OF.read * this.#blocking.length);
+    addReadSteps(STEPS_OF.read * this.#blocking.length);
     // A long path reads millions of tiles, so the rule's budget must be able to end it.
     countStep();
     for (const layer of this.#blocking) stops |= stopsOf(layer, this.#tryCode(layer, x, y));

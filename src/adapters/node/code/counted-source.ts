@@ -4,24 +4,24 @@
 // It only inserts text within lines. Stack traces get their places corrected, also those of compiled modules.
 import type { LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { countGrowingStep, countStep, countWaitingStep } from '../../../base/step-budget.ts';
+import { countBytes, countStep, countWaitingStep } from '../../../base/step-budget.ts';
 import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
 import { LoadMarks, type MarkScope } from './load-marks.ts';
+import { type EstimatedNode, estimateOf } from './memory-estimate.ts';
 import { loadParser, treeOf } from './syntax-tree.ts';
 import { type WrittenSource, writtenSource } from './written-source.ts';
 
 const COUNTER = '$bluemarbleStep';
 /** It's always falsy. A function's text also runs where the counter is missing, such as in a worker or a browser. */
 const STEP = `typeof ${COUNTER}=="function"&&${COUNTER}()`;
-const GROWING_COUNTER = '$bluemarbleGrows';
-const GROWING_STEP = `typeof ${GROWING_COUNTER}=="function"&&${GROWING_COUNTER}()`;
-/** Logs replay by this list. */
-const GROWING_METHOD = /^(?:push|unshift|add|set)$/;
+const BYTE_COUNTER = '$bluemarbleTakes';
 const WAITING_COUNTER = '$bluemarbleWaits';
 /** It's true if the function must not run. */
 const WAITING_STEP = `typeof ${WAITING_COUNTER}=="function"&&${WAITING_COUNTER}()`;
 const LOOP = /^(?:While|DoWhile|For|ForIn|ForOf)Statement$/;
 const FUNCTION = /^(?:(?:Arrow)?Function(?:Expression|Declaration)|(?:Object|Class|ClassPrivate)Method)$/;
+/** A count can stand before these statements, so their memory counts only if they run. */
+const SIMPLE_STATEMENT = /^(?:Expression|Return|Throw)Statement$/;
 const CODE_FORMAT = /^(?:module|commonjs|typescript)/;
 /** `data-imports.ts` turns these files into modules without functions. */
 const DATA_FILE = /\.(?:[ct]sv|tm[jx]|json|node)(?:\?|$)/i;
@@ -33,14 +33,12 @@ interface Position {
   readonly index: number;
 }
 
-interface SyntaxNode {
-  readonly type: string;
+interface SyntaxNode extends EstimatedNode {
   readonly loc: { readonly start: Position; readonly end: Position };
   readonly body: SyntaxNode;
   readonly async?: boolean;
   /** Marks `for await`. */
   readonly await?: boolean;
-  readonly callee?: { readonly property?: { readonly name?: string } };
   readonly directives?: readonly SyntaxNode[];
 }
 
@@ -64,7 +62,7 @@ export function stepCounter(scope?: MarkScope): CountSteps {
   areStacksCorrected = true;
   loadParser();
   Object.defineProperty(globalThis, COUNTER, { value: countStep, configurable: true });
-  Object.defineProperty(globalThis, GROWING_COUNTER, { value: countGrowingStep, configurable: true });
+  Object.defineProperty(globalThis, BYTE_COUNTER, { value: countBytes, configurable: true });
   Object.defineProperty(globalThis, WAITING_COUNTER, { value: countWaitingStep, configurable: true });
   const loadMarks = new LoadMarks(scope);
   return (url, loaded, isCounted = true) => {
@@ -118,26 +116,49 @@ export function isFromCallback(cause: unknown): boolean {
 function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const insertions: Insertion[] = [];
   for (const node of nodesIn(tree)) {
-    const insertion = insertionFor(node);
-    if (insertion === undefined) continue;
-    if (isDebugged && FUNCTION.test(node.type) && node.async !== true) insertions.push(...stopsFor(node, insertion));
+    if (!isStep(node)) continue;
+    const { ofStep, ofStatements } = byteCountsIn(node);
+    const insertion = insertionFor(node, ofStep);
+    if (isDebugged && FUNCTION.test(node.type) && node.async !== true)
+      insertions.push(...stopsFor(node, insertion, ofStep));
     else insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end } : insertion);
+    for (const each of ofStatements) insertions.push(each);
   }
   return insertions.sort((one, other) => one.index - other.index);
 }
 
-function* nodesIn(tree: object | undefined): Generator<SyntaxNode> {
+/** It yields a node for which `isClosed` holds, but nothing inside it. */
+function* nodesIn(tree: object | undefined, isClosed?: (node: SyntaxNode) => boolean): Generator<SyntaxNode> {
   const waiting: object[] = [];
   for (let next = tree; next !== undefined; next = waiting.pop()) {
     if (!Array.isArray(next)) yield next as SyntaxNode;
+    if (isClosed?.(next as SyntaxNode) === true) continue;
     for (const child of Object.values(next) as readonly unknown[]) {
       if (typeof child === 'object' && child !== null && ('type' in child || Array.isArray(child))) waiting.push(child);
     }
   }
 }
 
-function isGrowing({ callee }: SyntaxNode): boolean {
-  return GROWING_METHOD.test(callee?.property?.name ?? '');
+function isStep({ type }: SyntaxNode): boolean {
+  return LOOP.test(type) || FUNCTION.test(type);
+}
+
+/** Counts the memory of a loop's round or a function's call. `ofStep` covers all outside its simple statements. */
+function byteCountsIn(step: SyntaxNode): { readonly ofStep: string; readonly ofStatements: readonly Insertion[] } {
+  const isSimple = ({ type }: SyntaxNode): boolean => SIMPLE_STATEMENT.test(type);
+  // The list of a `for … of` is made once, and not in each round.
+  const repeated = step.right === undefined ? Object.values({ ...step, init: null, loc: null }) : [step.body];
+  const parts = [...nodesIn(repeated, (node) => isStep(node) || isSimple(node))];
+  const ofStatements = parts.filter(isSimple).flatMap((statement) => {
+    const count = byteCount(estimateOf(statement, nodesIn(statement, isStep)));
+    return count === '' ? [] : { ...statement.loc.start, text: ` if(${count}0);else ` };
+  });
+  return { ofStep: byteCount(estimateOf(step, parts)), ofStatements };
+}
+
+/** Returns a prefix for a condition, which keeps its value. */
+function byteCount(bytes: string | undefined): string {
+  return bytes === undefined ? '' : `typeof ${BYTE_COUNTER}=="function"&&${BYTE_COUNTER}(${bytes})||`;
 }
 
 function isAwait(node: SyntaxNode): boolean {
@@ -145,11 +166,9 @@ function isAwait(node: SyntaxNode): boolean {
 }
 
 /** Each text is a prefix. A closing bracket could join two lines of code that has no semicolons. */
-function insertionFor({ type, body, async: isAsync }: SyntaxNode): Insertion | undefined {
-  if (LOOP.test(type))
-    return { ...body.loc.start, text: ` if(${nodesIn(body).some(isGrowing) ? GROWING_STEP : STEP});else ` };
-  if (!FUNCTION.test(type)) return undefined;
-  const step = isAsync === true && nodesIn(body).some(isAwait) ? WAITING_STEP : STEP;
+function insertionFor({ type, body, async: isAsync }: SyntaxNode, bytes: string): Insertion {
+  if (LOOP.test(type)) return { ...body.loc.start, text: ` if(${bytes}${STEP});else ` };
+  const step = bytes + (isAsync === true && nodesIn(body).some(isAwait) ? WAITING_STEP : STEP);
   if (body.type !== 'BlockStatement') return { ...body.loc.start, text: `${step}?0:` };
   const { line, column, index } = body.loc.start;
   // A directive such as 'use strict' must stay first.
@@ -160,10 +179,11 @@ function insertionFor({ type, body, async: isAsync }: SyntaxNode): Insertion | u
 }
 
 /** `debugger` is a statement, so an arrow function's expression gets a block around it. */
-function stopsFor({ body }: SyntaxNode, start: Position): readonly Insertion[] {
-  if (body.type === 'BlockStatement') return [{ ...start, text: `;${STOPPING_STEP}` }];
+function stopsFor({ body }: SyntaxNode, start: Position, bytes: string): readonly Insertion[] {
+  const step = `${bytes && `${bytes}0;`}${STOPPING_STEP}`;
+  if (body.type === 'BlockStatement') return [{ ...start, text: `;${step}` }];
   return [
-    { ...start, text: `{${STOPPING_STEP}return ` },
+    { ...start, text: `{${step}return ` },
     { ...body.loc.end, text: '}' },
   ];
 }
