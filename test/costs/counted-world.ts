@@ -4,7 +4,7 @@
 import { Session } from 'node:inspector/promises';
 import { mock } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { getHeapStatistics } from 'node:v8';
+import { GCProfiler, getHeapStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { openAuditLog } from '../../src/adapters/node/audit/audit-log-file.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
@@ -48,10 +48,17 @@ async function functionCalls(): Promise<number> {
     .reduce((sum, { ranges }) => sum + (ranges[0]?.count ?? 0), 0);
 }
 
-/** V8 adds up its allocations in large steps. The sum is exact only after a collection. */
-function allocatedBytes(): number {
+/** Adds what the heap gained and what collections freed. V8's own sum counts whole pages, so it errs by 256 KB. */
+async function allocatedBy(work: () => Promise<unknown>): Promise<number> {
   collectGarbage();
-  return (getHeapStatistics() as unknown as { total_allocated_bytes: number }).total_allocated_bytes;
+  const collections = new GCProfiler();
+  collections.start();
+  const before = getHeapStatistics().used_heap_size;
+  await work();
+  let bytes = getHeapStatistics().used_heap_size - before;
+  for (const { beforeGC, afterGC } of collections.stop().statistics)
+    bytes += beforeGC.heapStatistics.usedHeapSize - afterGC.heapStatistics.usedHeapSize;
+  return bytes;
 }
 
 export class CountedWorld {
@@ -116,9 +123,7 @@ export class CountedWorld {
     });
     await functionCalls();
     this.#io = { ...NO_WORK };
-    const before = allocatedBytes();
-    await this.run(work());
-    const allocated = allocatedBytes() - before;
+    const allocated = await allocatedBy(() => this.run(work()));
     return { calls: await functionCalls(), allocatedBytes: allocated, ...this.#io };
   }
 
