@@ -7,7 +7,7 @@ import { noteThrown } from './rule-call.ts';
 import { stackFrom } from './errors.ts';
 import { abandonRuns, beginRun, endRun, enterRule, runDepth } from './running-rule.ts';
 import { type Guard, guardOf, type Machine } from './sealing/guard.ts';
-import { isSealed, type StandIn, standIn, useStandIn } from './sealing/stand-in.ts';
+import { hasFixedLocale, isSealed, type StandIn, standIn, useStandIn } from './sealing/stand-in.ts';
 import { utcArguments } from './sealing/utc-dates.ts';
 
 /** Thrown at the line of a rule that copies of a world can't all come to the same by. */
@@ -145,7 +145,8 @@ function guardedDate(date: DateConstructor): DateConstructor {
       return isInRule() ? refuse('Date()', DATE, asked) : target();
     },
     construct: function made(target, words, self): object {
-      if (words.length > 0) return Reflect.construct(target, isSealed() ? utcArguments(target, words) : words, self);
+      if (words.length > 0)
+        return Reflect.construct(target, hasFixedLocale() ? utcArguments(target, words) : words, self);
       const nowMs = standIn?.nowMs();
       if (nowMs === undefined && isInRule()) refuse('new Date()', DATE, made);
       return Reflect.construct(target, nowMs === undefined ? [] : [nowMs], self);

@@ -10,6 +10,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { playersAddress } from '../crowd/gateways.ts';
+import type { WorldFile } from '../host/code/world-file.ts';
 import type { ChangeToTry } from '../host/publish/change-trial.ts';
 import { parseTopology } from '../services/topology/topology.ts';
 import {
@@ -237,7 +238,8 @@ ${EXIT_HELP}`,
           limitMs: trialMs,
           note,
         };
-        const rehearse = (change: ChangeToTry): Promise<readonly string[]> => rehearseChange(change, trials);
+        const rehearse = (change: ChangeToTry, read: WorldFile): Promise<readonly string[]> =>
+          rehearseChange(change, trials, read);
         const { withWorldState } = await import('../host/publish/far-publish.ts');
         const ports = { terminal, clock, exit: () => process.exit(EXIT_INTERRUPTED) };
         process.exitCode = await withWorldState(data, ports, (state, send) =>

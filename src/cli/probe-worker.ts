@@ -4,29 +4,27 @@ import os from 'node:os';
 import { answerParent } from '../adapters/node/processes/one-answer.ts';
 import { catchStrayFaults } from '../adapters/node/processes/stray-faults.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { authoredWith } from '../base/api-level.ts';
 import { RuleError } from '../base/rule-guard.ts';
 import { standIn } from '../base/sealing/stand-in.ts';
 import type { Probe, ProbeTask } from '../dev/two-processes.ts';
+import { isSealedFile, mayDiffer, settingsFault, textsOf } from '../host/code/machine-reads.ts';
 import { readWorldFile } from '../host/code/world-file.ts';
-
-/** Code without any of these words can't ask its machine, and needs no play. */
-const MAY_ASK =
-  /\b(?:process(?:\.\w|\[|\?\.|;)|= process\b|crypto\b|Date[.(]|Intl\b|Temporal\b|performance\.|globalThis\b|import\.meta|Math\.random|= Math\b(?!\.)|WeakRef|toLocale|localeCompare|require\()|['"](?:node:\w|(?:os|fs|process)['"])/;
 
 async function probe({ file, unlike }: ProbeTask): Promise<Probe> {
   if (unlike !== undefined) poseAsAnother(unlike);
   const read = noteVariables();
   const world = await readWorldFile(file, undefined, { acceptsDoubts: true });
-  const texts = world.code?.sources.map(({ text }) => new TextDecoder().decode(text)) ?? [];
-  if (!texts.some((text) => MAY_ASK.test(text))) return { kind: 'plain' };
+  const why = settingsFault(world);
+  if (why !== undefined) return { kind: 'refused', why };
+  if (!mayDiffer(world)) return { kind: 'plain' };
   const { playProbe } = await import('../sim/simulate/probe-play.ts');
   // A node that has run for longer has other values in its modules' variables.
   if (unlike !== undefined) await playProbe(world, 2);
   const notes = await playProbe(world, 1);
+  const texts = textsOf(world);
   // Node.js reads variables of its own during a `require`.
-  const variables = [...read].filter((name) => texts.some((text) => text.includes(name)));
-  return { kind: 'played', isSealed: authoredWith(world.features, 'sealed-code'), variables, notes };
+  const variables = [...read].filter((name) => texts.some(({ text }) => text.includes(name)));
+  return { kind: 'played', isSealed: isSealedFile(world), variables, notes };
 }
 
 function poseAsAnother(variables: readonly string[]): void {

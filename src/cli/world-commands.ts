@@ -3,6 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import { bucketAddress } from '../adapters/buckets/address.ts';
 import { StartError } from '../adapters/node/start-error.ts';
+import type { WorldFile } from '../host/code/world-file.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { JoinOptions } from '../host/growth/join-world.ts';
 import type { PastTime } from '../host/past-time.ts';
@@ -160,6 +161,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     folder: data,
     ...topologyOf(options.topology),
     worldFile: options.world,
+    checkNewFile,
     defaultFile: options.defaultWorld,
     basePort: options.port,
     shards: options.shards,
@@ -199,6 +201,13 @@ async function start(options: UpOptions, script: string): Promise<void> {
     keepsPublished: options.keepPublished,
   };
   process.exitCode = await besidePage(options, (servePage) => runUp({ ...run, servePage }, ports));
+}
+
+async function checkNewFile(read: WorldFile): Promise<void> {
+  const { compareSealed } = await import('../dev/two-processes.ts');
+  const found = await compareSealed(read);
+  if (found?.isRefused === true) throw new StartError(`Nothing was started. ${found.text}`);
+  if (found !== undefined) openTerminal().note(`${found.text}\n`);
 }
 
 /** A file that is called `small` or `standard` counts more than the name. */

@@ -31,6 +31,7 @@ import { hearFindings, withWayOut } from '../world/findings/findings.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { DevWorld } from './dev-world.ts';
+import { compareSealed } from './two-processes.ts';
 import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
 import { hearOrderAlerts } from '../world/findings/order-alerts.ts';
 
@@ -94,6 +95,7 @@ export class Development {
   #isRefused = false;
   #digest = '';
   #types: TypeCheck | undefined;
+  #comparison: AbortController | undefined;
   #isOver = false;
 
   constructor(options: DevelopmentOptions) {
@@ -145,6 +147,7 @@ export class Development {
 
   async stop(): Promise<void> {
     this.#isOver = true;
+    this.#comparison?.abort();
     this.#types?.stop();
     for (const close of this.#open.toReversed()) await close();
   }
@@ -197,17 +200,28 @@ export class Development {
   async #read(): Promise<WorldFile> {
     const found = (path: string): void => this.#files.add(path);
     found(this.#o.file);
+    this.#comparison?.abort();
     const read = await readWorldFile(this.#o.file, undefined, { found }).catch((cause: unknown) => {
       // A file that it imports may not exist yet.
       this.#files.addFolders();
       throw cause;
     });
     this.#files.dropFolders();
-    if (read.digest === this.#digest) return read;
+    if (read.digest === this.#digest) return this.#compared(read);
     await proveKept({ ...read, ...(read.code && { code: withStandIns(read.code) }) });
     for (const text of unkeptNotes(read)) this.#o.notify({ kind: 'not-kept', text });
     for (const text of [...retiredNotes(this.#folder?.world, read), ...bagWarnings(read.features)])
       this.#o.notify({ kind: 'warning', text });
+    return this.#compared(read);
+  }
+
+  /** The comparison takes seconds, so a save doesn't wait for it. */
+  #compared(read: WorldFile): WorldFile {
+    if (this.#isOver) return read;
+    const { signal } = (this.#comparison = new AbortController());
+    void compareSealed(read, signal).then((found) => {
+      if (found !== undefined && !signal.aborted) this.#o.notify({ kind: 'warning', text: found.text });
+    });
     return read;
   }
 

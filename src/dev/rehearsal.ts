@@ -14,6 +14,8 @@ import { spanOf } from '../host/duration.ts';
 import { keptFeatures } from '../host/code/kept-code.ts';
 import { count, grouped } from '../host/lines.ts';
 import { readAsDigest } from '../host/code/code-levels.ts';
+import { mayDiffer } from '../host/code/machine-reads.ts';
+import type { WorldFile } from '../host/code/world-file.ts';
 import { findWorld } from '../host/world-folder.ts';
 import { withEconomyActions } from '../presets/goods-deeds.ts';
 import type { Victim } from '../sim/simulate/places.ts';
@@ -53,7 +55,11 @@ type RehearsalMessage =
   | { readonly kind: 'passed'; readonly lines: readonly string[] };
 
 /** Returns lines on what was tried. Throws `StartError` for a change that fails. */
-export async function rehearseChange(change: ChangeToTry, options: RehearsalOptions): Promise<readonly string[]> {
+export async function rehearseChange(
+  change: ChangeToTry,
+  options: RehearsalOptions,
+  read?: WorldFile,
+): Promise<readonly string[]> {
   const { hasTests, hasSimulation, limitMs, note } = options;
   const file = change.own?.file ?? '';
   const lines: string[] = [];
@@ -64,12 +70,11 @@ export async function rehearseChange(change: ChangeToTry, options: RehearsalOpti
     lines.push(tests.count === 0 ? 'Your project has no tests.' : `Your project's tests pass: ${tests.count}`);
   if (hasSimulation) {
     note('Simulating the change …');
-    const [said, compared] = await Promise.all([
-      simulated(change, limitMs ?? SILENCE_MS_MAX),
-      change.own && compareProcesses(file),
-    ]);
+    const compared = read !== undefined && mayDiffer(read) ? await compareProcesses(file) : undefined;
     if (compared?.isRefused === true) throw notPublished(compared.text, file, '--no-simulation');
     if (compared !== undefined) note(compared.text);
+    // Beside the comparison, a slow machine could pass this time limit.
+    const said = await simulated(change, limitMs ?? SILENCE_MS_MAX);
     if (said.kind === 'failed') throw notPublished(said.why, file, '--no-simulation');
     if (said.kind === 'untried') throw notSimulated(said.why, file);
     lines.push(...said.lines);

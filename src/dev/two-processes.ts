@@ -1,8 +1,10 @@
 // Finds what still differs between two processes that run one world file.
 //
-// `bluemarble test` and `publish` call it. No guard can follow a value that a module has stored, such as a variable of
-// the environment. So a second process poses as another machine with another past, and both play the same calls.
+// `test`, `publish`, `up` and `dev` call it. No guard can follow a value that a module has stored, such as a secret.
+// So a second process poses as another machine with another past, and both play the same calls.
 import { askProcess } from '../adapters/node/processes/one-answer.ts';
+import { isSealedFile, mayDiffer } from '../host/code/machine-reads.ts';
+import type { WorldFile } from '../host/code/world-file.ts';
 import type { ProbeNote } from '../sim/simulate/probe-play.ts';
 
 const WORKER = new URL(`../cli/probe-worker${import.meta.url.slice(-'.ts'.length)}`, import.meta.url);
@@ -37,7 +39,9 @@ export interface Disagreement {
 }
 
 /** Returns `undefined` if the processes agree. It also does for a file that doesn't load, which other checks report. */
-export async function compareProcesses(file: string): Promise<Disagreement | undefined> {
+export async function compareProcesses(file: string, signal?: AbortSignal): Promise<Disagreement | undefined> {
+  const probe = (env: typeof USUAL, task: ProbeTask): Promise<Probe | undefined> =>
+    askProcess<Probe>({ module: WORKER, env, limitMs: PROBE_MS_MAX, signal }, task);
   const first = await probe(USUAL, { file });
   if (first?.kind === 'refused') return { isRefused: true, text: first.why };
   if (first === undefined) return uncompared(file);
@@ -48,8 +52,9 @@ export async function compareProcesses(file: string): Promise<Disagreement | und
   return second?.kind === 'played' ? disagreement(file, first, second.notes) : uncompared(file);
 }
 
-function probe(env: Readonly<Record<string, string>>, task: ProbeTask): Promise<Probe | undefined> {
-  return askProcess<Probe>({ module: WORKER, env, limitMs: PROBE_MS_MAX }, task);
+/** For `up` and `dev`, which don't spend seconds on a warning for older code. */
+export async function compareSealed(read: WorldFile, signal?: AbortSignal): Promise<Disagreement | undefined> {
+  return isSealedFile(read) && mayDiffer(read) ? compareProcesses(read.file, signal) : undefined;
 }
 
 function uncompared(file: string): Disagreement {

@@ -225,6 +225,8 @@ function linesOf({ world, former, changes, untried = [] }: PlannedWorld, { logs 
 
 export interface UpPlanOptions extends DefaultWorldOptions {
   readonly folder: string;
+  /** Gets a file that the folder doesn't keep yet. Throws `StartError` to refuse it. */
+  readonly checkNewFile?: ((read: WorldFile) => Promise<void>) | undefined;
   /** A topology file of one's own; `undefined`: the world in the folder, or a new default one. */
   readonly topologyFile: string | undefined;
   /** The topology of a new world. By default, the world file chooses it. */
@@ -282,7 +284,10 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
   const read = published ?? named ?? keptInstead(reported, found) ?? (await rememberedFile(found));
   const file = read && (await fileForStart(reported, read, here === undefined));
-  if (file !== undefined && !isCodeKept(folder, file.digest)) await proveKept(file);
+  if (file !== undefined && !isCodeKept(folder, file.digest)) {
+    await proveKept(file);
+    await wanted.checkNewFile?.(file);
+  }
   const given = topologyWith(file?.features);
   const isTaken = reported === undefined || mayChange(reported, file);
   const former = isTaken

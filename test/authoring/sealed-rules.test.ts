@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import test, { type TestContext } from 'node:test';
 import { effect, feature, layer, t, table, takes, tilemaps, world } from 'bluemarble';
 import { type AnyCalls, simulate } from 'bluemarble/test';
+import { asStudioWork } from '../../src/adapters/node/processes/stray-faults.ts';
 import { sealMachine } from '../../src/base/sealing/seal.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
@@ -63,6 +64,25 @@ test("every clock shows the rule's now", () => {
     format() === format(now) &&
     Date() === String(new Date(now));
   assert.deepEqual(decided(others), [true, true]);
+});
+
+test('a format that an effect leaves behind gives rules the same text on every machine', async (context) => {
+  keepTimeZone(context);
+  process.env['TZ'] = 'Asia/Tokyo';
+  sealMachine(globalThis);
+  const [format, hour, nowMs] = await asStudioWork(async () => {
+    await Promise.resolve();
+    return [
+      new Intl.DateTimeFormat(undefined, { hour: '2-digit', hourCycle: 'h23' }),
+      new Date(0).getHours(),
+      Date.now(),
+    ] as const;
+  });
+  assert.deepEqual(
+    decided(() => format.format(0)),
+    ['00', '00'],
+  );
+  assert.deepEqual([hour, nowMs > 0, format.formatToParts().length, new Date(0).getHours()], [0, true, 1, 9]);
 });
 
 test('a rule finds no environment, and is refused secrets and facts of its machine', () => {

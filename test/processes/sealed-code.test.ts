@@ -8,7 +8,7 @@ import { PROGRAM } from '../support/program.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 const HEAD = "import { feature, layer, t, table, tilemaps, world } from 'bluemarble';";
-const ABROAD = { TZ: 'Asia/Kathmandu', LC_ALL: 'sv_SE.UTF-8', PRICE: '5' };
+const ABROAD = { TZ: 'Asia/Kathmandu', LC_ALL: 'sv_SE.UTF-8', SHOP_KEY: '5' };
 
 function project(t: TestContext, files: Record<string, string>) {
   const cwd = studioFolder(t);
@@ -41,13 +41,13 @@ test("tests and servers see the same land, and a package's copies of built-in fu
     'node_modules/dice/index.js': `'use strict';
       const [{ random }, { now }, { env }] = [Math, Date, process];
       exports.began = now();
-      exports.look = () => [random(), now(), env.PRICE ?? null];`,
+      exports.look = () => [random(), now(), env.SHOP_KEY ?? null];`,
     'land.ts': `export const row = '.' + Array.from({ length: 40 }, () => (Math.random() < 0.5 ? '#' : '.')).join('');`,
     'helper.ts': 'export const helper = [Math.random(), Date.now(), crypto.randomUUID()];',
     'world.ts': `${HEAD}
       import { began, look } from 'dice';
       import { row } from './land.ts';
-      export const secret = process.env.PRICE;
+      export const secret = process.env.SHOP_KEY;
       const maps = tilemaps({ isle: { rows: [row], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] } }, { start: 'isle' });
       const ground = layer({ ore: t.flag }, { generate: () => ({ ore: Math.random() < 0.5 }) });
       const inn = feature('linearizable', { talks: table({ id: t.id }) }).commands({
@@ -75,11 +75,19 @@ test("tests and servers see the same land, and a package's copies of built-in fu
   assert.ok(run('maps').text.includes(land), land);
 });
 
-test('a price from the environment fails the tests, though no answer shows it', (t) => {
-  const files = shop('const gold = Number(process.env.PRICE);', '({ sales }) => void sales.insert({ gold })');
-  const { code, text } = project(t, files)('test');
-  assert.match(text, /disagree about the checksum of the rows in economy.*reads PRICE from the environment/s);
-  assert.equal(code, 1);
+test('a secret in a row keeps a world from starting, though no answer shows it', (t) => {
+  const files = shop('const gold = Number(process.env.SHOP_KEY);', '({ sales }) => void sales.insert({ gold })');
+  const { code, text } = project(t, files)('up', '--world', 'world.ts', '--dry-run');
+  assert.match(text, /disagree about the checksum of the rows in economy.*reads SHOP_KEY from the environment/s);
+  assert.notEqual(code, 0);
+});
+
+test('a setting from the environment is refused, though no play would guess its value', (t) => {
+  const run = project(t, shop('const { MODE, STEAM_KEY } = process.env;', "() => (MODE === 'hard' ? 9 : 1)"));
+  for (const { code, text } of [run('test'), run('up', '--world', 'world.ts', '--dry-run')]) {
+    assert.match(text, /reads MODE from the environment while it loads/);
+    assert.notEqual(code, 0);
+  }
 });
 
 test("a number that a rule leaves in a module's variable is found, and only warned of below level 4", (t) => {

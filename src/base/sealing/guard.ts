@@ -1,5 +1,5 @@
 // A guard replaces a built-in function, and does the same unless a studio's code calls it.
-import { isSealed } from './stand-in.ts';
+import { hasFixedLocale, isSealed } from './stand-in.ts';
 
 /** What stands in place of `holder[name]`. */
 export interface Guard {
@@ -20,20 +20,27 @@ export function guardOf(holder: object | undefined, name: string, make: (origina
   return [{ holder, name, guard: Object.setPrototypeOf(make(original as BuiltIn), original) }];
 }
 
-/** Sealed code gets the result of `instead`. */
-export function sealedGuard<Self>(
+type MakeGuard = <Self>(
   holder: object | undefined,
   name: string,
   instead: (words: Words, self: Self, original: BuiltIn) => unknown,
-): Guard[] {
-  return guardOf(
-    holder,
-    name,
-    (original) =>
-      function guard(...words) {
-        return isSealed() ? instead(words, this as Self, original) : Reflect.apply(original, this, words);
-      },
-  );
+) => Guard[];
+
+/** Sealed code gets the result of `instead`. */
+export const sealedGuard: MakeGuard = guardWhile(isSealed);
+/** Sealed code and its effects get the result of `instead`. */
+export const localeGuard: MakeGuard = guardWhile(hasFixedLocale);
+
+function guardWhile(applies: () => boolean): MakeGuard {
+  return (holder, name, instead) =>
+    guardOf(
+      holder,
+      name,
+      (original) =>
+        function guard(...words) {
+          return applies() ? instead(words, this as never, original) : Reflect.apply(original, this, words);
+        },
+    );
 }
 
 export function install(guards: readonly Guard[]): void {

@@ -1,7 +1,7 @@
 // Gives sealed code the locale en-US and the time zone UTC, wherever it names none of its own.
 import { ruleTimeMs } from '../rule-guard.ts';
-import { type BuiltIn, type Guard, type Machine, sealedGuard, type Words } from './guard.ts';
-import { isSealed } from './stand-in.ts';
+import { type BuiltIn, type Guard, type Machine, localeGuard, type Words } from './guard.ts';
+import { hasFixedLocale, isSealed } from './stand-in.ts';
 
 /** Logs replay by it. */
 const LOCALE = 'en-US';
@@ -21,7 +21,11 @@ export function localeGuards(machine: Machine): readonly Guard[] {
     ...[machine.Number, machine.BigInt].map(({ prototype }) => filling(prototype, 'toLocaleString', located)),
     ...['toLocaleLowerCase', 'toLocaleUpperCase'].map((name) => filling(text.prototype, name, located)),
     filling(text.prototype, 'localeCompare', ([other, ...rest]) => [other, ...located(rest)]),
-    filling(intl.DateTimeFormat.prototype, 'formatToParts', ([at = ruleTimeMs('formatToParts()')]) => [at]),
+    filling(
+      intl.DateTimeFormat.prototype,
+      'formatToParts',
+      ([at = isSealed() ? ruleTimeMs('formatToParts()') : undefined]) => [at],
+    ),
     ...temporal.map(([name, each]) => filling(each.prototype, 'toLocaleString', name === 'Instant' ? zoned : located)),
     membersOf(intl)
       .filter(([, each]) => 'supportedLocalesOf' in each)
@@ -46,13 +50,13 @@ function membersOf(holder: object): readonly (readonly [string, BuiltIn])[] {
 }
 
 function filling(holder: object | undefined, name: string, fill: (words: Words) => Words): Guard[] {
-  return sealedGuard(holder, name, (words, self, original) => Reflect.apply(original, self, fill(words)));
+  return localeGuard(holder, name, (words, self, original) => Reflect.apply(original, self, fill(words)));
 }
 
 function made(original: BuiltIn, fill: (words: Words) => Words): BuiltIn {
   return new Proxy(original, {
-    apply: (target, self, words) => Reflect.apply(target, self, isSealed() ? fill(words) : words),
-    construct: (target, words, self) => Reflect.construct(target, isSealed() ? fill(words) : words, self),
+    apply: (target, self, words) => Reflect.apply(target, self, hasFixedLocale() ? fill(words) : words),
+    construct: (target, words, self) => Reflect.construct(target, hasFixedLocale() ? fill(words) : words, self),
   });
 }
 

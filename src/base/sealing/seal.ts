@@ -2,9 +2,9 @@
 //
 // The loaders of a studio's code call it, and so does `simulate`. Only a process with sealed code gets all guards.
 import { CHANCE, guardsOf, refusingGuard, ruleTimeMs } from '../rule-guard.ts';
-import { type Guard, install, type Machine, sealedGuard } from './guard.ts';
+import { type Guard, install, localeGuard, type Machine, sealedGuard } from './guard.ts';
 import { guardFormat, localeGuards } from './one-locale.ts';
-import { isSealed, standIn } from './stand-in.ts';
+import { isSealed, noteSealedCode, standIn } from './stand-in.ts';
 import { utcGuards } from './utc-dates.ts';
 
 const OF_CRYPTO =
@@ -17,6 +17,12 @@ const NO_VARIABLES: object = Object.freeze({});
 
 let isGuarded = false;
 let canSeal = false;
+let askedVariables: Set<string> | undefined;
+
+/** From now on, `names` collects the variables that a studio's own sealed modules read while they load. */
+export function collectVariables(names: Set<string> | undefined): void {
+  askedVariables = names;
+}
 
 /** Guards the clock, chance and timers. */
 export function guardMachine(machine: Machine): void {
@@ -28,6 +34,7 @@ export function guardMachine(machine: Machine): void {
 export function sealMachine(machine: Machine): void {
   if (canSeal) return;
   canSeal = true;
+  noteSealedCode();
   guardMachine(machine);
   const { process: own, Date: date } = machine;
   guardFormat(machine);
@@ -72,13 +79,18 @@ function processGuards(own: Machine['process']): readonly Guard[] {
 function hiddenFromRules(variables: object): object {
   const seen = (): object => (isSealedRule() ? NO_VARIABLES : variables);
   return new Proxy(variables, {
-    get: (_, name) => Reflect.get(seen(), name),
+    get: (_, name) => Reflect.get(seen(), noted(name)),
     set: (_, name, value) => Reflect.set(seen(), name, value),
-    has: (_, name) => Reflect.has(seen(), name),
+    has: (_, name) => Reflect.has(seen(), noted(name)),
     deleteProperty: (_, name) => Reflect.deleteProperty(seen(), name),
     ownKeys: () => Reflect.ownKeys(seen()),
     getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(seen(), name),
   });
+}
+
+function noted(name: string | symbol): string | symbol {
+  if (isSealed() && standIn?.loads === 'own' && !(name in Object.prototype)) askedVariables?.add(String(name));
+  return name;
 }
 
 interface TemporalClock {
@@ -95,7 +107,7 @@ function temporalGuards(temporal: unknown): readonly Guard[] {
   const instant = () => instants.fromEpochMilliseconds(ruleTimeMs('Temporal.Now'));
   const zoned = (zone: unknown = 'UTC') => instant().toZonedDateTimeISO(zone);
   return [
-    sealedGuard(now, 'timeZoneId', () => 'UTC'),
+    localeGuard(now, 'timeZoneId', () => 'UTC'),
     sealedGuard(now, 'instant', instant),
     sealedGuard(now, 'zonedDateTimeISO', ([zone]) => zoned(zone)),
     ...['Date', 'Time', 'DateTime'].map((kind) =>

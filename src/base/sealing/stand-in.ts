@@ -21,6 +21,8 @@ export interface StandIn {
 }
 
 export let standIn: StandIn | undefined;
+let hasSealedCode = false;
+let isOutsideWork = (): boolean => false;
 
 /** Returns the previous stand-in, which the caller must restore. */
 export function useStandIn(next: StandIn | undefined): StandIn | undefined {
@@ -40,6 +42,20 @@ export function withStandIn<Result>(next: StandIn | undefined, run: () => Result
 
 export function isSealed(): boolean {
   return standIn?.isSealed === true;
+}
+
+/** `isRunning` says whether a studio's code runs outside of rules, as effects and log-ins do. */
+export function watchOutsideWork(isRunning: () => boolean): void {
+  isOutsideWork = isRunning;
+}
+
+/** Effects share packages with rules, and a package may remember the first locale and time zone that it sees. */
+export function hasFixedLocale(): boolean {
+  return standIn?.isSealed ?? (hasSealedCode && isOutsideWork());
+}
+
+export function noteSealedCode(): void {
+  hasSealedCode = true;
 }
 
 /** Returns a `Math.random` that depends only on the seed. Generated land isn't stored, so these numbers never change. */

@@ -1,7 +1,7 @@
 // Makes `Date` work in sealed code as on a machine whose time zone is UTC.
 //
 // Setting TZ would also change effects, and the rules of older code in the same process.
-import { type BuiltIn, type Guard, sealedGuard, type Words } from './guard.ts';
+import { type BuiltIn, type Guard, localeGuard, type Words } from './guard.ts';
 
 const FIELDS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds', 'Milliseconds'];
 const ISO_DAY = /^(?:\d{4}|[+-]\d{6})(?:-(?:0[1-9]|1[0-2])(?:-\d\d)?)?$/;
@@ -12,7 +12,7 @@ const REMARK = /\([^)]*\)?/g;
 
 export function utcGuards(date: DateConstructor): readonly Guard[] {
   const method = (name: string, instead: (self: Date, words: Words) => unknown): Guard[] =>
-    sealedGuard<Date>(date.prototype, name, (words, self) => instead(self, words));
+    localeGuard<Date>(date.prototype, name, (words, self) => instead(self, words));
   const text = (name: string, write: (self: Date) => string): Guard[] =>
     method(name, (self) => (Number.isNaN(self.getTime()) ? 'Invalid Date' : write(self)));
   const accessors = ['get', 'set'].flatMap((verb) =>
@@ -29,7 +29,7 @@ export function utcGuards(date: DateConstructor): readonly Guard[] {
     text('toDateString', dayText),
     text('toTimeString', timeText),
     text('toString', (self) => `${dayText(self)} ${timeText(self)}`),
-    sealedGuard(date, 'parse', ([given], self, parse) => parse.call(self, withZone(String(given)))),
+    localeGuard(date, 'parse', ([given], self, parse) => parse.call(self, withZone(String(given)))),
   ].flat();
 }
 

@@ -21,6 +21,7 @@ import { asFeature, type Feature, type GivenFeature } from '../../world/feature.
 import { studioFeatures } from '../../world/stock-mark.ts';
 import { retiredFaults, type RetiringFile, withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
 import { orRefuse } from '../refusals.ts';
+import { settingsFault } from './machine-reads.ts';
 
 const GUIDE = 'docs/build/features.md';
 const ABSENT = 'name a module with features';
@@ -76,9 +77,11 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
   return { ...world, drawDeed: withEconomyActions(world.features, drawn) };
 }
 
-/** Throws `StartError` unless a kept copy of the file loads and has the same features. Nodes run that copy. */
+/** Throws `StartError` unless a kept copy of the file loads, and has the same features on every node. */
 export async function proveKept({ file, features, retired, code }: WorldFile): Promise<void> {
   if (code === undefined) return;
+  const fault = settingsFault({ file, features, code });
+  if (fault !== undefined) throw new StartError(fault);
   const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
   const exports = await tryKept(code).catch((cause: unknown) => {
     if (cause instanceof Error && 'code' in cause && cause.code === 'ERR_REQUIRE_ASYNC_MODULE') throw awaiting(file);

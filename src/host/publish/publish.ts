@@ -52,7 +52,7 @@ export interface PublishOptions extends AskOptions {
   /** Gives the kept code to a remote world. Throws `StartError`. */
   readonly send?: ((digest: string) => Promise<void>) | undefined;
   /** Tests the change further after its trial has passed. Returns lines to print, or throws `StartError`. */
-  readonly rehearse?: ((change: ChangeToTry) => Promise<readonly string[]>) | undefined;
+  readonly rehearse?: ((change: ChangeToTry, read: WorldFile) => Promise<readonly string[]>) | undefined;
 }
 
 /** Returns the exit code. Throws `StartError` if the world can't use this file. */
@@ -164,7 +164,7 @@ async function runTrials(
     const logs = await tryOnRows({ ...toTry, fetched, back: planned.toTry });
     const rollback = triedRollback(planned, logs);
     for (const line of rollbackLines(rollback)) terminal.note(`${line}\n`);
-    const rehearsed = change.logs.length === 0 ? [] : ((await rehearse?.({ ...toTry, fetched })) ?? []);
+    const rehearsed = change.logs.length === 0 ? [] : ((await rehearse?.({ ...toTry, fetched }, read)) ?? []);
     return { logs, rehearsed, rollback };
   });
   // Shards don't check their goods themselves, and players have gone on while the tests ran.

@@ -9,7 +9,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { format, inspect } from 'node:util';
 import { API_LEVEL, enterApiLevel } from '../../../base/api-level.ts';
 import { install } from '../../../base/sealing/guard.ts';
-import { guardMachine } from '../../../base/sealing/seal.ts';
+import { collectVariables, guardMachine } from '../../../base/sealing/seal.ts';
 import { outputGuards } from '../../../base/rule-output.ts';
 import { type CodeDigests, codeDigests } from './code-digest.ts';
 import { markOfReads, ReadRecorder, type RecordedReads } from './file-reads.ts';
@@ -30,6 +30,8 @@ export interface ModuleCode {
   readonly digests: CodeDigests;
   /** Names what the code uses that 0.3.0 can't load. */
   readonly tooNew: readonly string[];
+  /** Names what its own sealed modules read from the environment. */
+  readonly variables?: readonly string[];
   /** Has a sentence for each map whose walls are in doubt. See `acceptsDoubts`. */
   readonly doubts?: readonly string[];
 }
@@ -88,6 +90,8 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   const leaveLevel = enterApiLevel(apiLevel, tooNew);
   const showCommonJs = hideCommonJs();
   const endWatch = trace.watchRequires();
+  const variables = new Set<string>();
+  collectVariables(variables);
   guardRules();
   try {
     const loading = withReader(recorder, () => asStudioWork(() => import(trace.entry)));
@@ -105,10 +109,12 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
       digests,
       digest,
       doubts,
+      variables: [...variables],
       tooNew: [...tooNew],
       isAwaiting: trace.isFirst && isAwaiting(trace.entry),
     };
   } finally {
+    collectVariables(undefined);
     endWatch();
     showCommonJs();
     leaveLevel();

@@ -6,14 +6,19 @@ interface AskedProcess {
   /** These variables join those of this process. */
   readonly env: Readonly<Record<string, string>>;
   readonly limitMs: number;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Resolves to `undefined` if the process ends without an answer, or takes too long. It prints nothing. */
-export function askProcess<Answer>({ module, env, limitMs }: AskedProcess, task: object): Promise<Answer | undefined> {
+export function askProcess<Answer>(
+  { module, env, limitMs, signal }: AskedProcess,
+  task: object,
+): Promise<Answer | undefined> {
   const child = fork(module, [JSON.stringify(task)], {
     env: { ...process.env, ...env },
     execArgv: process.execArgv.filter((word) => !word.startsWith('--inspect')),
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    signal,
     timeout: limitMs,
     killSignal: 'SIGKILL',
   });

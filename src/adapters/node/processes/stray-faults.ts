@@ -5,12 +5,13 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
 import { ruleUnderWay } from '../../../base/rule-guard.ts';
-import { withStandIn } from '../../../base/sealing/stand-in.ts';
+import { watchOutsideWork, withStandIn } from '../../../base/sealing/stand-in.ts';
 import { isWithinBudget } from '../../../base/step-budget.ts';
 import type { LogIns, StoreLogIn } from '../../../wire/accounts/log-ins.ts';
 import { isFromAsyncCode, isFromCallback } from '../code/counted-source.ts';
 
 const studioWork = new AsyncLocalStorage<boolean>();
+watchOutsideWork(() => studioWork.getStore() === true && ruleUnderWay() === '');
 
 export interface FaultHandlers {
   ofStudio(cause: unknown): void;
