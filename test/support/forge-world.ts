@@ -50,7 +50,7 @@ const forge = parts
     }),
     rob: takes({ other: t.player }, (it, { other }) => {
       it.goods.move(other, bagIn(it), 'all').alone().reportTo('noted', { name: 'robbed' });
-      it.goods.earn(it.player, 5);
+      it.goods.earn(it.player, 5).alone();
     }),
     rain: takes(counted, (it, { count }) => {
       for (let coin = 0; coin < 600; coin++) it.goods.earn(bagIn(it), 1);

@@ -76,7 +76,7 @@ export class Foresight {
       // A player's own bag keeps their untradeable goods.
       const isWhole = work.kind === 'take' || !isGift(work);
       const all = isWhole && forecast.isExact && !forecast.isBlind ? forecast.least : undefined;
-      this.#change(from, { kind: 'empties' }, isJoined);
+      this.#change(from, { kind: 'empties' }, isJoined && isWhole);
       return all;
     }
     const goods = goodsIn(stake, forecast.least);

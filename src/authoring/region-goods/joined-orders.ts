@@ -3,6 +3,7 @@
 // `rule-orders.ts` calls it from API level 4. Source: `docs/decisions/0210`.
 // 1. The region checks orders between bags itself. Their refusal undoes the rule, with its rows.
 // 2. Only the economy can check a player's goods. So a command with such an order changes no row, or has a report.
+// 3. No report can undo an order that stands alone. So a command with one has only joined orders that the region checks.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { BAG_BUSY, bagNumber, isBag } from '../../wire/economy/bags.ts';
 import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
@@ -29,7 +30,7 @@ export interface EndedRule {
   readonly call: Call;
   readonly options: RuleOptions;
   readonly by: Caller;
-  /** The rule has changed a row, sent an event or moved a player. */
+  /** The rule has changed a row, sent an event, moved a player or placed an order that stands alone. */
   readonly hasChanges: boolean;
   /** A player waits for the joined orders. */
   readonly isAwaited: boolean;
@@ -41,6 +42,9 @@ export function sendJoined(rule: EndedRule, all: readonly ReadyOrder[]): Decisio
   const lost = all.find(({ work }) => bagsNamedBy(work).some((bag) => rule.state.find(bag) === undefined));
   if (lost !== undefined) return refuse(rule, 'no-such-bag', 'no row of this region has the bag');
   const together = all.filter(({ isAlone }) => !isAlone);
+  const isUnchecked = ({ work, report }: ReadyOrder): boolean => report !== null || namesPlayer(work);
+  if (rule.options.hasCaller === true && together.length < all.length && together.some(isUnchecked))
+    throw new InvalidInputError(`${rule.options.at} ${UNPAID}`);
   const foresight = played(rule, together);
   const refusal = together.some(({ report }) => report !== null) ? undefined : earlyRefusal(rule, together, foresight);
   if (refusal !== undefined) return refusal;
@@ -95,6 +99,9 @@ function holdRefusal(
 const HALF_DONE =
   "orders a player's goods, and a refusal wouldn't undo the rule's other changes. Take a price with costs. " +
   "Or add .reportTo('moved', values) to an order, and make or undo those changes in .reported('moved', …)";
+const UNPAID =
+  'has an order with .alone(), which would happen even if the economy refused the others. ' +
+  "Add .alone() to all of them, and take a price with costs. Or place that order in .reported(), once the others are 'done'";
 const UNANSWERED =
   "orders a player's goods, but only a player can wait for the outcome: add .reportTo(name), or use a linearizable feature";
 

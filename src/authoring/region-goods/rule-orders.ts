@@ -150,7 +150,7 @@ export class RuleOrders implements SentAtEnd {
     const keepsResult = isAwaited && payment === undefined && (result ?? null) !== null && !this.has(result);
     if (keepsResult && !state.hasRoomFor(by.player)) call.isCrowded = true;
     this.isAwaited = isAwaited;
-    const hasChanges = this.#hasChangedRows || this.#moved !== this.#movedBefore;
+    const hasChanges = this.#hasChangedRows || this.#moved !== this.#movedBefore || all.some(({ isAlone }) => isAlone);
     return sendJoined({ state, index: this.#index, call, options, by, hasChanges, isAwaited, payment }, all);
   }
 
