@@ -4,7 +4,7 @@
 // Each leader appends that entry once all nodes know the revision (`services/world-upgrade.ts`).
 // The entry and the saved bytes name the revision like a feature. Releases before 0.3.0 then refuse the log with a
 // sentence, and don't take it for damaged.
-import { authoredWith } from '../base/api-level.ts';
+import { authoredWith, supports } from '../base/api-level.ts';
 import { type ByteReader, ByteWriter, isEqual } from '../base/bytes.ts';
 import { ForeignDataError } from '../base/errors.ts';
 import { encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
@@ -166,6 +166,11 @@ export function revisionHas(revision: number, behaviour: RevisedBehaviour): bool
 /** Returns the revision that these features rely on. Every node that can load them knows it. */
 export function revisionNeededBy(features: readonly Feature[]): number {
   return authoredWith(features, 'revision-2') ? FIRST_REVISIONS['api-level-4'] : 0;
+}
+
+/** Returns the revision that all nodes know, if all their machines can run this API level. */
+export function revisionKnownAt(apiLevel: number | undefined): number {
+  return supports({ apiLevel }, 'revision-2') ? FIRST_REVISIONS['api-level-4'] : 1;
 }
 
 /** A symbol keeps the revision out of the type that studios see. */

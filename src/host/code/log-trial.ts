@@ -15,7 +15,7 @@ import { holdings } from '../../system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
 import type { LostValues } from '../../world/tables/renaming.ts';
-import { REVISE } from '../../world/revision.ts';
+import { reviseTo, REVISION } from '../../world/revision.ts';
 import { catalogueRefusal } from '../../world/ledger/catalogue-change.ts';
 import { rollbackObstacles } from './rollback-obstacles.ts';
 
@@ -62,6 +62,8 @@ export interface LogToTry {
   /** The log's state, or `undefined` if nothing is stored yet. */
   readonly stored: StoredState | undefined;
   readonly here: Surroundings;
+  /** The highest revision that all nodes know. The default is the newest. */
+  readonly revision?: number | undefined;
   readonly clock: { monotonicMs(): number };
   /** Returns the log's rules. If the log keeps its old rules, `refused` gets the reason. */
   rules(refused: (sentence: string) => void): FeatureRegistry;
@@ -94,7 +96,8 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const command = first.machine.opening?.();
   if (command === undefined) return undefined;
   // Leaders raise their logs' revision before they change the rules.
-  first.machine.apply({ index: end.index + 1, timeMs: end.timeMs, command: REVISE });
+  const revising = { index: end.index + 1, timeMs: end.timeMs, command: reviseTo(log.revision ?? REVISION) };
+  first.machine.apply(revising);
   const change = ({ machine }: VersionedMachine): void => {
     refusal = undefined;
     machine.apply({ index: end.index + 2, timeMs: end.timeMs, command });
@@ -117,6 +120,7 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const second = createVersionedMachine(rules, here);
   if (former === undefined) replayForChange(second, log);
   else second.machine.restore(former);
+  if (former === undefined) second.machine.apply(revising);
   change(second);
   const varies = 'returns a different state each time. It must not use the time, random numbers or outside variables';
   mustBeSame(states, second.states(), varies);

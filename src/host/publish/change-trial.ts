@@ -45,7 +45,7 @@ const TRIAL_MS_MAX = 60_000;
 const UNREADABLE =
   "no copy of its rows could be read, so the change wasn't tried. Look at `bluemarble status`, and publish again";
 
-export interface ChangeToTry {
+export interface ChangeToTry extends Pick<LogToTry, 'revision'> {
   readonly folder: string;
   /** The topology after the change. */
   readonly topology: Topology;
@@ -178,6 +178,7 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
         const trial = tryLog({
           isRegion,
           stored: state,
+          revision: change.revision,
           here: surroundingsOf(change.topology, number),
           clock: systemClock,
           rules: (refused) => logRules(plan, { ...code, topology: change.topology }, { refused }),

@@ -8,6 +8,7 @@ import { API_LEVEL } from '../../base/api-level.ts';
 import { worldFeatures } from '../../presets/registry.ts';
 import { forgetGrids } from '../../world/maps/known-grids.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
+import { revisionKnownAt } from '../../world/revision.ts';
 import { includesStock } from '../../world/stock-mark.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
 import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange, withAllShards } from './change-trial.ts';
@@ -25,7 +26,7 @@ import { StockChange } from '../../presets/changes/stock-change.ts';
 import { waitFor } from '../waits.ts';
 import { proveKept, unkeptNotes, type WorldFile } from '../code/world-file.ts';
 import { findWorld, type World } from '../world-folder.ts';
-import { zonedChangeFault } from './zoned-change.ts';
+import { needsEmptyTables, zonedChangeFault } from './zoned-change.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import type { LogTrial, Rollback } from '../code/log-trial.ts';
 import { mapChanges, mapLines } from '../code/map-changes.ts';
@@ -90,7 +91,7 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
     );
   }
-  const change = { world, read, topology, logs: changing, view: status.view };
+  const change = { world, read, topology, logs: changing, view: status.view, apiLevel: status.apiLevel };
   const { logs, rehearsed, rollback } = await runTrials(change, options, ports);
   const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
   const notify = (published?: Published): void => {
@@ -144,16 +145,19 @@ interface PlannedChange extends Pick<ChangeToTry, 'topology' | 'logs'> {
   readonly world: World;
   readonly read: WorldFile;
   readonly view: WorldView;
+  /** The highest API level that all machines can run. */
+  readonly apiLevel: number | undefined;
 }
 
 /** Runs all trials, and warns if the change can't be rolled back. Throws `StartError` if a trial fails. */
 async function runTrials(
-  { world, read, view, ...change }: PlannedChange,
+  { world, read, view, apiLevel, ...change }: PlannedChange,
   { folder, file, isDryRun, trialMs: limitMs, rehearse }: PublishOptions,
   { terminal, clock }: PublishPorts,
 ): Promise<{ readonly logs: readonly LogTrial[]; readonly rehearsed: readonly string[]; readonly rollback: Rollback }> {
   const wanted = { world, view, logs: withAllShards(change.topology, change.logs), terminal };
-  const toTry = { ...change, folder, own: { file, digest: read.digest }, ends: logEnds(view) };
+  const revision = revisionKnownAt(apiLevel);
+  const toTry = { ...change, revision, folder, own: { file, digest: read.digest }, ends: logEnds(view) };
   const tryOnRows = async (tried: ChangeToTry): Promise<readonly LogTrial[]> => {
     const { logs, refusal } = await tryChange(tried, { clock, limitMs });
     if (refusal !== undefined) throw new StartError(refusalOf(refusal));
@@ -212,8 +216,8 @@ async function askUntilDecided(
 
 /**
  * Players go on after the trial, so a log may refuse the file when others have taken it. A world must not stay like that
- * if the file removes a stock feature or changes the catalogue. This puts the previous file back, and returns lines to print.
- * `world` is the world before the publish.
+ * if the file removes a stock feature or a zoned table, or changes the catalogue. This puts the previous file back, and
+ * returns lines to print. `world` is the world before the publish.
  */
 async function restorePrevious(
   { world, read, refusal }: { readonly world: World; readonly read: WorldFile; readonly refusal: string },
@@ -226,8 +230,10 @@ async function restorePrevious(
   const unfinished = "The change isn't finished.";
   if (findWorld(world.folder)?.own?.digest !== read.digest) return [];
   const advice = [`${unfinished} Correct the file and publish it, or publish the previous file.`];
-  if (leaving.length === 0 && !changesCatalogue(world, read)) return advice;
   const own = isRepeated ? previousCode(world, leaving) : world.own;
+  const isZoned =
+    own !== undefined && needsEmptyTables(world.topology, formerFeaturesOf({ ...world, own }), read.features);
+  if (leaving.length === 0 && !changesCatalogue(world, read) && !isZoned) return advice;
   // A world's API level never falls, so the previous code must have the same level.
   if (own !== undefined && levelOf({ ...world, own }) === read.code?.apiLevel) {
     const answer = await askUntilDecided({ file: own.file, digest: own.digest, over: read.digest }, options, ports);

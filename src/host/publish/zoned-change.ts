@@ -4,7 +4,7 @@
 // So this goes by the topology and the code alone. Only the trial and the logs know whether a table has rows.
 import { worldFeatures } from '../../presets/registry.ts';
 import { isOfRules } from '../../services/open-rules.ts';
-import { zonesOf } from '../../services/topology/growth.ts';
+import { isZone, zonesOf } from '../../services/topology/growth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { Feature } from '../../world/feature.ts';
 import { strandings, zoningFaults } from '../../world/zones/zoned-rule-changes.ts';
@@ -32,6 +32,13 @@ export function zonedChangeFault(
     if (faults.length > 0) return `${region.name} has zones, and ${faults.join('. ')}`;
   }
   return undefined;
+}
+
+/** Returns whether zones take the change only while some tables are empty. A first row must then reach no log that took it. */
+export function needsEmptyTables({ regions }: Topology, former: readonly Feature[], next: readonly Feature[]): boolean {
+  const regional = (own: readonly Feature[]) => worldFeatures(own).filter(({ promise }) => promise === 'regional');
+  const before = regional(former);
+  return regions.some(isZone) && strandings(before, regional(next), before, () => false).length > 0;
 }
 
 function featuresIn({ topology, features }: HeldCode, { number }: RegionPlan): readonly Feature[] {

@@ -185,7 +185,8 @@ async function printRows(
     return done({ rows: [], next: null, traffic: traffic ?? awaitsNothing });
   };
   const plans = [...groups, ...regions, { number: STORE, name: STORE_AS_LOG }];
-  const [homes, missing, expected]: [readonly number[], string[], string[]] = [openHomes(world.topology), [], []];
+  const homes = openHomes(world.topology);
+  const missing: string[] = [];
   const firstLogOf = (plan: (typeof plans)[number]) =>
     homes.includes(plan.number) ? homes[0] : ('zoneOf' in plan && plan.zoneOf) || plan.number;
   // The shards, or a region and its zones, are read again while rows move between them.
@@ -205,9 +206,9 @@ async function printRows(
     if (isMoving)
       missing.push(`Rows kept moving between the logs of ${logs[0]?.log}, so one may be missing. Repeat the export.`);
     const unready = logs.length > 1 && logs.find(({ log }) => withoutTraffic.has(log));
-    if (unready) expected.push(`${unready.log} doesn't report moving rows yet, so one may be missing. ${REPEAT}`);
+    if (unready) missing.push(`${unready.log} doesn't report moving rows yet, so one may be missing. ${REPEAT}`);
   }
-  return { silent: [], missing, expected };
+  return { silent: [], missing, expected: [] };
 }
 
 function hindranceAt(log: string, outcome: StaffAnswer): string {

@@ -68,7 +68,7 @@ test('staff read what a world has about a player', async (t) => {
     assert.match((await exported()).err, /on their way to zone, so this export is not complete/);
     isUnready = true;
     const { code, out } = await exported();
-    assert.equal(code, 0);
+    assert.equal(code, 1);
     assert.match(String(JSON.parse(out).incomplete), /zone doesn't report moving rows/);
   });
 
