@@ -50,7 +50,7 @@ const region = feature('regional', {
   ask: eventTo(lastWord),
 }).savedAs(1, { workshops: { name: 'workshops', told: [], ordered: [] } });
 
-type Region = Pick<ContextOf<typeof region>, 'workshops' | 'here' | 'now' | 'tell' | 'trySend'>;
+type Region = Pick<ContextOf<typeof region>, 'workshops' | 'now' | 'tell' | 'trySend'>;
 type Workshop = ReturnType<Region['workshops']['put']>;
 
 export const crafting: Crafting = craftingBy(stockRules);

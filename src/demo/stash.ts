@@ -76,7 +76,7 @@ const calls = store
   .commandsBy('operator', {
     /** Sends each item to its owner's holdings. It also clears stale items, which `freight` no longer lists here. */
     returnGoods: returningGoods(
-      ({ stashes }: Pick<ContextOf<typeof store>, 'stashes' | 'here' | 'trySend'>) =>
+      ({ stashes }: Pick<ContextOf<typeof store>, 'stashes' | 'trySend'>) =>
         stashes.oldest(stashes.count).flatMap(({ player, items }) => items.map((each) => ({ player, ...each }))),
       (state, { player, ...sent }) => {
         const { item, passage } = sent;

@@ -4,10 +4,7 @@
 import { tableNamed, type WithTables } from '../world/counting.ts';
 import type { HeldGoods, StaffRight } from '../world/stock-traits.ts';
 import { call, type DescribedCall } from '../authoring/call.ts';
-import { rejected } from '../base/errors.ts';
 import { t } from '../wire/columns.ts';
-import type { Surroundings } from '../world/feature.ts';
-import { isRevised } from '../world/revision.ts';
 
 /** Each return sends one event, so this leaves most of an outbox to players. */
 const RETURNED_AT_ONCE_MAX = 1_000;
@@ -40,13 +37,11 @@ export function goodsInRows<Row extends object>(rows: GoodsInRows<Row>): (state:
  * Makes the operator's command `returnGoods`. `list` returns the goods that the feature keeps. `giveBack` starts the
  * return of one entry, or returns `false` if it can't now. A repeat returns nothing twice.
  */
-export function returningGoods<State extends { readonly here: Surroundings }, Kept>(
+export function returningGoods<State, Kept>(
   list: (state: State) => readonly Kept[],
   giveBack: (state: State, kept: Kept) => boolean,
 ): DescribedCall<State, undefined, { readonly sent: number; readonly left: number }> {
   return call({ returns: { sent: t.int, left: t.int } }, (state: State) => {
-    // Copies of 0.3.0 give this answer too. Any call can get it, so none declares it.
-    if (!isRevised(state.here, 'returned-goods')) return rejected('unknown-call') as never;
     const all = list(state);
     let sent = 0;
     for (const kept of all) if (sent < RETURNED_AT_ONCE_MAX && giveBack(state, kept)) sent += 1;

@@ -66,7 +66,7 @@ import { type Chore, type RunningFeature, RunningFeatures, RulesRefused } from '
 import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
-import { checkStockChange, takenOverBy, withStockRule } from './removed-stock.ts';
+import { checkStockChange, returnsStockGoods, takenOverBy, withStockRule } from './removed-stock.ts';
 import {
   isRevised,
   reviseTo,
@@ -510,7 +510,7 @@ class FeatureMachine implements StateMachine {
     const wanted = command && editsIn(command);
     const gathering = wanted && this.#homes.hooks && inPlaceOfEdits(this.#homes.hooks.shard, wanted);
     const special = release ?? recovery ?? gathering ?? this.#takeRewind(command);
-    const asked = special ?? (command && (this.#parts.command(command.call) ?? this.#homes.relayFor(command.player)));
+    const asked = special ?? (command && (this.#knownCommand(command.call) ?? this.#homes.relayFor(command.player)));
     const elsewhere = wanted && this.#zones.hooks?.refusalOf(wanted, index);
     const edits = (elsewhere ?? gathering) === undefined ? wanted : undefined;
     const step: Step = {
@@ -547,6 +547,13 @@ class FeatureMachine implements StateMachine {
     }));
     const own = isUndone ? refusal('too-many-outstanding', index) : reply;
     return { reply: own, notices: [...notices, ...reported], late: [...late], isUndone };
+  }
+
+  /** Copies of 0.3.0 refuse a later stock command immediately, so no shard may let it wait. */
+  #knownCommand(call: string): Step['asked'] {
+    const found = this.#parts.command(call);
+    if (found === undefined || revisionHas(this.#revision, 'returned-goods')) return found;
+    return returnsStockGoods(found.part.feature, call) ? undefined : found;
   }
 
   dueMs(lastMs: number): number | undefined {

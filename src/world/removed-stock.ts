@@ -13,7 +13,7 @@ import {
 } from './feature-versions.ts';
 import { type RunningFeatures, RulesRefused } from './running-features.ts';
 import { isOwnFeature, traitsOf } from './stock-mark.ts';
-import type { Surroundings } from './feature.ts';
+import type { Feature, Surroundings } from './feature.ts';
 import { isRevised } from './revision.ts';
 import type { HeldGoods } from './stock-traits.ts';
 
@@ -59,6 +59,11 @@ export function takenOverBy(wanted: FeatureVersions, parts: RunningFeatures, rul
     .filter((each) => !isStock(each, rules))
     .flatMap((each) => [rules.find(each)?.formerly, parts.heirOf(each.name)]);
   return new Set(names.filter((name) => name !== undefined));
+}
+
+/** A renamed copy of a stock feature counts, but not a studio's own command of that name. */
+export function returnsStockGoods(feature: Feature, call: string): boolean {
+  return call.endsWith('.returnGoods') && feature.stockName !== undefined;
 }
 
 function adviceFor(feature: string, { advice, needsOwners }: HeldGoods, here: Surroundings): string {

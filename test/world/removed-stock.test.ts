@@ -245,7 +245,9 @@ test('a log of 0.3.0 knows no returnGoods, as its older copies do', () => {
   const features = worldFeatures([]).filter(({ name }) => name === 'stash');
   const here = surroundingsOf(seedTopology({ world: 'old' }), EU);
   const open = () => createVersionedMachine({ ...onlyThese(features), foundingRevision: 1 }, here).machine;
-  assert.equal(reasonOf(new AskedGroup(features, undefined, open).serve('stash.returnGoods', null)), 'unknown-call');
+  const log = new AskedGroup(features, undefined, open);
+  assert.equal(reasonOf(log.serve('stash.returnGoods', null)), 'unknown-call');
+  assert.equal(reasonOf(log.ask(ANN, 'stash.returnGoods', null)), 'unknown-call', 'no other check comes first');
 });
 
 test('a leader offers a refused removal anew when the file is published again', () => {
