@@ -104,7 +104,7 @@ export function tradeLimitsBy(
   const guards = Object.keys(features).filter((name) => features[name]?.['~plan']?.trading !== undefined);
   const level = `apiLevel: ${FIRST_LEVELS['guarded-trade']}`;
   if (!isFields(options)) {
-    if (guards.length === 0) return undefined;
+    if (guards.length === 0) return tradeLimitsBy({}, features, apiLevel);
     throw new InvalidInputError(`a world with .trading() needs options: write world({ … }, { ${level}, stock: [] })`);
   }
   if (!supports({ apiLevel }, 'guarded-trade')) {

@@ -4,7 +4,7 @@ import type { Catalogued, PropsOf } from '../wire/economy/goods.ts';
 import type { Listing, Offering } from '../wire/calls/offer.ts';
 import type { Feature } from '../world/feature.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
-import type { ListedFeature } from '../world/world-setup.ts';
+import { bareSetup, type ListedFeature } from '../world/world-setup.ts';
 import { refuseSteps } from './declared-steps.ts';
 import { asIndivisible, takeDivisible, withFindings } from './divisible.ts';
 import type { Taker } from './event-routes.ts';
@@ -90,7 +90,7 @@ function worldFrom(
   const parts = Object.values(features).flatMap((feature) => Object.values(feature?.parts ?? {}));
   const catalogue = catalogueIn(parts as readonly object[], hasOptions);
   const trade = tradeLimitsBy(hasOptions ? options : undefined, features, apiLevel);
-  const setup = hasOptions ? [setupBy(options, own, catalogue, trade)] : [];
+  const setup = hasOptions ? [setupBy(options, own, catalogue, trade)] : trade ? [bareSetup(trade)] : [];
   const names = new Names(features);
   refuseAudiences(features);
   const requests = Requests.of(features, names);

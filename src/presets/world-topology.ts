@@ -43,7 +43,7 @@ function withoutUnlisted(topology: Topology, all: readonly Feature[]): Topology 
   const kept = <Plan extends GroupPlan | RegionPlan>(plan: Plan, promise: Feature['promise']): Plan => ({
     ...plan,
     features: plan.features.filter((name) => {
-      if (name === SETUP) return setupOf(all) !== undefined;
+      if (name === SETUP) return all.some((each) => each.name === SETUP);
       if (findFeature(name) === undefined) return true;
       const feature = all.find((each) => each.name === name);
       return feature !== undefined && (!isOwnFeature(feature) || feature.promise === promise);

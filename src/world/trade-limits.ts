@@ -12,7 +12,7 @@ import { homeHooksOf } from './homes/home-hooks.ts';
 import type { Stake } from './ledger/stake.ts';
 import { runningFeaturesOf } from './log-features.ts';
 import type { RunningFeature } from './running-features.ts';
-import { setupOf, type TradeLimits } from './world-setup.ts';
+import { type TradeLimits, tradeLimitsIn } from './world-setup.ts';
 
 /** Describes a trade to a `.trading` rule. */
 export interface Deal {
@@ -41,17 +41,17 @@ const SENDER_SHARES = 8;
 /** Every trade asks, and a log's list of features changes only as a whole. */
 const known = new WeakMap<readonly RunningFeature[], TradeLimits | null>();
 
-/** Returns `null` below API level 4, and for a world file without the option `stock`. */
+/** Returns `null` below API level 4. */
 export function tradeLimitsOf(here: Surroundings): TradeLimits | null {
   const parts = runningFeaturesOf({ here });
   let limits = known.get(parts);
-  if (limits === undefined) known.set(parts, (limits = setupOf(parts.map(({ feature }) => feature))?.trade ?? null));
+  if (limits === undefined) known.set(parts, (limits = tradeLimitsIn(parts.map(({ feature }) => feature)) ?? null));
   return limits;
 }
 
 /** Returns whether a world's players may give goods to others without asking. */
 export function allowsGifts(features: readonly Feature[]): boolean {
-  return (setupOf(features)?.trade?.allows ?? 'gifts') === 'gifts';
+  return (tradeLimitsIn(features)?.allows ?? 'gifts') === 'gifts';
 }
 
 /** Refuses a call that hands something to a player who hasn't agreed. */

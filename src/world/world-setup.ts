@@ -96,6 +96,15 @@ export function setupFeature(
   return { ...WITHOUT_RULES, setup, listed, unlisted: [] };
 }
 
+/** A file without options has this form of `$setup` from API level 4. It selects no stock features. */
+export function bareSetup(trade: TradeLimits): Feature {
+  return { ...WITHOUT_RULES, trade } as Feature;
+}
+
+export function tradeLimitsIn(features: readonly (Feature & Pick<WorldSetup, 'trade'>)[]): TradeLimits | undefined {
+  return (setupOf(features) ?? features.find(({ name }) => name === SETUP))?.trade;
+}
+
 /** Returns the same options with a character limit. */
 export function withCharacters(feature: SetupFeature, characters: number): SetupFeature {
   return { ...feature, setup: { ...feature.setup, characters } };

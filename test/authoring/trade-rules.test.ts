@@ -74,6 +74,29 @@ test('offers that are open when a publish turns trade off return their goods, an
   });
 });
 
+test('a file that names only its API level allows no gifts, from its start or after a publish', async () => {
+  const inn = feature('regional', {}).commands({ rest: () => {} });
+  const fileAt = (apiLevel: number) => world({ inn }, { apiLevel });
+  for (const levels of [
+    [3, 4, 3],
+    [4, 3],
+  ] as const) {
+    await simulate(fileAt(levels[0]), { shards: 2 }, async (game) => {
+      const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+      for (const [at, level] of levels.entries()) {
+        if (at > 0) await game.publish(fileAt(level));
+        for (const [me, other] of [
+          [ann, bob],
+          [bob, ann],
+        ] as const) {
+          const gift = await me.trade.give({ to: other.session.player, gold: 1, items: [] });
+          assert.equal(reasonOf(gift), level === 4 ? 'call-closed' : 'done');
+        }
+      }
+    });
+  }
+});
+
 test('a published guard reads a shared table from every shard, and a wrong guard lets nothing through', async () => {
   const laws = feature('linearizable', { bans: table({ kind: t.text(9).key }) }).commands({
     ban: ({ bans }) => bans.put({ kind: 'ore' }),
