@@ -34,13 +34,18 @@ export function allWithSteps<Run extends Rule>(runs: Readonly<Record<string, Run
   return Object.fromEntries(Object.entries({ ...runs }).map(([name, run]) => [name, withSteps(run, undefined)]));
 }
 
+/** Lists the rules of every kind in a feature's plan. */
+export function rulesIn(plan: object): readonly Rule[] {
+  return Object.values(plan)
+    .flatMap((all: unknown) => (all instanceof Map ? [...all.values()] : Object.values(Object(all))))
+    .map((each) => each?.run ?? each)
+    .filter((rule) => typeof rule === 'function');
+}
+
 /** Throws `InvalidInputError` if a rule of the feature's plan has the option below its API level. */
 export function refuseSteps(name: string, plan: { readonly apiLevel: number }): void {
   if (supports(plan, 'declared-steps')) return;
-  const rules = Object.values(plan)
-    .flatMap((all: unknown) => (all instanceof Map ? [...all.values()] : Object.values(Object(all))))
-    .map((each) => each?.run ?? each);
-  if (rules.some((rule) => typeof rule === 'function' && rule.steps !== undefined))
+  if (rulesIn(plan).some((rule) => rule.steps !== undefined))
     throw new InvalidInputError(
       `a rule of "${name}" has the option steps: write apiLevel: 4 in the options of world()`,
     );

@@ -76,6 +76,8 @@ export interface SentAtEnd {
   has(result: unknown): boolean;
   /** Throws if the rule's orders can't go with its request. */
   mustAllowRequest(): void;
+  /** Throws if the rule has passed an order to `reject`. */
+  mustBeReason(reason: unknown, options: RuleOptions): void;
   /** A refusal undoes the rule. */
   send(result: unknown, options: RuleOptions): Decision<never> | undefined;
 }
@@ -149,7 +151,10 @@ function decideRule(
     // Missing goods also explain an exception of the rule, so their fault replaces it.
     if (call.lacking !== undefined) throwFirst(call.lacking.values());
   }
-  if (isRejection(result)) return result;
+  if (isRejection(result)) {
+call.orders?.mustBeReason(result.reason, o);
+return result;
+}
   if (call.refused !== undefined) {
     const advice = call.refused.startsWith('holdings.give ') ? ASK_FIRST : '';
     throw new InvalidInputError(

@@ -27,6 +27,7 @@ import {
   type Owner,
   restrictedAs,
 } from './bags/goods-moves.ts';
+import { countIn, mustBeStake } from './goods-arguments.ts';
 
 /** Names gold, items and stacks. A method handles all of them or none. */
 export interface ItemStake extends Stake {
@@ -186,7 +187,7 @@ export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTa
     ...wearing(tools),
     ...settingAside(tools),
     move(from: Owner, to: Owner, given: ItemStake | 'all', options?: MoveOptions) {
-      const refusal = moveGoods(tools, { ...options, from, to, stake: given === 'all' ? given : fullStake(given) });
+      const refusal = moveGoods(tools, { ...options, from, to, stake: given === 'all' ? given : fullStake(tools, given) });
       return refusal && call.refuse('holdings.move', refusal);
     },
     restriction: (player) => plain.restriction(player),
@@ -255,8 +256,9 @@ function creating(tools: Tools) {
   return {
     room,
     make,
-    fits: (player: Owner, kind: string, { count = 1 } = {}) => giveRefusal(player, kind, count) === undefined,
-    give(player: Owner, kind: string, { count = 1, props }: Parameters<ItemHoldings['give']>[2] = {}) {
+    fits: (player: Owner, kind: string, options = {}) => giveRefusal(player, kind, countIn(options, call.author)) === undefined,
+    give(player: Owner, kind: string, options: Parameters<ItemHoldings['give']>[2] = {}) {
+const [count, { props }] = [countIn(options, call.author), options];
       const refusal = giveRefusal(player, kind, count);
       const isStack = ledger.catalogue.isStack(kind);
       if (isStack && Object.keys(props ?? {}).length > 0) {
@@ -269,7 +271,7 @@ function creating(tools: Tools) {
     },
     take(owner: Owner, given: ItemStake | 'all', options?: MoveOptions) {
       if (given === 'all') mustBeMovable(tools, "a stake of 'all'");
-      const [holder, named] = [holderIn(tools, owner), given === 'all' ? undefined : fullStake(given)];
+      const [holder, named] = [holderIn(tools, owner), given === 'all' ? undefined : fullStake(tools, given)];
       if (holder === undefined) return call.refuse('holdings.take', 'not-open');
       const takeBack = endOffers(tools, owner, options);
       const [{ player }, stake] = [holder, named ?? allOf(ledger, holder, true)];
@@ -330,10 +332,10 @@ function settingAside(tools: Tools) {
     free,
     isTradeable(given: ItemStake): boolean {
       mustHaveLevel(call, 'holdings.isTradeable()');
-      return ledger.catalogue.data.untradeable === undefined || ledger.tradeRefusal(fullStake(given)) === undefined;
+      return ledger.catalogue.data.untradeable === undefined || ledger.tradeRefusal(fullStake(tools, given)) === undefined;
     },
     hold(player: number, given: ItemStake): GiveRefusal | 'not-open' | undefined {
-      const [holder, stake] = [ledger.holder(player), fullStake(given)];
+      const [holder, stake] = [ledger.holder(player), fullStake(tools, given)];
       const refusal = holder === undefined ? 'not-open' : ledger.giveRefusal(holder, stake);
       if (refusal !== undefined) return absent.refuse('holdings.hold', refusal, player, stake.gold);
       plain.hold(player, stake);
@@ -360,7 +362,8 @@ function settingAside(tools: Tools) {
 
 type FullStake = Required<Stake> & { readonly stacks: Stacks };
 
-function fullStake(stake: ItemStake): FullStake {
+function fullStake({ call, ledger }: Tools, stake: ItemStake): FullStake {
+ mustBeStake(stake, call.author, ledger.catalogue);
   const { gold, items } = stake;
   return { ...wholeStake({ gold: gold ?? 0, items: items ?? [] }), stacks: stackList(stake.stacks) };
 }
@@ -371,7 +374,7 @@ function stacksAlone({ stacks }: FullStake): FullStake {
 
 /** Throws for stacks that aren't set aside, or whose lock belongs to another feature. */
 function lockedStake(tools: Tools, player: number, given: ItemStake): FullStake {
-  const stake = fullStake(given);
+  const stake = fullStake(tools, given);
   for (const { kind, count } of stake.stacks) {
     const locked = tools.ledger.stacks.locked(player, kind);
     if (locked >= count) continue;

@@ -9,6 +9,7 @@ import type { CallUnderWay } from './capability.ts';
 import { noteHeld } from './held-record.ts';
 import { kindsBy } from './item-owners.ts';
 import { mustOwnLocks, takeOffRecords, type Unlocking } from './own-locks.ts';
+import { mustBeStake } from './goods-arguments.ts';
 
 /** Names the gold and items that you pass to a method of `holdings`. The method handles all of them or none. */
 export interface Stake {
@@ -123,6 +124,7 @@ export class LedgerHoldings {
   }
 
   hold(player: number, stake: Stake): Reason | undefined {
+    mustBeStake(stake, this.#call.author);
     const { gold, items } = wholeStake(stake);
     const holder = this.#ledger.holder(player);
     if (holder === undefined) return this.#call.refuse('holdings.hold', 'not-open');
@@ -137,6 +139,7 @@ export class LedgerHoldings {
   }
 
   free(player: number, stake: Stake): void {
+    mustBeStake(stake, this.#call.author);
     const { gold, items } = wholeStake(stake);
     const holder = this.#heldAside(player, { gold, items });
     takeOffRecords(this.#unlocking, player, { gold, items });
@@ -145,6 +148,7 @@ export class LedgerHoldings {
   }
 
   pass(from: number, to: number, stake: Stake): Reason | undefined {
+    mustBeStake(stake, this.#call.author);
     const { gold, items } = wholeStake(stake);
     const [giver, taker] = [this.#heldAside(from, { gold, items }), this.#ledger.holder(to)];
     if (taker === undefined) return this.#call.refuse('holdings.pass', 'no-such-player');

@@ -104,6 +104,8 @@ export const FIRST_LEVELS = {
   bags: 3,
   /** The orders and the cost of a regional rule happen together, and its player waits for them. Costs may demand kinds. */
   'joined-orders': 4,
+  /** Refuses goods and costs that would count as nothing, and orders that a rule takes for refusals. */
+  'checked-goods': 4,
   /** A bag may have an owner or an heir. A file or a publish is refused if goods could lose their row without one. */
   'bag-heirs': 4,
   /** A difference in the twin test refuses `shard add`, `zone split` and `publish`. */

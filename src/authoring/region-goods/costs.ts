@@ -53,6 +53,7 @@ import type { RunningFeature } from '../../world/running-features.ts';
 import type { ItemStake } from '../item-holdings.ts';
 import { demandOf } from './cost-kinds.ts';
 import type { Payment } from './order-types.ts';
+import { mustBeStake } from '../goods-arguments.ts';
 
 /** A command waits this long for its reservation. After that, its position data is too old. */
 const RESERVING_MS_MAX = 20_000;
@@ -94,6 +95,7 @@ export function withCost(
   const [joins, what] = [supports(options.author, 'joined-orders'), `the cost of ${options.at} has`];
   const stakeOf = (args: unknown): string => {
     const cost: Cost = decide(options.at, costs, args) ?? {};
+mustBeStake(cost, options.author, index);
     return joins ? demandOf(cost, index, what) : fittingJson(checkedStake(cost as ItemStake), what, GOODS_BYTES_MAX);
   };
   const applyFree = awaitingOrders(apply, options);

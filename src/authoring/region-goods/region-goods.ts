@@ -11,6 +11,7 @@ import { goodsFeature } from './goods-feature.ts';
 import { ordersFeature } from './orders-feature.ts';
 import { hasBags, listsGoods } from './region-part.ts';
 import { OrderAlerts } from '../../world/findings/order-alerts.ts';
+import { refuseEconomyHabits } from './economy-habits.ts';
 
 const REPORT_NAME = /^\w{1,32}$/;
 
@@ -50,6 +51,11 @@ function refuseMisuse({ name, plan }: Described): void {
       );
     if (typeof costs !== 'function')
       throw new InvalidInputError(`costs of ${name}.${call} must be a function: write costs: () => ({ gold: 5 })`);
+  }
+  if (supports(plan, 'checked-goods')) {
+    const [free] = Object.entries(plan.commands).find(([, run]) => 'cost' in Object(run)) ?? [];
+    if (free !== undefined) throw new InvalidInputError(`${name}.${free} has the unknown option cost, so it would be free: write costs`);
+    if (listsGoods(plan)) refuseEconomyHabits(name, plan);
   }
   const reports = (plan.reported ?? []).map((rule) => rule.name);
   const wrong = reports.find((each, at) => !REPORT_NAME.test(each) || reports.indexOf(each) !== at);

@@ -19,6 +19,7 @@ import type { Parts } from '../context.ts';
 import { UNNUMBERED } from './bag-forecast.ts';
 import { Foresight } from './foresight.ts';
 import type { BagChange } from './bag-forecast.ts';
+import { countIn, mustBeStake } from '../goods-arguments.ts';
 
 type Reading = Pick<RegionGoods, 'of' | 'item' | 'kind' | 'isEmpty'>;
 
@@ -38,7 +39,7 @@ export function regionPart(
       const orders = (call.orders ??= new RuleOrders(state, call, index)) as RuleOrders;
       call.onNewBag = (bag) => state.add(bag, call.nowMs);
       call.onDroppedBag = (dropped) => droppedRefusal(state, dropped);
-      return { ...reading(state, index, orders), ...ordering(orders, index) };
+      return { ...reading(state, index, orders), ...ordering(orders, call, index) };
     },
     look: (state) => ({ ...ONLY_LOOKS, ...reading(state as OrdersState, index) }),
   };
@@ -123,14 +124,19 @@ function reading(state: OrdersState, index: CatalogueIndex, orders?: RuleOrders)
 }
 
 /** A wrong argument throws here, where the rule can still be undone. */
-function ordering(orders: RuleOrders, index: CatalogueIndex): Omit<RegionGoods, keyof Reading> {
-  const checked = (stake: ItemStake | 'all'): ItemStake | 'all' => (stake === 'all' ? stake : checkedStake(stake));
+function ordering(orders: RuleOrders, call: Call, index: CatalogueIndex): Omit<RegionGoods, keyof Reading> {
+  const checked = (stake: ItemStake | 'all'): ItemStake | 'all' => {
+if (stake === 'all') return stake;
+mustBeStake(stake, call.author, index);
+return checkedStake(stake);
+};
   return {
     move: (from, to, stake, { endOffers = false } = {}) =>
       orders.place({ kind: 'move', from, to, stake: checked(stake), endOffers }) as never,
     take: (from, stake, { endOffers = false } = {}) =>
       orders.place({ kind: 'take', from, stake: checked(stake), endOffers }) as never,
-    give(to, given, { count = 1, props } = {}) {
+    give(to, given, options = {}) {
+const [count, { props }] = [countIn(options, call.author), options];
       stackList([{ kind: given, count }]);
       index.pack(props ?? {});
       if (orders.joins && index.isStack(given) && Object.keys(props ?? {}).length > 0)
@@ -142,10 +148,10 @@ function ordering(orders: RuleOrders, index: CatalogueIndex): Omit<RegionGoods, 
       orders.mustJoin('earn() in a region');
       return orders.place({ kind: 'earn', to, gold: checkedStake({ gold: gold ?? NaN }).gold }) as never;
     },
-    fits(bag, kind, { count = 1 } = {}) {
+    fits(bag, kind, options = {}) {
       orders.mustJoin('fits() in a region');
       addReadSteps(STEPS_OF.read);
-      return orders.foresight().fits(checkedBag(bag), kind, count);
+      return orders.foresight().fits(checkedBag(bag), kind, countIn(options, call.author));
     },
   };
 }

@@ -30,6 +30,7 @@ import { movesOf } from '../../world/space/entry-moves.ts';
 import { Foresight } from './foresight.ts';
 import { sendJoined } from './joined-orders.ts';
 import { bagsNamedBy, namesPlayer, ownersIn } from './order-work.ts';
+import { NO_REFUSAL } from './economy-habits.ts';
 
 /** A rule with more orders might never find room in the outbox. */
 const RULE_ORDERS_MAX = 1_024;
@@ -96,6 +97,10 @@ export class RuleOrders implements SentAtEnd {
     throw new InvalidInputError(
       "a command can't both ask and order, because only one of them might happen: move the goods in the request, or order in .replied()",
     );
+  }
+
+  mustBeReason(reason: unknown, { at, author }: RuleOptions): void {
+    if (this.has(reason) && supports(author, 'checked-goods')) throw new InvalidInputError(`${at} passes an order to reject(). ${NO_REFUSAL}`);
   }
 
   /** Returns the bags as the rule's orders so far will leave them. */

@@ -41,7 +41,7 @@ export const BAG_STAFF = '$bag-staff';
 export const BAGS_PER_PAGE = 100;
 /** Lists the bags that hold goods, by number. `used` counts their filled places. */
 export const filledBags = shape(
-  schemaOf({ after: t.int }),
+  schemaOf({ after: t.int.default(0) }),
   list(schemaOf({ bag: t.int, gold: t.int, used: t.int }), BAGS_PER_PAGE),
   [],
 );
