@@ -152,9 +152,9 @@ function decideRule(
     if (call.lacking !== undefined) throwFirst(call.lacking.values());
   }
   if (isRejection(result)) {
-call.orders?.mustBeReason(result.reason, o);
-return result;
-}
+    call.orders?.mustBeReason(result.reason, o);
+    return result;
+  }
   if (call.refused !== undefined) {
     const advice = call.refused.startsWith('holdings.give ') ? ASK_FIRST : '';
     throw new InvalidInputError(

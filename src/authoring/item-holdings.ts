@@ -187,7 +187,12 @@ export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTa
     ...wearing(tools),
     ...settingAside(tools),
     move(from: Owner, to: Owner, given: ItemStake | 'all', options?: MoveOptions) {
-      const refusal = moveGoods(tools, { ...options, from, to, stake: given === 'all' ? given : fullStake(tools, given) });
+      const refusal = moveGoods(tools, {
+        ...options,
+        from,
+        to,
+        stake: given === 'all' ? given : fullStake(tools, given),
+      });
       return refusal && call.refuse('holdings.move', refusal);
     },
     restriction: (player) => plain.restriction(player),
@@ -256,9 +261,10 @@ function creating(tools: Tools) {
   return {
     room,
     make,
-    fits: (player: Owner, kind: string, options = {}) => giveRefusal(player, kind, countIn(options, call.author)) === undefined,
+    fits: (player: Owner, kind: string, options = {}) =>
+      giveRefusal(player, kind, countIn(options, call.author)) === undefined,
     give(player: Owner, kind: string, options: Parameters<ItemHoldings['give']>[2] = {}) {
-const [count, { props }] = [countIn(options, call.author), options];
+      const [count, { props }] = [countIn(options, call.author), options];
       const refusal = giveRefusal(player, kind, count);
       const isStack = ledger.catalogue.isStack(kind);
       if (isStack && Object.keys(props ?? {}).length > 0) {
@@ -332,7 +338,9 @@ function settingAside(tools: Tools) {
     free,
     isTradeable(given: ItemStake): boolean {
       mustHaveLevel(call, 'holdings.isTradeable()');
-      return ledger.catalogue.data.untradeable === undefined || ledger.tradeRefusal(fullStake(tools, given)) === undefined;
+      return (
+        ledger.catalogue.data.untradeable === undefined || ledger.tradeRefusal(fullStake(tools, given)) === undefined
+      );
     },
     hold(player: number, given: ItemStake): GiveRefusal | 'not-open' | undefined {
       const [holder, stake] = [ledger.holder(player), fullStake(tools, given)];
@@ -363,7 +371,7 @@ function settingAside(tools: Tools) {
 type FullStake = Required<Stake> & { readonly stacks: Stacks };
 
 function fullStake({ call, ledger }: Tools, stake: ItemStake): FullStake {
- mustBeStake(stake, call.author, ledger.catalogue);
+  mustBeStake(stake, call.author, ledger.catalogue);
   const { gold, items } = stake;
   return { ...wholeStake({ gold: gold ?? 0, items: items ?? [] }), stacks: stackList(stake.stacks) };
 }

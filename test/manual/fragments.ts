@@ -1,5 +1,5 @@
 // Fragments of the manual in working code, so that the compiler reads them. `fragments.test.ts` compares them.
-import { feature, flat, holdings, reject, t, table, takes } from 'bluemarble';
+import { feature, flat, holdings, reject, t, table, takes, tilemaps } from 'bluemarble';
 import { connect, type Player, type PlayerMap, type Point, type Position, type TileArea } from 'bluemarble/client';
 import type { NextAction } from 'bluemarble/feature';
 import { auction } from '../../examples/auction.ts';
@@ -113,3 +113,14 @@ export async function drawLand(me: Player<typeof isle>, draw: (tile: Point, kind
 export const portals = feature('regional', { portals: table({ id: t.id, place: t.place, to: t.place }) })
   .met('portals.place', 0.5, ({ move }, { to }, player) => move(player, to))
   .commandsBy('operator', { open: takes({ place: t.place, to: t.place }, (it, row) => it.portals.insert(row).id) });
+
+/** As simplex-noise has it. */
+declare function createNoise2D(): (x: number, y: number) => number;
+
+export const height = createNoise2D();
+export const rain = createNoise2D();
+
+export function joinMaps({ isle, cellar, moor }: Record<'isle' | 'cellar' | 'moor', { rows: string[] }>) {
+  const maps = tilemaps({ isle, cellar, moor }, { start: 'isle', together: [['isle', 'cellar']] });
+  return feature('regional', { maps });
+}

@@ -95,7 +95,7 @@ export function withCost(
   const [joins, what] = [supports(options.author, 'joined-orders'), `the cost of ${options.at} has`];
   const stakeOf = (args: unknown): string => {
     const cost: Cost = decide(options.at, costs, args) ?? {};
-mustBeStake(cost, options.author, index);
+    mustBeStake(cost, options.author, index);
     return joins ? demandOf(cost, index, what) : fittingJson(checkedStake(cost as ItemStake), what, GOODS_BYTES_MAX);
   };
   const applyFree = awaitingOrders(apply, options);

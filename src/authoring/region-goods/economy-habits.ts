@@ -28,7 +28,10 @@ export function refuseEconomyHabits(name: string, plan: FeaturePlan): void {
     for (const { 0: call, 1: partName = '', 2: method = '', index } of source.matchAll(METHOD)) {
       const part = plan.parts[partName];
       if (part?.kind !== 'capability' || part.of !== ORDERS) continue;
-      const [found, instead] = [`a rule of "${name}" has ${partName}.${method}(…)`, INSTEAD[method.replace(/\..*/, '')]];
+      const [found, instead] = [
+        `a rule of "${name}" has ${partName}.${method}(…)`,
+        INSTEAD[method.replace(/\..*/, '')],
+      ];
       if (instead !== undefined) throw new InvalidInputError(`${found}, which a region lacks: write ${instead}`);
       if (afterCalls(source.slice(index + call.length)).startsWith('??'))
         throw new InvalidInputError(`${found} ?? …, whose right side would never run. ${NO_REFUSAL}`);

@@ -54,7 +54,8 @@ function refuseMisuse({ name, plan }: Described): void {
   }
   if (supports(plan, 'checked-goods')) {
     const [free] = Object.entries(plan.commands).find(([, run]) => 'cost' in Object(run)) ?? [];
-    if (free !== undefined) throw new InvalidInputError(`${name}.${free} has the unknown option cost, so it would be free: write costs`);
+    if (free !== undefined)
+      throw new InvalidInputError(`${name}.${free} has the unknown option cost, so it would be free: write costs`);
     if (listsGoods(plan)) refuseEconomyHabits(name, plan);
   }
   const reports = (plan.reported ?? []).map((rule) => rule.name);

@@ -126,17 +126,17 @@ function reading(state: OrdersState, index: CatalogueIndex, orders?: RuleOrders)
 /** A wrong argument throws here, where the rule can still be undone. */
 function ordering(orders: RuleOrders, call: Call, index: CatalogueIndex): Omit<RegionGoods, keyof Reading> {
   const checked = (stake: ItemStake | 'all'): ItemStake | 'all' => {
-if (stake === 'all') return stake;
-mustBeStake(stake, call.author, index);
-return checkedStake(stake);
-};
+    if (stake === 'all') return stake;
+    mustBeStake(stake, call.author, index);
+    return checkedStake(stake);
+  };
   return {
     move: (from, to, stake, { endOffers = false } = {}) =>
       orders.place({ kind: 'move', from, to, stake: checked(stake), endOffers }) as never,
     take: (from, stake, { endOffers = false } = {}) =>
       orders.place({ kind: 'take', from, stake: checked(stake), endOffers }) as never,
     give(to, given, options = {}) {
-const [count, { props }] = [countIn(options, call.author), options];
+      const [count, { props }] = [countIn(options, call.author), options];
       stackList([{ kind: given, count }]);
       index.pack(props ?? {});
       if (orders.joins && index.isStack(given) && Object.keys(props ?? {}).length > 0)

@@ -100,7 +100,8 @@ export class RuleOrders implements SentAtEnd {
   }
 
   mustBeReason(reason: unknown, { at, author }: RuleOptions): void {
-    if (this.has(reason) && supports(author, 'checked-goods')) throw new InvalidInputError(`${at} passes an order to reject(). ${NO_REFUSAL}`);
+    if (this.has(reason) && supports(author, 'checked-goods'))
+      throw new InvalidInputError(`${at} passes an order to reject(). ${NO_REFUSAL}`);
   }
 
   /** Returns the bags as the rule's orders so far will leave them. */

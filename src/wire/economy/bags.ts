@@ -6,7 +6,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { shape } from '../calls/call-shape.ts';
 import { HELD_ITEMS_MAX } from '../calls/calls.ts';
-import { type Column, column, schemaOf, t } from '../columns.ts';
+import { type Column, column, saidSchema, schemaOf, t } from '../columns.ts';
 import { list, type Schema, text } from '../schema.ts';
 import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 
@@ -41,7 +41,7 @@ export const BAG_STAFF = '$bag-staff';
 export const BAGS_PER_PAGE = 100;
 /** Lists the bags that hold goods, by number. `used` counts their filled places. */
 export const filledBags = shape(
-  schemaOf({ after: t.int.default(0) }),
+  saidSchema({ after: t.int.default(0) }) as Schema<{ readonly after: number }>,
   list(schemaOf({ bag: t.int, gold: t.int, used: t.int }), BAGS_PER_PAGE),
   [],
 );

@@ -18,24 +18,24 @@ function play(where: 'regional' | 'linearizable', act: Rule, { apiLevel = 4, par
   const { gold, stacks } = logs.goodsOf(1);
   return `${gold} gold, ${stacks?.[0]?.count ?? 0} wood. ${String(logs.faults[0]?.cause ?? '')}`.trim();
 }
-const sells =
+const swaps =
   (stake: unknown): Rule =>
   (it) => {
     it.goods.take(it.player, stake);
-    it.goods.earn(it.player, 3);
+    it.goods.give(it.player, 'wood');
   };
 const SLIPS = [{ wood: 5 }, { gold: 1, wood: 5 }, { gold: 1, stack: { wood: 5 } }, { kind: 'wood', count: 5 }, [7], 5];
 const ADVISED = /^10 gold, 0 wood.*write them as \{ gold/;
 
 for (const where of ['regional', 'linearizable'] as const) {
   test(`a ${where} rule throws for goods that would count as nothing`, () => {
-    for (const stake of SLIPS) assert.match(play(where, sells(stake)), ADVISED);
-    assert.equal(play(where, sells({ wood: 5 }), { apiLevel: 3 }), '13 gold, 0 wood.');
+    for (const stake of SLIPS) assert.match(play(where, swaps(stake)), ADVISED);
+    assert.equal(play(where, swaps({ wood: 5 }), { apiLevel: 3 }), '10 gold, 1 wood.');
   });
 
   test(`a ${where} rule may pass a whole row as goods, or none`, () => {
-    assert.equal(play(where, sells({ lot: 1, gold: 2 })), '11 gold, 0 wood.');
-    assert.equal(play(where, sells({})), '13 gold, 0 wood.');
+    assert.equal(play(where, swaps({ lot: 1, gold: 2 })), '8 gold, 1 wood.');
+    assert.equal(play(where, swaps({})), '10 gold, 1 wood.');
   });
 
   test(`a ${where} rule throws for a bare amount`, () => {
