@@ -378,7 +378,7 @@ function hubLines({ homes = [] }: WorldView): readonly Line[] {
   const onTables = all.filter(({ cause }) => /^[\w-]+\.\w+$/.test(cause));
   const rules = [...new Set([...onTables, ...all])].slice(0, HUB_RULES_MAX);
   const lines = rules.map(({ rule, cause, count: times }) => `${rule} needs ${cause} (${grouped(times)} ×)`);
-  if (onTables.length > 0) lines.push("If such rows belong to players, add .ownedBy('player')");
+  if (onTables.length > 0) lines.push("If such rows have no bag and belong to players, add .ownedBy('player')");
   return lines.map((text, at) => [piece((at === 0 ? 'IN THE HUB' : '').padEnd(12), 'faint'), piece(text)]);
 }
 
