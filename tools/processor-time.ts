@@ -4,6 +4,7 @@
 // the tests aren't counted. Without /proc, only the file's own process is.
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { isMainThread } from 'node:worker_threads';
 import { noteTime } from './test-times.ts';
 
 const STAT = '/proc/self/stat';
@@ -23,4 +24,4 @@ export function secondsSoFar(): number {
 process.execArgv = process.execArgv.filter((flag) => !flag.includes(import.meta.url));
 
 const path = relative(process.cwd(), process.argv[1] ?? '');
-process.on('exit', () => noteTime({ path, seconds: secondsSoFar(), isShared: false }));
+if (isMainThread) process.on('exit', () => noteTime({ path, seconds: secondsSoFar(), isShared: false }));

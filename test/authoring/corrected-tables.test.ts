@@ -45,8 +45,8 @@ test('add begins the row that t.id numbers next, unless the file names level 3 o
 });
 
 test("a level that this release doesn't know is refused", () => {
-  assert.throws(() => world({}, { stock: [], apiLevel: 4 }), /needs a newer BlueMarble/);
-  for (const apiLevel of [1, 2.5]) assert.throws(() => world({}, { apiLevel }), /write apiLevel: 3/);
+  assert.throws(() => world({}, { stock: [], apiLevel: 5 }), /needs a newer BlueMarble/);
+  for (const apiLevel of [1, 2.5]) assert.throws(() => world({}, { apiLevel }), /write apiLevel: 4/);
 });
 
 test('a file that names no level may have long texts and optional sets in a convergent table', () => {

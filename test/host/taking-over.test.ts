@@ -180,7 +180,7 @@ function machineAt(
       const facts = here.map((name) => factsOf(name));
       return {
         kind: 'machine',
-        apiLevel: 2,
+        apiLevel: 3,
         keyMark: '',
         nodes: facts,
         inHand: inHand.work,

@@ -21,22 +21,32 @@ export async function importTests(isWanted: (path: string) => boolean): Promise<
     .flatMap((folder) => namesIn(folder).map((name) => `${folder}/${name.replaceAll('\\', '/')}`))
     .filter((path) => path.endsWith('.test.ts') && !APART.some((start) => path.startsWith(start)))
     .filter((path) => isChosen(path, SETS));
-  for (const path of paths.filter(isWanted).filter((_, at) => isInPart(at, PART))) {
+  const wanted = paths.filter(isWanted).filter((_, at) => isInPart(at, PART));
+  if (process.env['TEST_TIMES'] === 'yes') for (const path of wanted) await importTimed(path);
+  else await importAll(wanted);
+}
+
+/** An idle runner starts a test at once, before the rest of its file has loaded. So a first test keeps it waiting. */
+async function importAll(paths: readonly string[]): Promise<void> {
+  const loaded = Promise.withResolvers<void>();
+  if (paths.length > 0) test('the runner waits for the files to load', () => loaded.promise);
+  for (const path of paths) {
     try {
-      await (process.env['TEST_TIMES'] === 'yes' ? importTimed(path) : import(join(ROOT, path)));
+      await import(join(ROOT, path));
     } catch (error) {
       test(`${path} can be loaded`, () => {
         throw error;
       });
     }
   }
+  loaded.resolve();
 }
 
 /** Tests run in the order of their files, so one more test marks the end of this file. */
 async function importTimed(path: string): Promise<void> {
   const { secondsSoFar } = await import('../../tools/processor-time.ts');
   const before = secondsSoFar();
-  await import(join(ROOT, path));
+  await importAll([path]);
   await test(`${path} is timed`, () => noteTime({ path, seconds: secondsSoFar() - before, isShared: true }));
 }
 
