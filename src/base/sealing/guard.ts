@@ -1,7 +1,7 @@
 // A guard replaces a built-in function, and does the same unless a studio's code calls it.
 import { hasFixedLocale, isSealed } from './stand-in.ts';
 
-/** What stands in place of `holder[name]`. */
+/** A guard replaces `holder[name]`. */
 export interface Guard {
   readonly holder: object;
   readonly name: string;
