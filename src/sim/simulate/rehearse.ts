@@ -232,7 +232,8 @@ class Run implements Rehearsed {
 
 /** Leaves out numbers and a row's key, even a shortened one. Each run may meet the same fault at another row. */
 export function faultName(message: string): string {
-  const [first = ''] = message.split('\n', 1);
+  // The last advice after an overrun depends on the budget of that run.
+  const [first = ''] = message.split(/\n|(?<=overruns lower the limit)/, 1);
   return first.replaceAll(/\d+|(?<= row )"(?:[^"\\]|\\.)*(?:"|\.{3})/g, '#');
 }
 
