@@ -170,10 +170,11 @@ test('a wrong option or rule says what to write', () => {
 });
 
 const pledged = { gold: t.int, items: t.items(1), ore: t.int };
+const goodsOf = ({ gold, items, ore }: Loose) => ({ gold, items, stacks: { ore } });
 const pawn = feature('linearizable', { goods, pledges: table({ player: t.player.key, ...pledged }), ended: push({}) })
   .commands({
     pledge: takes(pledged, ({ goods, pledges, player }, stake) =>
-      unless(goods.hold(player, { ...pledges.insert({ player, ...stake }), stacks: { ore: stake.ore } })),
+      unless(goods.hold(player, goodsOf(pledges.insert({ player, ...stake })))),
     ),
     die: ({ goods, player }) => unless(goods.take(player, 'all', { endOffers: 'all' })),
     fine: ({ goods, player }) => goods.try.take(player, { gold: 999 }, { endOffers: 'all' }),
@@ -182,7 +183,7 @@ const pawn = feature('linearizable', { goods, pledges: table({ player: t.player.
 const ending = pawn.endOffers(({ goods, pledges, player, tell }) => {
   const pledge = pledges.get(player);
   if (!pledge) return;
-  goods.free(player, { ...pledge, stacks: { ore: pledge.ore } });
+  goods.free(player, goodsOf(pledge));
   pledges.delete(player);
   tell(player, 'ended', {});
 });
