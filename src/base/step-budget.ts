@@ -17,6 +17,8 @@ export const DECLARED_STEPS_MAX = 500_000_000;
 const BYTES_MAX = 800_000_000;
 /** Writes and messages take memory until the rule ends. */
 const BYTES_PER_ADDED_STEP = 80;
+/** With `STEPS_MAX` steps, a rule can make 320 MB through built-in functions. */
+const BYTES_PER_KEPT_STEP = 16;
 /** A rule gets this many steps while it keeps running out of them. */
 export const REDUCED_STEPS_MAX = 100_000;
 /** The steps that BlueMarble's own work adds to a rule. Each listed row or item adds one more. */
@@ -55,6 +57,8 @@ export interface StepLimits {
   hasSpare?(): boolean;
 }
 
+type Counter = (...given: never[]) => unknown;
+
 const USUAL_LIMITS: StepLimits = { of: () => STEPS_MAX, exceeded() {} };
 
 let limits = USUAL_LIMITS;
@@ -69,12 +73,23 @@ let freeStepsCheck: (() => void) | undefined;
 
 /** Counts one step. After the limit, each further step throws again, so a rule can't catch the error and go on. */
 export function countStep(): void {
-  if (--stepsLeft < 0) runOut();
+  if (--stepsLeft < 0) runOut(countStep, '');
 }
 
 /** Counts memory that the running rule may keep. It never throws: the rule's next step does. */
 export function countBytes(bytes: number): void {
   if (bytesLeft >= 0 && (bytesLeft -= bytes) < 0) lowerBudget();
+}
+
+/**
+ * Counts a value that one call of a built-in function makes. It throws at once, because the next call may fill the
+ * heap. The studio's code has called `counter`.
+ */
+export function countKeptBytes(bytes: number, counter: Counter): void {
+  if (runningLimit === undefined) return;
+  countBytes(bytes);
+  stepsLeft -= Math.min(Math.floor(bytes / BYTES_PER_KEPT_STEP), UNLIMITED);
+  if (stepsLeft < 0) runOut(counter, '. Large lists and texts count as steps too');
 }
 
 /** Takes back what `raiseBudget` gave. */
@@ -205,7 +220,8 @@ function budgetAdvice(): string {
   return couldGetMore ? '. It gets no larger budget, because it makes too many objects, texts or writes' : '';
 }
 
-function runOut(): void {
+/** The error's stack begins where `counter` was called. */
+function runOut(counter: Counter, hint: string): void {
   if (runningLimit === undefined) {
     const check = isWithinBudget() ? undefined : freeStepsCheck;
     check?.();
@@ -225,10 +241,11 @@ function runOut(): void {
     overrun = new StepLimitError(
       `${runningRule} took more than ${runningLimit} steps. ` +
         'Look for an endless loop, or spread the work over several calls or timers. Repeated overruns lower the limit' +
+        hint +
         (runningLimit >= STEPS_MAX ? budgetAdvice() : ''),
       runningLimit < STEPS_MAX,
     );
-    stackFrom(overrun, countStep);
+    stackFrom(overrun, counter);
     limits.exceeded(runningRule);
   }
   throw overrun;

@@ -7,6 +7,7 @@ import { runInNewContext } from 'node:vm';
 import { isFromAsyncCode } from '../../src/adapters/node/code/counted-source.ts';
 import { tryKept } from '../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/code/module-file.ts';
+import { withStandIn } from '../../src/base/sealing/stand-in.ts';
 import {
   addReadSteps,
   countBytes,
@@ -145,4 +146,73 @@ test('a long loop keeps its larger budget if it only computes, or seldom keeps a
   });
   const { search } = module as Record<'search', () => unknown>;
   for (const hasSpare of [true, false]) assert.deepEqual(nearItsLimits(search, hasSpare), [{ at: 7 }, 28]);
+});
+
+/** Runs a function as a rule of API level 4, or of an older level. */
+function asRule(rule: () => unknown, isSealed: boolean): unknown {
+  const standIn = { name: 'rule', player: 0, isSealed, nowMs: () => 0, random: () => 0 };
+  return withinBudget('rule', () => withStandIn(standIn, rule));
+}
+
+test('a rule that would fill the heap through built-in functions runs out of steps first', async (t) => {
+  const modules = await loadBoth(t, {
+    'main.ts': `const many = 3e9, big = Array.from({ length: 5_000 }, (_, at) => at), text = big.join();
+      const byName = Object.fromEntries(big.map((at) => ['n' + at, at]));
+      export const filled = () => new Array(many).fill(0).length
+      export const ranged = () => [...Array(many).keys()].length
+      export const listed = () => Array.from({ length: many }).length
+      export const typed = () => new Float64Array(many).fill(1).length
+      export const letters = () => 'x'.repeat(4e8).split('').length
+      export function padded() { const line = 'x'.padEnd(4e8); return line.split('') }
+      export function doubled() { let list = [1]; for (;;) list = list.concat(list) }
+      export function paths() { const queue = [[0, []]]; for (const [at, path] of queue) queue.push([at, [...path, at]]) }
+      export function sorted() { const all = []; for (;;) all.push({ list: big.slice().reverse() as number[] }) }
+      export function sets() { const all = []; for (;;) all.push(all.length < 0 ? null : new Set(big)) }
+      export function objects() { const all = []; for (;;) all.push({ ...byName, [all.length]: 1 }) }
+      export function texts() { const all = []; for (;;) all.push(text?.split(',')) }
+      export function stubborn() { for (;;) try { filled() } catch { continue } }`,
+  });
+  const usual = useStepLimits({ of: () => 100_000, exceeded() {} });
+  t.after(() => useStepLimits(usual));
+  const rules = modules.flatMap((module) => Object.entries(module));
+  assert.equal(rules.length, 26);
+  for (const [name, rule] of rules)
+    assert.throws(() => asRule(rule, true), { stack: /^StepLimitError.*Large lists.*\n.*main\.ts/ }, name);
+});
+
+test('large values cost steps only from API level 4, and change no result or error', async (t) => {
+  const source = `const list = [3, 1, 2], clans = { join: () => 9e15, from: (at) => at, repeat: (ms) => ms }
+      export const copy = () => [...new Array(1_000).fill(0)].length + [].concat(list).length
+      export function results() {
+        const first = [...list].sort()
+        ;[0].map((at) => first.push(at))
+        const none = list.missing?.slice(1).length, chain = list?.slice(1).length
+        return [first, none, chain, clans.join(), clans.from(9e15), clans.repeat(9e15), Date.parse('2030-01-01')]
+      }
+      export const portable = () => [...[1, 2]].concat(3)
+      export const calling = () => { const made = [...list].slice(1).missing() }
+      export const spreading = () => { const made = [...list.missing] }
+      export const iterating = () => { for (const each of JSON.parse('1')); }
+      export const unpacking = () => { const { one } = JSON.parse('null') }
+      export const negative = () => new Array(-1)`;
+  const plain = runInNewContext(`${source.replaceAll('export ', '')}
+    ;({ results, calling, spreading, iterating, unpacking, negative })`) as Functions;
+  const outcomeOf = (run: () => unknown) => {
+    try {
+      return JSON.stringify(run());
+    } catch (cause) {
+      return String(cause);
+    }
+  };
+  for (const module of await loadBoth(t, { 'main.ts': source })) {
+    const stepsOfCopy = (isSealed: boolean) => asRule(() => (module['copy']?.(), stepsTaken()), isSealed);
+    assert.deepEqual([stepsOfCopy(false), stepsOfCopy(true)], [1, 501]);
+    assert.equal(runInNewContext(`(${String(module['portable'])})().join()`), '1,2,3');
+    for (const [name, rule] of Object.entries(plain))
+      for (const isSealed of [false, true])
+        assert.equal(
+          outcomeOf(() => asRule(() => module[name]?.(), isSealed)),
+          outcomeOf(rule),
+        );
+  }
 });

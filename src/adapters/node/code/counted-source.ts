@@ -5,9 +5,12 @@
 import type { LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { countBytes, countStep, countWaitingStep } from '../../../base/step-budget.ts';
+import { SIZE_COUNTERS } from '../../../base/value-sizes.ts';
 import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
 import { LoadMarks, type MarkScope } from './load-marks.ts';
-import { type EstimatedNode, estimateOf } from './memory-estimate.ts';
+import { estimateOf } from './memory-estimate.ts';
+import { type SizedValue, sizedValuesOf } from './sized-values.ts';
+import type { Position, SyntaxNode } from './syntax-node.ts';
 import { loadParser, treeOf } from './syntax-tree.ts';
 import { type WrittenSource, writtenSource } from './written-source.ts';
 
@@ -18,6 +21,9 @@ const BYTE_COUNTER = '$bluemarbleTakes';
 const WAITING_COUNTER = '$bluemarbleWaits';
 /** It's true if the function must not run. */
 const WAITING_STEP = `typeof ${WAITING_COUNTER}=="function"&&${WAITING_COUNTER}()`;
+/** The kind of value follows this name. */
+const SIZE_COUNTER = '$bluemarble_';
+const UNCHANGED = '($bluemarbleValue=>$bluemarbleValue)';
 const LOOP = /^(?:While|DoWhile|For|ForIn|ForOf)Statement$/;
 const FUNCTION = /^(?:(?:Arrow)?Function(?:Expression|Declaration)|(?:Object|Class|ClassPrivate)Method)$/;
 /** A count can stand before these statements, so their memory counts only if they run. */
@@ -26,21 +32,6 @@ const CODE_FORMAT = /^(?:module|commonjs|typescript)/;
 /** `data-imports.ts` turns these files into modules without functions. */
 const DATA_FILE = /\.(?:[ct]sv|tm[jx]|json|node)(?:\?|$)/i;
 const STACK_FRAME = /^( +at (?:.*? \(|async )?)(.+):(\d+):(\d+)(\)?)$/gm;
-
-interface Position {
-  readonly line: number;
-  readonly column: number;
-  readonly index: number;
-}
-
-interface SyntaxNode extends EstimatedNode {
-  readonly loc: { readonly start: Position; readonly end: Position };
-  readonly body: SyntaxNode;
-  readonly async?: boolean;
-  /** Marks `for await`. */
-  readonly await?: boolean;
-  readonly directives?: readonly SyntaxNode[];
-}
 
 interface Insertion extends Position {
   readonly text: string;
@@ -64,6 +55,8 @@ export function stepCounter(scope?: MarkScope): CountSteps {
   Object.defineProperty(globalThis, COUNTER, { value: countStep, configurable: true });
   Object.defineProperty(globalThis, BYTE_COUNTER, { value: countBytes, configurable: true });
   Object.defineProperty(globalThis, WAITING_COUNTER, { value: countWaitingStep, configurable: true });
+  for (const [kind, value] of Object.entries(SIZE_COUNTERS))
+    Object.defineProperty(globalThis, SIZE_COUNTER + kind, { value, configurable: true });
   const loadMarks = new LoadMarks(scope);
   return (url, loaded, isCounted = true) => {
     const { format, source } = loaded;
@@ -115,7 +108,9 @@ export function isFromCallback(cause: unknown): boolean {
 
 function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const insertions: Insertion[] = [];
+  const sized: SizedValue[] = [];
   for (const node of nodesIn(tree)) {
+    sized.push(...sizedValuesOf(node));
     if (!isStep(node)) continue;
     const { ofStep, ofStatements } = byteCountsIn(node);
     const insertion = insertionFor(node, ofStep);
@@ -124,7 +119,20 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
     else insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end } : insertion);
     for (const each of ofStatements) insertions.push(each);
   }
-  return insertions.sort((one, other) => one.index - other.index);
+  // The sort is stable, so a counter's brackets end up inside all other text at the same place.
+  return [...sized.map(closingOf), ...insertions, ...sized.map(openingOf)].sort(
+    (one, other) => one.index - other.index,
+  );
+}
+
+/** No sized value begins a statement, so this bracket can't join two lines. */
+function openingOf({ node, kind }: SizedValue): Insertion {
+  const counter = SIZE_COUNTER + kind;
+  return { ...node.loc.start, text: `(typeof ${counter}=="function"?${counter}:${UNCHANGED})(` };
+}
+
+function closingOf({ node }: SizedValue): Insertion {
+  return { ...node.loc.end, text: ')' };
 }
 
 /** It yields a node for which `isClosed` holds, but nothing inside it. */

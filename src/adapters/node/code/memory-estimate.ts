@@ -2,6 +2,7 @@
 //
 // `counted-source.ts` inserts the estimates. The real heap differs between copies, so it can't decide when a rule ends.
 // Logs replay by these figures. Change one only together with the revision (`world/revision.ts`).
+import type { SyntaxNode } from './syntax-node.ts';
 
 /** `unknown` stands for a value that a built-in function makes or keeps. */
 const BYTES_OF = { slot: 8, sum: 16, object: 24, text: 32, list: 48, function: 64, unknown: 80 } as const;
@@ -9,21 +10,8 @@ const GROWING_METHOD =
   /^(?:push|unshift|splice|add|set|getOrInsert(?:Computed)?|concat|slice|map|filter|flat(?:Map)?|from|split|join|repeat|assign|create|bind|to(?:Sorted|Reversed|Spliced))$/;
 const ARITHMETIC = /^(?:NumericLiteral|UnaryExpression|UpdateExpression)$/;
 
-export interface EstimatedNode {
-  readonly type: string;
-  readonly name?: string;
-  readonly operator?: string;
-  readonly computed?: boolean;
-  readonly left?: EstimatedNode;
-  readonly right?: EstimatedNode;
-  readonly callee?: { readonly property?: EstimatedNode };
-  readonly expression?: EstimatedNode;
-  readonly properties?: readonly unknown[];
-  readonly elements?: readonly unknown[];
-}
-
 /** Returns an expression for the bytes of a statement with these parts, or `undefined` if it takes none. */
-export function estimateOf({ expression }: EstimatedNode, parts: Iterable<EstimatedNode>): string | undefined {
+export function estimateOf({ expression }: SyntaxNode, parts: Iterable<SyntaxNode>): string | undefined {
   const variable = expression?.type === 'AssignmentExpression' && mayJoin(expression) && expression.left?.name;
   let bytes = 0;
   for (const part of parts) if (!variable || part !== expression) bytes += bytesOf(part);
@@ -32,7 +20,7 @@ export function estimateOf({ expression }: EstimatedNode, parts: Iterable<Estima
   return bytes === 0 ? undefined : String(bytes);
 }
 
-function bytesOf(node: EstimatedNode): number {
+function bytesOf(node: SyntaxNode): number {
   const slots = (node.properties ?? node.elements ?? []).length * BYTES_OF.slot;
   switch (node.type) {
     case 'ObjectExpression':
@@ -62,18 +50,18 @@ function bytesOf(node: EstimatedNode): number {
   }
 }
 
-function assignedBytes(node: EstimatedNode): number {
+function assignedBytes(node: SyntaxNode): number {
   if (joinsText(node)) return BYTES_OF.text;
   if (mayJoin(node)) return BYTES_OF.sum;
   return node.left?.computed === true ? BYTES_OF.slot : 0;
 }
 
-function joinsText({ operator, left, right }: EstimatedNode): boolean {
+function joinsText({ operator, left, right }: SyntaxNode): boolean {
   return operator?.startsWith('+') === true && [left, right].some((side) => side?.type === 'StringLiteral');
 }
 
 /** Whether the expression adds a value that may be a text. */
-function mayJoin({ operator, right }: EstimatedNode): boolean {
+function mayJoin({ operator, right }: SyntaxNode): boolean {
   if (right === undefined) return false;
   if (operator === '=') return mayJoin(right);
   const isNumber = ARITHMETIC.test(right.type) || (right.type === 'BinaryExpression' && right.operator !== '+');

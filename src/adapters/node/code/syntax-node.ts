@@ -1,0 +1,37 @@
+// The fields of Babel's nodes that the counting of steps reads. Which of them a node has depends on its `type`.
+
+/** Lines count from 1, and columns from 0. */
+export interface Position {
+  readonly line: number;
+  readonly column: number;
+  readonly index: number;
+}
+
+export interface SyntaxNode {
+  readonly type: string;
+  readonly loc: { readonly start: Position; readonly end: Position };
+  /** Only loops and functions have it. */
+  readonly body: SyntaxNode;
+  readonly name?: string;
+  readonly operator?: string;
+  readonly computed?: boolean;
+  readonly async?: boolean;
+  /** Marks `for await`. */
+  readonly await?: boolean;
+  readonly id?: SyntaxNode;
+  readonly init?: SyntaxNode | null;
+  readonly left?: SyntaxNode;
+  readonly right?: SyntaxNode;
+  readonly callee?: SyntaxNode;
+  readonly object?: SyntaxNode;
+  readonly property?: SyntaxNode;
+  readonly value?: SyntaxNode | null;
+  readonly argument?: SyntaxNode | null;
+  readonly expression?: SyntaxNode;
+  readonly consequent?: SyntaxNode;
+  readonly alternate?: SyntaxNode;
+  readonly arguments?: readonly SyntaxNode[];
+  readonly directives?: readonly SyntaxNode[];
+  readonly properties?: readonly SyntaxNode[];
+  readonly elements?: readonly (SyntaxNode | null)[];
+}
