@@ -8,7 +8,7 @@ import { keepModule, loadKept } from '../../src/adapters/node/code/kept-module.t
 import { loadModule } from '../../src/adapters/node/code/module-file.ts';
 import { parseTiled } from '../../src/adapters/tiled/linked-files.ts';
 import { obstaclesOn } from '../../src/adapters/tiled/map-obstacles.ts';
-import { objectsOn } from '../../src/adapters/tiled/tiled-map.ts';
+import { objectsOn, openTiledMap } from '../../src/adapters/tiled/tiled-map.ts';
 import { checkedBlocks } from '../../src/base/blocks-option.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { Random } from '../../src/base/random.ts';
@@ -40,7 +40,20 @@ const values = (name: string, row: string) =>
     intGridCsv: Array.from(row, Number),
   });
 const TREES = layer('Plants', 'Tiles', { __tilesetDefUid: 2, gridTiles: [7, 0].map((t) => ({ t, px: [8, 0] })) });
-const FIELDS = { gold: 5, none: null, route: [{ cx: 3, cy: 0 }], to: { entityIid: 'b', levelIid: 'town' } };
+const ART = {
+  __tilesetDefUid: 2,
+  autoLayerTiles: [
+    { t: 7, px: [0, 0] },
+    { t: 3, px: [16, 0] },
+  ],
+};
+const FIELDS = {
+  gold: 5,
+  none: null,
+  lost: { entityIid: 'c', levelIid: '?' },
+  route: [{ cx: 3, cy: 0 }],
+  to: { entityIid: 'b', levelIid: 'town' },
+};
 const fieldInstances = Object.entries(FIELDS).map(([__identifier, __value]) => ({ __identifier, __value }));
 const SPAWN = layer('Things', 'Entities', {
   entityInstances: [
@@ -66,6 +79,28 @@ for (const [what, layers, blocks, row] of [
   ['layers with two grids', [values('Land', '2000'), values('Hills', '01')], undefined, '~.##'],
   ['a layer below a bridge', [values('Top', '0300'), values('Land', '0110')], { walls: 'Land', ground: 'Top' }, '..#.'],
   ['the tag of a covered tile', [TREES], { property: 'tree' }, '.#..'],
+  ["the tag of an IntGrid's own art", [{ ...values('Land', '0003'), ...ART }], { property: 'tree' }, '#...'],
+  [
+    "a value, and not from its art's number",
+    [{ ...values('Land', '0003'), ...ART }],
+    { layer: 'Land', tile: 3 },
+    '...#',
+  ],
+  [
+    'values, and not from art of their name',
+    [layer('Wall', 'AutoLayer', ART), values('Land', '0100')],
+    undefined,
+    '.#..',
+  ],
+  ['a picked value, and not from its art', [layer('Stone', 'AutoLayer', ART), values('Land', '0100')], 'stone', '.#..'],
+  ['an auto-layer with a name of its own', [layer('Rocks', 'AutoLayer', ART), values('Land', '0100')], 'Rocks', '#.#.'],
+  ['values with an offset', [{ ...values('Land', '1201'), __pxTotalOffsetX: 8 }], undefined, '.#~.'],
+  [
+    'large cells with an offset',
+    [values('Land', '0000'), { ...values('Hills', '01'), __pxTotalOffsetX: -8 }],
+    undefined,
+    '.##.',
+  ],
 ] as const) {
   test(`a level's walls come from ${what}`, () =>
     assert.deepEqual(obstaclesOn(open(project(level(...layers))), checkedBlocks(blocks)).rows, [row]));
@@ -86,12 +121,32 @@ test("levels of several worlds have their world's name", () => {
 for (const [what, saved, message] of [
   ['an unclear value', project(level(values('Walls', '0130'))), /"3" of the layer "Walls" may be ground/],
   ['an unknown value', project(level(values('Land', '0900'))), /level "Town", layer "Land": .* again in LDtk/],
+  [
+    'walls between tiles',
+    project(level({ ...values('Land', '0100'), __pxTotalOffsetX: 4 })),
+    /4, 0 pixels .* level's left/,
+  ],
+  [
+    'a reference to twin levels',
+    project(level(SPAWN), { ...level(), identifier: 'Copy' }),
+    /leads to "Town" or "Copy"/,
+  ],
   ['two levels of one name', project(level(), level()), /two levels are named "Town"/],
   ['an early version', { ...project(), jsonVersion: '0.9.3' }, /newer LDtk/],
 ] as const) {
   test(`a project with ${what} is refused by name`, () =>
     assert.throws(() => obstaclesOn(open(saved), undefined), message));
 }
+
+test('the advice for an unclear value keeps it ground, and water water', () => {
+  const map = open(project(level(values('Walls', '0123'))));
+  const advised = /as in blocks: (.*)\.$/.exec(map.doubt ?? '')?.[1] ?? '';
+  const blocks: unknown = JSON.parse(advised.replaceAll(/(\w+):/g, '"$1":'));
+  assert.deepEqual(obstaclesOn(map, checkedBlocks(blocks)).rows, ['.#~.']);
+});
+
+test("a project that ends in .json isn't taken for a damaged Tiled map", () =>
+  assert.throws(() => openTiledMap('a.json', reader(project(level()))), /Rename the file to end in \.ldtk/));
 
 test('a damaged project is read or refused with a sentence', () => {
   const [random, whole] = [new Random('ldtk'), project(level(SPAWN, TREES, values('Land', '0123')))];
@@ -119,7 +174,7 @@ test('an external level is watched, and kept as it was read', async (t) => {
 const { blueprints } = tilemaps(levels, { start: 'Town', blocks: 'stone' })['~atlas'];
 export default Array.from(blueprints, ([name, { grid }]) => name + grid.tiles.join(''));`,
   );
-  const cave = { ...level(values('Land', '1000')), identifier: 'Cave' };
+  const cave = { ...level(values('Land', '1000')), identifier: 'Cave', iid: 'cave' };
   save('a.ldtk', project({ ...level(), layerInstances: null, externalRelPath: 'Town.ldtkl' }, cave));
   await assert.rejects(load(), /its file Town\.ldtkl doesn't exist/);
   assert.ok(watched.some((path) => path.endsWith('Town.ldtkl')));

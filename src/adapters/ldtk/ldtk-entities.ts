@@ -4,12 +4,13 @@
 import { createHash } from 'node:crypto';
 import { isObject } from '../../wire/json-checks.ts';
 import { REPEATED_IDS } from '../tiled/tiled-map.ts';
-import { type Fields, TiledPart } from '../tiled/tiled-part.ts';
+import { type Fields, shown, TiledPart } from '../tiled/tiled-part.ts';
+import { offsetOf } from './level-tiles.ts';
 
 interface Surroundings {
   readonly layer: TiledPart;
-  /** The names of the project's levels, by their `iid`. */
-  readonly names: ReadonlyMap<string, string>;
+  /** The names of the project's levels, by their `iid`. LDtk 1.0 kept it when it duplicated a level. */
+  readonly names: ReadonlyMap<string, readonly string[]>;
   /** The side of the map's tiles, in pixels. */
   readonly side: number;
 }
@@ -41,15 +42,24 @@ function propertiesOf(field: TiledPart, around: Surroundings): readonly Fields[]
   const all = Array.isArray(given)
     ? given.map((value: unknown, at) => ({ name: `${name}.${at}`, value }))
     : [{ name, value: given }];
-  return all.filter(({ value }) => value !== null).map((each) => ({ ...each, value: valueOf(each.value, around) }));
+  return all.map((each) => ({ ...each, value: valueOf(each.value, around) })).filter(({ value }) => value !== null);
 }
 
 function valueOf(value: unknown, { layer, names, side }: Surroundings): unknown {
   if (!isObject(value)) return value;
   const part = new TiledPart(value, layer.place);
-  if (part.has('entityIid')) return { iid: part.text('entityIid'), level: names.get(part.text('levelIid')) ?? '' };
+  if (part.has('entityIid')) {
+    // LDtk writes "?" for the level of a deleted entity.
+    const [level, twin] = names.get(part.text('levelIid')) ?? [];
+    if (twin !== undefined)
+      throw layer.refusal(
+        `a reference leads to ${shown(level)} or ${shown(twin)}, because both have the same iid. ` +
+          'Duplicate one of these levels in a newer LDtk, and delete its original.',
+      );
+    return level === undefined ? null : { iid: part.text('entityIid'), level };
+  }
   if (!part.has('cx')) return value;
-  const middle = (cell: string, offset: string): number =>
-    ((part.number(cell) + 0.5) * layer.number('__gridSize') + layer.number(offset, 0)) / side;
-  return { x: middle('cx', '__pxTotalOffsetX'), y: middle('cy', '__pxTotalOffsetY') };
+  const middle = (axis: 'x' | 'y'): number =>
+    ((part.number(`c${axis}`) + 0.5) * layer.number('__gridSize') + offsetOf(layer)[axis]) / side;
+  return { x: middle('x'), y: middle('y') };
 }

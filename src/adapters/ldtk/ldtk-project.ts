@@ -7,7 +7,7 @@ import { linkedPath, type ReadPart } from '../tiled/linked-files.ts';
 import { openTiledMap, type TiledMap } from '../tiled/tiled-map.ts';
 import { type Fields, shown, TiledPart } from '../tiled/tiled-part.ts';
 import { entityAsObject } from './ldtk-entities.ts';
-import { LevelTiles } from './level-tiles.ts';
+import { LevelTiles, offsetOf } from './level-tiles.ts';
 
 export const LDTK_FILE: RegExp = /\.ldtk$/i;
 
@@ -26,33 +26,36 @@ export function openLevel(file: string, name: string, read: ReadPart): TiledMap 
     throw project.refusal(`it has no level "${name}". Its levels are: ${[...levels.keys()].join(', ')}.`);
   const level = listed.has('layerInstances') ? listed : externalLevel(listed, file, read);
   // LDtk lists the top layer first.
-  const given = level.parts('layerInstances').toReversed();
+  const given = level
+    .parts('layerInstances')
+    .toReversed()
+    .map((layer) => layer.at(`${place}, layer "${layer.text('__identifier')}"`));
   const grid = gridOf(level, given, project);
-  const tiles = new LevelTiles(project.part('defs'), grid);
-  const names = new Map(Array.from(levels, ([each, part]) => [part.text('iid'), each]));
-  const layers = given.map((part): Fields => {
-    const layer = part.at(`${place}, layer "${part.text('__identifier')}"`);
-    const content =
-      layer.text('__type') === 'Entities'
-        ? {
-            type: 'objectgroup',
-            objects: layer
-              .parts('entityInstances')
-              .map((entity) => entityAsObject(entity, { layer, names, side: grid.side })),
-          }
-        : { type: 'group', layers: tiles.layersOf(layer) };
+  const tiles = new LevelTiles(project.part('defs'), grid, given);
+  const names = Map.groupBy(levels.keys(), (each) => levels.get(each)?.text('iid') ?? '');
+  const layers = given.map((layer): Fields => {
+    const { x: offsetx, y: offsety } = offsetOf(layer);
+    const placed = { name: layer.text('__identifier'), offsetx, offsety };
+    if (layer.text('__type') === 'Entities') {
+      const objects = layer
+        .parts('entityInstances')
+        .map((entity) => entityAsObject(entity, { layer, names, side: grid.side }));
+      return { ...placed, type: 'objectgroup', objects };
+    }
+    // A group that keeps its offset is refused if it blocks.
     return {
-      ...content,
-      name: layer.text('__identifier'),
-      offsetx: layer.number('__pxTotalOffsetX', 0),
-      offsety: layer.number('__pxTotalOffsetY', 0),
+      ...(tiles.liesOnGrid(layer) ? { name: placed.name } : placed),
+      type: 'group',
+      layers: tiles.layersOf(layer),
     };
   });
   const map = new TiledPart(
     { ...grid, tilewidth: grid.side, tileheight: grid.side, tilesets: tiles.tilesets, layers },
     place,
   );
-  return { ...openTiledMap(place, () => map), doubt: tiles.doubt };
+  const opened = openTiledMap(place, () => map);
+  const drawn = opened.layers.map((layer) => ({ ...layer, isArt: layer.part.fields['isArt'] === true }));
+  return { ...opened, layers: drawn, doubt: tiles.doubt };
 }
 
 function projectIn(file: string, read: ReadPart): TiledPart {

@@ -1,9 +1,11 @@
 // Converts the IntGrid, tile and auto layers of an LDtk level to the layers and tilesets that Tiled would write.
 //
 // `ldtk-project.ts` has one for each level. Each IntGrid value becomes a layer of its name, so a text in `blocks` picks it.
-import { isBlockingName } from '../tiled/map-walls.ts';
+import type { Point } from '../../base/tile-grid.ts';
+import { valueOfName } from '../tiled/map-walls.ts';
 import { type MapSize, PAINTED_TILES_MAX } from '../tiled/tile-layers.ts';
 import { type Fields, shown, type TiledPart } from '../tiled/tiled-part.ts';
+import { doubtAbout, type GridValue, valuesOf } from './grid-values.ts';
 
 /** Each tileset gets this many numbers. */
 const TILESET_TILES_MAX: number = 2 ** 20;
@@ -12,28 +14,47 @@ export class LevelTiles {
   /** `side` is in pixels. */
   readonly grid: MapSize & { readonly side: number };
   readonly tilesets: Fields[] = [];
-  /** Says why the names of the layers can't decide what blocks. */
+  /** Says why the names of the layers can't decide what blocks, and what to write. */
   doubt: string | undefined;
   readonly #definitions: TiledPart;
+  /** The names of the level's IntGrid layers, values and groups. */
+  readonly #gridNames: readonly string[];
   #work = 0;
 
-  constructor(definitions: TiledPart, grid: LevelTiles['grid']) {
+  constructor(definitions: TiledPart, grid: LevelTiles['grid'], layers: readonly TiledPart[]) {
     this.#definitions = definitions;
     this.grid = grid;
+    this.#gridNames = layers
+      .filter((layer) => layer.text('__type') === 'IntGrid')
+      .flatMap((layer) => [
+        layer.text('__identifier'),
+        ...this.#valuesOf(layer).flatMap(({ type, group }) => [type, group]),
+      ]);
   }
 
   /** Returns the members of the group that stands for this layer. Throws `InvalidInputError`. */
   layersOf(layer: TiledPart): readonly Fields[] {
     const type = layer.text('__type');
-    if (type === 'IntGrid') return this.#valueLayers(layer);
-    if (type !== 'Tiles' && type !== 'AutoLayer') throw layer.damage(`${shown(type)} is no type of layer`);
-    if (!layer.has('__tilesetDefUid')) return [];
-    return this.#tileLayers(layer, layer.parts(type === 'Tiles' ? 'gridTiles' : 'autoLayerTiles'));
+    if (type === 'IntGrid') return [...this.#valueLayers(layer), ...this.#tileLayers(layer, 'autoLayerTiles', true)];
+    if (type === 'Tiles') return this.#tileLayers(layer, 'gridTiles', false);
+    if (type !== 'AutoLayer') throw layer.damage(`${shown(type)} is no type of layer`);
+    // Rules draw shadows and shores beyond the value that the layer is named after.
+    const isArt = this.#gridNames.some((name) => meansSame(name, layer.text('__identifier')));
+    return this.#tileLayers(layer, 'autoLayerTiles', isArt);
+  }
+
+  /** `layersOf` moves cells by their layer's offset. That's exact only if the offset is whole tiles. */
+  liesOnGrid(layer: TiledPart): boolean {
+    const { x, y } = offsetOf(layer);
+    return x % this.grid.side === 0 && y % this.grid.side === 0;
+  }
+
+  #valuesOf(layer: TiledPart): readonly GridValue[] {
+    return valuesOf(this.#definition('layers', layer, 'layerDefUid'));
   }
 
   #valueLayers(layer: TiledPart): readonly Fields[] {
-    const name = layer.text('__identifier');
-    const values = valuesOf(this.#definition('layers', layer, 'layerDefUid'));
+    const [name, values] = [layer.text('__identifier'), this.#valuesOf(layer)];
     const firstgid = this.#addTileset(
       name,
       values.map(({ id, type }) => ({ id, type })),
@@ -53,9 +74,7 @@ export class LevelTiles {
       for (const tile of this.#covered(layer, (at % columns) * side, Math.floor(at / columns) * side))
         plane[tile] = firstgid + value;
     }
-    const unclear = values.find(({ id, type, group }) => planes.has(id) && ![type, group].some(isBlockingName));
-    if (unclear !== undefined && values.length > 1 && (isBlockingName(name) || /^collisions?$/i.test(name)))
-      this.doubt ??= `the value ${shown(unclear.type)} of the layer ${shown(name)} may be ground`;
+    this.doubt ??= doubtAbout(name, values, (id) => planes.has(id));
     return values.map(({ id, type, group }) => {
       const own = { type: 'tilelayer', name: type, data: planes.get(id) ?? planes.get(0) };
       return group === '' ? own : { type: 'group', name: group, layers: [own] };
@@ -63,18 +82,20 @@ export class LevelTiles {
   }
 
   /** LDtk stacks tiles in one cell, and each height becomes a layer. An enum tag becomes a property. */
-  #tileLayers(layer: TiledPart, tiles: readonly TiledPart[]): readonly Fields[] {
+  #tileLayers(layer: TiledPart, list: string, isArt: boolean): readonly Fields[] {
+    if (!layer.has('__tilesetDefUid')) return [];
     const tileset = this.#definition('tilesets', layer, '__tilesetDefUid');
     const tags = tileset
       .parts('enumTags', [])
       .flatMap((tag) => tag.numbers('tileIds').map((id) => ({ id, name: tag.text('enumValueId'), value: true })));
+    if (isArt && tags.length === 0) return [];
     const tagged = Array.from(
       Map.groupBy(tags, ({ id }) => id),
       ([id, properties]) => ({ id, properties }),
     );
     const firstgid = this.#addTileset(tileset.text('identifier'), tagged);
     const [planes, heights] = [[this.#newPlane(layer)], this.#newPlane(layer)];
-    for (const drawn of tiles) {
+    for (const drawn of layer.parts(list)) {
       const [x = 0, y = 0] = drawn.numbers('px');
       for (const tile of this.#covered(layer, x, y)) {
         const height = heights[tile] ?? 0;
@@ -82,7 +103,7 @@ export class LevelTiles {
         (planes[height] ??= this.#newPlane(layer))[tile] = firstgid + drawn.integer('t', 0);
       }
     }
-    return planes.map((data) => ({ type: 'tilelayer', name: layer.text('__identifier'), data }));
+    return planes.map((data) => ({ type: 'tilelayer', name: layer.text('__identifier'), data, isArt }));
   }
 
   #definition(list: string, layer: TiledPart, field: string): TiledPart {
@@ -113,7 +134,8 @@ export class LevelTiles {
       if (length <= side) return [Math.max(0, own), Math.min(max, own + 1)];
       return [Math.max(0, Math.round(from / side)), Math.min(max, Math.round((from + length) / side))];
     };
-    const [[fromX, toX], [fromY, toY]] = [spanOf(left, width), spanOf(top, height)];
+    const { x: across, y: down } = offsetOf(layer);
+    const [[fromX, toX], [fromY, toY]] = [spanOf(left + across, width), spanOf(top + down, height)];
     const tiles: number[] = [];
     for (let y = fromY; y < toY; y++) for (let x = fromX; x < toX; x++) tiles.push(y * width + x);
     this.#count(layer, tiles.length);
@@ -127,12 +149,10 @@ export class LevelTiles {
   }
 }
 
-/** A value without an identifier is named by its number. */
-function valuesOf(definition: TiledPart): readonly { id: number; type: string; group: string }[] {
-  const groups = definition.parts('intGridValuesGroups', []);
-  return definition.parts('intGridValues').map((value) => {
-    const id = value.integer('value', 1);
-    const group = groups.find((each) => each.number('uid') === value.number('groupUid', 0));
-    return { id, type: value.text('identifier') || String(id), group: group?.text('identifier') ?? '' };
-  });
+export function offsetOf(layer: TiledPart): Point {
+  return { x: layer.number('__pxTotalOffsetX', 0), y: layer.number('__pxTotalOffsetY', 0) };
+}
+
+function meansSame(one: string, other: string): boolean {
+  return (valueOfName(one) ?? one.toLowerCase()) === (valueOfName(other) ?? other.toLowerCase());
 }

@@ -54,8 +54,9 @@ export function giving(picks: readonly MapPick[], gives: number): readonly Value
   return picks.map((pick) => ({ ...pick, gives }));
 }
 
-export function picksOn<Pick extends MapPick>({ path }: DrawnLayer, picks: readonly Pick[]): readonly Pick[] {
-  return picks.filter(({ layer }) => path.some((name) => isNamed(name, layer)));
+export function picksOn<Pick extends MapPick>({ path, isArt }: DrawnLayer, picks: readonly Pick[]): readonly Pick[] {
+  const possible = isArt === true ? picks.filter(({ property }) => property !== undefined) : picks;
+  return possible.filter(({ layer }) => path.some((name) => isNamed(name, layer)));
 }
 
 export function pickedValue(picks: readonly ValuedPick[], traits: () => Traits): number {
@@ -172,8 +173,11 @@ export class Painter {
     });
     if ((offset.x === 0 && offset.y === 0) || values.values().every((value) => value === UNPICKED)) return;
     throw part.refusal(
-      `it blocks, so it can't have an offset, but it has ${offset.x}, ${offset.y} pixels. ` +
-        `In ${editorOf(map.file)}, set the offsets of the layer and its groups to 0.`,
+      editorOf(map.file) === 'LDtk'
+        ? `it blocks, but its offset of ${offset.x}, ${offset.y} pixels puts it between tiles. ` +
+            "In LDtk, set the layer's offsets to 0. If they are 0, move the level's left and top edges onto the layer's grid."
+        : `it blocks, so it can't have an offset, but it has ${offset.x}, ${offset.y} pixels. ` +
+            'In Tiled, set the offsets of the layer and its groups to 0.',
     );
   }
 

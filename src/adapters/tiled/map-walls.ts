@@ -11,7 +11,7 @@ import type { DrawnLayer, TiledMap } from './tiled-map.ts';
 import { shown } from './tiled-part.ts';
 
 const BLOCKING = new Map(Object.entries({ walls: WALL, wall: WALL, water: WATER }));
-const COLLISIONS = /^\s*collisions?\s*$/i;
+export const COLLISIONS: RegExp = /^\s*collisions?\s*$/i;
 /** A layer, class or property with such a name may be meant to block. */
 const SUSPECT = /colli[sd]|^(?:is_?)?(?:solid|blocked|blocking|impassable)$/i;
 const LISTED_MAX = 12;
@@ -35,7 +35,8 @@ export function usualRows(map: TiledMap): UsualRows {
   const doubted = (why: string): string => `${map.file}: ${why}. ${adviceFor(map)}`;
   if (rows.length === 0)
     return { rows, doubt: doubted('no layer is named walls, water or collisions'), isUnnamed: true };
-  const mixed = map.doubt ?? whyMixed(map);
+  if (map.doubt !== undefined) return { rows: [], doubt: `${map.file}: ${map.doubt}` };
+  const mixed = whyMixed(map);
   if (mixed !== undefined) return { rows: [], doubt: doubted(mixed) };
   const rival = rivalOf(map, rows);
   if (rival === undefined) return { rows, doubt: undefined };
@@ -53,12 +54,12 @@ export function seemsToBlock(map: TiledMap): boolean {
 }
 
 /** The innermost name counts. */
-function valueByName({ path, hasTiles }: DrawnLayer): number | undefined {
-  return hasTiles ? path.map((name) => BLOCKING.get(name.trim().toLowerCase())).findLast(Boolean) : undefined;
+function valueByName({ path, hasTiles, isArt }: DrawnLayer): number | undefined {
+  return hasTiles && isArt !== true ? path.map(valueOfName).findLast(Boolean) : undefined;
 }
 
-function isCollisions({ path }: DrawnLayer): boolean {
-  return path.some((name) => COLLISIONS.test(name));
+function isCollisions({ path, isArt }: DrawnLayer): boolean {
+  return isArt !== true && path.some((name) => COLLISIONS.test(name));
 }
 
 function namedRows(map: TiledMap): readonly string[] {
@@ -128,8 +129,13 @@ function suspectsIn(map: TiledMap): readonly MapPick[] {
   ];
 }
 
-export function isBlockingName(name: string): boolean {
-  return BLOCKING.has(name.trim().toLowerCase());
+/** Returns `WALL` or `WATER` for a name that blocks by default. */
+export function valueOfName(name: string): number | undefined {
+  return BLOCKING.get(name.trim().toLowerCase());
+}
+
+function isBlockingName(name: string): boolean {
+  return valueOfName(name) !== undefined;
 }
 
 /** Skips the tilesets that can't be read. A server needs none for a map that blocks by layers. */

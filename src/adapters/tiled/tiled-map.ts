@@ -28,6 +28,8 @@ interface PlacedLayer {
 export interface DrawnLayer extends PlacedLayer {
   readonly hasTiles: boolean;
   readonly objects: readonly DrawnObject[];
+  /** LDtk's rules have drawn it over an IntGrid. Its name means that IntGrid, so it blocks only by properties. */
+  readonly isArt?: boolean;
 }
 
 export interface TiledMap extends TileOwner {
@@ -37,7 +39,7 @@ export interface TiledMap extends TileOwner {
   readonly layers: readonly DrawnLayer[];
   readonly links: LinkedFiles;
   readonly projection: Projection;
-  /** Says why the names of the layers can't decide what blocks. Only a converted level has it. */
+  /** Says why the names of the layers can't decide what blocks, and what to write. Only a converted level has it. */
   readonly doubt?: string | undefined;
 }
 
@@ -45,6 +47,8 @@ export interface TiledMap extends TileOwner {
 export function openTiledMap(file: string, read: ReadPart): TiledMap {
   const part = read(file);
   if (part === undefined) throw new InvalidInputError(`${file} doesn't exist. Name a .tmx or .tmj file.`);
+  if (part.has('jsonVersion') && !part.has('layers'))
+    throw part.refusal('this is an LDtk project. Rename the file to end in .ldtk.');
   if (part.text('type', 'map') !== 'map' || !part.has('layers'))
     throw part.refusal('this is no Tiled map. Import the .tmx or .tmj file that Tiled saves for a map.');
   const tile = { x: part.integer('tilewidth', 1), y: part.integer('tileheight', 1) };
