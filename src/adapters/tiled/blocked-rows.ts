@@ -35,15 +35,10 @@ export interface Painting {
 /** Returns the value that a tile or an object paints. Asking for the traits of a tile reads its tileset. */
 type ValueOf = (traits: () => Traits) => number;
 
-/** The tiles and objects that `spared` picks block only at their edges. */
-export function paintBlocks(
-  map: TiledMap,
-  { walls, water, ground }: Blocks,
-  spared: (layer: DrawnLayer) => readonly MapPick[] = () => [],
-): Painting {
+export function paintBlocks(map: TiledMap, { walls, water, ground }: Blocks): Painting {
   const picksFor = (layer: DrawnLayer) => [
     ...giving(ground, GROUND),
-    ...giving(spared(layer), UNPICKED),
+    ...giving(layer.spared ?? [], UNPICKED),
     ...giving(walls, WALL),
     ...giving(water, WATER),
   ];

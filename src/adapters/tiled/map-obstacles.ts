@@ -18,7 +18,8 @@ export interface ReadObstacles extends Obstacles, ReadReport, Pick<UsualRows, 'i
 
 /** Throws `InvalidInputError` if the walls are unknown. */
 export function obstaclesOn(map: TiledMap, blocks: Blocks | undefined): ReadObstacles {
-  const whole = blocks === undefined || blocks.edges?.isAlone === true ? byNames(map) : byPicks(map, blocks);
+  const spared = blocks?.edges === undefined ? map : withSpared(map, blocks.edges);
+  const whole = blocks === undefined || blocks.edges?.isAlone === true ? byNames(spared) : byPicks(spared, blocks);
   const warnings = [...whole.warnings, ...partialBlocks(map, blocks?.edges)];
   if (blocks?.edges === undefined) return { ...whole, warnings };
   const { rows, edges } = withOneWayTiles(map, whole.rows, { ...blocks, edges: blocks.edges });
@@ -54,9 +55,7 @@ function byNames(map: TiledMap): ReadObstacles {
 function byPicks(map: TiledMap, blocks: Blocks): ReadObstacles {
   const { walls, water } = blocks;
   const { rows, found, edges } =
-    blocks.edges === undefined
-      ? { ...paintBlocks(map, blocks), edges: [] }
-      : paintBesideEdges(map, blocks, blocks.edges);
+    blocks.edges === undefined ? { ...paintBlocks(map, blocks), edges: [] } : paintBesideEdges(map, blocks);
   const wanted = walls.length > 0 ? walls : water;
   const namesLayer = walls.some(({ layer }) => layer !== undefined);
   if (found.has(WALL) || (found.has(WATER) && !namesLayer) || wanted.length === 0)
@@ -66,23 +65,28 @@ function byPicks(map: TiledMap, blocks: Blocks): ReadObstacles {
   return { rows, edges, warnings, misfits: isKnown(map, wanted) ? {} : { walls: sentence } };
 }
 
-/** Leaves out all that blocks only at its edges. A line between tiles covers none, so it becomes a thin wall or a fence. */
-function paintBesideEdges(map: TiledMap, blocks: Blocks, option: EdgeBlocks): Painting & Obstacles {
+/** Marks all that blocks only at its edges, so that it isn't also a wall or water. */
+function withSpared(map: TiledMap, option: EdgeBlocks): TiledMap {
   const oneWay = oneWayPicks(option).flatMap(([, picks]) => picks);
-  const spared = ({ hasTiles }: DrawnLayer): readonly MapPick[] =>
-    hasTiles ? oneWay : [...oneWay, ...option.thinWalls, ...option.fences];
+  const all = [...oneWay, ...option.thinWalls, ...option.fences];
+  const layers = map.layers.map((layer) => ({ ...layer, spared: picksOn(layer, layer.hasTiles ? oneWay : all) }));
+  return { ...map, layers };
+}
+
+/** A line between tiles covers none, so it becomes a thin wall or a fence. */
+function paintBesideEdges(map: TiledMap, blocks: Blocks): Painting & Obstacles {
   const withObjects = (areLines: boolean): TiledMap => {
     const objectsOf = (layer: DrawnLayer): DrawnLayer['objects'] =>
       layer.objects.filter(
         (object) =>
           runsBetweenTiles(object.shape, map.size) === areLines &&
-          !(areLines && isPicked(object, layer, [...blocks.ground, ...spared(layer)])),
+          !(areLines && isPicked(object, layer, [...blocks.ground, ...(layer.spared ?? [])])),
       );
     return { ...map, layers: map.layers.map((layer) => ({ ...layer, objects: objectsOf(layer) })) };
   };
   const lines = withObjects(true);
   const edges = [lineEdges(lines, blocks.walls, 'wall') ?? [], lineEdges(lines, blocks.water, 'fence') ?? []].flat();
-  return { ...paintBlocks(withObjects(false), blocks, spared), edges };
+  return { ...paintBlocks(withObjects(false), blocks), edges };
 }
 
 /** A pick isn't misspelled if it names a layer, or fits an object or any tile of a tileset. */

@@ -5,7 +5,8 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { MapPick } from '../../base/map-blocks.ts';
 import { WALL, WATER } from '../../base/tile-grid.ts';
-import { fits, paint, paintBlocks, type Traits, traitsOf } from './blocked-rows.ts';
+import { fits, giving, paint, paintBlocks, type Traits, traitsOf, UNPICKED } from './blocked-rows.ts';
+import { isPicked } from './line-edges.ts';
 import { forEachTile } from './tile-layers.ts';
 import type { DrawnLayer, TiledMap } from './tiled-map.ts';
 import { shown } from './tiled-part.ts';
@@ -67,7 +68,10 @@ function namedRows(map: TiledMap): readonly string[] {
     ? valueByName
     : (layer: DrawnLayer) => (isCollisions(layer) ? WALL : undefined);
   if (!map.layers.some(valueOf)) return [];
-  return paint(map, (layer) => [valueOf(layer) ?? []].flat().map((gives) => ({ gives }))).rows;
+  return paint(map, (layer) => {
+    const gives = valueOf(layer);
+    return gives === undefined ? [] : [...giving(layer.spared ?? [], UNPICKED), { gives }];
+  }).rows;
 }
 
 function whyMixed(map: TiledMap): string | undefined {
@@ -108,8 +112,10 @@ function blocksMore(one: string, other: string): boolean {
   return false;
 }
 
-function kindsOn(map: TiledMap, { part, hasTiles, objects }: DrawnLayer): number {
-  const kinds = new Set<string | number>(objects.map(({ data }) => data.type));
+function kindsOn(map: TiledMap, layer: DrawnLayer): number {
+  const { part, hasTiles, objects, spared = [] } = layer;
+  const whole = objects.filter((object) => !isPicked(object, layer, spared));
+  const kinds = new Set<string | number>(whole.map(({ data }) => data.type));
   if (hasTiles) forEachTile(map.part, part, (_x, _y, gid) => kinds.add(gid));
   return kinds.size;
 }

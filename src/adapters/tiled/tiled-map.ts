@@ -3,6 +3,7 @@
 // `node/code/map-files.ts` calls it, and `map-walls.ts` decides what blocks. A world keeps the result, so a change here
 // never reaches a replay. Source: "JSON Map Format" in Tiled's manual, up to version 1.12.
 import { InvalidInputError } from '../../base/errors.ts';
+import type { MapPick } from '../../base/map-blocks.ts';
 import type { MapObjectData, Point } from '../../base/tile-grid.ts';
 import { LinkedFiles, type ReadPart, type TileOwner } from './linked-files.ts';
 import { type DrawnObject, drawnObjectOf } from './map-objects.ts';
@@ -30,6 +31,8 @@ export interface DrawnLayer extends PlacedLayer {
   readonly objects: readonly DrawnObject[];
   /** LDtk's rules have drawn it over an IntGrid. Its name means that IntGrid, so it blocks only by properties. */
   readonly isArt?: boolean;
+  /** The tiles and objects that fit these picks block only at their edges. */
+  readonly spared?: readonly MapPick[];
 }
 
 export interface TiledMap extends TileOwner {

@@ -244,6 +244,24 @@ for (const [what, layers, blocks, lines] of [
     ['@>.>. . #', '  -', '. . . . .'],
   ],
   [
+    'a ledge among named walls',
+    tiles('walls', '0400100000'),
+    { oneWay: { right: { class: 'bridge' } } },
+    ['@>.>. . #', '  -', '. . . . .'],
+  ],
+  [
+    'a pen among collisions',
+    objects('collisions', box(10, 20, 'type="pen"'), box(40, 10)),
+    { fences: { class: 'pen' } },
+    ['@:. .:. #', '  - -', '. . . . .'],
+  ],
+  [
+    'lines that are named walls',
+    objects('walls', drawn('polyline', '20,0 20,10')),
+    { thinWalls: 'walls' },
+    ['@ .|. . .', '', '. . . . .'],
+  ],
+  [
     'lists of sides',
     objects('a', sided(10, 'in', 'Left, south'), sided(30, 'out', 'down'), drawn('polyline', '10,10 10,20')) +
       objects('b', sided(40, 'in', '')),
