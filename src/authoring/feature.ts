@@ -271,8 +271,8 @@ export interface Feature<
       : 'players stand in regions: make the feature regional',
   ): Feature<K, P, C & { readonly '~joined': true }, Q>;
   /**
-   * Adds a rule that reads each gift, offer and acceptance of `trade` first. If it rejects, the player gets `call-closed`,
-   * with your reason as its `detail`. It changes nothing, and needs API level 4.
+   * Adds a rule that judges each stock call that passes goods between players. If it rejects, the player gets
+   * `call-closed`, with your reason as its `detail`. It changes nothing, and needs API level 4.
    */
   trading(
     run: K extends 'linearizable'

@@ -40,7 +40,7 @@ export function tradeHooks(o: Described): GuardsTrade<FeatureState> & EndsOffers
 function guarding({ name, plan }: Described, rules: readonly Run[]): GuardsTrade<FeatureState> {
   const at = `${name} trading`;
   return {
-    '~trading'({ reading }, deal, { player, nowMs: now, here }) {
+    '~trading'({ reading }, deal, { player, now, here }) {
       for (const rule of rules) {
         reach.begin({ at, findings: plan.findings, hasCaller: true }, here);
         const standIn = readingStandIn(at, plan, { now });

@@ -34,6 +34,7 @@ import {
 import { tableNamed } from '../world/counting.ts';
 import { type HeldItem, wireKind } from '../world/ledger/ledger.ts';
 import { goodsInRows, returningGoods, rightToReturn } from '../stock/held-goods.ts';
+import { dealRefusal } from '../world/trade-limits.ts';
 
 const name = column(text(1, 32));
 const item = { item: t.int(1), kind: name };
@@ -140,14 +141,17 @@ function goodsIn({ ledger, berths }: Port, log: number, player: number): readonl
 
 /** Moves the item on and returns an empty string, or returns the reason why it stays. */
 function releaseItem(state: Port, { item: id, to, log, region }: Departure): string {
-  const { ledger, berths, tell } = state;
+  const { ledger, berths, order, now, tell, here } = state;
   const item = ledger.rows.item(id);
   const taker = ledger.holder(to);
   if (item === undefined || taker === undefined) return 'no-such-player';
+  const { owner: player } = item;
   const refusal =
-    item.owner === to
+    player === to
       ? undefined
-      : (state.holdings.restriction(item.owner) ?? ledger.roomRefusal(taker, { gold: 0, items: 1 }));
+      : (state.holdings.restriction(player) ??
+        ledger.roomRefusal(taker, { gold: 0, items: 1 }) ??
+        dealRefusal('stash.send', { from: player, to, give: { items: [id] } }, { player, order, now, here })?.reason);
   if (refusal !== undefined) return refusal;
   if (log !== 0) return shipToRegion(state, item, { player: to, region, log }) ? '' : 'too-busy';
   berths.delete(id);

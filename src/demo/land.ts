@@ -20,7 +20,7 @@ import { GOLD_MAX } from '../wire/calls/calls.ts';
 import { type ObjectOf, schemaOf, t } from '../wire/columns.ts';
 import { CLAIM_GOLD, DAY_MS } from '../wire/calls/land-calls.ts';
 import { integer, type Schema } from '../wire/schema.ts';
-import { giftRefusal } from '../world/trade-limits.ts';
+import { dealRefusal, giftRefusal, noTradeRefusal } from '../world/trade-limits.ts';
 
 /** An owner pays this for each parcel every day. */
 export const TAX_GOLD = 5;
@@ -112,19 +112,23 @@ const calls = lands
     ),
     give: call(
       { takes: { at, to: t.int }, refuses: ['not-yours', 'no-such-player', 'too-many-parcels'] },
-      ({ holdings, parcels, player, tell, here }, { at: { cell }, to }) => {
+      ({ holdings, parcels, player, order, now, tell, here }, { at: { cell }, to }) => {
         const closed = giftRefusal(here);
         if (closed) return closed;
         if (parcels.get(cell)?.owner !== player) return reject('not-yours');
         if (!holdings.has(to)) return reject('no-such-player');
         if (isFull(parcels, to)) return reject('too-many-parcels');
+        const forbidden = dealRefusal('land.give', { from: player, to }, { player, order, now, here });
+        if (forbidden) return forbidden;
         tell(to, 'received', parcels.update(cell, { owner: to, gold: 0 }));
       },
     ),
     /** Offers the parcel for `gold`. A price of 0 ends the offer. */
     sell: call(
       { takes: { at, gold: t.int(0, GOLD_MAX) }, refuses: ['not-yours'] },
-      ({ parcels, player }, { at: { cell }, gold }) => {
+      ({ parcels, player, here }, { at: { cell }, gold }) => {
+        const closed = gold > 0 && noTradeRefusal(here);
+        if (closed) return closed;
         if (parcels.get(cell)?.owner !== player) return reject('not-yours');
         parcels.update(cell, { gold });
       },
@@ -137,12 +141,15 @@ const calls = lands
         refuses: ['not-open', 'not-for-sale', 'your-own', 'too-many-parcels', 'not-enough-gold', 'too-much-gold'],
         spends: ({ gold }) => ({ gold }),
       },
-      ({ holdings, parcels, player, tell }, { at: { cell }, gold }) => {
+      ({ holdings, parcels, player, order, now, tell, here }, { at: { cell }, gold }) => {
         if (!holdings.has(player)) return reject('not-open');
         const sold = parcels.get(cell);
         if (sold?.gold !== gold) return reject('not-for-sale');
         if (sold.owner === player) return reject('your-own');
         if (isFull(parcels, player)) return reject('too-many-parcels');
+        const sale = { from: sold.owner, to: player, want: { gold } };
+        const closed = dealRefusal('land.buy', sale, { player, order, now, here });
+        if (closed) return closed;
         const refused = holdings.pay(player, sold.owner, gold);
         if (refused) return reject(refused);
         tell(sold.owner, 'sold', sold);

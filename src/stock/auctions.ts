@@ -38,6 +38,7 @@ import type { Lock } from '../world/ledger/stake.ts';
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
 import { isGone } from '../world/player-status.ts';
+import { dealRefusal, noTradeRefusal } from '../world/trade-limits.ts';
 
 export const LOT_MS_MIN = 60_000;
 const LOT_MS_MAX = 7 * 86_400_000;
@@ -88,7 +89,7 @@ function houseOf(goods: CarriedGoods) {
       ...goods.stacks,
     }).foundBy({ kind: ({ items, stacks = NO_STACKS }) => [ANY, ...[...items, ...stacks].map((each) => each.kind)] }),
     outbid: push({ lot: t.int, gold: t.int }),
-    /** `winner` is 0 if nobody bid, or if the winner or the seller had no room. */
+    /** `winner` is 0 if nobody bid, if the winner or the seller had no room, or if the world forbids the sale. */
     ended: push({ lot: t.int, winner: t.int, gold: t.int }),
   }).savedAs(goods.version, {
     lots: {
@@ -132,7 +133,9 @@ function callsOf(goods: CarriedGoods) {
           ],
           spends: ({ items, stacks }) => ({ items, stacks }),
         },
-        ({ holdings, lots, player, now }, { items, stacks, gold, forMs }) => {
+        ({ holdings, lots, player, now, here }, { items, stacks, gold, forMs }) => {
+          const closed = noTradeRefusal(here);
+          if (closed) return closed;
           if (!holdings.has(player)) return reject('not-open');
           if (items.length === 0 && !hasStacks({ stacks })) return reject('nothing-given');
           if (lots.countBy('seller', player) >= LOTS_OF_A_PLAYER_MAX) return reject('too-many-lots');
@@ -161,7 +164,7 @@ function callsOf(goods: CarriedGoods) {
           ],
           spends: ({ gold }) => ({ gold, isAtMost: true }),
         },
-        ({ holdings, lots, player, now, tell, here }, { lot: number, gold }) => {
+        ({ holdings, lots, player, order, now, tell, here }, { lot: number, gold }) => {
           const lot = lots.get(number);
           if (!holdings.has(player)) return reject('not-open');
           if (!lot || lot.endsAtMs <= now || lot.roomUntilMs > 0) return reject('no-such-lot');
@@ -175,6 +178,9 @@ function callsOf(goods: CarriedGoods) {
           if (refused) return reject(refused);
           const full = holdings.room(player, { items: lot.items.length, stacks: lot.stacks });
           if (full) return reject(full === 'bag-full' ? full : 'too-many-items');
+          const sale = saleOf({ ...lot, bidder: player, gold });
+          const closed = dealRefusal('auctions.bid', sale, { player, order, now, here });
+          if (closed) return closed;
           if (bidder > 0 && bidder !== player) tell(bidder, 'outbid', { lot: number, gold });
           const isLate = endsAtMs - now < EXTENSION_MS && prolonged < PROLONGED_MAX;
           const raised = lots.update(number, {
@@ -215,7 +221,7 @@ function callsOf(goods: CarriedGoods) {
         [...lots.by('seller', player), ...lots.by('bidder', player)].map((each) => show(holdings, each)),
       ),
     })
-    .at('lots.endsAtMs', ({ holdings, lots, now, tell, here }, ended) => {
+    .at('lots.endsAtMs', ({ holdings, lots, order, now, tell, here }, ended) => {
       const { lot, seller, bidder, gold, items, stacks, roomUntilMs } = ended;
       const [bid, wares] = [bidOf(ended), waresOf(ended)];
       const isBidderFull = bidder > 0 && holdings.room(bidder, { items: items.length, stacks }) !== undefined;
@@ -225,7 +231,9 @@ function callsOf(goods: CarriedGoods) {
         lots.update(lot, { roomUntilMs: roomUntilMs || now + ROOM_MS_MAX, endsAtMs: now + RETRY_END_MS });
         return;
       }
-      const winner = isFull || !isIntact(bid, bidder, here) || !isIntact(wares, seller, here) ? 0 : bidder;
+      const canSell = bidder > 0 && !isFull && isIntact(bid, bidder, here) && isIntact(wares, seller, here);
+      const moment = { player: bidder, order, now, here };
+      const winner = canSell && dealRefusal('auctions.ended', saleOf(ended), moment) === undefined ? bidder : 0;
       if (winner > 0) {
         holdings.pass(winner, seller, { gold });
         holdings.pass(seller, winner, { items: idsOf(items), stacks });
@@ -289,6 +297,10 @@ function waresOf({ lot, items, stacks }: KeptLot): Lock {
 
 function bidOf({ lot, gold }: KeptLot): Lock {
   return { number: lot, gold, items: [] };
+}
+
+function saleOf(lot: KeptLot) {
+  return { from: lot.seller, to: lot.bidder, give: waresOf(lot), want: bidOf(lot) };
 }
 
 function idsOf(items: Lot['items']): readonly number[] {

@@ -36,6 +36,7 @@ import { isActive, isGone } from '../world/player-status.ts';
 import { hasForfeited, heirOf } from './guild-heirs.ts';
 import { isRevised } from '../world/revision.ts';
 import { noteLimit } from '../base/reached-limits.ts';
+import { noTradeRefusal } from '../world/trade-limits.ts';
 import { returningGoods } from './held-goods.ts';
 
 const name = t.text(NAME_BYTES_MAX);
@@ -250,7 +251,9 @@ export const rules = {
   deposit: call(
     { takes: some, returns: treasury, refuses: ['no-guild', 'too-much-gold', 'too-busy'] },
     (state: Guilds, { gold }) => {
-      const { guilds, player, send } = state;
+      const { guilds, player, send, here } = state;
+      const closed = noTradeRefusal(here);
+      if (closed) return closed;
       const of = memberOf(state, player)?.of;
       if (of === undefined) return reject('no-guild');
       const { guild, treasury } = of;

@@ -22,6 +22,7 @@ import {
   type PlainFeature,
 } from '../system/carried-goods.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import { tableNamed } from '../world/counting.ts';
 import { stillLocked } from '../world/ledger/locks.ts';
@@ -29,7 +30,7 @@ import type { Lock } from '../world/ledger/stake.ts';
 import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
 import { isGone } from '../world/player-status.ts';
-import { hasUsedShare, tradeLimitsOf } from '../world/trade-limits.ts';
+import { type DealMoment, dealRefusal, hasUsedShare, tradeLimitsOf } from '../world/trade-limits.ts';
 
 export const TEXT_MAX = 400;
 /** A letterbox holds this many letters, and a player can have as many sent letters waiting. */
@@ -104,7 +105,7 @@ function callsOf(goods: CarriedGoods) {
           ],
           spends: ({ gold, items, stacks }) => ({ gold, items, stacks }),
         },
-        ({ holdings, letters, player, now, tell, here }, { to, text, gold, items, stacks }) => {
+        ({ holdings, letters, player, order, now, tell, here }, { to, text, gold, items, stacks }) => {
           if (!holdings.has(player)) return reject('not-open');
           if (to === player) return reject('same-player');
           if (!holdings.has(to) || isGone(here, to)) return reject('no-such-player');
@@ -114,6 +115,8 @@ function callsOf(goods: CarriedGoods) {
           if (refused) return reject(refused);
           if (goods.hasCatalogue && !holdings.isTradeable({ items, stacks })) return reject('untradeable');
           const sent = letters.insert({ from: player, to, text, gold, items, stacks, endsAtMs: now + LETTER_MS });
+          const closed = letterRefusal('mail.send', sent, { player, order, now, here });
+          if (closed) return closed;
           tell(to, 'received', withKinds(holdings, sent));
           return sent;
         },
@@ -126,10 +129,12 @@ function callsOf(goods: CarriedGoods) {
           refuses: ['no-such-letter', 'too-much-gold', 'too-many-items', ...goods.bagRefusals],
           spends: () => ({}),
         },
-        ({ holdings, letters, player, tell, here }, { letter: asked }) => {
+        ({ holdings, letters, player, order, now, tell, here }, { letter: asked }) => {
           const sent = letters.get(asked);
           if (sent?.to !== player) return reject('no-such-letter');
           const { gold, items, stacks = sent.stacks } = stillLocked(lockOf(sent), sent.from, here);
+          const closed = letterRefusal('mail.take', sent, { player, order, now, here });
+          if (closed) return closed;
           const refused = holdings.pass(sent.from, player, { gold, items, stacks });
           // Nobody without holdings gets a letter.
           if (refused) return reject(refused === 'no-such-player' ? 'no-such-letter' : refused);
@@ -203,6 +208,12 @@ function mailOf(goods: CarriedGoods): StockFeature<Calls> {
 function isFullFor(sender: number, waiting: readonly Sent[], here: Office['here']): boolean {
   if (tradeLimitsOf(here) === null) return waiting.length >= LETTERS_MAX;
   return waiting.length >= LETTERS_MAX - STUDIO_PLACES || hasUsedShare(sender, waiting, LETTERS_MAX);
+}
+
+/** A letter without goods is no trade, and neither is one from the studio. */
+function letterRefusal(call: 'mail.send' | 'mail.take', sent: Sent, moment: DealMoment): Rejection<never> | undefined {
+  const { from, to } = sent;
+  return from !== to && hasGoods(sent) ? dealRefusal(call, { from, to, give: lockOf(sent) }, moment) : undefined;
 }
 
 function hasGoods(sent: Sent): boolean {

@@ -44,10 +44,12 @@ import {
   makeItem,
 } from './events/crafting-events.ts';
 import { type Holder, Ledger, type RoomRefusal, wireKind } from '../world/ledger/ledger.ts';
-import { collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
+import { type AskedGold, collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
 import { ledgerRowsOf } from '../world/ledger/personal-rows.ts';
 import { isRevised } from '../world/revision.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { SERVICE_SESSIONS } from '../wire/calls/command.ts';
+import { dealRefusal } from '../world/trade-limits.ts';
 
 /** In a world whose file has no options, every player starts with this gold and these items. */
 export const FIRST_GOLD = 1_000;
@@ -116,7 +118,8 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
       if (ledger.others?.fetch({ player, gold }, collectGold, request, context.origin) === true) return;
       bookedAs(context, 'guilds.deposit', request);
       const holder = ledger.holder(player);
-      const reason = holder === undefined ? 'not-open' : holder.gold.balance < gold ? 'not-enough-gold' : '';
+      const refusal = holder === undefined ? 'not-open' : holder.gold.balance < gold ? 'not-enough-gold' : undefined;
+      const reason = refusal ?? treasuryRefusal('guilds.deposit', request, context);
       if (holder !== undefined && reason === '') ledger.move(holder.gold, ledger.vault(), gold);
       answer(context, goldCollected, { ...request, reason });
     }),
@@ -126,8 +129,8 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
       const holder = ledger.holder(player);
       const refusal = holder === undefined ? 'not-open' : ledger.roomRefusal(holder, { gold, items: 0 });
       // An accepted loss may have taken the deposit out of the vault.
-      const reason =
-        refusal ?? (isRevised(context.here, 'rewinds') && ledger.vault().balance < gold ? 'not-enough-gold' : '');
+      const isShort = refusal === undefined && isRevised(context.here, 'rewinds') && ledger.vault().balance < gold;
+      const reason = refusal ?? (isShort ? 'not-enough-gold' : treasuryRefusal('guilds.withdraw', request, context));
       if (holder !== undefined && reason === '') ledger.move(ledger.vault(), holder.gold, gold);
       answer(context, goldPaid, { ...request, reason });
     }),
@@ -153,6 +156,17 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
   facts: (ledger) => ledger.facts.take(),
   noteAll: (ledger) => ledger.noteAll(),
 });
+
+/** Returns an empty string if the world's limits on trade allow the move. They don't bind staff's `returnGoods`. */
+function treasuryRefusal(
+  call: 'guilds.deposit' | 'guilds.withdraw',
+  { player, gold, command: asked }: AskedGold,
+  { order, nowMs: now, here }: EventContext,
+): string {
+  if (asked === undefined || asked.session === 0 || asked.session >= SERVICE_SESSIONS) return '';
+  const sides = call === 'guilds.deposit' ? { from: player, to: 0 } : { from: 0, to: player };
+  return dealRefusal(call, { ...sides, give: { gold } }, { player, order, now, here })?.reason ?? '';
+}
 
 function nameOfJob(
   { player, job }: { readonly player: number; readonly job: number },

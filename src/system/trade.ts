@@ -137,7 +137,7 @@ type Rule<Call> =
     : never;
 
 export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & Stake, context) => {
-  const { player, tell, here } = context;
+  const { player, order, nowMs: now, tell, here } = context;
   const { to, gold, items } = stake;
   const partners = partnersOf(ledger, player, to, stake);
   if (typeof partners === 'string') return rejected(partners);
@@ -145,7 +145,7 @@ export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & St
   const { giver, taker } = partners;
   const refusal = terms.stakeRefusal(giver, stake) ?? terms.roomRefusal(taker, stake, NOTHING);
   if (refusal !== undefined) return rejected(refusal);
-  const closed = dealRefusal('give', { from: player, to, give: stake, want: NOTHING }, context);
+  const closed = dealRefusal('trade.give', { from: player, to, give: stake }, { player, order, now, here });
   if (closed !== undefined) return closed;
   terms.stacks?.give(player, to, stake.stacks);
   ledger.move(giver.gold, taker.gold, gold);
@@ -167,7 +167,7 @@ export const applyOffer: Rule<typeof makeOffer> = ({ ledger, offers, terms }, { 
   if (isFull || (tradeLimitsOf(here) !== null && hasUsedShare(player, offers.by('to', to), OPEN_OFFERS_MAX)))
     return rejected('too-many-offers');
   const offer: KeptOffer = { offer: order, from: player, to, give: stake, want, expiresAtMs: nowMs + OFFER_OPEN_MS };
-  const closed = dealRefusal('offer', offer, context);
+  const closed = dealRefusal('trade.offer', offer, { player, order, now: nowMs, here });
   if (closed !== undefined) return closed;
   ledger.move(giver.gold, giver.goldLocked, stake.gold);
   for (const id of stake.items) ledger.lock(id, order);
@@ -178,7 +178,7 @@ export const applyOffer: Rule<typeof makeOffer> = ({ ledger, offers, terms }, { 
 };
 
 export const applyAccept: Rule<typeof acceptOffer> = ({ ledger, offers, terms }, { offer: number }, context) => {
-  const { player, nowMs, tell, here } = context;
+  const { player, order, nowMs, tell, here } = context;
   const offer = openOffer({ ledger, offers }, number, { player, nowMs });
   if (offer === undefined) return rejected('no-such-offer');
   if (offer.to !== player) return rejected('not-for-you');
@@ -190,7 +190,7 @@ export const applyAccept: Rule<typeof acceptOffer> = ({ ledger, offers, terms },
     terms.roomRefusal(taker, offer.give, offer.want) ??
     terms.roomRefusal(giver, offer.want, offer.give);
   if (refusal !== undefined) return rejected(refusal);
-  const closed = dealRefusal('accept', offer, context);
+  const closed = dealRefusal('trade.accept', offer, { player, order, now: nowMs, here });
   if (closed !== undefined) return closed;
   offers.delete(number);
   ledger.move(giver.goldLocked, taker.gold, offer.give.gold);

@@ -2,27 +2,34 @@
 //
 // Stock features ask here before they pass goods from one player to another.
 // 1. The limits are part of the code in force, so old entries replay with their own.
-// 2. Nothing here stops a withdrawal or an expiry. So an offer that is open at a publish always frees its goods.
+// 2. Nothing here stops a return or an expiry. So an open offer, letter or lot always frees its goods.
 import { rejected } from '../base/errors.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
 import { type StackCounts, stackCounts } from '../wire/economy/goods.ts';
 import type { SanctionRefusal } from '../wire/staff/sanction-calls.ts';
-import type { CommandContext, Feature, Surroundings } from './feature.ts';
+import type { Feature, Surroundings } from './feature.ts';
 import { homeHooksOf } from './homes/home-hooks.ts';
 import type { Stake } from './ledger/stake.ts';
 import { runningFeaturesOf } from './log-features.ts';
+import type { RuleMoment } from './player-status.ts';
 import type { RunningFeature } from './running-features.ts';
 import { type TradeLimits, tradeLimitsIn } from './world-setup.ts';
 
 /** Describes a trade to a `.trading` rule. */
 export interface Deal {
-  /** The command of `trade` that the player has called. */
-  readonly call: 'give' | 'offer' | 'accept';
-  /** The player who has made the gift or the offer. */
+  /** The call that passes the goods on. `auctions.ended` is the sale at the end of a lot. */
+  readonly call:
+    | `trade.${'give' | 'offer' | 'accept'}`
+    | `mail.${'send' | 'take'}`
+    | `auctions.${'bid' | 'ended'}`
+    | `guilds.${'deposit' | 'withdraw'}`
+    | `land.${'give' | 'buy'}`
+    | 'stash.send';
+  /** The player who gives, offers, sends or sells. It's 0 for a guild's treasury. */
   readonly from: number;
-  /** The player who gets it. */
+  /** The player who gets the goods. It's 0 for a guild's treasury. */
   readonly to: number;
-  /** The goods that go to `to`. */
+  /** The goods that go to `to`. It doesn't list a parcel of land. */
   readonly give: { readonly gold: number; readonly items: readonly number[]; readonly stacks: StackCounts };
   /** The goods that go to `from`. */
   readonly want: Deal['give'];
@@ -30,10 +37,19 @@ export interface Deal {
 
 /** A feature with `.trading` rules has this method. It returns the reason of the first rule that rejects. */
 export interface GuardsTrade<State = unknown> {
-  '~trading'?(state: State, deal: Deal, context: CommandContext): string | undefined;
+  '~trading'?(state: State, deal: Deal, moment: DealMoment): string | undefined;
 }
 
-type Sides = Pick<Deal, 'from' | 'to'> & Record<'give' | 'want', Stake>;
+/** The context of a stock command has these. A timer or an event names the player for whom it acts. */
+export interface DealMoment extends RuleMoment {
+  readonly player: number;
+  readonly order: number;
+}
+
+type Sides = Pick<Deal, 'from' | 'to'> & Partial<Record<'give' | 'want', Partial<Stake>>>;
+
+/** These calls hand something to a player who hasn't agreed. */
+const GIFTS: readonly Deal['call'][] = ['trade.give', 'land.give', 'stash.send'];
 
 /** One sender may fill one part in so many of a player's offers or letters. */
 const SENDER_SHARES = 8;
@@ -60,15 +76,21 @@ export function giftRefusal(here: Surroundings): Rejection<never> | undefined {
   return closed("this world allows no gifts: make an offer, or give world() the option trade: 'gifts'");
 }
 
-/** Refuses a trade that the world file forbids. */
-export function dealRefusal(call: Deal['call'], sides: Sides, context: CommandContext): Rejection<never> | undefined {
-  const limits = tradeLimitsOf(context.here);
+/** Refuses a call that prepares a trade, in a world that has none. */
+export function noTradeRefusal(here: Surroundings): Rejection<never> | undefined {
+  return tradeLimitsOf(here)?.allows === false ? closed('this world has no trade') : undefined;
+}
+
+/** Refuses a trade that the world file forbids. Only the economy has the `.trading` rules, so call it there. */
+export function dealRefusal(call: Deal['call'], sides: Sides, moment: DealMoment): Rejection<never> | undefined {
+  const limits = tradeLimitsOf(moment.here);
   if (limits === null) return undefined;
-  if (limits.allows === false) return closed('this world has no trade');
-  let refusal = call === 'give' ? giftRefusal(context.here) : undefined;
+  // A treasury's gold never expires, so a world without trade must still let it out.
+  let refusal = call === 'guilds.withdraw' ? undefined : noTradeRefusal(moment.here);
+  if (GIFTS.includes(call)) refusal ??= giftRefusal(moment.here);
   for (const name of limits.guards) {
     const { from, to, give, want } = sides;
-    refusal ??= guardRefusal(name, { call, from, to, give: copyOf(give), want: copyOf(want) }, context);
+    refusal ??= guardRefusal(name, { call, from, to, give: copyOf(give), want: copyOf(want) }, moment);
   }
   return refusal;
 }
@@ -82,19 +104,19 @@ export function hasUsedShare(sender: number, waiting: readonly { readonly from: 
   return waiting.filter(({ from }) => from === sender).length >= share;
 }
 
-function guardRefusal(name: string, deal: Deal, context: CommandContext): Rejection<never> | undefined {
-  const part = runningFeaturesOf(context).find(({ feature }) => feature.name === name);
+function guardRefusal(name: string, deal: Deal, moment: DealMoment): Rejection<never> | undefined {
+  const part = runningFeaturesOf(moment).find(({ feature }) => feature.name === name);
   const guard = (part?.feature as GuardsTrade | undefined)?.['~trading'];
   if (guard === undefined) {
-    homeHooksOf(context)?.guard.needsHub(`${name} trading`);
+    homeHooksOf(moment)?.guard.needsHub(`${name} trading`);
     return closed(`"${name}" guards trade, which needs shards with homes: see docs/upgrade/older-shards.md`);
   }
-  const reason = guard(part?.state, deal, context);
+  const reason = guard(part?.state, deal, moment);
   return reason === undefined ? undefined : closed(reason);
 }
 
 /** A rule must not be able to change the offer itself. */
-function copyOf({ gold, items, stacks = [] }: Stake): Deal['give'] {
+function copyOf({ gold = 0, items = [], stacks = [] }: Partial<Stake> = {}): Deal['give'] {
   return { gold, items: [...items], stacks: stackCounts(stacks) };
 }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Deal, feature, holdings, push, reject, t, table, takes, world } from 'bluemarble';
-import { freight, land, mail, stash } from 'bluemarble/stock';
+import { auctions, freight, guilds, land, mail, stash } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
 import bazaar from '../../examples/bazaar.ts';
 import { takeReachedLimits } from '../../src/base/reached-limits.ts';
@@ -153,6 +153,104 @@ test('nobody gets a parcel or a stashed item without their consent', async () =>
     assert.equal(reasonOf(await ann.land.give({ at: { lat: 488_566_000, lon: 23_522_000 }, to })), 'call-closed');
     assert.equal(reasonOf(await ann.stash.send({ item: 1, region: null, to })), 'call-closed');
     assert.equal(reasonOf(await ann.stash.send({ item: 1, region: null, to: null })), 'not-here');
+  });
+});
+
+const court = feature('linearizable', { feuds: table({ player: t.player.key }).ownedBy('player') })
+  .commands({ feud: ({ feuds, player }) => void (feuds.delete(player) || feuds.insert({ player })) })
+  .trading(({ feuds }, deal) => {
+    if (deal.call === 'auctions.ended' && deal.want.gold === 13) throw new Error('unlucky');
+    const { call, from, to, give, want } = deal;
+    const said = `${call} ${from} ${to} ${give.gold} ${give.items.length} ${want.gold}`;
+    return feuds.get(from) || feuds.get(to) ? reject(said) : undefined;
+  });
+const letterTo = (to: number, gold: number) => ({ to, text: 'hi', ...coins(gold) });
+const lotOf = (homes: LinkedHomes, seller: number) => {
+  const items = homes.goodsOf(seller).items.map(({ id }: Loose) => id);
+  return { items, stacks: [], gold: 5, forMs: 60_000 };
+};
+
+for (const shards of [1, 3]) {
+  test(`a guard judges letters with goods, bids and sales, in ${shards} logs`, () => {
+    const { homes, play } = opened(world({ court, plain }, { ...options, stock: [mail, auctions] }), shards);
+    const letter = play(1, 'mail.send', letterTo(2, 7)).value;
+    const [lot, other] = [1, 3].map((seller) => play(seller, 'auctions.open', lotOf(homes, seller)).value.lot);
+    play(2, 'auctions.bid', { lot, gold: 5 });
+    play(1, 'auctions.bid', { lot: other, gold: 5 });
+    play(2, 'court.feud');
+    const refused = [play(1, 'mail.send', letterTo(2, 3)), play(2, 'mail.take', letter)];
+    refused.push(play(2, 'auctions.bid', { lot: other, gold: 9 }));
+    assert.deepEqual(
+      refused.map(({ reason, detail }) => `${reason}: ${detail}`),
+      ['mail.send 1 2 3 0 0', 'mail.take 1 2 7 0 0', 'auctions.bid 3 2 0 1 9'].map((said) => `call-closed: ${said}`),
+    );
+    assert.deepEqual([play(1, 'mail.send', letterTo(2, 0)), play(2, 'mail.return', letter)].map(reasonOf), ['done', 'done']);
+    homes.wait(120_000);
+    homes.pass(2_000);
+    const held = [1, 2, 3].map((player) => homes.goodsOf(player));
+    assert.deepEqual(
+      held.map(({ gold, goldLocked, items }) => [gold, goldLocked, items.length]),
+      [[95, 0, 2], [100, 0, 1], [105, 0, 0]],
+    );
+  });
+}
+
+test('a sale waits while its guard throws, and ends without a winner once trade is off', () => {
+  const fileWith = (more: object) => world({ court, plain }, { ...options, stock: [mail, auctions], ...more });
+  const { homes, play } = opened(fileWith({}));
+  const { lot } = play(1, 'auctions.open', lotOf(homes, 1)).value;
+  play(2, 'auctions.bid', { lot, gold: 13 });
+  homes.wait(120_000);
+  homes.settle();
+  assert.match(String(homes.faults[0]?.cause), /unlucky/);
+  assert.equal(homes.goodsOf(2).goldLocked, 13);
+  assert.equal(homes.publish(fileWith({ trade: false }), 'closed'), undefined);
+  homes.wait(120_000);
+  homes.settle();
+  assert.partialDeepStrictEqual([1, 2].map((player) => homes.goodsOf(player)), [{ items: [{ locked: false }] }, { gold: 100 }]);
+  const { letter } = homes.hub.serve('mail.post', { player: 1, text: 'sorry', ...coins(1) }).value as Loose;
+  const answers = [play(1, 'auctions.open', lotOf(homes, 1)), play(1, 'mail.send', letterTo(2, 1))];
+  answers.push(play(1, 'mail.send', letterTo(2, 0)), play(1, 'mail.take', { letter }));
+  assert.deepEqual(answers.map(reasonOf), ['call-closed', 'call-closed', 'done', 'done']);
+});
+
+test('a guard and trade: false cover treasuries, land and stashes, and staff still return their gold', async () => {
+  const stock = [guilds, land, freight, stash];
+  const fileWith = (trade: false | 'gifts') =>
+    world({ court }, { ...options, stock, trade, newPlayers: { gold: 1_000, items: ['rope'] } });
+  await simulate(fileWith('gifts'), { shards: 2 }, async (game) => {
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    const [at, to, heard] = [{ lat: 488_566_000, lon: 23_522_000 }, bob.session.player, new Array<string>()];
+    for (const news of [ann.guilds.collected, ann.guilds.paid, ann.stash.decided])
+      news.on(({ reason }: { reason: string }) => heard.push(reason));
+    const treasury = async () => (await game.pass('2 s'), (await ann.guilds.treasury().orThrow()).gold);
+    const item = (await ann.holdings.mine().orThrow()).items[0]?.id ?? 0;
+    await ann.guilds.found({ name: 'Otters' }).orThrow();
+    await ann.guilds.deposit({ gold: 10 }).orThrow();
+    await ann.land.claim({ at }).orThrow();
+    await ann.land.sell({ at, gold: 9 }).orThrow();
+    await ann.freight.store({ item, region: 'eu' }).orThrow();
+    await ann.guilds.withdraw({ gold: (await treasury()) - 9 }).orThrow();
+    assert.equal(await treasury(), 9);
+
+    await ann.court.feud().orThrow();
+    await ann.guilds.deposit({ gold: 1 }).orThrow();
+    await ann.guilds.withdraw({ gold: 2 }).orThrow();
+    await ann.stash.send({ item, region: null, to }).orThrow();
+    const refused = [await ann.land.give({ at, to }), await bob.land.buy({ at, gold: 9 })];
+    assert.deepEqual([await treasury(), heard], [9, ['', '', ...Array(3).fill('call-closed')]]);
+    await game.call('guilds.returnGoods', null).orThrow();
+    assert.equal(await treasury(), 0);
+
+    await ann.court.feud().orThrow();
+    await ann.guilds.deposit({ gold: 5 }).orThrow();
+    assert.equal(await treasury(), 5);
+    await game.publish(fileWith(false));
+    refused.push(await bob.land.buy({ at, gold: 9 }));
+    const closed = [...refused, await ann.land.sell({ at, gold: 1 }), await ann.guilds.deposit({ gold: 1 })];
+    assert.deepEqual(closed.map(reasonOf), Array(5).fill('call-closed'));
+    await ann.guilds.withdraw({ gold: 5 }).orThrow();
+    assert.equal(await treasury(), 0);
   });
 });
 

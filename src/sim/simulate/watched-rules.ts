@@ -80,10 +80,9 @@ export class WatchedRules {
   /** A `.trading` rule runs inside a stock call, so that call's player gets its error. */
   #watchedGuard({ '~trading': guard }: Feature & GuardsTrade): PropertyDescriptorMap {
     if (guard === undefined) return {};
-    const value: typeof guard = (state, deal, context) => {
-      const call = `trade.${deal.call}`;
-      this.#calls.add(call);
-      return this.#run(call, String(context.order - this.#behind), () => guard(state, deal, context));
+    const value: typeof guard = (state, deal, moment) => {
+      this.#calls.add(deal.call);
+      return this.#run(deal.call, String(moment.order - this.#behind), () => guard(state, deal, moment));
     };
     return { '~trading': { value } };
   }
