@@ -16,7 +16,7 @@ export function mustBeStake(given: unknown, author: RuleAuthor | undefined, inde
   const hasGoods = 'gold' in given || 'items' in given || 'stacks' in given;
   for (const field in given) {
     if (field === 'gold' || field === 'items' || field === 'stacks') continue;
-    if (!hasGoods || field === 'stack' || index?.has(field) === true)
+    if (!hasGoods || field === 'stack' || field === 'item' || index?.has(field) === true)
       throw new InvalidInputError(`goods have no field "${field}", so it would count as nothing: ${STAKE_FORM}`);
   }
 }

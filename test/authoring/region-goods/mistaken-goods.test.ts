@@ -24,7 +24,15 @@ const swaps =
     it.goods.take(it.player, stake);
     it.goods.give(it.player, 'wood');
   };
-const SLIPS = [{ wood: 5 }, { gold: 1, wood: 5 }, { gold: 1, stack: { wood: 5 } }, { kind: 'wood', count: 5 }, [7], 5];
+const SLIPS = [
+  { wood: 5 },
+  { gold: 1, wood: 5 },
+  { gold: 1, stack: { wood: 5 } },
+  { gold: 1, item: 7 },
+  { kind: 'wood', count: 5 },
+  [7],
+  5,
+];
 const ADVISED = /^10 gold, 0 wood.*write them as \{ gold/;
 
 for (const where of ['regional', 'linearizable'] as const) {
