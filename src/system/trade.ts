@@ -163,12 +163,13 @@ export const applyOffer: Rule<typeof makeOffer> = ({ ledger, offers, terms }, { 
   const { giver, taker } = partners;
   const refusal = terms.stakeRefusal(giver, stake);
   if (refusal !== undefined) return rejected(refusal);
-  const isFull = offers.count('from', player) >= OPEN_OFFERS_MAX || offers.count('to', to) >= OPEN_OFFERS_MAX;
-  if (isFull || (tradeLimitsOf(here) !== null && hasUsedShare(player, offers.by('to', to), OPEN_OFFERS_MAX)))
-    return rejected('too-many-offers');
+  const isFull = offers.count('to', to) >= OPEN_OFFERS_MAX;
+  const isShut = tradeLimitsOf(here) === null ? isFull : hasUsedShare(player, offers.by('to', to), OPEN_OFFERS_MAX);
+  if (isShut || offers.count('from', player) >= OPEN_OFFERS_MAX) return rejected('too-many-offers');
   const offer: KeptOffer = { offer: order, from: player, to, give: stake, want, expiresAtMs: nowMs + OFFER_OPEN_MS };
   const closed = dealRefusal('trade.offer', offer, { player, order, now: nowMs, here });
   if (closed !== undefined) return closed;
+  if (isFull) makeRoom({ ledger, offers, terms }, to, context);
   ledger.move(giver.gold, giver.goldLocked, stake.gold);
   for (const id of stake.items) ledger.lock(id, order);
   terms.stacks?.lock(player, offer.give.stacks);
@@ -303,11 +304,30 @@ function expireOffers(state: Trade, nowMs: number, tell: Tell, here?: Surroundin
   for (let count = 0; count < EXPIRED_PER_COMMAND_MAX; count++) {
     const offer = nextToExpire(state);
     if (offer === undefined || offer.expiresAtMs > nowMs) return;
-    if (isHere(state.ledger, offer.from)) returnStake(state, offer, here);
-    else forgetOffer(state, offer);
-    for (const player of [offer.from, offer.to])
-      if (isHere(state.ledger, player)) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
+    expire(state, offer, tell, here);
   }
+}
+
+function expire(state: Trade, offer: KeptOffer, tell: Tell, here: Surroundings | undefined): void {
+  if (isHere(state.ledger, offer.from)) returnStake(state, offer, here);
+  else forgetOffer(state, offer);
+  for (const player of [offer.from, offer.to])
+    if (isHere(state.ledger, player)) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
+}
+
+/** Ends the oldest offer of those senders who have the most waiting for a player. So a flood displaces itself first. */
+function makeRoom(state: Trade, player: number, { tell, here }: CommandContext): void {
+  const waiting = state.offers.by('to', player);
+  const countOf = (offer: KeptOffer): number => waiting.filter(({ from }) => from === offer.from).length;
+  const [oldest] = waiting.toSorted((a, b) => countOf(b) - countOf(a) || byAge(a, b));
+  invariant(oldest !== undefined, 'a full list has an offer');
+  state.ledger.touched(oldest.from);
+  expire(state, oldest, tell, here);
+}
+
+/** A borrowed player's offers arrive in any order. */
+function byAge(one: KeptOffer, other: KeptOffer): number {
+  return one.expiresAtMs - other.expiresAtMs || one.offer - other.offer;
 }
 
 function endOffers(state: Trade, { isGuest, max }: Guests, { tell, here }: EntryContext): number {
@@ -320,10 +340,7 @@ function endOffers(state: Trade, { isGuest, max }: Guests, { tell, here }: Entry
 }
 
 function withdrawOffers({ ledger, offers }: Trade, { player, tell }: Withdrawal): readonly Lock[] {
-  // A borrowed player's offers arrive in any order.
-  const open = offers
-    .by('from', ledger.touched(player))
-    .toSorted((a, b) => a.expiresAtMs - b.expiresAtMs || a.offer - b.offer);
+  const open = offers.by('from', ledger.touched(player)).toSorted(byAge);
   return open.map((made) => {
     offers.delete(made.offer);
     for (const side of [player, ledger.touched(made.to)])

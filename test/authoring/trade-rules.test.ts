@@ -137,15 +137,35 @@ test('a few senders fill neither the offers nor the letterbox of a player, and s
   const flood = (call: string, args: object): number[] =>
     Array.from({ length: 49 }, (_, at) => {
       let count = 0;
-      while (play(at + 2, call, args).kind === 'done') count++;
+      while (count < 20 && play(at + 2, call, args).kind === 'done') count++;
       return count;
     }).filter((count) => count > 0);
-  assert.deepEqual(flood('trade.offer', offerTo(1)), [4, 4, 4, 4, ...Array(16).fill(1)]);
+  assert.deepEqual(flood('trade.offer', offerTo(1)), [4, 4, 4, 4, ...Array(45).fill(1)]);
   assert.deepEqual(flood('mail.send', { to: 1, text: 'hi', ...coins(1) }), [12, 12, 12, 12, 2, ...Array(40).fill(1)]);
   assert.equal(homes.goodsOf(1).gold, 100);
   assert.equal(play(1, 'trade.offer', offerTo(2)).kind, 'done');
   assert.equal(homes.hub.serve('mail.post', { player: 1, text: 'sorry', ...coins(0) }).kind, 'done');
 });
+
+for (const shards of [1, 3]) {
+  test(`a new sender's offer displaces one of a flood, whose gold returns, in ${shards} logs`, () => {
+    const { homes, play } = opened(world({ plain }, options), shards, 24);
+    const { offer } = play(2, 'trade.offer', offerTo(1)).value;
+    for (let sender = 3; sender <= 22; sender++) while (play(sender, 'trade.offer', offerTo(1)).kind === 'done');
+    homes.pushes = [];
+    for (const sender of [23, 24]) assert.equal(play(sender, 'trade.offer', offerTo(1)).kind, 'done');
+    const ended = homes.pushes.filter(({ value }) => value.result === 'expired').map(({ player }) => player);
+    assert.deepEqual(ended.toSorted(), [1, 1, 3, 4]);
+    assert.deepEqual(
+      [3, 4, 5].map((sender) => homes.goodsOf(sender).goldLocked),
+      [3, 3, 4],
+    );
+    assert.equal(play(1, 'trade.accept', { offer, stacks: [] }).kind, 'done');
+    homes.wait(60_000);
+    homes.pass(1_000);
+    for (let sender = 3; sender <= 24; sender++) assert.equal(homes.goodsOf(sender).gold, 100);
+  });
+}
 
 test('nobody gets a parcel or a stashed item without their consent', async () => {
   await simulate(world({}, { ...options, stock: [land, freight, stash] }), {}, async (game) => {
