@@ -43,6 +43,7 @@ import { tableSlots } from './homes/table-slots.ts';
 import { endLateRows } from './bags/late-rows.ts';
 import { mapsCanEnd } from './bags/stranding-risks.ts';
 import { bagHooks } from './bags/bag-hooks.ts';
+import { goneOwnerQueries } from './bags/gone-owners.ts';
 import { forgetDeleted } from './region-goods/copied-bags.ts';
 import { hasBags, listsGoods } from './region-goods/region-part.ts';
 import { CORRECT, RESTORE } from '../wire/staff/row-search.ts';
@@ -95,7 +96,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     },
     queries: {
       ...Object.fromEntries(Object.entries(queries).map(([call, run]) => [call, queryOf(o, call, run)])),
-      ...shownTables,
+      ...staff.queries,
       ...watchingQueries(o),
     },
     ...(hasEvents(plan) ? { events: taken.map((each) => takerOf(o, each)) } : {}),
@@ -125,14 +126,15 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
 /** Staff change only a studio's tables. Stock features throw at rows that they could not have written. */
 function forStaff(o: Described, { byPart }: TablePlans) {
   const common = correctable(o.plan.parts, byPart);
-  if (o.plan.isStock === true || o.name.startsWith('$')) return { rules: common, commands: {} };
+  if (o.plan.isStock === true || o.name.startsWith('$')) return { rules: common, commands: {}, queries: shownTables };
   const rules = { ...common, ...restoreFaults(o) };
   const options = (call: string) => ({ ...optionsOf(o, `${o.name}.${call}`), findings: undefined });
   const commands: Feature<FeatureState>['commands'] = {
     [CORRECT]: correctCommand(rules, options(CORRECT)),
     [RESTORE]: restoreCommand(o, rules, options(RESTORE)),
   };
-  return { rules, commands: byPart.size === 0 ? {} : commands };
+  const queries = { ...shownTables, ...goneOwnerQueries(o.name, o.plan) };
+  return { rules, commands: byPart.size === 0 ? {} : commands, queries };
 }
 
 function timedWork(o: Described): Pick<Feature<FeatureState>, 'advance' | 'timers'> {

@@ -15,7 +15,7 @@ import { type Key, ReadRows } from './rows.ts';
 import type { Table } from './table.ts';
 
 const ROWS_MAX = 1_000;
-const rowKey: Schema<unknown> = {
+export const rowKey: Schema<unknown> = {
   ...anything,
   parse: checkedKeyOrColumns,
   decode: (reader) => checkedKeyOrColumns(parsedJson(reader.text(), 'after'), 'after'),

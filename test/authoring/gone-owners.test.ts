@@ -73,6 +73,43 @@ test("rules pass an erased owner's goods on, and a deleted heir gets theirs once
     assert.deepEqual([await listed('holdings.bags'), await listed('$goods.abandoned')], [[], []]);
   }));
 
+test('staff find the bags in which a rule has left the goods of a gone owner, until they are empty or the owner is back', () => {
+  const file = world(
+    { bank: undecidedBank.changed('status', () => {}), fair: undecidedFair.at('stalls.checksAt', () => {}) },
+    OPTIONS,
+  );
+  return simulate(file, { shards: 2 }, async (game) => {
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    const { characters } = bob.account;
+    const hero = await characters.play(await characters.create().orThrow()).orThrow();
+    const [erased, friend, deleted] = [ann, bob, hero].map(({ session }) => session.player) as [number, number, number];
+    const listed = async () => {
+      await game.pass('6 s');
+      const pages = [
+        await game.call('bank.abandoned-bags', { table: 'vaults' }).orThrow(),
+        await game.call('fair.abandoned-bags', { table: 'stalls' }, 'eu').orThrow(),
+      ] as { bags: { bag: number; player: number }[] }[];
+      return pages.flatMap(({ bags }) => bags);
+    };
+    for (const me of [ann, bob, hero]) {
+      await me.position.enter();
+      await me.bank.store({ friend }).orThrow();
+      await me.fair.open({ friend, inCrypt: false }).orThrow();
+    }
+    await game.call('erasures.erase', { player: erased, ...ERASURE }).orThrow();
+    await characters.delete({ player: deleted }).orThrow();
+    const bags = await listed();
+    assert.deepEqual(
+      bags.map(({ player }) => player),
+      [erased, deleted, erased, deleted],
+    );
+    await game.call('$characters.restore', { player: deleted }).orThrow();
+    for (const [at, gold] of [10, 20].entries())
+      await game.call('holdings.move', { bag: bags[2 * at]?.bag, player: friend, gold }).orThrow();
+    assert.deepEqual(await listed(), []);
+  });
+});
+
 test("a player's bag is refused until the file decides about a gone owner", () => {
   assert.throws(() => world({ undecidedBank }, OPTIONS), /ifOwnerGone: 'keep'.*decide in .changed/);
   assert.throws(() => world({ fair: undecidedFair.changed('status', () => {}) }, OPTIONS), /decide in a timer/);

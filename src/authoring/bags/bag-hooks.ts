@@ -2,7 +2,7 @@
 //
 // `logged-feature.ts` gives these hooks to each feature with a bag column. A region answers from its copies.
 import { FIRST_LEVELS } from '../../base/api-level.ts';
-import { bagNumber } from '../../wire/economy/bags.ts';
+import { type Bag, bagNumber } from '../../wire/economy/bags.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { FeatureState } from '../feature-state.ts';
@@ -12,6 +12,11 @@ import { isEmpty } from '../region-goods/orders-state.ts';
 import { BAG_COUNT } from './row-bags.ts';
 import { strandingRisks } from './stranding-risks.ts';
 
+export function isFilled({ ledger, orders }: FeatureState, bag: Bag): boolean {
+  const copy = orders?.copies.get(bagNumber(bag));
+  return ledger?.isFilled(bagNumber(bag)) ?? (copy !== undefined && !isEmpty(copy));
+}
+
 export function bagHooks(feature: string, plan: FeaturePlan): NonNullable<Feature<FeatureState>['bags']> {
   return {
     warnings: strandingRisks(feature, plan).map(
@@ -19,10 +24,7 @@ export function bagHooks(feature: string, plan: FeaturePlan): NonNullable<Featur
     ),
     lastCount: ({ hidden }) => hidden?.reached.get(BAG_COUNT)?.count ?? 0,
     isEmpty: ({ ledger }, bag) => ledger?.isFilled(bagNumber(bag)) === false,
-    isFilled({ ledger, orders }, bag) {
-      const copy = orders?.copies.get(bagNumber(bag));
-      return ledger?.isFilled(bagNumber(bag)) ?? (copy !== undefined && !isEmpty(copy));
-    },
+    isFilled,
     goodsOf: ({ ledger, orders }, bag) =>
       ledger === undefined
         ? (JSON.parse(orders?.copies.get(bagNumber(bag))?.json || '{}') as object)
