@@ -58,7 +58,7 @@ import { mustBeStake } from '../goods-arguments.ts';
 /** A command waits this long for its reservation. After that, its position data is too old. */
 const RESERVING_MS_MAX = 20_000;
 const SETTLE_AGAIN_MS = 60_000;
-/** Only a loss keeps an outcome away for this long. The region then forgets the command, which refunds its cost. */
+/** Only a loss keeps an outcome away for this long. The region then forgets the command. */
 const ORDERED_MS_MAX = 86_400_000;
 const FREE: string = JSON.stringify({ gold: 0, items: [], stacks: {} });
 
@@ -134,9 +134,21 @@ export function awaitingOrders(apply: Costly['apply'], options: RuleOptions): Co
 export function takeKeptReply({ costs }: OrdersState, by: Caller, context: EntryContext): Uint8Array | undefined {
   const open = costs
     .by('player', by.player)
-    .find((each) => each.stage === 'ordered' && each.by.session === by.session && each.by.number === by.number);
+    .find((each) => awaitsOrders(each) && each.by.session === by.session && each.by.number === by.number);
   if (open !== undefined) costs.delete(open.id);
   return open && replyAt(open.kept, context);
+}
+
+/**
+ * The economy may have lost these commands' orders. If it asks about their reservations again, they're refunded. Orders
+ * that were only late then pay from the player's free goods.
+ */
+export function doubtOrdered({ costs }: OrdersState): void {
+  for (const { id, stage } of Array.from(costs)) if (stage === 'ordered') costs.update(id, { stage: 'doubted' });
+}
+
+function awaitsOrders({ stage }: OpenCost): boolean {
+  return stage === 'ordered' || stage === 'doubted';
 }
 
 /** A log that has lost entries may get the same command again. */
@@ -169,7 +181,7 @@ export function pursueCosts(state: OrdersState, context: EntryContext): void {
   const { nowMs } = context;
   for (const open of state.costs.inOrder('dueMs', { below: nowMs + 1, max: OPEN_COSTS_MAX })) {
     const { id, by, stage } = open;
-    if (stage === 'ordered') {
+    if (awaitsOrders(open)) {
       state.costs.delete(id);
       continue;
     }

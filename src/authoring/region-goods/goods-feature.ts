@@ -146,7 +146,7 @@ export function goodsFeature(
   const takeSingle = (state: FeatureState, order: SentOrder, context: EventContext): void =>
     count([order], takeOrder(state, order, context), context);
   const takingSets = (decide: typeof decideSet) => (state: FeatureState, order: JoinedOrder, context: EventContext) => {
-    const orders = gather(contentsIn(state), order);
+    const orders = gather(contentsIn(state), order, context);
     if (orders === undefined) return fetchPlayers(state, order);
     const outcome = decide(state, orders, context);
     answerSet(contentsIn(state), orders, outcome, context);

@@ -3,8 +3,10 @@
 // `goods-feature.ts` calls it around each decision. Each order is an event, so a set may span several entries.
 // 1. The order that completes a set decides it. While a shard is away, that needn't be the last one.
 // 2. A set's player gets one answer, with the last of its reports.
+// 3. A set that a loss has cut gets no outcome. Its region may have lost the rule, and a report would undo other rows.
 import { expectedEnded, type JoinedOrder, OTHER_REFUSED, type Refusal } from '../../wire/economy/orders.ts';
 import type { EventContext } from '../../world/feature.ts';
+import { homeHooksOf } from '../../world/homes/home-hooks.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import { type Contents, oweOutcome } from './contents-feature.ts';
 
@@ -15,12 +17,24 @@ export interface SetOutcome {
 }
 
 /** Returns the whole set if this order completes it. Otherwise the order waits for the rest. */
-export function gather({ gathered }: Contents, order: JoinedOrder): readonly JoinedOrder[] | undefined {
-  const { id, at, of } = order.set;
+export function gather(
+  contents: Contents,
+  order: JoinedOrder,
+  context: EventContext,
+): readonly JoinedOrder[] | undefined {
+  const [{ gathered }, { id, at, of }] = [contents, order.set];
+  if (at === 0 && gathered.size > 0 && homeHooksOf(context)?.hasLateWork !== true) forgetCut(contents, id);
   if (gathered.count('id', id) + 1 < of) return void gathered.put({ id, at, order });
   const others = [...gathered.by('id', id)];
   for (const row of others) gathered.delete(gathered.keyOf(row));
   return [...others.map((row) => row.order), order].sort((one, other) => one.set.at - other.set.at);
+}
+
+/** A log's sets arrive one after the other. So once its next set begins, the rest of an earlier one will never come. */
+function forgetCut({ gathered }: Contents, next: string): void {
+  const log = next.slice(0, next.indexOf('.') + 1);
+  for (const row of Array.from(gathered))
+    if (row.id.startsWith(log) && row.id !== next) gathered.delete(gathered.keyOf(row));
 }
 
 export function answerSet(

@@ -27,7 +27,7 @@ import type { FeatureState } from '../feature-state.ts';
 import type { ReportedRun } from '../plan.ts';
 import { answerCommand, partNamed, replyTo } from '../replies-feature.ts';
 import { checkCopies, sendReviews } from './copied-bags.ts';
-import { namesIn, pursueCosts, rejectionOf, takeKeptReply, takeReserved, takeSettled } from './costs.ts';
+import { doubtOrdered, namesIn, pursueCosts, rejectionOf, takeKeptReply, takeReserved, takeSettled } from './costs.ts';
 import { costsPlan, OrdersState } from './orders-state.ts';
 import { type NotedRule, withNoteMarks } from './personal-notes.ts';
 import type { HasOrderAlerts, OrderAlerts } from '../../world/findings/order-alerts.ts';
@@ -55,6 +55,7 @@ export function ordersFeature(rules: readonly ReportRule[], alerts: OrderAlerts)
     commands: {
       wentBack: command('service', wentBack, (state: OrdersState, _none, { nowMs }) => {
         state.doubts.put({ id: 0, beforeMs: nowMs + 1 });
+        doubtOrdered(state);
         return done({ asked: 0, unasked: 0 });
       }),
     },

@@ -84,8 +84,8 @@ const costColumns = {
   id: anyText,
   player: count,
   by: caller,
-  /** A command is `ordered` while it waits for its joined orders. It may have no cost. */
-  stage: oneOf(['reserving', 'paid', 'refunded', 'ordered']),
+  /** A command is `ordered` while it waits for its joined orders. It may have no cost. A loss makes it `doubted`. */
+  stage: oneOf(['reserving', 'paid', 'refunded', 'ordered', 'doubted']),
   /** Holds what the rule needs, and after the rule its reply. */
   kept: anyText,
   dueMs: count,

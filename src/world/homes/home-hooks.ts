@@ -39,6 +39,8 @@ export interface HomeHooks {
   readonly placesOfSlots: ReadonlyMap<string, UndoLog>;
   /** It's true if the rule under way will be undone. An exception is then no fault of its feature. */
   readonly isLacking: boolean;
+  /** It's true while work that waits for an absent shard has left its line. Later events may then overtake it. */
+  readonly hasLateWork: boolean;
   /** Returns `false` while too much work waits. The log then takes only the events of other shards. */
   takesFrom(origin: number): boolean;
   /** Returns whether this log has exchanged letters with another shard of that number. */

@@ -181,6 +181,10 @@ export class HomeLog implements HomeHooks {
     return isFull || isHookWaiting(shard, `${name}.advance`);
   }
 
+  get hasLateWork(): boolean {
+    return this.shard.state.jobs.count('isLate', true) > 0;
+  }
+
   hasHoldings(player: number): boolean {
     const { shard } = this;
     return shard.has(player) ? shard.shards.hasHoldings(player) : !shard.state.unopened.has(player);

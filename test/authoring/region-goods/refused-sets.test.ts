@@ -45,6 +45,11 @@ const cave = parts
       it.goods.earn(Number(to), 1);
       it.goods.take(it.player, { gold: 1 });
     }),
+    share: (it) => {
+      it.goods.take(it.player, { gold: 1 });
+      it.goods.earn(BOB, 1);
+    },
+    buy: takes({}, (it) => void it.goods.earn(BOB, 1), priced),
     rain: takes({}, (it) => void Array.from({ length: 1_024 }, () => it.goods.earn(BOB, 1)), priced),
     die: (it) => it.goods.take(it.player, 'all', { endOffers: 'all' }),
   })
@@ -121,4 +126,39 @@ test('a set whose end the region has lost moves nothing, and its cost returns', 
   logs.stopped.clear();
   logs.pass(61_000);
   assert.deepEqual([gold(), play('rain', {}), gold()], [[10, 10], 'done', [7, 1_034]]);
+  assert.equal(hub.stateOf('$contents').gathered.size, 0);
+});
+
+test('a cost returns within a minute if the economy has lost its orders, and orders that were only late still pay', () => {
+  for (const isLost of [true, false]) {
+    const { logs, ask, gold } = begin();
+    const { region, hub } = logs;
+    const answer = ask('buy', {});
+    logs.send(region.number, hub.number);
+    logs.stopped = new Set([region]);
+    logs.pass(2_000);
+    logs.send(hub.number, region.number);
+    const before = hub.machine.snapshot();
+    if (isLost) {
+      logs.send(region.number, hub.number);
+      hub.restore(before);
+    }
+    region.serve('$orders.wentBack', null);
+    logs.pass(61_000);
+    logs.send(hub.number, region.number);
+    logs.stopped.clear();
+    logs.pass(1_000);
+    assert.deepEqual([answer(), gold()], isLost ? ['waits', [10, 10]] : ['done', [7, 11]]);
+  }
+});
+
+test('a set that waits for an absent shard stays whole while later sets overtake it', () => {
+  const { logs, ask, play, gold } = begin();
+  logs.stopped = new Set([logs.shards[BOB]]);
+  const tip = ask('share');
+  logs.pass(15_000);
+  assert.deepEqual([play('award'), tip()], ['done', 'waits']);
+  logs.stopped.clear();
+  logs.pass(2_000);
+  assert.deepEqual([tip(), gold()], ['done', [9, 11]]);
 });
