@@ -279,7 +279,7 @@ function creating(tools: Tools) {
       if (given === 'all') mustBeMovable(tools, "a stake of 'all'");
       const [holder, named] = [holderIn(tools, owner), given === 'all' ? undefined : fullStake(tools, given)];
       if (holder === undefined) return call.refuse('holdings.take', 'not-open');
-      const takeBack = endOffers(tools, owner, options);
+      const takeBack = endOffers(tools, { ...options, from: owner, to: null, stake: named ?? 'all' });
       const [{ player }, stake] = [holder, named ?? allOf(ledger, holder, true)];
       const refusal = ledger.takeRefusal(holder, stake);
       if (refusal !== undefined) takeBack?.();

@@ -17,6 +17,8 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
+import type { FeatureState } from '../authoring/feature-state.ts';
+import { playerId } from '../base/id.ts';
 import {
   type CarriedGoods,
   catalogueGoods,
@@ -38,6 +40,7 @@ import type { Lock } from '../world/ledger/stake.ts';
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
 import { isGone } from '../world/player-status.ts';
+import type { EndedLock, Withdrawal } from '../world/stock-traits.ts';
 import { dealRefusal, noTradeRefusal } from '../world/trade-limits.ts';
 
 export const LOT_MS_MIN = 60_000;
@@ -268,18 +271,27 @@ function auctionsOf(goods: CarriedGoods): StockFeature<Calls> {
         const lots = tableNamed<KeptLot>(state, 'auctions');
         return [...lots.by('seller', player).map(waresOf), ...lots.by('bidder', player).map(bidOf)];
       },
-      withdraw({ parts }, { player, isAll, tell }) {
-        const { lots } = parts as Pick<ContextOf<ReturnType<typeof houseOf>>, 'lots'>;
-        const unbid = isAll ? lots.by('seller', player).filter(({ bidder }) => bidder === 0) : [];
-        for (const { lot } of unbid) {
-          lots.delete(lot);
-          tell(player, 'auctions.ended', { lot, winner: 0, gold: 0 });
-        }
-        return unbid.map(waresOf);
-      },
+      withdraw,
       personal: { tables: { auctions: { marks: { seller: PLAYER_MARK, bidder: PLAYER_MARK } } } },
     },
   };
+}
+
+/** A lot keeps an ended bid as its minimum, because it no longer knows the seller's own. */
+function withdraw({ parts }: FeatureState, { player, isAll, endsBids, tell }: Withdrawal): readonly EndedLock[] {
+  const { lots } = parts as Pick<ContextOf<ReturnType<typeof houseOf>>, 'lots'>;
+  const own = isAll ? lots.by('seller', player).filter(({ bidder }) => bidder === 0 || endsBids) : [];
+  const bids = endsBids ? [...own.filter(({ bidder }) => bidder > 0), ...lots.by('bidder', player)] : [];
+  for (const { lot, bidder, gold } of bids) {
+    lots.update(lot, { bidder: 0 });
+    if (bidder === player) tell(player, 'auctions.outbid', { lot, gold });
+    else tell(playerId(bidder), 'auctions.ended', { lot, winner: 0, gold: 0 });
+  }
+  for (const { lot } of own) {
+    lots.delete(lot);
+    tell(player, 'auctions.ended', { lot, winner: 0, gold: 0 });
+  }
+  return [...own.map(waresOf), ...bids.map((lot) => ({ ...bidOf(lot), owner: lot.bidder }))];
 }
 
 /** Returns the lot's row for the archive. If the lot is sold, the highest bid is its price. */

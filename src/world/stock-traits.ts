@@ -34,8 +34,8 @@ export interface StockTraits<State = unknown> {
   locks?(state: State, player: number, item: number): readonly Lock[];
   /** Ends the offers of players who live in another shard, before a switch to homes. Returns how many it has ended. */
   endOffers?(state: State, whose: Guests, entry: never): number;
-  /** Ends the rows that a player could withdraw, for a rule that takes their goods. The caller frees the returned locks. */
-  withdraw?(state: State, asked: Withdrawal): readonly Lock[];
+  /** Ends the rows that lock a player's goods, for a rule that takes those goods. The caller frees the returned locks. */
+  withdraw?(state: State, asked: Withdrawal): readonly EndedLock[];
   /** Says what a restore of the region must keep, because another log has the other half. */
   readonly outlivesRestore?: OutlivesRestore;
   /** The primary of each region runs this task regularly. */
@@ -57,7 +57,14 @@ export interface Withdrawal {
   readonly player: PlayerId;
   /** Without it, only trade offers end. */
   readonly isAll: boolean;
+  /** From API level 4, `'all'` also ends the player's bids, and their lots that have one. */
+  readonly endsBids: boolean;
   readonly tell: (player: PlayerId, push: string, value: unknown) => void;
+}
+
+export interface EndedLock extends Lock {
+  /** It's set if the goods belong to another player. */
+  readonly owner?: number;
 }
 
 export interface Guests {

@@ -204,13 +204,20 @@ for (const shards of [1, 3]) {
       refused.map(({ reason, detail }) => `${reason}: ${detail}`),
       ['mail.send 1 2 3 0 0', 'mail.take 1 2 7 0 0', 'auctions.bid 3 2 0 1 9'].map((said) => `call-closed: ${said}`),
     );
-    assert.deepEqual([play(1, 'mail.send', letterTo(2, 0)), play(2, 'mail.return', letter)].map(reasonOf), ['done', 'done']);
+    assert.deepEqual([play(1, 'mail.send', letterTo(2, 0)), play(2, 'mail.return', letter)].map(reasonOf), [
+      'done',
+      'done',
+    ]);
     homes.wait(120_000);
     homes.pass(2_000);
     const held = [1, 2, 3].map((player) => homes.goodsOf(player));
     assert.deepEqual(
       held.map(({ gold, goldLocked, items }) => [gold, goldLocked, items.length]),
-      [[95, 0, 2], [100, 0, 1], [105, 0, 0]],
+      [
+        [95, 0, 2],
+        [100, 0, 1],
+        [105, 0, 0],
+      ],
     );
   });
 }
@@ -227,7 +234,10 @@ test('a sale waits while its guard throws, and ends without a winner once trade 
   assert.equal(homes.publish(fileWith({ trade: false }), 'closed'), undefined);
   homes.wait(120_000);
   homes.settle();
-  assert.partialDeepStrictEqual([1, 2].map((player) => homes.goodsOf(player)), [{ items: [{ locked: false }] }, { gold: 100 }]);
+  assert.partialDeepStrictEqual(
+    [1, 2].map((player) => homes.goodsOf(player)),
+    [{ items: [{ locked: false }] }, { gold: 100 }],
+  );
   const { letter } = homes.hub.serve('mail.post', { player: 1, text: 'sorry', ...coins(1) }).value as Loose;
   const answers = [play(1, 'auctions.open', lotOf(homes, 1)), play(1, 'mail.send', letterTo(2, 1))];
   answers.push(play(1, 'mail.send', letterTo(2, 0)), play(1, 'mail.take', { letter }));
@@ -344,6 +354,33 @@ for (const how of [{}, { shards: 3 }, { twin: true }]) {
       const grave = await ann.life.look().orThrow();
       assert.partialDeepStrictEqual(grave, { gold: 100, items: [{ kind: 'sword' }], stacks: { ore: 1 } });
     }));
+}
+
+for (const shards of [1, 3]) {
+  test(`from API level 4, a death ends the player's bids and their lots with a bid, in ${shards} logs`, () => {
+    const seen = [3, 4].map((apiLevel) => {
+      const { homes, play } = opened(world({ pawn }, { ...options, apiLevel, stock: [auctions] }), shards);
+      const [own, other] = [1, 2].map((seller) => play(seller, 'auctions.open', lotOf(homes, seller)).value.lot);
+      play(1, 'auctions.bid', { lot: other, gold: 90 });
+      play(3, 'auctions.bid', { lot: own, gold: 5 });
+      homes.pass(1_000);
+      play(1, 'pawn.fine');
+      assert.equal(homes.goodsOf(1).goldLocked, 90);
+      play(1, 'pawn.die');
+      const cheap = reasonOf(play(3, 'auctions.bid', { lot: other, gold: 4 }));
+      homes.wait(120_000);
+      homes.pass(1_000);
+      assert.deepEqual(homes.faults, []);
+      return [
+        cheap,
+        ...[1, 2, 3].map((player) => homes.goodsOf(player)).map(({ gold, items }) => `${gold} ${items.length}`),
+      ];
+    });
+    assert.deepEqual(seen, [
+      ['too-low', '5 1', '190 0', '95 2'],
+      ['too-low', '0 0', '100 1', '100 1'],
+    ]);
+  });
 }
 
 test('a real world reports the gold, item or stack that a feature without the rule saves, and takes the rest', () => {

@@ -10,9 +10,11 @@ import { hasOtherShards } from '../../world/ledger/catalogue-change.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { Holder, Stake } from '../../world/ledger/ledger.ts';
 import { stillLocked } from '../../world/ledger/locks.ts';
+import type { Lock } from '../../world/ledger/stake.ts';
 import { runningFeaturesOf } from '../../world/log-features.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
+import { tradeLimitsOf } from '../../world/trade-limits.ts';
 import { endStudioHolds } from './studio-holds.ts';
 import type { CallUnderWay } from '../capability.ts';
 import type { DroppedBag } from './row-bags.ts';
@@ -26,7 +28,8 @@ export type MoveRefusal = 'not-open' | 'untradeable' | Restriction | GiveRefusal
 export interface MoveOptions {
   /**
    * First withdraws the trade offers that the giving player has made, so that those goods count too. `'all'` also
-   * returns their unclaimed letters with goods, cancels their lots without a bid, and runs your `.endOffers` rules.
+   * returns their unclaimed letters with goods, ends their lots and bids, and runs your `.endOffers` rules. Below API
+   * level 4, it ends only lots without a bid.
    */
   readonly endOffers?: boolean | 'all';
 }
@@ -36,10 +39,20 @@ interface Tools {
   readonly call: CallUnderWay;
 }
 
-interface AskedMove extends MoveOptions {
+interface Taking extends MoveOptions {
   readonly from: Owner;
-  readonly to: Owner;
+  /** It's `null` if the goods are destroyed. */
+  readonly to: Owner | null;
   readonly stake: Stake | 'all';
+}
+
+interface AskedMove extends Taking {
+  readonly to: Owner;
+}
+
+/** A feature has this method if it holds goods that no rule can free yet. If they come back, it sends them to `to`. */
+export interface ForfeitsHolds<State = unknown> {
+  '~forfeit'?(state: State, player: number, to: Owner | null): void;
 }
 
 export function moveGoods(tools: Tools, asked: AskedMove): MoveRefusal | undefined {
@@ -47,7 +60,7 @@ export function moveGoods(tools: Tools, asked: AskedMove): MoveRefusal | undefin
   mustBeMovable(tools, 'holdings.move()');
   const [giver, taker] = [ledger.owner(asked.from), ledger.owner(asked.to)];
   if (giver === undefined || taker === undefined) return 'not-open';
-  const takeBack = endOffers(tools, asked.from, asked);
+  const takeBack = endOffers(tools, asked);
   const isAll = asked.stake === 'all';
   const stake = asked.stake === 'all' ? allOf(ledger, giver, !isGift(asked)) : asked.stake;
   addSteps(STEPS_OF.write + stake.items.length + (stake.stacks?.length ?? 0));
@@ -122,22 +135,22 @@ function leavingRefusal({ ledger, call }: Tools, asked: AskedMove, stake: Stake)
 }
 
 /** Ends the offers that the options name. Returns the function that opens them again. */
-export function endOffers(tools: Tools, player: Owner, options: MoveOptions | undefined): (() => void) | undefined {
-  const isAll = options?.endOffers === 'all';
-  if (isBag(player) || !(isAll || options?.endOffers === true)) return undefined;
+export function endOffers(tools: Tools, taking: Taking): (() => void) | undefined {
+  const [player, isAll] = [taking.from, taking.endOffers === 'all'];
+  if (isBag(player) || !(isAll || taking.endOffers === true)) return undefined;
   mustBeMovable(tools, 'the option endOffers');
   const { ledger, call } = tools;
   const [holder, takeBack] = [ledger.holder(player) as Holder, nestedContextOf(call.entry).mark()];
   if (isAll) ledger.guard?.needsHub("endOffers: 'all'");
+  const endsBids = isAll && tradeLimitsOf(call.here) !== null;
+  const asked = { player: holder.player, isAll, endsBids, tell: call.entry.tell };
   const locks = runningFeaturesOf(call).flatMap(
-    ({ feature, state }) =>
-      traitsOf(feature).withdraw?.(state, { player: holder.player, isAll, tell: call.entry.tell }) ?? [],
+    ({ feature, state }) => traitsOf(feature).withdraw?.(state, asked) ?? [],
   );
-  for (const lock of locks) {
-    const { gold, items, stacks } = stillLocked(lock, player, call.here);
-    ledger.move(holder.goldLocked, holder.gold, gold);
-    for (const id of items) ledger.lock(id, 0);
-    ledger.stacks.unlock(player, stacks);
+  for (const lock of locks) unlock(tools, lock.owner ?? player, lock);
+  if (isAll && taking.stake === 'all') {
+    for (const { feature, state } of runningFeaturesOf(call))
+      (feature as ForfeitsHolds)['~forfeit']?.(state, player, taking.to);
   }
   try {
     if (isAll) endStudioHolds(ledger, call, player);
@@ -147,6 +160,16 @@ export function endOffers(tools: Tools, player: Owner, options: MoveOptions | un
     throw cause;
   }
   return takeBack;
+}
+
+function unlock({ ledger, call }: Tools, player: number, lock: Lock): void {
+  const holder = ledger.holder(player);
+  // Another shard has the player, so this run will be undone.
+  if (holder === undefined) return;
+  const { gold, items, stacks } = stillLocked(lock, player, call.here);
+  ledger.move(holder.goldLocked, holder.gold, gold);
+  for (const id of items) ledger.lock(id, 0);
+  ledger.stacks.unlock(player, stacks);
 }
 
 function mustHaveHomes({ ledger, call }: Tools): void {

@@ -30,7 +30,7 @@ export function endStudioHolds(ledger: ItemLedger, call: CallUnderWay, player: n
   if (homeHooksOf(call)?.isLacking === true) return;
   const locked = lockedGoods(ledger, player);
   for (const { feature, state } of parts) {
-    // The engine's own features hold only reserved costs, whose rules may have run.
+    // The engine's own features hold only reserved costs, whose rules may have run. `forfeits.ts` follows those.
     if (feature['~endOffers'] !== undefined || feature.name.startsWith('$')) continue;
     const rows = feature.goods?.rowsOf(state);
     if (locked.some((item) => onRecord(ledger, rows, { player, item }) > 0)) reportKept(feature, call);

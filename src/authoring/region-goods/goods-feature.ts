@@ -58,6 +58,7 @@ import { type NotedRule, withNoteMarks } from './personal-notes.ts';
 import type { OrderAlerts } from '../../world/findings/order-alerts.ts';
 import { stakeFor } from './cost-kinds.ts';
 import { answerSet, gather, type SetOutcome } from './order-sets.ts';
+import { type Forfeit, forfeiting, forfeitRefund, withForfeits } from './forfeits.ts';
 import { carryOut, ownersIn } from './order-work.ts';
 import { abandonedBags, noteHeir, withHeirs } from '../bags/heirs.ts';
 
@@ -87,7 +88,10 @@ const parts = feature('linearizable', {
   }),
   abandoned: abandonedBags,
 });
-type Context = ContextOf<typeof parts>;
+type Context = ContextOf<typeof parts> & {
+  /** It's absent below API level 4. */
+  readonly forfeits?: { get(id: string): Forfeit | undefined; delete(id: string): boolean };
+};
 
 const rules = parts
   .at('reservations.asksAt', ({ reservations, regions: { call }, now }, { id, by, log }) => {
@@ -122,7 +126,7 @@ export function goodsFeature(
   catalogue: Catalogue,
   reports: readonly NotedRule[],
   alerts: OrderAlerts,
-  hasHeirs: boolean,
+  isLevel4: boolean,
 ): Feature<FeatureState> {
   const index = new CatalogueIndex(catalogue);
   // A region may get a new kind before the economy does. Its order then waits for the publish.
@@ -153,7 +157,8 @@ export function goodsFeature(
     count(orders, outcome.refusal, context);
   };
   return {
-    ...loggedFeature({ ...described, plan: withHeirs(described.plan, hasHeirs) }),
+    ...loggedFeature({ ...described, plan: withForfeits(withHeirs(described.plan, isLevel4), isLevel4) }),
+    ...(isLevel4 && forfeiting),
     events: [
       { ...taker({ ...withNoteMarks(ordered, reports), isUnderstood }, takeSingle), spoiled },
       {
@@ -200,7 +205,7 @@ function decideSet(state: FeatureState, orders: readonly JoinedOrder[], context:
   if (refusal !== null && work.kind === 'pay') {
     // Otherwise the audit log would name the command twice.
     takeBack();
-    runFor(state, { by, heedsOwners: false }, context, (given) => void release(given, work.id));
+    runFor(state, { by, heedsOwners: false }, context, (given) => refund(given, by.player, work.id));
   }
   return { refusal, culprit };
 }
@@ -231,13 +236,22 @@ function pay(context: Context, player: number, { id, cost }: Payment): string | 
 }
 
 /** Ends a reservation, and returns its goods. */
-function release({ goods, reservations }: Context, id: string): ItemStake | undefined {
+function release({ goods, reservations, forfeits }: Context, id: string): ItemStake | undefined {
   const row = reservations.get(id);
   if (row === undefined) return undefined;
   const stake = JSON.parse(row.stake) as ItemStake;
   reservations.delete(id);
+  forfeits?.delete(id);
   goods.free(row.by.player, stake);
   return stake;
+}
+
+/** Gives a cost back, unless its player has died meanwhile. */
+function refund(context: Context, player: number, id: string): void {
+  const [{ goods, regions }, forfeit] = [context, context.forfeits?.get(id)];
+  const stake = release(context, id);
+  if (stake === undefined || forfeit === undefined) return;
+  forfeitRefund({ goods, call: regions.call, ledger: regions.contents.ledger }, player, stake, forfeit);
 }
 
 function workOf({ work }: SentOrder): OrderedWork | Payment {
@@ -262,8 +276,9 @@ function takeReservation(state: FeatureState, { id, by, stake }: Carried<typeof 
 /** The rule has run, so neither a ban nor a hold stops its payment. */
 function takeVerdict(state: FeatureState, { id, by, isPaid }: Carried<typeof settle>, context: EventContext): void {
   runFor(state, { by, heedsOwners: false }, context, (given) => {
+    if (!isPaid) return refund(given, by.player, id);
     const stake = release(given, id);
-    if (stake !== undefined && isPaid) given.goods.take(by.player, stake);
+    if (stake !== undefined) given.goods.take(by.player, stake);
   });
   nestedContextOf(context).emitSurely(settled, { id, by }, context.origin);
 }

@@ -8,14 +8,14 @@ import type { CallUnderWay } from '../capability.ts';
 import type { ItemHoldings } from '../item-holdings.ts';
 import type { OrderedWork } from './order-types.ts';
 
-interface Tools {
+export interface OrderTools {
   readonly goods: ItemHoldings;
   readonly ledger: ItemLedger;
   readonly call: CallUnderWay;
 }
 
 /** Returns the reason of a refusal. */
-export function carryOut(work: OrderedWork, tools: Tools): string | undefined {
+export function carryOut(work: OrderedWork, tools: OrderTools): string | undefined {
   const { goods, ledger } = tools;
   if (work.kind === 'move') return goods.move(work.from, work.to, work.stake, work);
   if (work.kind === 'give') return goods.give(work.to, work.given, work.options);

@@ -31,11 +31,11 @@ export function regionGoodsFeatures(
       options: optionsOf(o, `${o.name} reported ${rule.name}`),
     })),
   );
-  const hasHeirs = using.some(({ plan }) => supports(plan, 'bag-heirs'));
+  const isLevel4 = using.some(({ plan }) => supports(plan, 'bag-heirs'));
   const alerts = new OrderAlerts();
   return {
     first: [ordersFeature(rules, alerts) as Feature],
-    last: [contentsFeature(), goodsFeature(catalogue, rules, alerts, hasHeirs)] as readonly Feature[],
+    last: [contentsFeature(), goodsFeature(catalogue, rules, alerts, isLevel4)] as readonly Feature[],
   };
 }
 
