@@ -49,7 +49,7 @@ import { ledgerRowsOf } from '../world/ledger/personal-rows.ts';
 import { isRevised } from '../world/revision.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
 import { SERVICE_SESSIONS } from '../wire/calls/command.ts';
-import { dealRefusal } from '../world/trade-limits.ts';
+import { dealRefusal, guardRefusal } from '../world/trade-limits.ts';
 
 /** In a world whose file has no options, every player starts with this gold and these items. */
 export const FIRST_GOLD = 1_000;
@@ -165,7 +165,9 @@ function treasuryRefusal(
 ): string {
   if (asked === undefined || asked.session === 0 || asked.session >= SERVICE_SESSIONS) return '';
   const sides = call === 'guilds.deposit' ? { from: player, to: 0 } : { from: 0, to: player };
-  return dealRefusal(call, { ...sides, give: { gold } }, { player, order, now, here })?.reason ?? '';
+  // A treasury's gold never returns by itself, so a world without trade must still let it out.
+  const refusalOf = call === 'guilds.deposit' ? dealRefusal : guardRefusal;
+  return refusalOf(call, { ...sides, give: { gold } }, { player, order, now, here })?.reason ?? '';
 }
 
 function nameOfJob(

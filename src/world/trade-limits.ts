@@ -5,6 +5,7 @@
 // 2. Nothing here stops a return or an expiry. So an open offer, letter or lot always frees its goods.
 import { rejected } from '../base/errors.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
+import type { DealCall } from '../wire/economy/deal-calls.ts';
 import { type StackCounts, stackCounts } from '../wire/economy/goods.ts';
 import type { SanctionRefusal } from '../wire/staff/sanction-calls.ts';
 import type { Feature, Surroundings } from './feature.ts';
@@ -18,13 +19,7 @@ import { type TradeLimits, tradeLimitsIn } from './world-setup.ts';
 /** Describes a trade to a `.trading` rule. */
 export interface Deal {
   /** The call that passes the goods on. `auctions.ended` is the sale at the end of a lot. */
-  readonly call:
-    | `trade.${'give' | 'offer' | 'accept'}`
-    | `mail.${'send' | 'take'}`
-    | `auctions.${'bid' | 'ended'}`
-    | `guilds.${'deposit' | 'withdraw'}`
-    | `land.${'give' | 'buy'}`
-    | 'stash.send';
+  readonly call: DealCall;
   /** The player who gives, offers, sends or sells. It's 0 for a guild's treasury. */
   readonly from: number;
   /** The player who gets the goods. It's 0 for a guild's treasury. */
@@ -47,9 +42,6 @@ export interface DealMoment extends RuleMoment {
 }
 
 type Sides = Pick<Deal, 'from' | 'to'> & Partial<Record<'give' | 'want', Partial<Stake>>>;
-
-/** These calls hand something to a player who hasn't agreed. */
-const GIFTS: readonly Deal['call'][] = ['trade.give', 'land.give', 'stash.send'];
 
 /** One sender may fill one part in so many of a player's offers or letters. */
 const SENDER_SHARES = 8;
@@ -82,16 +74,21 @@ export function noTradeRefusal(here: Surroundings): Rejection<never> | undefined
 }
 
 /** Refuses a trade that the world file forbids. Only the economy has the `.trading` rules, so call it there. */
-export function dealRefusal(call: Deal['call'], sides: Sides, moment: DealMoment): Rejection<never> | undefined {
-  const limits = tradeLimitsOf(moment.here);
-  if (limits === null) return undefined;
-  // A treasury's gold never expires, so a world without trade must still let it out.
-  let refusal = call === 'guilds.withdraw' ? undefined : noTradeRefusal(moment.here);
-  if (GIFTS.includes(call)) refusal ??= giftRefusal(moment.here);
-  for (const name of limits.guards) {
-    const { from, to, give, want } = sides;
-    refusal ??= guardRefusal(name, { call, from, to, give: copyOf(give), want: copyOf(want) }, moment);
-  }
+export function dealRefusal(call: DealCall, sides: Sides, moment: DealMoment): Rejection<never> | undefined {
+  const { here } = moment;
+  return (
+    noTradeRefusal(here) ?? (call === 'trade.give' ? giftRefusal(here) : undefined) ?? guardRefusal(call, sides, moment)
+  );
+}
+
+/** Asks only the `.trading` rules. */
+export function guardRefusal(call: DealCall, sides: Sides, moment: DealMoment): Rejection<never> | undefined {
+  const guards = tradeLimitsOf(moment.here)?.guards;
+  if (guards === undefined) return undefined;
+  const { from, to, give, want } = sides;
+  let refusal: Rejection<never> | undefined;
+  for (const name of guards)
+    refusal ??= ruleRefusal(name, { call, from, to, give: copyOf(give), want: copyOf(want) }, moment);
   return refusal;
 }
 
@@ -104,7 +101,7 @@ export function hasUsedShare(sender: number, waiting: readonly { readonly from: 
   return waiting.filter(({ from }) => from === sender).length >= share;
 }
 
-function guardRefusal(name: string, deal: Deal, moment: DealMoment): Rejection<never> | undefined {
+function ruleRefusal(name: string, deal: Deal, moment: DealMoment): Rejection<never> | undefined {
   const part = runningFeaturesOf(moment).find(({ feature }) => feature.name === name);
   const guard = (part?.feature as GuardsTrade | undefined)?.['~trading'];
   if (guard === undefined) {

@@ -238,7 +238,7 @@ test('a sale waits while its guard throws, and ends without a winner once trade 
     [1, 2].map((player) => homes.goodsOf(player)),
     [{ items: [{ locked: false }] }, { gold: 100 }],
   );
-  const { letter } = homes.hub.serve('mail.post', { player: 1, text: 'sorry', ...coins(1) }).value as Loose;
+  const { letter } = (homes.hub.serve('mail.post', { player: 1, text: 'sorry', ...coins(1) }) as Loose).value;
   const answers = [play(1, 'auctions.open', lotOf(homes, 1)), play(1, 'mail.send', letterTo(2, 1))];
   answers.push(play(1, 'mail.send', letterTo(2, 0)), play(1, 'mail.take', { letter }));
   assert.deepEqual(answers.map(reasonOf), ['call-closed', 'call-closed', 'done', 'done']);
