@@ -38,15 +38,15 @@ export const forfeiting: ForfeitsHolds<FeatureState> = {
   },
 };
 
-/** Treats a refund as the death has treated the player's other goods. Goods that can't follow those are destroyed. */
+/** Treats a refund as the death has treated the player's other goods. If it can't follow those, the player keeps it. */
 export function forfeitRefund(tools: OrderTools, player: number, refund: ItemStake, forfeit: Forfeit): void {
   const { goods } = tools;
   const [to, restriction] = [JSON.parse(forfeit.to) as Owner | null, goods.restriction(player)];
   if (restriction === 'goods-held') return;
-  const isGiven = to !== null && isGift({ from: player, to });
-  const stake = isGiven ? tradeableIn(tools, refund) : refund;
-  const mayMove = to !== null && isReachable(tools, to) && !(isGiven && restriction !== undefined);
-  if (!mayMove || goods.try.move(player, to, stake) !== undefined) goods.take(player, stake);
+  if (to === null) return void goods.take(player, refund);
+  const isGiven = isGift({ from: player, to });
+  if (isReachable(tools, to) && !(isGiven && restriction !== undefined))
+    goods.try.move(player, to, isGiven ? tradeableIn(tools, refund) : refund);
 }
 
 function tradeableIn({ goods }: OrderTools, { gold = 0, items = [], stacks }: ItemStake): ItemStake {
