@@ -194,8 +194,8 @@ test('LDtk and .json maps wait for the last machine of 0.3.0, also when they are
   const layers = [{ type: 'tilelayer', name: 'walls', width: 2, height: 1, data: [0, 0] }];
   const tiled = { type: 'map', width: 2, height: 1, tilewidth: 8, tileheight: 8, layers };
   for (const [name, saved, maps, refusal] of [
-    ['a.ldtk', project(level(values('Land', '0120'))), 'Town', /uses an LDtk project, .* runs 0\.3\.0/],
-    ['a.json', tiled, '{ Town }', /uses a map that ends in \.json, .* runs 0\.3\.0/],
+    ['a.ldtk', project(level(values('Land', '0120'))), 'Town', /uses an LDtk project \(a\.ldtk\)\. .* runs 0\.3\.0/],
+    ['a.json', tiled, '{ Town }', /uses a map that ends in \.json \(a\.json\)\. .* runs 0\.3\.0/],
   ] as const) {
     const file = join(folder, `${name}.js`);
     writeFileSync(join(folder, name), JSON.stringify(saved));

@@ -114,7 +114,7 @@ test(
     assert.doesNotMatch((await first.run('key', 'shop', '--all')).err, /upgrade/);
     const raised = join(first.project, 'raised.ts');
     writeFileSync(raised, SOURCE.replace('apiLevel: 3', 'apiLevel: 4'));
-    assert.match((await first.run('publish', raised)).err, /uses apiLevel: 4, .* runs 0\.3\.0/);
+    assert.match((await first.run('publish', raised)).err, /uses apiLevel: 4\. .* runs 0\.3\.0/);
     await change(third, TODAY, isWell);
     await done(first, 'publish', raised);
     await players.goOn('the publish at level 4');

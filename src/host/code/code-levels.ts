@@ -6,10 +6,14 @@ import { markOfReads } from '../../adapters/node/code/file-reads.ts';
 import { keptLevel, keptReads } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, ASSURED_API_LEVEL, FIRST_API_LEVEL, NEWEST_API_LEVEL } from '../../base/api-level.ts';
+import { listed } from '../../base/listed.ts';
 import { TOO_OLD } from '../../wire/peers/oldest-release.ts';
 import { codeFolder, isCodeKept } from './kept-code.ts';
 import type { FormerWorld } from './world-change.ts';
 import { readWorldFile, type WorldFile } from './world-file.ts';
+
+/** A game may have hundreds of such maps or imports. */
+const TOO_NEW_NAMED_MAX = 4;
 
 /** Another machine reports this about itself. */
 export interface LevelReport {
@@ -133,7 +137,8 @@ function refuseTooNew(
   if (own !== undefined && isSameFiles(folder, read, own.digest)) return;
   const machine = done === 'started' ? 'runs 0.3.0' : 'is unreachable or runs 0.3.0';
   throw new StartError(
-    `Nothing was ${done}: ${read.file} uses ${tooNew.join(' and ')}, and a machine ${machine}. ` +
+    `Nothing was ${done}: ${read.file} uses ${listed(tooNew, TOO_NEW_NAMED_MAX)}. ` +
+      `Release 0.3.0 can't load that, and a machine ${machine}. ` +
       'Keep the previous file, and publish this one when all machines run this release.',
   );
 }

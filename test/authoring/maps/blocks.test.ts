@@ -88,7 +88,8 @@ for (const [what, layers, blocks, walls] of PICKED) {
     keepCode(project, file);
     for (const name of ['town.TMX', 'land.tsx']) rmSync(join(project, name));
     assert.deepEqual([file.features, keptFeatures(project, file.digest)].map(wallsOf), [walls, walls]);
-    assert.deepEqual([file.code?.tooNew, file.code?.reads.reads], [[], []]);
+    const tooNew = ['no layer at all', 'an unused property'].includes(what) ? ['a map without walls (town.TMX)'] : [];
+    assert.deepEqual([file.code?.tooNew, file.code?.reads.reads], [tooNew, []]);
   });
 }
 

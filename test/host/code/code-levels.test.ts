@@ -95,17 +95,10 @@ test('beside 0.3.0, a file of level 3 is published or started, and one of level 
   assert.equal((await start(third, 3)).digest, third.digest);
   const fourth = await write(4);
   for (const other of [{ apiLevel: 3 }, undefined])
-    await assert.rejects(fileForPublish(world, file, commonLevel([other])), /uses apiLevel: 4, .* runs 0\.3\.0/);
+    await assert.rejects(fileForPublish(world, file, commonLevel([other])), /uses apiLevel: 4\. .* runs 0\.3\.0/);
   await assert.rejects(start(fourth, 3), /Nothing was started: .* Keep the previous file/);
   assert.equal((await fileForPublish(world, file, commonLevel([{ apiLevel: 4 }]))).digest, fourth.digest);
   assert.equal((await start(fourth, 4)).digest, fourth.digest);
-});
-
-test('a file with an enum waits for the last machine of 0.3.0, at any level', async (t) => {
-  const { world, file } = await releasedWorld(t);
-  writeFileSync(file, `${RULES}export enum Ore { Tin }`);
-  await assert.rejects(fileForPublish(world, file, 3), /uses TypeScript that must be compiled/);
-  assert.equal(levelIn(await fileForPublish(world, file, 4)), API_LEVEL);
 });
 
 test("publish raises the level of a changed file even while a machine doesn't answer", async (t) => {

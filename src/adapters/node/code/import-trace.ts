@@ -4,7 +4,7 @@
 // imports again. So each load gets fresh copies, of packages too: they may read files, or make features at this load's level.
 import { readFileSync } from 'node:fs';
 import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from 'node:module';
-import { isAbsolute, join } from 'node:path';
+import { dirname, isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { BundlerImports, withEndings } from './bundler-imports.ts';
 import { needApiLevel } from '../../../base/api-level.ts';
@@ -81,6 +81,7 @@ export class ImportTrace {
   readonly #addresses = new Map<string, string>();
   readonly #found: (path: string) => void;
   readonly #data: DataImports;
+  readonly #folder: string;
   readonly #imports: BundlerImports;
   readonly #countSteps: CountSteps = stepCounter();
 
@@ -88,7 +89,10 @@ export class ImportTrace {
   constructor(url: string, found: (path: string) => void, data: DataImports) {
     this.#found = found;
     this.#data = data;
-    this.#imports = new BundlerImports(found);
+    this.#folder = dirname(fileURLToPath(url));
+    this.#imports = new BundlerImports(found, (specifier, importer) =>
+      this.#noteTooNew(`the short import or alias "${specifier}"`, importer),
+    );
     this.isFirst = !lastTraced.has(url);
     this.entry = this.#add(url);
   }
@@ -127,7 +131,7 @@ export class ImportTrace {
       }
       const compiled = compiledSource(url, this.#imports);
       if (compiled !== undefined) {
-        needApiLevel(4, 'TypeScript that must be compiled');
+        this.#noteTooNew('code that must be compiled', fileURLToPath(url));
         lastTraced.set(url, Object.assign(source, { text: Buffer.from(compiled), format: 'module' }));
         return this.#countSteps(address, { format: 'module', source: compiled, shortCircuit: true });
       }
@@ -174,6 +178,11 @@ export class ImportTrace {
       for (const target of imports.values()) if (!target.startsWith(OURS)) urls.add(target);
     }
     return sources;
+  }
+
+  /** The `up` of 0.3.0 loads only what Node.js itself can. */
+  #noteTooNew(what: string, path: string): void {
+    needApiLevel(4, `${what} (${relative(this.#folder, path)})`);
   }
 
   /** Returns the address of the module in this load. */

@@ -2,6 +2,7 @@
 //
 // `map-modules.ts` calls it. A module asks this process for the map, so `tilemaps` can still say what blocks. The kept
 // text has the rows that `tilemaps` got, so no replay needs the reader. Without `blocks`, it's the text of 0.2.0.
+import { needApiLevel } from '../../../base/api-level.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { type Blocks, type Obstacles, READ_ROWS, type ReadReport, type ReadRows } from '../../../base/map-blocks.ts';
 import type { MapData } from '../../../base/tile-grid.ts';
@@ -19,6 +20,8 @@ interface Reading {
   readonly map: MapData;
   readonly text: Uint8Array;
   readonly hash: string;
+  /** Names its kind, if the reader of 0.3.0 refuses the way that it's drawn. */
+  readonly tooNew: string | undefined;
   /** The last text that had picked rows. All versions of an unchanged map share it. */
   picked?: { readonly all: readonly ReadObstacles[]; readonly text: Uint8Array };
 }
@@ -44,6 +47,7 @@ export class MapImport {
     this.#reading = readMapFile(options, '', readingOf);
     this.text = this.#reading.text;
     options.count(this.text.length);
+    this.#noteTooNew(this.#reading.tooNew);
   }
 
   get hash(): string {
@@ -69,6 +73,7 @@ export class MapImport {
     const [reading, key] = [this.#reading, blocks && JSON.stringify(blocks)];
     const read = readObstacles(this.#o, blocks);
     if (read.doubt !== undefined) this.#doubt(read.doubt, read);
+    if (read.lacksWalls === true) this.#noteTooNew('a map without walls');
     reports.push(read);
     if (read.edges.length === 0 && isSame(read.rows, reading.map.rows)) return undefined;
     const all = [...this.#picked.set(key, read).values()];
@@ -81,9 +86,15 @@ export class MapImport {
 
   /** Release 0.2.0 had no doubts, so most are only a warning here. `world()` knows the API level, and may refuse them. */
   #doubt(sentence: string, { isContradicted }: ReadObstacles): void {
+    this.#noteTooNew('a map whose walls are in doubt');
     if (isContradicted !== true) return warnOnce(sentence);
     if (this.#o.doubted === undefined) throw new InvalidInputError(sentence);
     this.#o.doubted(sentence);
+  }
+
+  /** Nodes of 0.3.0 could run the kept text, but its `up` couldn't read the file. An LDtk project has its own note. */
+  #noteTooNew(what: string | undefined): void {
+    if (what !== undefined && this.#o.level === undefined) needApiLevel(4, `${what} (${this.#o.file})`);
   }
 }
 
@@ -105,7 +116,13 @@ function readingOf(tiled: TiledMap): Reading {
   const { rows } = usualRows(tiled);
   const map: MapData = { kind: 'map', file: tiled.file, rows, objects: objectsOn(tiled) };
   const text = Buffer.from(`export default ${literalOf(map)};\n`);
-  return { map, text, hash: sha256(text) };
+  return { map, text, hash: sha256(text), tooNew: newDrawingOf(tiled) };
+}
+
+function newDrawingOf({ part, projection: { tile } }: TiledMap): string | undefined {
+  const orientation = part.text('orientation', 'orthogonal');
+  if (orientation !== 'orthogonal') return `a map with the orientation ${orientation}`;
+  return tile.x === tile.y ? undefined : "a map whose tiles aren't square";
 }
 
 function pickedText(map: MapData, picked: ReadonlyMap<string | undefined, Obstacles>): Uint8Array {

@@ -36,7 +36,7 @@ export function mapModule(options: MapImportOptions): DataModule {
 }
 
 function projectModule(options: MapImportOptions): DataModule {
-  needApiLevel(4, 'an LDtk project');
+  needApiLevel(4, `an LDtk project (${options.file})`);
   const levels = readLevelNames(options).map((level) => [level, new MapImport({ ...options, level })] as const);
   const map = (): unknown => Object.fromEntries(levels.map(([name, level]) => [name, level.map()]));
   const source = `export default ${registered(options, { map })}(); // ${sha256(levels.map(([, { hash }]) => hash).join())}\n`;
@@ -51,7 +51,7 @@ function projectModule(options: MapImportOptions): DataModule {
 export function jsonMapModule(options: MapImportOptions, bytes: Uint8Array, parsed: string): DataModule {
   let imported: MapImport | undefined;
   const value = (): unknown => {
-    needApiLevel(4, 'a map that ends in .json');
+    needApiLevel(4, `a map that ends in .json (${options.file})`);
     return (imported ??= withReader(undefined, () => new MapImport(options))).map();
   };
   const map = (json: unknown): unknown =>
