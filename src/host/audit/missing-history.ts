@@ -21,17 +21,22 @@ const SEE_RUNBOOK = 'See "The audit history is incomplete" in docs/operate/runbo
 export interface HistoryGaps {
   /** Has a sentence for each fault that makes the history incomplete. */
   readonly missing: readonly string[];
-  /** Has a sentence for lines that were trimmed or never recorded. No command fails. */
+  /** Has a sentence for lines that exist nowhere, because they were trimmed or never recorded. No command fails. */
   readonly expected: readonly string[];
   /** Whether the world is older than its audit logs. */
   readonly beganLate?: boolean;
 }
+
+/** A reader passes this on from the archive. */
+export type ArchiveReach = Pick<Reading, 'isArchiveSilent' | 'archived'>;
 
 interface Reading {
   /** Only gaps in the logs that it accepts count. */
   readonly matters?: (log: string) => boolean;
   /** A silent archive may have the trimmed lines. */
   readonly isArchiveSilent?: boolean | undefined;
+  /** Says how far the archive that answered has read each log. It's absent in a world without one. */
+  readonly archived?: ReadonlyMap<string, Pick<ArchivedLog, 'place'>> | undefined;
   /** Other logs have shown that the world is older than its audit logs. */
   readonly isOldWorld?: boolean;
 }
@@ -40,7 +45,7 @@ interface Reading {
 export function missingHistory(
   spans: readonly LogSpan[],
   answers: readonly Answer[],
-  { matters = () => true, isArchiveSilent = false, isOldWorld = false }: Reading = {},
+  { matters = () => true, isArchiveSilent = false, archived, isOldWorld = false }: Reading = {},
 ): HistoryGaps {
   const refusals = refusalsIn(answers);
   if (refusals.length > 0) return { missing: [...new Set(refusals)], expected: [] };
@@ -48,19 +53,29 @@ export function missingHistory(
   // One log's mark speaks for the world, because a log without rows has no state to put into its own.
   const beganLate = isOldWorld || all.some(({ earlier }) => earlier === UNRECORDED);
   const gaps = missingFrom(all).filter(({ log }) => matters(log));
-  const { trimmed, early, lost } = Object.groupBy(gaps, (gap) => {
-    if (all.some(({ log, after, earlier }) => earlier === TRIMMED && log === gap.log && after >= gap.upTo))
-      return isArchiveSilent ? 'lost' : 'trimmed';
-    return beganLate && gap.after === 0 ? 'early' : 'lost';
+  const { trimmed, elsewhere, early, lost } = Object.groupBy(gaps, (gap) => {
+    if (!all.some(({ log, after, earlier }) => earlier === TRIMMED && log === gap.log && after >= gap.upTo))
+      return beganLate && gap.after === 0 ? 'early' : 'lost';
+    if (isArchiveSilent) return 'lost';
+    // Each machine has its own SQLite file, and trims what that file has. Lines are gone only if the archive has passed them.
+    return archived !== undefined && (archived.get(gap.log)?.place ?? 0) < gap.upTo ? 'elsewhere' : 'trimmed';
   });
   // An early release left no mark that tells the two causes apart.
   const causes = lost?.some(({ after }) => after === 0) === true && !isArchiveSilent ? BOTH_CAUSES : '';
   return {
     beganLate,
-    missing: sentenceOn(
-      lost,
-      (entries) => `This history is incomplete: no audit log that was read has ${entries}. ${causes}${SEE_RUNBOOK}`,
-    ),
+    missing: [
+      ...sentenceOn(
+        lost,
+        (entries) => `This history is incomplete: no audit log that was read has ${entries}. ${causes}${SEE_RUNBOOK}`,
+      ),
+      ...sentenceOn(
+        elsewhere,
+        (entries) =>
+          `This history is incomplete: ${entries} were trimmed, and the archive that was read lacks them. ` +
+          `Another machine's archive may have them. ${SEE_RUNBOOK}`,
+      ),
+    ],
     expected: [
       ...sentenceOn(trimmed, (entries) => `This history lacks ${entries}, because the audit log was trimmed.`),
       ...sentenceOn(

@@ -7,13 +7,12 @@ import type { PersonalRow } from '../../wire/personal.ts';
 import { auditCopiesIn } from './audit-lines.ts';
 import { openArchive } from '../../adapters/archive/open.ts';
 import type { World } from '../world-folder.ts';
-import { archivedSpans } from './missing-history.ts';
+import { archivedSpans, type ArchiveReach } from './missing-history.ts';
 
-export interface SaidBefore {
+export interface SaidBefore extends ArchiveReach {
   readonly rows: readonly (PersonalRow & { readonly log: string })[];
   /** The parts of the regions' logs that were read. */
   readonly spans: readonly LogSpan[];
-  readonly isArchiveSilent?: boolean;
 }
 
 export async function saidBefore(folder: string, player: number): Promise<SaidBefore> {
@@ -51,8 +50,10 @@ export async function saidInArchive({ folder, topology }: World, player: number)
       key: `${log}/${number}`,
       row: { ...row, player },
     }));
-    const spans = archivedSpans(places.value, gaps.value);
-    return { rows, spans: spans.filter(({ log }) => topology.regions.some(({ name }) => name === log)) };
+    const spans = archivedSpans(places.value, gaps.value).filter(({ log }) =>
+      topology.regions.some(({ name }) => name === log),
+    );
+    return { rows, spans, archived: places.value };
   } finally {
     await archive.close();
   }

@@ -32,7 +32,13 @@ import { findWorld, type World } from '../world-folder.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
 import { worldGroupOf } from '../../services/topology/sites.ts';
-import { archivedSpans, type HistoryGaps, missingHistory, withUnwritten } from '../audit/missing-history.ts';
+import {
+  archivedSpans,
+  type ArchiveReach,
+  type HistoryGaps,
+  missingHistory,
+  withUnwritten,
+} from '../audit/missing-history.ts';
 import { type HistorySources, writeNewestLines } from '../machines/newest-lines.ts';
 import { bagNumberIn } from '../../wire/economy/bags.ts';
 
@@ -112,7 +118,7 @@ export async function storyAbout(
     after,
     spans,
     staff: archived,
-    isArchiveSilent,
+    ...reach
   } = await archivedStory(subject, { folder, topology }, terminal);
   const { reported, silent } =
     others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'books', subject, after, limit });
@@ -122,7 +128,7 @@ export async function storyAbout(
     spans.some((span) => span.log === group && span.after < order && order <= span.upTo);
   const unarchived = [here, ...elsewhere].flatMap((found) => found.lines).filter((line) => !isArchived(line));
   const story = withoutShardTransfers(storyOf(subject, [...lines, ...unarchived]));
-  const gaps = missingHistory([...spans, ...here.spans], reported, { matters, isArchiveSilent });
+  const gaps = missingHistory([...spans, ...here.spans], reported, { matters, ...reach });
   const history = new StaffHistory();
   for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
   const isCut = [here, ...elsewhere].some((found) => found.isCut === true);
@@ -188,14 +194,13 @@ export function withStaff(
   return [...told, ...others].toSorted((one, other) => one.atMs - other.atMs);
 }
 
-interface ArchivedStory {
+interface ArchivedStory extends ArchiveReach {
   readonly lines: readonly GroupAuditLine[];
   readonly staff: readonly StaffCall[];
   /** The audit logs can be skipped up to these positions. */
   readonly after: LogPositions;
   /** The parts of the logs that the archive has. */
   readonly spans: readonly LogSpan[];
-  readonly isArchiveSilent?: boolean;
 }
 
 /** Returns an empty story if the world has no archive, or it doesn't answer. The audit logs then supply everything. */
@@ -230,7 +235,8 @@ async function archivedStory(
       const after = Object.fromEntries(spans.filter((span) => span.after === 0).map(({ log, upTo }) => [log, upTo]));
       // Lines that were archived meanwhile are read from the audit log.
       const known = story.value.filter(({ log, line }) => line.order <= (places.value.get(log)?.place ?? 0));
-      return { lines: known.map(({ log: group, line }) => ({ group, ...line })), staff, after, spans };
+      const lines = known.map(({ log: group, line }) => ({ group, ...line }));
+      return { lines, staff, after, spans, archived: places.value };
     }
     terminal.note(`The archive doesn't answer, so this comes from the nodes' audit logs.\n`);
     return { ...none, isArchiveSilent: true };

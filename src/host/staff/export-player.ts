@@ -239,7 +239,7 @@ async function printSaid(
   const gaps = missingHistory(
     near.flatMap(({ spans }) => spans),
     reported,
-    { isOldWorld, isArchiveSilent: near[0]?.isArchiveSilent },
+    { isOldWorld, isArchiveSilent: near[0]?.isArchiveSilent, archived: near[0]?.archived },
   );
   return { silent, ...withUnwritten(gaps, unwritten) };
 }

@@ -22,7 +22,7 @@ import { clearForRebuild } from '../../../src/host/archive/rebuild.ts';
 import { auditCopiesIn } from '../../../src/host/audit/audit-lines.ts';
 import { missingHistory } from '../../../src/host/audit/missing-history.ts';
 import { type RegionHistory, removeSurplus, surplusFiles } from '../../../src/host/audit/region-history.ts';
-import { saidBefore } from '../../../src/host/audit/said-before.ts';
+import { saidBefore, saidInArchive } from '../../../src/host/audit/said-before.ts';
 import { keepForgetting } from '../../../src/host/forgetting.ts';
 import { storyAbout } from '../../../src/host/staff/audit.ts';
 import { nodeCommand, planWorld, publishWorld, type WorldPlanOptions } from '../../../src/host/world-folder.ts';
@@ -219,6 +219,25 @@ test('after a trim, an export and a new archive say what they lack, and the hist
     terminal,
   );
   assert.deepEqual([missing, expected], [[], []]);
+});
+
+test("trimmed lines are a fault until the archive has passed them, because another machine's may have them", async (t) => {
+  const { home, keep, topology } = nodeWith(t, { eu: [10, 20, 30] });
+  keep(0);
+  const member = join(home, 'global-1');
+  mkdirSync(member);
+  for (const order of [10, 20, 30]) writeFileSync(auditFileOf(member, 'economy', order), encodeLine(said(order)));
+  trimAuditLog(member, { mayGo: () => true });
+  const world = { folder: home, basePort: 0, topology: { ...topology, engines: { archive: 'sqlite:' } } };
+  const terminal = { print() {}, note() {} } as unknown as Terminal;
+  const gaps = async () => [
+    missingHistory((await saidBefore(home, 7)).spans, [], await saidInArchive(world, 7)),
+    await storyAbout({ kind: 'player', id: 7 }, { ...world, others: undefined, clock: systemClock }, terminal),
+  ];
+  for (const { missing } of await gaps())
+    assert.match(missing.join(), /1 to 29 of \w+ were trimmed, .*Another machine/);
+  await fillArchive({ folder: home, address: 'sqlite:', isRebuilt: false, isJson: false }, terminal);
+  for (const { missing, expected } of await gaps()) assert.deepEqual([missing, expected.length], [[], 1]);
 });
 
 test('a new world has a limit, and a stored world keeps what it had until an operator names another', (t) => {

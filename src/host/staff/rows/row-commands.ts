@@ -22,7 +22,7 @@ import { plainText, printResult } from '../../lines.ts';
 import type { World } from '../../world-folder.ts';
 import { callOrReport, type OperatorsCall, worldIn } from '../calls.ts';
 
-const MOVING = 'Rows were moving between logs. If you miss one, ask again.\n';
+const MOVING = 'Rows kept moving between logs, so one may be missing. Repeat the command.\n';
 
 export interface RowsRequest {
   /** Names the table as `feature.table`. */
@@ -48,14 +48,15 @@ export async function findRows(
   if (found === undefined) return EXIT_NOT_DONE;
   const { rows, absent, isMoving } = found;
   const next = found.next === null ? null : encodeURIComponent(JSON.stringify(found.next)).replaceAll("'", '%27');
+  const isWhole = absent.length === 0 && !isMoving;
   printResult(terminal, isJson, { rows, next, absent, isMoving }, [
     ...rows.map(({ log, row }) => plainText(`${log}  ${JSON.stringify(row)}`)),
-    ...(rows.length + absent.length === 0 ? [`${request.table} has no such row.`] : []),
+    ...(rows.length === 0 && isWhole ? [`${request.table} has no such row.`] : []),
     ...(next === null ? [] : [`For more rows, add --after '${next}'`]),
   ]);
   if (absent.length > 0) terminal.note(`${absentLogs(found)}\n`);
   else if (isMoving) terminal.note(MOVING);
-  return absent.length === 0 ? 0 : EXIT_NOT_DONE;
+  return isWhole ? 0 : EXIT_NOT_DONE;
 }
 
 /** `to` has the new values, and is `null` to delete the row. */

@@ -118,7 +118,8 @@ export class TableRestore {
           ...this.#notes(erased),
         ],
       );
-      return left.length === 0 ? 0 : EXIT_NOT_DONE;
+      const mayHaveMissed = this.#isMoving && saved.doneCount < previewed;
+      return left.length === 0 && !mayHaveMissed ? 0 : EXIT_NOT_DONE;
     }
   }
 

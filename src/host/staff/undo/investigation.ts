@@ -25,6 +25,16 @@ import { NotDone, SavedPlans } from './saved-plans.ts';
 import { lossLines, lossOf } from './shown-plan.ts';
 import { type AdvisedStep, stoppingSteps } from './stopping-steps.ts';
 
+const INCOMPLETE =
+  "The audit logs may be incomplete, so some players may be missing, and some own gold may count as the exploit's.";
+
+interface ReadHistory {
+  readonly found: Followed;
+  readonly mayLackLines: boolean;
+  /** A node or a machine didn't give its lines, so a later run may find more. */
+  readonly hasUnreadSource: boolean;
+}
+
 export async function investigate(
   request: CauseOptions,
   { folder, isJson }: AskOptions,
@@ -46,14 +56,11 @@ export async function investigate(
   const known = await orNotDone(overlappingPlans(plans, cause));
   const approved = known instanceof NotDone ? [] : known;
   const earlier = new EarlierLosses(cause, approved);
-  const { found, mayLackLines } = await followIn(world, cause, earlier, { terminal, clock });
+  const { found, mayLackLines, hasUnreadSource } = await followIn(world, cause, earlier, { terminal, clock });
   const losses = found.suspects.flatMap((suspect) => earlier.remainderOf(lossOf(suspect)) ?? []);
   const what = describeAfter(withStackNoted(cause, found), approved);
-  if (mayLackLines || (losses.length > 0 && found.unknownGold > 0)) {
-    terminal.note(
-      "The audit logs may be incomplete, so some players may be missing, and some own gold may count as the exploit's.\n",
-    );
-  }
+  const isIncomplete = mayLackLines || (losses.length > 0 && found.unknownGold > 0);
+  if (isIncomplete) terminal.note(`${INCOMPLETE}\n`);
   if (losses.length === 0) {
     const covered = `Nothing is left to take. ${coveredBy(approved)}`;
     const finding = found.suspects.length > 0 ? covered : nothingBy(describeCause(cause), found);
@@ -75,13 +82,26 @@ export async function investigate(
   const { made, kept, lost, guilds, lines: entries } = found;
   const overlaps = approved.map((each) => each.plan);
   const stacks = found.madeStacks.length === 0 ? {} : { madeStacks: found.madeStacks };
+  const flag = isIncomplete ? { incomplete: INCOMPLETE } : {};
   printResult(
     terminal,
     isJson,
-    { plan: plan ?? null, cause: what, made, ...stacks, kept, lost, guilds, entries, overlaps, players: losses },
+    {
+      plan: plan ?? null,
+      cause: what,
+      made,
+      ...stacks,
+      kept,
+      lost,
+      guilds,
+      entries,
+      overlaps,
+      players: losses,
+      ...flag,
+    },
     text,
   );
-  if (!(saved instanceof NotDone)) return 0;
+  if (!(saved instanceof NotDone)) return hasUnreadSource ? EXIT_NOT_DONE : 0;
   terminal.note(`The world has confirmed no plan for this. ${saved.message}\n`);
   return EXIT_NOT_DONE;
 }
@@ -121,7 +141,7 @@ async function followIn(
   cause: Cause,
   earlier: EarlierLosses,
   { terminal, clock }: CommandPorts,
-): Promise<{ readonly found: Followed; readonly mayLackLines: boolean }> {
+): Promise<ReadHistory> {
   const { folder, topology } = world;
   const address = topology.engines?.archive;
   const archive = address === undefined ? undefined : await openArchive(address, { folder, world: topology.world });
@@ -140,7 +160,9 @@ async function followIn(
     const found = await follow(logs, cause, earlier);
     const [missing, silent] = [[...(remote?.refusals ?? [])], [...(remote?.silent ?? [])]];
     reportMissing({ missing, silent, expected: [] }, terminal);
-    return { found, mayLackLines: [...unwritten.missing, ...missing, ...silent, ...incomplete].length > 0 };
+    // A silent machine only matters if the others have a gap.
+    const hasUnreadSource = [...unwritten.missing, ...missing, ...(incomplete.size > 0 ? silent : [])].length > 0;
+    return { found, hasUnreadSource, mayLackLines: hasUnreadSource || incomplete.size + silent.length > 0 };
   } finally {
     others?.caller.close();
     await archive?.close();
