@@ -9,6 +9,10 @@ type Shape = readonly [colour: string, x: number, y: number, width: number, heig
 
 const GROUND: Record<string, string> = { water: '#58a3c9', road: '#d2b981', square: '#d9d2bd' };
 const SHADOW: Shape = ['#0002', 5, 28, 30, 10, 9];
+const twice = ([colour, x, ...rest]: Shape, apartPx: number): Shape[] => [
+  [colour, x, ...rest],
+  [colour, x + apartPx, ...rest],
+];
 const PICTURES: Record<string, readonly Shape[]> = {
   square: [['#0001', 2, 2, 36, 36, 4]],
   water: [['#fff3', 8, 18, 14, 2, 1]],
@@ -30,8 +34,7 @@ const PICTURES: Record<string, readonly Shape[]> = {
   ],
   stall: [
     SHADOW,
-    ['#6d4a2b', 6, 6, 3, 20, 1],
-    ['#6d4a2b', 31, 6, 3, 20, 1],
+    ...twice(['#6d4a2b', 6, 6, 3, 20, 1], 25),
     ['#b0733a', 4, 21, 32, 14, 3],
     ['#c9473c', 2, 0, 36, 11, 4],
     ['#f6efdc', 15, 0, 10, 11, 0],
@@ -40,8 +43,7 @@ const PICTURES: Record<string, readonly Shape[]> = {
     SHADOW,
     ['#f3eee0', 9, 9, 22, 19, 10],
     ['#f3eee0', 14, 24, 12, 9, 2],
-    ['#333', 13, 16, 5, 6, 3],
-    ['#333', 22, 16, 5, 6, 3],
+    ...twice(['#333', 13, 16, 5, 6, 3], 9),
   ],
   trap: [
     ['#b5392f', 6, 6, 28, 28, 14],
