@@ -48,6 +48,7 @@ assert.ok(worlds.length >= 20, `Only ${worlds.length} examples were found.`);
 for (const { page, name, source } of worlds) {
   test(`${name} of ${page} runs with three shards, and can be zoned`, async (t) => {
     assert.match(source, /\bstock: \[/, "without options, a world has the demo's free gold");
+    assert.ok(source.includes(`apiLevel: ${NEWEST_API_LEVEL}`), 'without a level, a copy gets older meanings');
     const newest = await loadListing(t, page, name, NEWEST_API_LEVEL);
     await simulate(newest, { shards: 3 }, async (game) => {
       await game.player('ann');
