@@ -4,7 +4,6 @@
 // The export includes what others wrote about the player, but not who reported them. The audit log adds transfers of
 // goods, and staff actions with their reasons. An export covers all characters of the player's account.
 import { done, type Outcome } from '../../base/errors.ts';
-import type { Clock } from '../../runtime/ports.ts';
 import { lookAt } from '../../services/outside/table-search.ts';
 import { isRegionOrZone } from '../../services/topology/growth.ts';
 import { openHomes } from '../../services/topology/homes.ts';
@@ -28,6 +27,7 @@ import { readDescription } from './described-features.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers } from '../machines/far-world.ts';
 import { writeNewestLines } from '../machines/newest-lines.ts';
+import { askPatiently } from '../patience.ts';
 import { charactersInWorld, playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
 import { FirstListings } from './same-rows.ts';
@@ -83,7 +83,7 @@ export async function exportPlayer(
   const own = world.own === undefined ? (await readDescription(world))?.own : Object.keys(world.own.versions);
   const lacks: Lacks[] = [];
   for (const character of characters) {
-    const lacking = await printRows(world, { player: character, why, clock }, printer(character));
+    const lacking = await printRows(world, { player: character, why, ...ports }, printer(character));
     if (typeof lacking === 'string') {
       terminal.note(`\n${lacking}\n`);
       return EXIT_NOT_DONE;
@@ -145,16 +145,15 @@ function mayHaveChat({ regions, removed = [] }: World['topology'], own: readonly
   return !own.includes('chat') && regions.some(({ features }) => features.includes('chat'));
 }
 
-interface Asked {
+interface Asked extends CommandPorts {
   readonly player: number;
   readonly why: string;
-  readonly clock: Clock;
 }
 
 /** Returns what the rows may lack, or sentences for the operator if a log didn't give its rows. */
 async function printRows(
   world: World,
-  { player, why, clock }: Asked,
+  { player, why, clock, terminal }: Asked,
   print: (log: string, rows: readonly PersonalRow[]) => void,
 ): Promise<Lacks | string> {
   const { groups, regions } = world.topology;
@@ -199,7 +198,13 @@ async function printRows(
       last = reading;
       return reading;
     };
-    const { absent, isMoving } = await lookAt(logs, { ask, clock });
+    // Any player's traffic counts as a move, so a busy world needs many looks until one is certain.
+    const sentence = `Rows are moving between the logs of ${logs[0]?.log}.`;
+    const look = async () => {
+      const found = await lookAt(logs, { ask, clock });
+      return { ...found, kind: 'look', sentence, endsByItself: found.isMoving && found.absent.length === 0 };
+    };
+    const { absent, isMoving } = await askPatiently(look, { clock, terminal });
     const [late] = absent;
     if (late !== undefined)
       return hindrance ?? `Rows are on their way to ${late.log}, so this export is not complete. ${REPEAT}`;
@@ -221,7 +226,7 @@ function hindranceAt(log: string, outcome: StaffAnswer): string {
 /** Prints the player's older chat messages from the audit logs of all machines. */
 async function printSaid(
   world: World,
-  { player, isOldWorld, clock, terminal }: Pick<Asked, 'player'> & CommandPorts & { readonly isOldWorld: boolean },
+  { player, isOldWorld, clock, terminal }: Omit<Asked, 'why'> & { readonly isOldWorld: boolean },
   print: (log: string, rows: readonly PersonalRow[]) => void,
 ): Promise<Lacks> {
   const { folder, topology } = world;

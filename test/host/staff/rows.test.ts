@@ -10,9 +10,11 @@ import { restoredTable } from '../../../src/host/staff/rows/row-differences.ts';
 import { SavedPreview, sweepPreviews } from '../../../src/host/staff/rows/saved-preview.ts';
 import { TableRestore } from '../../../src/host/staff/rows/table-restore.ts';
 import { findWorld } from '../../../src/host/world-folder.ts';
+import { FIND_ROWS } from '../../../src/wire/staff/row-search.ts';
 import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 import { untilNight } from '../../support/nightly.ts';
 import game, { steps } from '../../support/rows-game.ts';
+import { REGION } from '../../support/seed-world.ts';
 import { type StaffCommand, StaffedWorld } from '../../support/staffed-world.ts';
 
 function commandsOf(world: StaffedWorld) {
@@ -118,6 +120,20 @@ test('staff find, correct and restore rows without naming a log', async (t) => {
     const { staffCall } = await set('farm.scores', ['player=2'], ['note=cheats', 'points=6']);
     const [{ shownArgs }] = rowsIn(await find('staff.calls', [`staffCall=${staffCall}`]));
     assert.deepEqual(JSON.parse(shownArgs).set, { points: 6 });
+  });
+
+  await t.test('a restore fails if a previewed row stays under way', async () => {
+    await world.valueOf('farm.fill', { from: 200, to: 200, points: 1 });
+    const { preview: id } = await preview('farm.scores');
+    const node = world.seed.node(REGION);
+    const call: typeof node.call = async (asked) => {
+      const answer: Loose = await node.call?.(asked);
+      if (asked.call !== FIND_ROWS) return answer;
+      const rows = answer.value.rows.filter(({ row }: Loose) => row.player !== 200);
+      return { ...answer, value: { ...answer.value, rows, isMoving: true } };
+    };
+    world.seed.nodes.set(REGION, { ...node, call });
+    assert.partialDeepStrictEqual(await carryOut('farm.scores', id), { code: 1, isMoving: true, left: [] });
   });
 });
 

@@ -1,4 +1,4 @@
-// `export`, `audit`, `undo`, `rows find` and `erasures` give the true answer, or say what is missing.
+// `export`, `audit`, `undo` and `erasures` give the true answer, or say what is missing.
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -9,13 +9,11 @@ import { diskRoom } from '../../../src/adapters/node/files/disk.ts';
 import { done } from '../../../src/base/errors.ts';
 import { showAudit } from '../../../src/host/staff/audit.ts';
 import { exportPlayer } from '../../../src/host/staff/export-player.ts';
-import { findRows } from '../../../src/host/staff/rows/row-commands.ts';
 import { investigate } from '../../../src/host/staff/undo/investigation.ts';
 import { readOwnedRows } from '../../../src/services/outside/owned-rows.ts';
 import { openHomes } from '../../../src/services/topology/homes.ts';
 import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { FIND_PERSONAL } from '../../../src/wire/personal.ts';
-import { FIND_ROWS } from '../../../src/wire/staff/row-search.ts';
 import type { Loose } from '../../support/linked-homes.ts';
 import rowsGame, { steps } from '../../support/rows-game.ts';
 import { REGION } from '../../support/seed-world.ts';
@@ -129,43 +127,40 @@ test('answers from several shards are exact, or say that rows kept moving', asyn
 
   // From now on, each look finds one more letter on its way from the hub.
   const [node, [hub = 0, home = 0]] = [seed.node(REGION), openHomes(seed.topology)];
-  let letters = 0;
+  let [letters, lastLetter] = [0, 20];
   const busy = (isHub: boolean) => {
     const [sent, taken] = isHub ? [{ [home]: ++letters + 1 }, {}] : [{}, { [hub]: letters }];
     return done({ rows: [], next: null, traffic: { sent, taken, isUnpacking: false } });
   };
   const call: typeof node.call = async (asked) =>
-    asked.call === FIND_PERSONAL && asked.region?.startsWith('economy') === true
+    asked.call === FIND_PERSONAL && asked.region?.startsWith('economy') === true && letters < lastLetter
       ? busy(asked.region === 'economy')
       : (node.call?.(asked) ?? assert.fail());
   seed.nodes.set(REGION, { ...node, call });
-  const { code, out } = await world.run((...rest) => exportPlayer({ player: '#1', why: 'asked' }, ...rest));
-  assert.deepEqual([code, warns(JSON.parse(out))], [1, true]);
+  const ending = async () => {
+    const { code, out } = await world.run((...rest) => exportPlayer({ player: '#1', why: 'asked' }, ...rest));
+    return [code, warns(JSON.parse(out))];
+  };
+  assert.deepEqual(await ending(), [0, false], 'the export waits for a quiet look');
+  lastLetter = Infinity;
+  assert.deepEqual(await ending(), [1, true]);
   const counting = { name: 'farm.row-counts', feature: rowsGame.find(({ name }) => name === 'farm') as Loose };
   const reads = { ask: async () => done({ crops: 1 }), search: async (log: number) => busy(log === hub) };
   assert.ok(warns(await readOwnedRows(counting, null, { ...reads, shards: [hub, home] })));
 });
 
-test('`rows find` and `undo` fail if their answer may lack something', async (t) => {
+test('`undo` fails if a node may not have written its last lines', async (t) => {
   const world = await StaffedWorld.open(t);
   const { folder, seed } = world;
   await (await world.enter()).play('chest.open');
   await seed.clock.live(1_000);
-  const node = seed.node(REGION);
-  const moving = done({ rows: [], next: null, absent: [], isMoving: true, texts: [] });
-  const call: typeof node.call = async (asked) =>
-    asked.call === FIND_ROWS ? moving : (node.call?.(asked) ?? assert.fail());
-  seed.nodes.set(REGION, { ...node, call });
-  const found = await world.run((...rest) => findRows({ table: 'farm.crops', where: [], max: 9 }, ...rest));
-  assert.deepEqual([found.code, found.err.includes('one may be missing')], [1, true]);
-
   const cause = { call: 'chest.open', from: '2000-01-01T00:00Z', rightful: 0, once: false };
   const undo = async () => {
     const { code, out } = await world.run((...rest) => investigate(cause, ...rest));
     return [code, 'incomplete' in JSON.parse(out)];
   };
   assert.deepEqual(await undo(), [0, false]);
-  // A node that has crashed leaves its lock, and may not have written its last lines.
+  // A node that has crashed leaves its lock.
   writeFileSync(`${folder}/global-1/lock-${process.pid}-earlier`, '');
   assert.deepEqual(await undo(), [1, true]);
 });

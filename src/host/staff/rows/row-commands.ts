@@ -48,15 +48,15 @@ export async function findRows(
   if (found === undefined) return EXIT_NOT_DONE;
   const { rows, absent, isMoving } = found;
   const next = found.next === null ? null : encodeURIComponent(JSON.stringify(found.next)).replaceAll("'", '%27');
-  const isWhole = absent.length === 0 && !isMoving;
   printResult(terminal, isJson, { rows, next, absent, isMoving }, [
     ...rows.map(({ log, row }) => plainText(`${log}  ${JSON.stringify(row)}`)),
-    ...(rows.length === 0 && isWhole ? [`${request.table} has no such row.`] : []),
+    ...(rows.length + absent.length === 0 && !isMoving ? [`${request.table} has no such row.`] : []),
     ...(next === null ? [] : [`For more rows, add --after '${next}'`]),
   ]);
   if (absent.length > 0) terminal.note(`${absentLogs(found)}\n`);
   else if (isMoving) terminal.note(MOVING);
-  return isWhole ? 0 : EXIT_NOT_DONE;
+  // Rows always move in a busy world, so that alone must not fail each search.
+  return absent.length === 0 ? 0 : EXIT_NOT_DONE;
 }
 
 /** `to` has the new values, and is `null` to delete the row. */
