@@ -4,7 +4,7 @@
 // The export includes what others wrote about the player, but not who reported them. The audit log adds transfers of
 // goods, and staff actions with their reasons. An export covers all characters of the player's account.
 import { done, type Outcome } from '../../base/errors.ts';
-import { lookAt } from '../../services/outside/table-search.ts';
+import { lookAt, type TableLog, type TableSearchOptions } from '../../services/outside/table-search.ts';
 import { isRegionOrZone } from '../../services/topology/growth.ts';
 import { openHomes } from '../../services/topology/homes.ts';
 import { STORE_NAME } from '../../services/topology/store-plan.ts';
@@ -53,7 +53,7 @@ export async function exportPlayer(
   { folder }: Pick<AskOptions, 'folder'>,
   ports: CommandPorts,
 ): Promise<number> {
-  const { terminal, clock } = ports;
+  const { terminal } = ports;
   const world = wholeWorldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const found = await playerMeant(world, text, ports);
@@ -198,13 +198,7 @@ async function printRows(
       last = reading;
       return reading;
     };
-    // Any player's traffic counts as a move, so a busy world needs many looks until one is certain.
-    const sentence = `Rows are moving between the logs of ${logs[0]?.log}.`;
-    const look = async () => {
-      const found = await lookAt(logs, { ask, clock });
-      return { ...found, kind: 'look', sentence, endsByItself: found.isMoving && found.absent.length === 0 };
-    };
-    const { absent, isMoving } = await askPatiently(look, { clock, terminal });
+    const { absent, isMoving } = await lookUntilQuiet(logs, ask, { clock, terminal });
     const [late] = absent;
     if (late !== undefined)
       return hindrance ?? `Rows are on their way to ${late.log}, so this export is not complete. ${REPEAT}`;
@@ -214,6 +208,15 @@ async function printRows(
     if (unready) missing.push(`${unready.log} doesn't report moving rows yet, so one may be missing. ${REPEAT}`);
   }
   return { silent: [], missing, expected: [] };
+}
+
+/** Any player's traffic counts as a move, so a busy world needs many looks until one is certain. */
+function lookUntilQuiet(logs: readonly TableLog[], ask: TableSearchOptions['ask'], ports: CommandPorts) {
+  const sentence = `Rows are moving between the logs of ${logs[0]?.log}.`;
+  return askPatiently(async () => {
+    const found = await lookAt(logs, { ask, clock: ports.clock });
+    return { ...found, kind: 'look', sentence, endsByItself: found.isMoving && found.absent.length === 0 };
+  }, ports);
 }
 
 function hindranceAt(log: string, outcome: StaffAnswer): string {

@@ -79,31 +79,16 @@ export async function investigate(
     ...(rest.length === 0 ? [] : ['', ...rest]),
     ...(plan === undefined ? [] : ['', ...nextSteps(plan, stopping, losses)]),
   ];
-  const { made, kept, lost, guilds, lines: entries } = found;
   const overlaps = approved.map((each) => each.plan);
-  const stacks = found.madeStacks.length === 0 ? {} : { madeStacks: found.madeStacks };
-  const flag = isIncomplete ? { incomplete: INCOMPLETE } : {};
-  printResult(
-    terminal,
-    isJson,
-    {
-      plan: plan ?? null,
-      cause: what,
-      made,
-      ...stacks,
-      kept,
-      lost,
-      guilds,
-      entries,
-      overlaps,
-      players: losses,
-      ...flag,
-    },
-    text,
-  );
+  const result = { plan: plan ?? null, cause: what, ...sumsOf(found), overlaps, players: losses };
+  printResult(terminal, isJson, isIncomplete ? { ...result, incomplete: INCOMPLETE } : result, text);
   if (!(saved instanceof NotDone)) return hasUnreadSource ? EXIT_NOT_DONE : 0;
   terminal.note(`The world has confirmed no plan for this. ${saved.message}\n`);
   return EXIT_NOT_DONE;
+}
+
+function sumsOf({ made, madeStacks, kept, lost, guilds, lines: entries }: Followed): object {
+  return { made, ...(madeStacks.length === 0 ? {} : { madeStacks }), kept, lost, guilds, entries };
 }
 
 function withStackNoted(cause: Cause, { madeStacks }: Followed): Cause {
