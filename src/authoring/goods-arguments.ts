@@ -14,9 +14,14 @@ export function mustBeStake(given: unknown, author: RuleAuthor | undefined, inde
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     throw new InvalidInputError(`these goods are no object, so nothing would move: ${STAKE_FORM}`);
   const hasGoods = 'gold' in given || 'items' in given || 'stacks' in given;
-  for (const field in given) {
-    if (field === 'gold' || field === 'items' || field === 'stacks') continue;
-    if (!hasGoods || field === 'stack' || field === 'item' || index?.has(field) === true)
+  for (const [field, value] of Object.entries(given)) {
+    if (field === 'gold' || field === 'items' || field === 'stacks') {
+      // A price list may lack the entry that a player has asked for.
+      if ((value ?? null) === null)
+        throw new InvalidInputError(
+          `"${field}" of these goods is ${String(value)}, so it would count as nothing: reject the call first, or leave the field out`,
+        );
+    } else if (!hasGoods || field === 'stack' || field === 'item' || index?.has(field) === true)
       throw new InvalidInputError(`goods have no field "${field}", so it would count as nothing: ${STAKE_FORM}`);
   }
 }

@@ -37,7 +37,10 @@ export interface Cost {
 }
 
 export interface Costing<Args, Paid> {
-  /** Returns what a regional command costs, or `undefined` if it's free. The player pays only if the rule succeeds. */
+  /**
+   * Returns what a regional command costs, or `{}` if it's free. The player pays only if the rule succeeds. From API
+   * level 4, `undefined` is an error, because a price list may lack an entry.
+   */
   readonly costs?: (args: Args) => Paid;
 }
 

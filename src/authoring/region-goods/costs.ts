@@ -60,6 +60,7 @@ const RESERVING_MS_MAX = 20_000;
 const SETTLE_AGAIN_MS = 60_000;
 /** Only a loss keeps an outcome away for this long. The region then forgets the command. */
 const ORDERED_MS_MAX = 86_400_000;
+const NO_COST = 'let the arguments allow only what has a price, or return {} for a free call';
 const FREE: string = JSON.stringify({ gold: 0, items: [], stacks: {} });
 
 interface Costly extends Command<FeatureState> {
@@ -94,7 +95,10 @@ export function withCost(
   const form = describedVersion(JSON.stringify(formOf(command.args)));
   const [joins, what] = [supports(options.author, 'joined-orders'), `the cost of ${options.at} has`];
   const stakeOf = (args: unknown): string => {
-    const cost: Cost = decide(options.at, costs, args) ?? {};
+    const given = decide(options.at, costs, args);
+    if ((given ?? null) === null && supports(options.author, 'checked-goods'))
+      throw new InvalidInputError(`the cost of ${options.at} is ${String(given)}: ${NO_COST}`);
+    const cost: Cost = given ?? {};
     mustBeStake(cost, options.author, index);
     return joins ? demandOf(cost, index, what) : fittingJson(checkedStake(cost as ItemStake), what, GOODS_BYTES_MAX);
   };

@@ -7,6 +7,7 @@
 import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import { WHY_UNTESTABLE } from '../../base/untestable.ts';
 import { isBag } from '../../wire/economy/bags.ts';
 import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import {
@@ -36,6 +37,7 @@ import { NO_REFUSAL } from './economy-habits.ts';
 const RULE_ORDERS_MAX = 1_024;
 
 const NEWER_LEVEL = `write { apiLevel: ${FIRST_LEVELS['joined-orders']} } in world()`;
+const TESTED_ORDER = { value: `this line uses an order as a condition. ${NO_REFUSAL}` } as const;
 
 /** The rule of a command with a cost runs in such an entry. */
 export type PaidEntry = Entry & { readonly payment?: Payment };
@@ -130,7 +132,10 @@ export class RuleOrders implements SentAtEnd {
       return order;
     };
     const order: object = Object.defineProperties({}, { reportTo: { value: reportTo }, alone: { value: alone } });
-    if (this.joins) this.#unplayed.push(placed);
+    if (this.joins) {
+      Object.defineProperty(order, WHY_UNTESTABLE, TESTED_ORDER);
+      this.#unplayed.push(placed);
+    }
     this.#placed.set(order, placed);
     return order;
   }
@@ -231,7 +236,7 @@ export function checkedStake(given: ItemStake): Required<ItemStake> {
   const { gold, items } = wholeStake({ gold: given.gold ?? 0, items: given.items ?? [] });
   if (!items.every(Number.isSafeInteger))
     throw new InvalidInputError(
-      'name items by their IDs, as in { items: [id] }. Only a cost can demand a kind, from API level 4',
+      'name items by their IDs, as in { items: [id] }. From API level 4, a cost can demand a kind: write { stacks: { key: 1 } }',
     );
   return { gold, items: [...items], stacks: stackCounts(stackList(given.stacks)) };
 }

@@ -1,8 +1,12 @@
 // A slip in the way that a rule names goods never makes them free, and never takes a price for nothing.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import { feature, holdings, reject, takes, world } from 'bluemarble';
+import { loadModule } from '../../../src/adapters/node/code/module-file.ts';
 import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
+import { studioFolder } from '../../support/studio-folder.ts';
 
 const goods = holdings.with({ kinds: [{ kind: 'wood', stack: 50 }] });
 type Rule = (context: Loose) => Loose;
@@ -41,6 +45,12 @@ for (const where of ['regional', 'linearizable'] as const) {
     assert.equal(play(where, swaps({ wood: 5 }), { apiLevel: 3 }), '10 gold, 1 wood.');
   });
 
+  test(`a ${where} rule throws for a price that its list lacks`, () => {
+    for (const stake of [{ gold: undefined }, { gold: null }, { gold: 1, stacks: undefined }, { items: undefined }])
+      assert.match(play(where, swaps(stake)), /^10 gold, 0 wood.*reject the call first/);
+    assert.equal(play(where, swaps({ gold: undefined }), { apiLevel: 3 }), '10 gold, 1 wood.');
+  });
+
   test(`a ${where} rule may pass a whole row as goods, or none`, () => {
     assert.equal(play(where, swaps({ lot: 1, gold: 2 })), '8 gold, 1 wood.');
     assert.equal(play(where, swaps({})), '10 gold, 1 wood.');
@@ -61,6 +71,10 @@ test('a bid without its field throws, with a catalogue or without', () => {
 test('a mistaken cost builds nothing for free', () => {
   const builds = (options: Loose) => takes({}, (it: Loose) => void it.goods.give(it.player, 'wood'), options) as Rule;
   for (const cost of SLIPS) assert.match(play('regional', builds({ costs: () => cost })), ADVISED);
+  for (const cost of [undefined, null, { gold: undefined }])
+    assert.match(play('regional', builds({ costs: () => cost })), /^10 gold, 0 wood.* is (undefined|null)/);
+  assert.equal(play('regional', builds({ costs: () => ({}) })), '10 gold, 1 wood.');
+  assert.equal(play('regional', builds({ costs: () => undefined }), { apiLevel: 3 }), '10 gold, 1 wood.');
   assert.throws(() => play('regional', builds({ cost: () => ({ gold: 1 }) })), /camp.act .*write costs/);
 });
 
@@ -78,6 +92,39 @@ test('a world is refused if a regional rule chains its orders as refusals', () =
     return 'goods.give() ?? none';
   };
   assert.equal(play('regional', harmless), '8 gold, 0 wood.');
+});
+
+test("a helper that tests for a refusal works in the economy, and throws at a region's order", async (t) => {
+  const file = join(studioFolder(t), 'helpers.ts');
+  writeFileSync(
+    file,
+    `export const chained = ({ goods, player }) => goods.take(player, { gold: 2 }) ?? goods.give(player, 'wood')
+    export function unended({ goods, player }) {
+      const price = { gold: 2 }
+      goods.take(player, price) || goods.give(player, 'wood')
+    }
+    export function named({ goods, player }) {
+      const refused = goods.take(player, { gold: 2 }) as string | undefined
+      if (refused) return refused
+      goods.give(player, 'wood')
+    }
+    export function negated({ goods, player }) {
+      if (player > 0 && !goods.take(player, { gold: 2 })) goods.give(player, 'wood')
+    }
+    export function compared({ goods, player }) {
+      const refused = goods.take(player, { gold: 2 })
+      return refused === undefined ? goods.give(player, 'wood') : refused
+    }`,
+  );
+  const helpers = Object.values((await loadModule(file, '')).exports) as Rule[];
+  assert.equal(helpers.length, 5);
+  assert.throws(() => play('regional', helpers[0] as Rule), /right side would never run/);
+  for (const helper of helpers) {
+    const rule: Rule = (it) => helper(it);
+    assert.match(play('regional', rule), /^10 gold, 0 wood.*uses an order as a condition/, helper.name);
+    assert.equal(play('linearizable', rule), '8 gold, 1 wood.');
+    assert.equal(play('regional', rule, { apiLevel: 3 }), '8 gold, 0 wood.');
+  }
 });
 
 test("a regional rule with the economy's methods learns what to write", () => {

@@ -5,13 +5,15 @@
 import type { LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { countBytes, countStep, countWaitingStep } from '../../../base/step-budget.ts';
+import { testedValue } from '../../../base/untestable.ts';
 import { SIZE_COUNTERS } from '../../../base/value-sizes.ts';
 import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
 import { LoadMarks, type MarkScope } from './load-marks.ts';
 import { estimateOf } from './memory-estimate.ts';
-import { type SizedValue, sizedValuesOf } from './sized-values.ts';
+import { sizedValuesOf } from './sized-values.ts';
 import type { Position, SyntaxNode } from './syntax-node.ts';
 import { loadParser, treeOf } from './syntax-tree.ts';
+import { testedValuesOf } from './tested-values.ts';
 import { type WrittenSource, writtenSource } from './written-source.ts';
 
 const COUNTER = '$bluemarbleStep';
@@ -21,8 +23,9 @@ const BYTE_COUNTER = '$bluemarbleTakes';
 const WAITING_COUNTER = '$bluemarbleWaits';
 /** It's true if the function must not run. */
 const WAITING_STEP = `typeof ${WAITING_COUNTER}=="function"&&${WAITING_COUNTER}()`;
-/** The kind of value follows this name. */
-const SIZE_COUNTER = '$bluemarble_';
+/** Each of these gets a value of the studio's code, and returns it. Its global name begins with `CHECK`. */
+const VALUE_CHECKS = { ...SIZE_COUNTERS, tested: testedValue } as const;
+const CHECK = '$bluemarble_';
 const UNCHANGED = '($bluemarbleValue=>$bluemarbleValue)';
 const LOOP = /^(?:While|DoWhile|For|ForIn|ForOf)Statement$/;
 const FUNCTION = /^(?:(?:Arrow)?Function(?:Expression|Declaration)|(?:Object|Class|ClassPrivate)Method)$/;
@@ -37,6 +40,11 @@ interface Insertion extends Position {
   readonly text: string;
   /** The end of the async function that begins here. */
   readonly asyncUntil?: Position;
+}
+
+interface CheckedValue {
+  readonly node: SyntaxNode;
+  readonly kind: keyof typeof VALUE_CHECKS;
 }
 
 /** Changes the result of a load hook. A module that isn't counted only gets its marks, and corrected stack traces. */
@@ -55,8 +63,8 @@ export function stepCounter(scope?: MarkScope): CountSteps {
   Object.defineProperty(globalThis, COUNTER, { value: countStep, configurable: true });
   Object.defineProperty(globalThis, BYTE_COUNTER, { value: countBytes, configurable: true });
   Object.defineProperty(globalThis, WAITING_COUNTER, { value: countWaitingStep, configurable: true });
-  for (const [kind, value] of Object.entries(SIZE_COUNTERS))
-    Object.defineProperty(globalThis, SIZE_COUNTER + kind, { value, configurable: true });
+  for (const [kind, value] of Object.entries(VALUE_CHECKS))
+    Object.defineProperty(globalThis, CHECK + kind, { value, configurable: true });
   const loadMarks = new LoadMarks(scope);
   return (url, loaded, isCounted = true) => {
     const { format, source } = loaded;
@@ -108,9 +116,12 @@ export function isFromCallback(cause: unknown): boolean {
 
 function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const insertions: Insertion[] = [];
-  const sized: SizedValue[] = [];
+  const checked: CheckedValue[] = [];
+  const statementStarts = new Set<number>();
   for (const node of nodesIn(tree)) {
-    sized.push(...sizedValuesOf(node));
+    checked.push(...sizedValuesOf(node));
+    for (const tested of testedValuesOf(node)) checked.push({ node: tested, kind: 'tested' });
+    if (node.type === 'ExpressionStatement') statementStarts.add(node.loc.start.index);
     if (!isStep(node)) continue;
     const { ofStep, ofStatements } = byteCountsIn(node);
     const insertion = insertionFor(node, ofStep);
@@ -119,20 +130,16 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
     else insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end } : insertion);
     for (const each of ofStatements) insertions.push(each);
   }
-  // The sort is stable, so a counter's brackets end up inside all other text at the same place.
-  return [...sized.map(closingOf), ...insertions, ...sized.map(openingOf)].sort(
-    (one, other) => one.index - other.index,
-  );
+  const closings = checked.map(({ node }) => ({ ...node.loc.end, text: ')' }));
+  const openings = checked.map((each) => openingOf(each, statementStarts.has(each.node.loc.start.index)));
+  // The sort is stable, so a check's brackets end up inside all other text at the same place.
+  return [...closings, ...insertions, ...openings].sort((one, other) => one.index - other.index);
 }
 
-/** No sized value begins a statement, so this bracket can't join two lines. */
-function openingOf({ node, kind }: SizedValue): Insertion {
-  const counter = SIZE_COUNTER + kind;
-  return { ...node.loc.start, text: `(typeof ${counter}=="function"?${counter}:${UNCHANGED})(` };
-}
-
-function closingOf({ node }: SizedValue): Insertion {
-  return { ...node.loc.end, text: ')' };
+/** A statement that begins with a bracket would continue the previous line, if that has no semicolon. */
+function openingOf({ node, kind }: CheckedValue, beginsStatement: boolean): Insertion {
+  const check = `(typeof ${CHECK}${kind}=="function"?${CHECK}${kind}:${UNCHANGED})(`;
+  return { ...node.loc.start, text: beginsStatement ? `0,${check}` : check };
 }
 
 /** It yields a node for which `isClosed` holds, but nothing inside it. */

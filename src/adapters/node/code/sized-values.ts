@@ -1,10 +1,9 @@
 // Finds the expressions of a studio's module that can make a value of any size in one step.
 //
 // `counted-source.ts` passes each of them through a counter of `base/value-sizes.ts`.
-// V8 quotes callees, iterated values and destructured values in its errors, and logs store those errors. So a counter
-// only ever stands around an argument, or around a value that is stored or returned.
 // Logs replay by these lists. Change one only together with the API level (`base/api-level.ts`).
 import type { SizeKind } from '../../../base/value-sizes.ts';
+import { storedBy, withoutWrappers } from './stored-values.ts';
 import type { SyntaxNode } from './syntax-node.ts';
 
 const LIST_METHOD =
@@ -13,7 +12,7 @@ const TEXT_METHOD = /^(?:join|repeat|padStart|padEnd|replace|replaceAll|stringif
 const SIZED_CLASS = /^(?:Array|ArrayBuffer|(?:Big)?(?:Int|Uint|Float)\d+(?:Clamped)?Array)$/;
 const COLLECTION = /^(?:Map|Set)$/;
 
-export interface SizedValue {
+interface SizedValue {
   readonly node: SyntaxNode;
   readonly kind: SizeKind;
 }
@@ -38,34 +37,11 @@ function askedLength({ callee, arguments: [first, second] = [] }: SyntaxNode): S
   return second === undefined && SIZED_CLASS.test(callee?.name ?? '') ? first : undefined;
 }
 
-function storedBy(node: SyntaxNode): readonly (SyntaxNode | null | undefined)[] {
-  switch (node.type) {
-    case 'VariableDeclarator':
-      return node.id?.type === 'Identifier' ? [node.init] : [];
-    case 'AssignmentExpression':
-      return node.left?.type.endsWith('Pattern') === true ? [] : [node.right];
-    case 'ReturnStatement':
-      return [node.argument];
-    case 'ArrowFunctionExpression':
-      return [node.body];
-    case 'ClassProperty':
-    case 'ClassPrivateProperty':
-      return [node.value];
-    default:
-      return node.arguments ?? [];
-  }
-}
-
 /** Lists the expressions whose values end up in this one's. */
-function outcomesOf(node: SyntaxNode | null | undefined): readonly SyntaxNode[] {
-  switch (node?.type) {
-    case undefined:
-      return [];
-    case 'ParenthesizedExpression':
-    case 'TSAsExpression':
-    case 'TSSatisfiesExpression':
-    case 'TSNonNullExpression':
-      return outcomesOf(node.expression);
+function outcomesOf(given: SyntaxNode | null | undefined): readonly SyntaxNode[] {
+  if (!given) return [];
+  const node = withoutWrappers(given);
+  switch (node.type) {
     case 'ConditionalExpression':
       return [node.consequent, node.alternate].flatMap(outcomesOf);
     case 'LogicalExpression':
@@ -73,7 +49,7 @@ function outcomesOf(node: SyntaxNode | null | undefined): readonly SyntaxNode[] 
     case 'ObjectProperty':
       return outcomesOf(node.value);
     default:
-      return node ? [node, ...(node.elements ?? node.properties ?? []).flatMap(outcomesOf)] : [];
+      return [node, ...(node.elements ?? node.properties ?? []).flatMap(outcomesOf)];
   }
 }
 

@@ -10,9 +10,10 @@ export interface Position {
 export interface SyntaxNode {
   readonly type: string;
   readonly loc: { readonly start: Position; readonly end: Position };
-  /** Only loops and functions have it. */
+  /** Only loops and functions have it. A block has a list in its place. */
   readonly body: SyntaxNode;
   readonly name?: string;
+  readonly kind?: string;
   readonly operator?: string;
   readonly computed?: boolean;
   readonly async?: boolean;
@@ -28,9 +29,11 @@ export interface SyntaxNode {
   readonly value?: SyntaxNode | null;
   readonly argument?: SyntaxNode | null;
   readonly expression?: SyntaxNode;
+  readonly test?: SyntaxNode | null;
   readonly consequent?: SyntaxNode;
   readonly alternate?: SyntaxNode;
   readonly arguments?: readonly SyntaxNode[];
+  readonly declarations?: readonly SyntaxNode[];
   readonly directives?: readonly SyntaxNode[];
   readonly properties?: readonly SyntaxNode[];
   readonly elements?: readonly (SyntaxNode | null)[];
