@@ -193,7 +193,6 @@ export class NodeProcess implements NodeControl {
     const { promise, resolve } = Promise.withResolvers<unknown>();
     if (this.#child === undefined) return Promise.resolve(undefined);
     this.#answers.set(number, resolve);
-    this.#whenEnded.push(() => resolve(undefined));
     this.notify({ ...message, number });
     return promise;
   }
@@ -240,12 +239,13 @@ export class NodeProcess implements NodeControl {
 
   #wasEnded(how: ChildExit): void {
     this.#child = undefined;
-    const waiting = this.#whenEnded;
+    const waiting = [...this.#whenEnded, ...this.#answers.values()];
     this.#whenEnded = [];
+    this.#answers.clear();
     if (this.#intent === 'end') this.#condition = 'down';
     else if (how.code === EXIT_CONFIGURATION && this.#lastWord?.mayPass !== true) this.#fail(how);
     else this.#comeBack(how);
-    for (const resolve of waiting) resolve();
+    for (const resolve of waiting) resolve(undefined);
   }
 
   #fail(how: ChildExit): void {

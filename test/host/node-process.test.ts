@@ -4,6 +4,7 @@ import test from 'node:test';
 import type { ChildListener, ChildSignal } from '../../src/adapters/node/processes/children.ts';
 import { mayPass, StartError } from '../../src/adapters/node/start-error.ts';
 import { GRACE_MS, NodeProcess, RAN_WELL_MS, RESTART_MS_MAX, RESTART_MS_MIN } from '../../src/host/node-process.ts';
+import { liveBytes } from '../support/freed.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 /** A supervised node whose processes are puppets: `end` lets the present one end. */
@@ -41,7 +42,8 @@ function kept({ isLoadable = true } = {}) {
   const fail = (sentence: string, mayPass: boolean = false): void =>
     listener?.message({ kind: 'failed', sentence, mayPass });
   const hear = (): void => listener?.message({ kind: 'forewarned' });
-  return { clock, nodeControl, reported, signals, heard, end, ready, fail, hear, starts: () => starts };
+  const answer = (number: number): void => listener?.message({ kind: 'answer', number, answer: {} });
+  return { clock, nodeControl, reported, signals, heard, end, ready, fail, hear, answer, starts: () => starts };
 }
 
 test('a process is up when it says that it is ready', () => {
@@ -251,4 +253,20 @@ test("nobody waits for the word of a process that can't hear", async () => {
   nodeControl.pause();
   assert.equal(await isSettled(nodeControl.forewarn()), true);
   assert.deepEqual(heard, []);
+});
+
+test('the supervisor forgets answered questions, and an open question ends with the process', async () => {
+  const { nodeControl, heard, answer, end } = kept();
+  nodeControl.start();
+  const questions = 50_000;
+  const before = await liveBytes();
+  for (let number = 1; number <= questions; number++) {
+    void nodeControl.ask({});
+    answer(number);
+  }
+  heard.length = 0;
+  assert.ok((await liveBytes()) - before < 40 * questions);
+  const open = nodeControl.ask({});
+  end(1);
+  assert.equal(await open, undefined);
 });
