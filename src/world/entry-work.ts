@@ -275,7 +275,8 @@ export class EntryWork {
 
   /** The rules with features that take events through here: one that they threw at has no effect, and `events.ts` hears of it. */
   taking(rules: FeatureRegistry): FeatureRegistry {
-    const known = new Map<Feature, Feature>();
+    // A log outlives many publishes, and must not keep their code.
+    const known = new WeakMap<Feature, Feature>();
     const find = (featureVersion: FeatureVersion): Feature | undefined => {
       const feature = rules.find(featureVersion);
       if (feature?.events === undefined) return feature;
