@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test from 'node:test';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
-import { keepModule, loadKept } from '../../src/adapters/node/code/kept-module.ts';
-import { loadModule } from '../../src/adapters/node/code/module-file.ts';
+import test, { type TestContext } from 'node:test';
+import { keepModule, loadKept, tryKept } from '../../src/adapters/node/code/kept-module.ts';
+import { loadModule, type ModuleCode } from '../../src/adapters/node/code/module-file.ts';
+import { stepsTaken, withinSteps } from '../../src/base/step-budget.ts';
+import { EntryWork, type EntryWorkOptions } from '../../src/world/entry-work.ts';
+import type { FeatureRegistry } from '../../src/world/feature-versions.ts';
+import { collectGarbage, liveBytes } from '../support/freed.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
@@ -18,28 +20,132 @@ export const fail = () => { throw new Error('no'); };
 const shop = feature('linearizable', { torches: table({ id: t.id }) }).queries({ price: () => prices.torch });
 export default world({ shop }, { stock: [] });`;
 
-test('old versions are freed unless one of their functions is in use, and load again with the same data', async (t) => {
-  setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc');
+async function studio(t: TestContext, files: Readonly<Record<string, string>>) {
   const home = studioFolder(t);
-  for (const [name, text] of Object.entries({
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(home, name), text);
+  return { home, folder: join(home, 'code'), code: await loadModule(join(home, 'world.ts'), '') };
+}
+
+function keepAndLoad(folder: string, digest: string, code: ModuleCode) {
+  keepModule(folder, digest, code);
+  return loadKept(folder, digest);
+}
+
+/** Loads three more versions, and waits until the process has freed `run` of version `a`. */
+async function replace(folder: string, code: ModuleCode): Promise<void> {
+  const run = new WeakRef(Object(loadKept(folder, 'a')['run']));
+  for (const digest of 'bcd') keepAndLoad(folder, digest, code);
+  await waitUntil('the replaced version is freed', async () => {
+    await collectGarbage();
+    return run.deref() === undefined;
+  });
+}
+
+test('old versions are freed unless one of their functions is in use, and load again with the same data', async (t) => {
+  const { home, folder, code } = await studio(t, {
     'world.ts': WORLD,
     'prices.json': '{ "torch": 5 }',
     'motto.txt': 'burn',
-  }))
-    writeFileSync(join(home, name), text);
-  const [folder, code] = [join(home, 'code'), await loadModule(join(home, 'world.ts'), '')];
+  });
   writeFileSync(join(home, 'motto.txt'), 'edited');
   const versions = [...'abcdefgh'].map((digest) => {
     keepModule(folder, digest, code);
     return { digest, facts: new WeakRef(Object(loadKept(folder, digest)['facts'])) };
   });
   const used = loadKept(folder, 'c')['fail'] as () => never;
-  await waitUntil('only the first, the used and the newest versions are left', () => {
-    collect();
+  await waitUntil('only the first, the used and the newest versions are left', async () => {
+    await collectGarbage();
     return versions.flatMap(({ digest, facts }) => (facts.deref() ? digest : [])).join('') === 'acfgh';
   });
   assert.equal(loadKept(folder, 'c')['fail'], used);
   assert.throws(used, { stack: /world\.ts:5:35/ });
   for (const { digest } of versions) assert.deepEqual(loadKept(folder, digest)['facts'], [5, 'burn']);
+});
+
+test('code with CommonJS is freed, and both loaders give it the same results, steps and stack traces', async (t) => {
+  const { folder, code } = await studio(t, {
+    'world.ts': `import { order } from './first.ts';
+      import * as dice from './dice.cjs';
+      export { run } from './dice.cjs';
+      export const options = { apiLevel: 4 };
+      export const facts = [order, Object.keys(dice), dice.sides, dice.default.hidden, dice.loaded, dice.rolled];`,
+    'first.ts': "export const order = Reflect.set(globalThis, 'diceOrder', ['first']) && Object(globalThis).diceOrder;",
+    'dice.cjs': `diceOrder.push('dice');
+      /** @type {import('./inner.cjs')} */
+      const inner = require('./inner.cjs');
+      module.exports = { ...require('./inner.cjs'), ['hid' + 'den']: ++inner.loads };
+      module.exports.loaded = [Date.now(), module.parent === undefined, typeof require('bluemarble').world];
+      module.exports.rolled = Math.random();
+      module.exports.then = () => {};`,
+    'inner.cjs': `exports.loads = 0;
+      exports.sides = require('./sides.json');
+      exports.run = () => { for (let side = 0; side < require('./sides.json'); side++); return new Error('no'); };`,
+    'sides.json': '6',
+  });
+  const names = ['default', 'loaded', 'loads', 'module.exports', 'rolled', 'run', 'sides', 'then'];
+  const observe = (digest: string) => {
+    const { facts, run } = loadKept(folder, digest) as { facts: unknown[]; run(): Error };
+    const [stack, steps] = withinSteps('run', 1_000, () => [run().stack?.split('\n', 2).join(), stepsTaken()] as const);
+    return structuredClone({ facts, stack: stack?.replace(join(folder, digest), ''), steps });
+  };
+  // 0.3.0 kept no names, so Node.js loads such code.
+  keepModule(folder, 'old', { ...code, sources: code.sources.map((each) => ({ ...each, exportNames: undefined })) });
+  keepModule(folder, 'a', code);
+  const byNode = observe('old');
+  assert.deepEqual(byNode.facts.slice(0, -1), [['first', 'dice'], names, 6, 1, [0, true, 'function']]);
+  assert.deepEqual(observe('a'), byNode);
+  await replace(folder, code);
+  assert.deepEqual(observe('a'), byNode);
+});
+
+test('V8 keeps no text of freed CommonJS', async (t) => {
+  const textBytes = 500_000;
+  const { folder, code } = await studio(t, {
+    'world.ts': "export { run } from './long.cjs';",
+    'long.cjs': `exports.run = () => {}; // ${'x'.repeat(textBytes)}`,
+  });
+  for (const digest of 'abcd') keepAndLoad(folder, digest, code);
+  const before = await liveBytes();
+  for (const digest of 'efghijklmn') keepAndLoad(folder, digest, code);
+  await waitUntil('the heap is level', async () => (await liveBytes()) - before < 4 * textBytes);
+});
+
+test('code that has `import(` only in a type is freed', async (t) => {
+  const world = "export const run = (): import('node:assert').AssertionError | Error => new Error('no');";
+  const { folder, code } = await studio(t, { 'world.ts': world });
+  for (const digest of ['first', 'a']) keepAndLoad(folder, digest, code);
+  await replace(folder, code);
+});
+
+test('a module that is both imported and required runs once in each version', async (t) => {
+  const { folder, code } = await studio(t, {
+    'world.ts': `import { shared } from './shared.js';
+      import { required } from './bridge.cjs';
+      export const isSame = shared === required;`,
+    'shared.js': 'export const shared = {};',
+    'bridge.cjs': "exports.required = require('./shared.js').shared;",
+  });
+  for (const digest of 'ab') assert.equal(keepAndLoad(folder, digest, code)['isSame'], true);
+});
+
+test('the trial copy of a later save is freed', async (t) => {
+  const { code } = await studio(t, { 'world.ts': 'export const facts = [];' });
+  await tryKept(code);
+  const facts = new WeakRef(Object((await tryKept(code))['facts']));
+  await waitUntil('the copy is freed', async () => {
+    await collectGarbage();
+    return facts.deref() === undefined;
+  });
+});
+
+test('a log keeps no replaced feature that took events', async () => {
+  const features = [{ name: 'herald', events: [] }];
+  const replaced = new WeakRef(Object(features[0]));
+  const registry = { find: () => features.pop() } as unknown as FeatureRegistry;
+  const rules = new EntryWork({} as EntryWorkOptions).taking(registry);
+  const version = { name: 'herald', version: 1, code: 'a', isAsleep: false };
+  assert.equal(rules.find(version)?.name, 'herald');
+  await collectGarbage();
+  assert.equal(replaced.deref(), undefined);
+  assert.equal(rules.find(version), undefined);
 });

@@ -19,6 +19,9 @@ export const OURS: string = new URL('../../../', import.meta.url).href;
 /** Those of a clone, where this runs as it was built: another copy of all that a feature is made of. */
 const SOURCES: string = new URL('../src/', OURS).href;
 const SAVE = /\?save=\d+/g;
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+/** In older versions of Node.js, a load hook may take `require.cache` from all CommonJS packages. */
+export const IS_LOAD_HOOK_HARMLESS: boolean = major >= 26 || (major === 24 && minor >= 24);
 const { cache: commonJsCache } = createRequire(import.meta.url);
 
 /** A file that a module consists of, as it was read. */
@@ -31,6 +34,8 @@ export interface ModuleSource {
   readonly format: string | undefined;
   /** Where its imports lead, by what they say; those of Node's own modules are left out. */
   readonly imports: ReadonlyMap<string, string>;
+  /** The names that Node.js has found in a CommonJS module that an ES module imports. */
+  readonly exportNames?: readonly string[] | undefined;
 }
 
 interface Traced {
@@ -79,6 +84,8 @@ export class ImportTrace {
   readonly #number = ++loads;
   readonly #theirs = new Map<string, Traced>();
   readonly #addresses = new Map<string, string>();
+  /** These modules are imported, and not only required. */
+  readonly #imported = new Set<string>();
   readonly #found: (path: string) => void;
   readonly #data: DataImports;
   readonly #folder: string;
@@ -116,6 +123,7 @@ export class ImportTrace {
     }
     parent.imports.set(specifier, url);
     if (url.startsWith(OURS)) return imported;
+    if (context.conditions.includes('import')) this.#imported.add(url);
     return { ...this.#data.marked(imported, specifier, context), url: this.#addresses.get(url) ?? this.#add(url) };
   };
 
@@ -168,13 +176,25 @@ export class ImportTrace {
     };
   }
 
+  /** Returns the names that each imported CommonJS module exports. Only Node.js can find them in its text. */
+  async exportNames(): Promise<ReadonlyMap<string, readonly string[]>> {
+    const urls = [...this.#imported].filter((url) => this.#theirs.get(url)?.format?.startsWith('commonjs'));
+    if (urls.length === 0) return new Map();
+    // A direct `import()` would call an export named `then`. The modules are cached, so none runs again.
+    const lines = urls.map((url, at) => `export * as m${at} from ${JSON.stringify(this.#addresses.get(url))};`);
+    const [all] = await Promise.allSettled([import(`data:text/javascript,${encodeURIComponent(lines.join(''))}`)]);
+    // The code may have caught a failed `import()`.
+    return new Map(all.status === 'rejected' ? [] : urls.map((url, at) => [url, Object.keys(all.value[`m${at}`])]));
+  }
+
   /** The module itself first, then all that it imports besides this package. */
-  sources(): readonly ModuleSource[] {
+  sources(exportNames: ReadonlyMap<string, readonly string[]>): readonly ModuleSource[] {
     const urls = new Set(this.#theirs.keys());
     const sources: ModuleSource[] = [];
     for (const url of urls) {
       const { text, format, imports, data } = lastTraced.get(url) ?? this.#theirs.get(url) ?? untraced();
-      sources.push({ url, ...(data?.() ?? { text: text ?? readFileSync(fileURLToPath(url)), format }), imports });
+      const content = data?.() ?? { text: text ?? readFileSync(fileURLToPath(url)), format };
+      sources.push({ url, ...content, imports, exportNames: exportNames.get(url) });
       for (const target of imports.values()) if (!target.startsWith(OURS)) urls.add(target);
     }
     return sources;

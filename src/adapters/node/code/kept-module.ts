@@ -5,7 +5,7 @@
 // to the running release, so its exports may only grow.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
-import { createRequire, type RegisterHooksOptions, registerHooks } from 'node:module';
+import { createRequire, type LoadFnOutput, type RegisterHooksOptions, registerHooks } from 'node:module';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -13,9 +13,11 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../../base/api-level.ts';
 import { collectDataTables, type MadeTable } from '../../../base/data-file.ts';
 import { plainText, sha256 } from './code-digest.ts';
-import { forgetCounted, stepCounter } from './counted-source.ts';
+import { type CountSteps, forgetCounted, stepCounter } from './counted-source.ts';
 import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
-import { canFree, type Exports, linkFreeable } from './freeable-modules.ts';
+import { forgetCommonJs, splitAtCommonJs } from './freeable-commonjs.ts';
+import { canFree, type Exports, linkFreeable, needsNodesLoader } from './freeable-modules.ts';
+import { namesSealedLevel } from './load-marks.ts';
 import { LoadedVersions } from './loaded-versions.ts';
 import { asHere, asKept } from './frozen/kept-paths.ts';
 import { OURS } from './import-trace.ts';
@@ -39,11 +41,12 @@ const SHARED_VERSIONS = 2;
 const load: (path: string) => unknown = createRequire(import.meta.url);
 const loaded = new LoadedVersions();
 const dataTables = new WeakMap<Exports, readonly MadeTable[]>();
-const freed = new FinalizationRegistry<{ readonly home: string; readonly urls: readonly string[] }>(
-  ({ home, urls }) => {
-    if (loaded.get(home) === undefined) urls.forEach(forgetCounted);
-  },
-);
+/** The addresses of each freeable version's modules, until `forgetFreed` has run. */
+const freeableUrls = new Map<string, readonly string[]>();
+const freed = new FinalizationRegistry<string>((home) => {
+  if (loaded.get(home) === undefined) forgetFreed(home);
+});
+let tries = 0;
 
 type NamedContent = readonly [string, string | Uint8Array];
 
@@ -74,11 +77,12 @@ export function keepModule(folder: string, digest: string, code: ModuleCode): vo
 function filesOf(code: ModuleCode): readonly NamedContent[] {
   const { sources, apiLevel } = code;
   const nameOf = new Map(sources.map(({ url }, place) => [url, keptName(`${place}${extname(fileURLToPath(url))}`)]));
-  const files = sources.map(({ url, format, imports }) => ({
+  const files = sources.map(({ url, format, imports, exportNames }) => ({
     name: nameOf.get(url) ?? '',
     // The system opens a native addon, and needs its real path.
     ...(url.endsWith('.node') ? {} : { place: portablePath(fileURLToPath(url)) }),
     format,
+    exportNames,
     imports: Object.fromEntries(
       [...imports].map(([specifier, target]) => {
         const kept = nameOf.get(target);
@@ -108,7 +112,8 @@ export async function tryKept(code: ModuleCode): Promise<Exports> {
   const home = realpathSync(mkdtempSync(join(tmpdir(), 'bluemarble-code-')));
   try {
     for (const [name, content] of filesOf(code)) writeFileSync(join(home, name), content);
-    const exports = loadFrom(home);
+    // `bluemarble dev` tries each save, and needs none of these copies later.
+    const exports = loadFrom(home, tries++ > 0);
     await nextTurn();
     return exports;
   } finally {
@@ -231,8 +236,11 @@ export function loadKept(folder: string, digest: string): Exports {
     const real = existsSync(home) ? realpathSync(home) : home;
     const known = loaded.get(real);
     if (known !== undefined) return known;
+    // The finalizer may not have run yet, and a second load must not find the first one's CommonJS.
+    forgetFreed(real);
     const made: MadeTable[] = [];
-    const exports = collectDataTables(made, () => loadFrom(real, loaded.mayFree(real)));
+    // Most processes load only one version. Node.js does that faster, because it caches compiled code on disk.
+    const exports = collectDataTables(made, () => loadFrom(real, !loaded.isEmpty));
     dataTables.set(exports, made);
     loaded.add(real, exports);
     return exports;
@@ -267,13 +275,17 @@ function loadFrom(home: string, mayFree: boolean = false): Exports {
   const isRouted = record.reads.length > 0 || 'place' in first;
   const reader = isRouted ? recordedReader(record, { home, root: join(home, ROOT) }) : undefined;
   // A replay couldn't wait for the late reads of a second load.
-  const isFreeable = mayFree && !record.isLate && 'place' in first && canFree(files.map(({ format }) => format));
-  const hooks = registerHooks(hooksFor(home, files));
+  const isFreeable = mayFree && !record.isLate && files.every((file) => 'place' in file) && canFree();
+  // Both loaders share it, because it remembers the API level.
+  const countSteps = stepCounter();
+  const hooks = registerHooks(hooksFor(home, files, countSteps));
   guardRules();
   try {
     return atApiLevel(apiLevel, () =>
       withReader(reader, () =>
-        asStudioWork(() => (isFreeable ? loadFreeable(home, files) : undefined) ?? load(pathOf(home, first))),
+        asStudioWork(
+          () => (isFreeable ? loadFreeable(home, files, countSteps) : undefined) ?? load(pathOf(home, first)),
+        ),
       ),
     ) as Exports;
   } finally {
@@ -281,15 +293,40 @@ function loadFrom(home: string, mayFree: boolean = false): Exports {
   }
 }
 
-function loadFreeable(home: string, files: readonly KeptSource[]): Exports | undefined {
-  const { byUrl, urlOf } = addressesOf(home, files);
-  const countSteps = stepCounter();
-  const counted = ([url, { name, format }]: readonly [string, KeptSource]) =>
-    [url, countSteps(url, { format, source: readFileSync(join(home, name)) })] as const;
-  const run = withReader(undefined, () => linkFreeable({ modules: new Map([...byUrl].map(counted)), urlOf }));
+/** Returns `undefined` if only Node.js can load the code. None of it has run then. */
+function loadFreeable(home: string, files: readonly KeptSource[], countSteps: CountSteps): Exports | undefined {
+  const run = withReader(undefined, () => linkKept(home, files, countSteps));
   const exports = run?.();
-  if (exports !== undefined) freed.register(exports, { home, urls: [...byUrl.keys()] });
+  if (exports === undefined) return undefined;
+  freeableUrls.set(home, [...addressesOf(home, files).byUrl.keys()]);
+  freed.register(exports, home);
   return exports;
+}
+
+function linkKept(home: string, files: readonly KeptSource[], countSteps: CountSteps): (() => Exports) | undefined {
+  const split = splitAtCommonJs(files);
+  if (split === undefined) return undefined;
+  const { byUrl, urlOf } = addressesOf(home, files);
+  const [modules, commonJs] = [new Map<string, LoadFnOutput>(), new Map<string, readonly string[]>()];
+  for (const [url, file] of byUrl) {
+    const { name, format, exportNames = [] } = file;
+    const source = readFileSync(join(home, name), 'utf8');
+    if (needsNodesLoader(source, format)) return undefined;
+    if (split.linked.has(file)) modules.set(url, { format, source });
+    // Node.js would see that level before the first module runs.
+    else if (namesSealedLevel(source)) return undefined;
+    if (split.imported.has(file)) commonJs.set(url, exportNames);
+  }
+  for (const [url, module] of modules) modules.set(url, countSteps(url, module));
+  return linkFreeable({ modules, commonJs, urlOf });
+}
+
+function forgetFreed(home: string): void {
+  for (const url of freeableUrls.get(home) ?? []) {
+    forgetCounted(url);
+    forgetCommonJs(url);
+  }
+  freeableUrls.delete(home);
 }
 
 function addressesOf(home: string, files: readonly KeptSource[]): KeptAddresses {
@@ -308,10 +345,9 @@ function pathOf(home: string, { name, place }: Pick<KeptSource, 'name' | 'place'
   return place === undefined ? join(home, name) : join(home, ROOT, place);
 }
 
-function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOptions {
+function hooksFor(home: string, files: readonly KeptSource[], countSteps: CountSteps): RegisterHooksOptions {
   const { byUrl, urlOf } = addressesOf(home, files);
   const byPath = new Map([...byUrl].map(([url, file]) => [pathOf(home, file), url]));
-  const countSteps = stepCounter();
   return {
     resolve(specifier, context, next) {
       // The first module is asked for by its path. Node.js 24 does the same for each CommonJS module that is imported.

@@ -79,7 +79,7 @@ export class LoadMarks {
   }
 }
 
-function namesSealedLevel(text: string): boolean {
+export function namesSealedLevel(text: string): boolean {
   return text.matchAll(NAMED_LEVEL).some(({ index, 1: level }) => {
     const before = text.slice(text.lastIndexOf('\n', index) + 1, index);
     return supports({ apiLevel: Number(level) }, 'sealed-code') && !COMMENT_START.test(before);

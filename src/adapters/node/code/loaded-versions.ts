@@ -17,13 +17,12 @@ export class LoadedVersions {
     return this.#loaded.get(home)?.deref();
   }
 
-  /** Most processes load only one version. Node.js does that faster, because it caches compiled code on disk. */
-  mayFree(home: string): boolean {
-    return this.#loaded.size > 0 && !this.#loaded.has(home);
+  get isEmpty(): boolean {
+    return this.#loaded.size === 0;
   }
 
   add(home: string, exports: Exports): void {
-    if (!this.mayFree(home)) this.#forGood.add(exports);
+    if (this.isEmpty || this.#loaded.has(home)) this.#forGood.add(exports);
     this.#loaded.set(home, new WeakRef(exports));
     this.#newest = [exports, ...this.#newest].slice(0, NEWEST_KEPT);
     for (const feature of [exports['default']].flat()) this.#byFeature.set(Object(feature), exports);

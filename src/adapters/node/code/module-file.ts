@@ -98,7 +98,8 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
     const exports = (await loading) as Readonly<Record<string, unknown>>;
     // An asynchronous read may lead to further reads.
     await nextTurn();
-    const [sources, reads] = [trace.sources(), recorder.finish()];
+    const reads = recorder.finish();
+    const sources = trace.sources(await trace.exportNames());
     const digests = codeDigests(sources, markOfReads(reads));
     const digest = digests.byLevel[apiLevel - 1] ?? '';
     return {

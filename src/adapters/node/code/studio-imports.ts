@@ -6,12 +6,8 @@ import { BundlerImports } from './bundler-imports.ts';
 import { compiledSource } from './compiled-source.ts';
 import { stepCounter } from './counted-source.ts';
 import { registerDataImports } from './data-imports.ts';
-import { OURS } from './import-trace.ts';
+import { IS_LOAD_HOOK_HARMLESS, OURS } from './import-trace.ts';
 import { WorldModules } from './world-modules.ts';
-
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-/** In older versions of Node.js, a load hook may take `require.cache` from all CommonJS packages. */
-const IS_LOAD_HOOK_HARMLESS: boolean = major >= 26 || (major === 24 && minor >= 24);
 
 /** `isCounted` chooses the modules whose steps count. `modules` chooses those that load as on a server. */
 export function registerStudioImports(

@@ -12,6 +12,17 @@ export function loadParser(): typeof Parser {
 
 /** Returns `undefined` for a syntax error, which Node then reports in the author's own text. */
 export function treeOf(text: string, isTyped: boolean): Program | undefined {
+  return parsed(text, isTyped)?.program;
+}
+
+/** A script with a syntax error keeps its comments. */
+export function withoutComments(script: string): string {
+  const comments = parsed(script, false)?.comments ?? [];
+  const starts = [0, ...comments.map(({ end }) => end)];
+  return starts.map((start, at) => script.slice(start, comments[at]?.start)).join(' ');
+}
+
+function parsed(text: string, isTyped: boolean): ReturnType<typeof Parser.parse> | undefined {
   try {
     return loadParser().parse(text, {
       sourceType: 'unambiguous',
@@ -21,7 +32,7 @@ export function treeOf(text: string, isTyped: boolean): Program | undefined {
       attachComment: false,
       createParenthesizedExpressions: true,
       errorRecovery: true,
-    }).program;
+    });
   } catch (cause) {
     if (cause instanceof SyntaxError || cause instanceof RangeError) return undefined;
     throw cause;
