@@ -215,9 +215,10 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       run: benchRequests,
     },
     'rules-change': {
-      measures: 'the pause while a log changes its rules',
+      measures: 'the pause while a log changes its rules, or the memory that publishes leave behind',
       rounds: 5,
-      words: 'published, and then a number of rows',
+      words:
+        'published, and then a number of rows; or heaps, and then `--with commonjs|import|reads` and `--port NUMBER`',
       run: asNode(benchRulesChange),
     },
     sagas: { measures: 'sagas a second', rounds: 5, words: 'numbers of players', run: benchSagas },

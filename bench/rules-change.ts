@@ -17,6 +17,7 @@ import { Table } from '../src/world/tables/table.ts';
 import { UndoLog } from '../src/world/tables/undo-log.ts';
 import { hoard, putCommand, putShape } from '../test/support/hoard-feature.ts';
 import { benchPublishedChanges } from './published-changes.ts';
+import { benchReplacedCode } from './replaced-code.ts';
 import { collectGarbage } from './heap.ts';
 import { mustApply, mustEqual, prove } from './proof.ts';
 import { spread, table as shown } from './spread.ts';
@@ -83,9 +84,10 @@ const changes: readonly (readonly [what: string, from: Feature, to: Feature])[] 
   ['tables: a new order', inTable(1, {}), inTable(1, { ordered: ['value'] as never })],
 ];
 
-/** With the word `published`: in a world of real processes, as players notice it; a number behind it says how many rows. */
+/** The words `published` and `heaps` measure in a world of real processes. A number after `published` counts its rows. */
 export async function benchRulesChange(rounds: number, words: readonly string[]): Promise<void> {
   const [where, size] = words;
+  if (where === 'heaps') return benchReplacedCode(rounds, words.slice(1));
   if (where === 'published') return benchPublishedChanges(rounds, size === undefined ? undefined : Number(size));
   const costs = changes.map(([what]) => ({
     what,
