@@ -48,7 +48,7 @@ import { watchEngine } from './watch-engine.ts';
 import { HistoryKeeper } from './history/history-keeper.ts';
 import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 import { combineRoles } from './combined-node.ts';
-import { orderAlertsIn } from '../world/findings/order-alerts.ts';
+import { alertsOf, orderAlertsIn } from '../world/findings/order-alerts.ts';
 import { undrainedShards } from './topology/homes.ts';
 
 const READY_POLL_MS = 10;
@@ -320,6 +320,7 @@ function sharedParts(
   const backup = backupFor(given, { clock: ports.clock, moment, troubles, topologyLog, limits, requests }, known);
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
   const setting = settingOf({ ...given, ...parts, ports, troubles, releases, threw, printed }, known);
+  countOrdersAfresh(setting);
   return { ...parts, setting, known, common };
 }
 
@@ -331,6 +332,13 @@ function backupFor(
   const { openBucket } = given.ports;
   const world = { self: given.node, topology: () => known.now, hasStore: runsStore(given) };
   return openBucket && new NodeBackup({ ...given.ports, ...parts, ...world, openBucket });
+}
+
+/** Code that is published a second time is still loaded, and has its old counts. */
+function countOrdersAfresh(setting: NodeSetting): void {
+  const restart = (): void => alertsOf(featuresNow(setting))?.restart(setting.ports.clock.wallMs());
+  restart();
+  setting.studio?.live?.watch(restart);
 }
 
 /** What players call now, and what is known of its code. */

@@ -1,7 +1,8 @@
 // Counts the refused orders of one world file, and remembers its rules whose orders may end half done.
 //
 // `authoring/region-goods` reports here. Nodes show both in `status`, and `dev` and `simulate` listen.
-// Invariant: no decision of a log reads the counts. They belong to the loaded code, so a publish starts them again.
+// Invariant: no decision of a log reads the counts. A node restarts them when it starts, and at each publish.
+import { entryTimeMs } from '../../base/running-rule.ts';
 import type { RefusedInLog, RefusedOrders } from '../../wire/status/order-counts.ts';
 import type { Surroundings } from '../feature.ts';
 import { runsAgain } from './rule-reach.ts';
@@ -28,9 +29,16 @@ type Refused = Pick<RefusedOrders, 'rule' | 'reason'>;
 export class OrderAlerts {
   readonly refused = new Map<string, RefusedInLog>();
   readonly risks = new Map<string, string>();
+  #sinceMs = 0;
+
+  /** Forgets the refusals so far. Earlier entries don't count either, because a replay refuses their orders again. */
+  restart(nowMs: number): void {
+    this.refused.clear();
+    this.#sinceMs = nowMs;
+  }
 
   count(here: Surroundings, { rule, reason }: Refused, isHandled: boolean): void {
-    if (runsAgain(here)) return;
+    if (runsAgain(here) || entryTimeMs() < this.#sinceMs) return;
     const [log, key] = [here.number, `${here.number} ${rule} ${reason}`];
     const { times = 0, unhandled = 0 } = this.refused.get(key) ?? {};
     this.refused.set(key, { log, rule, reason, times: times + 1, unhandled: unhandled + Number(!isHandled) });
@@ -62,11 +70,15 @@ export interface HasOrderAlerts {
   readonly '~alerts'?: OrderAlerts;
 }
 
+export function alertsOf(features: readonly HasOrderAlerts[]): OrderAlerts | undefined {
+  return features.find((feature) => '~alerts' in feature)?.['~alerts'];
+}
+
 /** Returns the fields of a node's status. */
 export function orderAlertsIn(features: readonly HasOrderAlerts[]): {
   readonly refusedOrders?: readonly RefusedInLog[];
   readonly riskyRules?: readonly string[];
 } {
-  const alerts = features.find((feature) => '~alerts' in feature)?.['~alerts'];
+  const alerts = alertsOf(features);
   return alerts ? { refusedOrders: [...alerts.refused.values()], riskyRules: [...alerts.risks.values()] } : {};
 }

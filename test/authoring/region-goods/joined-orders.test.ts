@@ -182,6 +182,27 @@ test('status counts each refusal once, however many tries and copies it has', ()
   assert.match(orderSentences(view).join(), /paysAt was refused.*\(times: 1\).*has handled: 2/);
 });
 
+test('status counts refusals afresh after a restart, and when earlier code is published again', async () => {
+  const file = forgeWorldAt(4);
+  const game = await simulate(file, { seed: 1 });
+  const ann = await game.player('ann');
+  const refusals = () => orderAlertsIn(file).refusedOrders?.length;
+  const refuse = async (): Promise<void> => {
+    assert.equal(said(await ann.forge.smelt()), 'not-enough-items');
+    await game.pass('1 s');
+    assert.equal(refusals(), 1);
+  };
+  await refuse();
+  game.kill('leader of economy');
+  await game.heal();
+  assert.equal(refusals(), 0);
+  await refuse();
+  await game.publish(forgeWorldAt(4));
+  await game.publish(file);
+  assert.equal(refusals(), 0);
+  await refuse();
+});
+
 test("a held oven changes no row, and a refusal that nobody handles fails a studio's test", async () => {
   const game = await simulate(forgeWorldAt(4), { seed: 1 });
   const ann = await game.player('ann');
