@@ -1,16 +1,20 @@
 // Reports in `status` how the shards of an economy with homes stand: the rules that need the hub, and what is stuck.
 //
-// `view.ts` calls it. It's pure.
+// `view.ts` and `screen.ts` call it. It's pure.
 import type { Topology } from '../../services/topology/topology.ts';
 import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
+import { GOODS } from '../../wire/economy/orders.ts';
 import type { GroupAudit } from '../../wire/status/status.ts';
 import type { HomeView, TroubleView } from '../../wire/status/world-view.ts';
-import { count } from '../lines.ts';
+import { count, grouped } from '../lines.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
 import { listed } from '../../base/listed.ts';
 
 /** A problem names this many players. The JSON has all. */
 const NAMED_MAX = 10;
+/** The JSON lists all rules that need the hub. */
+const HUB_RULES_MAX = 3;
+const TABLE = /^[\w-]+\.\w+$/;
 
 /** Returns an empty list for a world without homes. */
 export function homesIn(audits: readonly GroupAudit[], { groups }: Pick<Topology, 'groups'>): readonly HomeView[] {
@@ -23,6 +27,25 @@ export function homesIn(audits: readonly GroupAudit[], { groups }: Pick<Topology
     const inHub = audit.standing.inHub.toSorted((a, b) => b.count - a.count);
     return [{ shard, waiting, late, loans, unfit, silent: silent.map(nameOf), repaired, unnamed, inHub }];
   });
+}
+
+/** Names the rules that need the hub most often. A studio can act on shared tables, so those come first. */
+export function hubSentences(homes: readonly Pick<HomeView, 'inHub'>[]): readonly string[] {
+  const all = homes.flatMap(({ inHub }) => inHub);
+  // A studio can't change the engine's rules and tables, or the stock rules that open holdings.
+  const own = all.filter(({ rule, cause }) => !/^(\$|holdings[. ])/.test(rule) && !cause.startsWith('$'));
+  const onTables = own.filter(({ cause }) => TABLE.test(cause));
+  const shown = [...new Set([...onTables, ...own])].slice(0, HUB_RULES_MAX);
+  const tables = [...new Set(shown.map(({ cause }) => cause))].filter((cause) => TABLE.test(cause));
+  const advice = `If the rows of ${tables.join(' or ')} belong to players and have no bag, add .ownedBy('player')`;
+  const ofRegions = all.reduce((sum, each) => sum + (each.rule.startsWith(GOODS) ? each.count : 0), 0);
+  return [
+    ...shown.map(({ rule, cause, count: times }) => `${rule} needs ${cause} (${grouped(times)} ×)`),
+    ...(tables.length > 0 ? [advice] : []),
+    ...(ofRegions > 0
+      ? [`Regional rules need the hub for their bags, costs and orders (${grouped(ofRegions)} ×)`]
+      : []),
+  ];
 }
 
 export function homeTroubles(homes: readonly HomeView[]): readonly TroubleView[] {

@@ -2,7 +2,7 @@
 //
 // `up.ts` draws it once a second on a terminal, and `bluemarble status` draws it once. It's pure: it turns a view into
 // lines that fit the terminal. Lines that don't fit are dropped from the bottom, but the last events always stay.
-import { EFFECTS } from '../../world/sagas/effects.ts';
+import type { Tone } from '../../adapters/node/terminal.ts';
 import type { CrowdStats } from '../../crowd/messages.ts';
 import { ALL_CALLS } from '../../crowd/tally.ts';
 import { problemsOf, troublesOf } from '../../wire/status/troubles.ts';
@@ -36,10 +36,8 @@ import {
 import { gatewayLines, instanceLines, loadLines, lossLines, regionLines, storeLines } from './region-lines.ts';
 import { type GroupView, type NodeCondition, type NodeView, type WorldView } from './view.ts';
 import type { HoldingsTotals } from '../../wire/status/world-view.ts';
+import { hubSentences } from './homes-view.ts';
 import { orderSentences } from './orders-view.ts';
-
-/** The JSON lists all rules that need the hub. */
-const HUB_RULES_MAX = 3;
 
 export interface ScreenSize {
   readonly columns: number;
@@ -94,7 +92,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...archiveLines(view),
     ...view.linkFaults.map((fault): Line => [piece('LINKS  ', 'faint'), piece(fault, 'bad')]),
     ...(view.inHand === undefined ? [] : [[piece('IN HAND  ', 'faint'), piece(view.inHand, 'warning')]]),
-    ...outcomeLines(view),
+    ...outcomeLines(view, size),
     ...regions.further,
     ...loadLines(view.regions, size.columns),
     ...addressLines(firstAddresses(view.nodes), size.columns),
@@ -296,7 +294,7 @@ function addressLines(nodes: readonly NodeView[], columns: number): readonly Lin
   return lines;
 }
 
-function outcomeLines(view: WorldView): readonly Line[] {
+function outcomeLines(view: WorldView, size: ScreenSize): readonly Line[] {
   const { done, rejected, unavailable, uncertain } = view.outcomesPerSecond;
   const lines: Line[] = [
     [
@@ -310,7 +308,7 @@ function outcomeLines(view: WorldView): readonly Line[] {
   const { crowd, holdings } = view;
   if (holdings !== undefined)
     lines.push(holdingsLine(holdings), ...stackLines(holdings), ...ageLines(holdings), ...asideLines(holdings));
-  lines.push(...hubLines(view));
+  lines.push(...warningLines(HUB, hubSentences(view.homes ?? []), size, 'faint'));
   if (crowd === undefined) return lines;
   const busiest = crowd.calls
     .filter(({ call }) => call !== ALL_CALLS)
@@ -372,16 +370,6 @@ function asideLines({ gold, items, between }: HoldingsTotals): readonly Line[] {
   ];
 }
 
-/** Names the rules that need the hub most often. A studio can act on shared tables, so those come first. */
-function hubLines({ homes = [] }: WorldView): readonly Line[] {
-  const all = homes.flatMap(({ inHub }) => inHub).filter(({ cause }) => cause !== EFFECTS);
-  const onTables = all.filter(({ cause }) => /^[\w-]+\.\w+$/.test(cause));
-  const rules = [...new Set([...onTables, ...all])].slice(0, HUB_RULES_MAX);
-  const lines = rules.map(({ rule, cause, count: times }) => `${rule} needs ${cause} (${grouped(times)} ×)`);
-  if (onTables.length > 0) lines.push("If such rows have no bag and belong to players, add .ownedBy('player')");
-  return lines.map((text, at) => [piece((at === 0 ? 'IN THE HUB' : '').padEnd(12), 'faint'), piece(text)]);
-}
-
 function callHead(): string {
   const columns = ['P50 MS', 'P99 MS', 'MAX MS'];
   return '/S'.padStart(8) + columns.map((column) => column.padStart(10)).join('');
@@ -392,7 +380,8 @@ function shortName(name: string): string {
 }
 
 const HEAD = 'TROUBLE  ';
-const ORDERS = 'ORDERS  ';
+const HUB = 'IN THE HUB  ';
+const ORDERS = 'ORDERS   ';
 const FINDING = 'FINDING  ';
 const RISK = 'RISK     ';
 const NOTE = 'NOTE     ';
@@ -426,10 +415,18 @@ function troubleLines(view: WorldView, size: { columns: number; rows: number }):
 }
 
 /** Lists unfinished changes or risks. A live screen shows only the first ones. */
-function warningLines(head: string, texts: readonly string[], size: ScreenSize): readonly Line[] {
-  const width = Math.max(TEXT_WIDTH_MIN, size.columns - HEAD.length);
+function warningLines(
+  head: string,
+  texts: readonly string[],
+  size: ScreenSize,
+  tone: Tone = 'warning',
+): readonly Line[] {
+  const width = Math.max(TEXT_WIDTH_MIN, size.columns - head.length);
   const lines = texts.flatMap((text) =>
-    wrapped(text, width).map((part, at): Line => [piece(at === 0 ? head : blank, 'warning'), piece(part)]),
+    wrapped(text, width).map((part, at): Line => [
+      piece((at === 0 ? head : '').padEnd(head.length), tone),
+      piece(part),
+    ]),
   );
   return firstLines(lines, size);
 }

@@ -339,3 +339,29 @@ test('`status` shows the names of added nodes whole while their copies keep up',
   for (const columns of [80, 120])
     assert.doesNotMatch(textOf(renderScreen({ ...view, regions }, [], { columns, rows: Infinity })).join(), /na-\w*…/);
 });
+
+test("status names the studio's rules in the hub, sums up those of regions, and wraps its advice", () => {
+  const hubText = (...rules: readonly (readonly [string, string])[]): string => {
+    const inHub = rules.map(([rule, cause]) => ({ rule, cause, count: 2 }));
+    const homes = [
+      { shard: 'economy', waiting: 0, late: 0, loans: 0, unfit: 0, silent: [], repaired: [], unnamed: 0, inHub },
+    ];
+    const lines = textOf(renderScreen({ ...busyView(), homes }, [], { columns: 80, rows: Infinity }));
+    const block = /IN THE HUB.*(\n(IN THE HUB| {12}).*)*/.exec(lines.join('\n'))?.[0] ?? '';
+    return block.replaceAll(/\s+/g, ' ');
+  };
+  const internal = [
+    ['$whereabouts on $whereabouts.changed-in', '$whereabouts'],
+    ['holdings.open', 'opening or closing holdings'],
+  ] as const;
+  assert.equal(hubText(...internal), '');
+  assert.equal(
+    hubText(...internal, ['$goods on $goods.joined', '$goods.abandoned'], ['$goods on $goods.reviewed', 'a bag']),
+    'IN THE HUB Regional rules need the hub for their bags, costs and orders (4 ×)',
+  );
+  assert.equal(
+    hubText(...internal, ['market.order', 'market.orders']),
+    'IN THE HUB market.order needs market.orders (2 ×) ' +
+      "IN THE HUB If the rows of market.orders belong to players and have no bag, add .ownedBy('player')",
+  );
+});
