@@ -1,6 +1,6 @@
 // Makes the nonce of a split, which also records what the split was asked to move.
 //
-// A zone keeps only the nonce of its split. `zone-edits.ts` tells by it whether a later split for the same node is a repeat.
+// A zone keeps only the nonce of its split. `zone-edits.ts` tells by it whether a later split is a repeat.
 import { crc32c } from '../../base/crc32c.ts';
 import type { TakenArea } from '../topology/tile-plans.ts';
 
@@ -20,6 +20,10 @@ export function splitNonce(goal: Goal, serial: number): number {
 export function hasOtherGoal(nonce: number, goal: Goal): boolean {
   const recorded = Math.floor(nonce / SPLIT_SERIALS);
   return recorded >= GOALS && recorded !== numberOf(goal);
+}
+
+export function hasGoal(nonce: number, goal: Goal): boolean {
+  return Math.floor(nonce / SPLIT_SERIALS) === numberOf(goal);
 }
 
 function numberOf({ from, around, map }: Goal): number {

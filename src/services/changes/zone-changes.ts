@@ -5,6 +5,7 @@ import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
 import { takenAround, takenMap } from '../topology/growth-fields.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
 import {
+  hasMovedBefore,
   isFilling,
   noCellThere,
   RETURN_MS_MAX,
@@ -41,7 +42,7 @@ export const splitZone: ChangeKind<SplitZone> = {
     const zone = zoneOfSplit(now, change);
     if (zone?.tooLarge !== undefined) return zone.isMerging === true ? clausesOf(now, zone) : tooLarge(zone);
     if (zone === undefined || zone.isMerging === true) return 'Another command has merged the new zone meanwhile.';
-    return zone.isSpare === true ? `${noTiles(change)} ${staysSpare(zone)}` : clausesOf(now, zone);
+    return zone.isSpare === true ? `${noTiles(now, change, zone)} ${staysSpare(zone)}` : clausesOf(now, zone);
   },
 };
 
@@ -77,8 +78,12 @@ function tooLarge(zone: RegionPlan): string {
   );
 }
 
-function noTiles({ from, around, map = null }: ZoneSplit): string {
-  if (map !== null) return `Nothing has moved, because other zones have "${map}". \`bluemarble status\` lists them.`;
+function noTiles(now: Topology, { from, around, map = null }: ZoneSplit, made: RegionPlan): string {
+  const others = now.regions.filter(({ zoneOf, isSpare }) => zoneOf === made.zoneOf && isSpare !== true);
+  if (map !== null)
+    return others.length > 0
+      ? hasMovedBefore(map, others)
+      : `Nothing has moved, because "${map}" isn't open in ${from}.`;
   return around === null
     ? `No cell has moved, because the players of ${from} can't be divided. For ${RETURN_MS_MAX / 1_000} s, they were away, or all in one cell or map. ` +
         'To move one place whole, name it with --at or --map.'

@@ -6,10 +6,12 @@ import type { NodeId } from '../../base/id.ts';
 import { isInside, tileName, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { Atlas } from '../../world/maps/atlas.ts';
+import { namesJoinedWith } from '../../world/maps/joined-maps.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { MAPS_ORIGIN, PLOTS } from '../../world/maps/terrain.ts';
 import { within } from '../../world/space/region-map.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
+import { zoneWithMap } from './moved-maps.ts';
 import { hasOtherGoal } from './split-nonce.ts';
 import { tilesAround } from './tile-choice.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
@@ -47,8 +49,12 @@ export interface SplitFacts {
   readonly running: readonly string[];
 }
 
-/** Returns the zone that this change has made, or the one that runs on its node already. */
-export function zoneOfSplit(now: Topology, { from, on, nonce }: ZoneSplit): RegionPlan | undefined {
+/** Returns the zone that this change has made, or the one that has its node or its map already. It then adds no other. */
+export function zoneOfSplit(now: Topology, change: ZoneSplit): RegionPlan | undefined {
+  return madeZone(now, change) ?? zoneWithMap(now, change.from, change.map ?? null);
+}
+
+function madeZone(now: Topology, { from, on, nonce }: ZoneSplit): RegionPlan | undefined {
   const source = now.regions.find(({ name }) => name === from);
   const zones =
     source === undefined ? [] : zonesOf(now, source.zoneOf ?? source.number).filter((zone) => zone !== source);
@@ -59,7 +65,7 @@ export function zoneOfSplit(now: Topology, { from, on, nonce }: ZoneSplit): Regi
 
 /** Returns the topology with a zone that takes tiles, or a sentence that says why there can't be one. */
 export function withZoneSplit(now: Topology, change: ZoneSplit, { code, running }: SplitFacts): Topology | string {
-  const made = zoneOfSplit(now, change);
+  const made = madeZone(now, change);
   if (made !== undefined) return isRepeat(now, made, change) ? now : runsOtherZone(change, made);
   const source = now.regions.find(({ name, isSpare }) => name === change.from && isSpare !== true);
   const region = source && regionOf(now, source);
@@ -112,7 +118,7 @@ export function splitFault(now: Topology, source: RegionPlan, change: ZoneSplit,
   const region = regionOf(now, source) ?? source;
   const { faults } = zonedFeatures(featuresNow(code), region.features);
   if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
-  const obstacle = mapSplitFault(source, change, featuresNow(code));
+  const obstacle = mapSplitFault(now, source, change, featuresNow(code));
   if (obstacle !== undefined) return obstacle;
   const [busy] = movingZones(now, region.number);
   if (busy !== undefined) return stillMoving(busy);
@@ -267,6 +273,7 @@ export function atlasIn(features: readonly Feature[]): Atlas | undefined {
 
 /** Returns a sentence if the change doesn't fit the world's maps, or names a map in a world without any. */
 function mapSplitFault(
+  now: Topology,
   source: RegionPlan,
   { around, map = null }: Omit<TakenArea, 'from'>,
   features: readonly Feature[],
@@ -278,6 +285,16 @@ function mapSplitFault(
   if (source.zoneOf !== undefined)
     return `A zone with maps can't be split. Split its region, after \`bluemarble zone merge ${source.name}\` if you need its maps.`;
   if (around !== null) return 'A world with maps moves whole maps. Name one with --map.';
-  if (map === null || atlas.blueprints.has(map)) return undefined;
-  return `There is no map "${map}": name one of ${listed([...atlas.blueprints.keys()], CHOICES_MAX)}.`;
+  if (map === null) return undefined;
+  if (!atlas.blueprints.has(map))
+    return `There is no map "${map}": name one of ${listed([...atlas.blueprints.keys()], CHOICES_MAX)}.`;
+  const holders = namesJoinedWith(atlas, map).flatMap((name) => zoneWithMap(now, source.name, name) ?? []);
+  return holders.length === 0 ? undefined : hasMovedBefore(map, holders.slice(0, 1));
+}
+
+/** One of these zones has the map. */
+export function hasMovedBefore(map: string, zones: readonly RegionPlan[]): string {
+  const names = zones.map(({ name }) => name);
+  const holder = names.length === 1 ? names.join() : `one of ${listed(names, CHOICES_MAX)}`;
+  return `Nothing has moved, because ${holder} has "${map}" already. To move it to another node, merge that zone first.`;
 }

@@ -6,7 +6,7 @@ import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
 import { awaitedBy, parseChange, type TopologyChange } from '../../services/changes/changes.ts';
 import type { EditResult } from '../../services/changes/topology-log.ts';
 import { confirmedOf, logsOf, unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
-import { splitNonce } from '../../services/changes/split-nonce.ts';
+import { SPLIT_SERIALS, splitNonce } from '../../services/changes/split-nonce.ts';
 import { splitFault, ZONE_COPIES, zoneOfSplit, type ZoneSplit } from '../../services/changes/zone-edits.ts';
 import { freeNodes, usableNodes } from '../../services/topology/free-nodes.ts';
 import { isZone } from '../../services/topology/growth.ts';
@@ -147,7 +147,9 @@ export class GameGrowth implements Growth {
     const key = JSON.stringify([from, on, around, map]);
     const nonce =
       this.#unfinishedSplits.get(key) ??
-      (on === undefined ? ++this.#splits : splitNonce({ from, around, map: map ?? null }, ++this.#splits));
+      (on === undefined && map === undefined
+        ? ++this.#splits
+        : splitNonce({ from, around, map: map ?? null }, ++this.#splits));
     this.#unfinishedSplits.delete(key);
     const change = { kind: 'split-zone', from, on: on ?? null, around, map: map ?? null, nonce } as const;
     this.#parsed(change);
@@ -172,7 +174,7 @@ export class GameGrowth implements Growth {
     if (usableNodes(now, source, this.#running).length + 1 < ZONE_COPIES)
       throw this.#error('refused', `A zone needs ${ZONE_COPIES} running region nodes. Await game.heal() first.`);
     const site = source.site === undefined ? {} : { site: source.site };
-    await this.addNode(`zone-node-${change.nonce}`, { kind: 'region', ...site });
+    await this.addNode(`zone-node-${change.nonce % SPLIT_SERIALS}`, { kind: 'region', ...site });
   }
 
   merge(zone: string): Promise<void> {

@@ -67,3 +67,18 @@ test("a second map doesn't count as moved to the node of the first", async () =>
   assert.equal(await split('cave'), await split('cave'));
   await assert.rejects(split('town'), /Nothing has moved/);
 });
+
+test('a repeated split of a map creates nothing, and names the zone that has the map', async () => {
+  const room = { rows: ['####', '#..#', '####'], objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] };
+  const rooms = { town: room, cellar: room, crypt: room };
+  const maps = tilemaps(rooms, { start: 'town', instanced: ['crypt'], together: [['town', 'cellar']] });
+  const game = await simulate(world({ roads: feature('regional', { maps }) }, { ...OPTIONS, apiLevel: 4 }));
+  const zone = await game.split('eu', { map: 'town' });
+  const before = structuredClone(game.topology);
+  for (const map of ['town', 'cellar'])
+    await assert.rejects(game.split('eu', { map }), new RegExp(`${zone} has "${map}" already\\. [^.]*\\.(\n|$)`));
+  assert.deepEqual(structuredClone(game.topology), before);
+  await game.merge(zone);
+  assert.equal(await game.split('eu', { map: 'town' }), zone);
+  assert.notEqual(await game.split('eu', { map: 'crypt' }), await game.split('eu', { map: 'crypt' }));
+});
