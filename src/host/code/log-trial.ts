@@ -16,7 +16,7 @@ import { createVersionedMachine, type VersionedMachine } from '../../world/group
 import { studioFeatures } from '../../world/stock-mark.ts';
 import type { LostValues } from '../../world/tables/renaming.ts';
 import { reviseTo, REVISION } from '../../world/revision.ts';
-import { catalogueRefusal } from '../../world/ledger/catalogue-change.ts';
+import { trialRefusal } from '../../world/ledger/catalogue-change.ts';
 import { rollbackObstacles } from './rollback-obstacles.ts';
 
 /** A feature's stored state: its size, and the results of its operator queries that take no arguments. */
@@ -151,10 +151,8 @@ function finishChores(machine: VersionedMachine): void {
   if (chores !== undefined) atOnce(chores);
 }
 
-/** A shard takes a catalogue whatever its players hold, so only the trial checks that. */
-function mustFitGoods({ parts }: VersionedMachine, { wanted = [], find }: FeatureRegistry): void {
-  const next = wanted.flatMap((each) => find(each) ?? []).map((feature) => ({ feature }));
-  const refusal = catalogueRefusal(parts(), next);
+function mustFitGoods({ parts }: VersionedMachine, rules: FeatureRegistry): void {
+  const refusal = trialRefusal(parts(), rules);
   if (refusal !== undefined) throw new ChangeRefused(refusal);
 }
 

@@ -11,6 +11,7 @@ import { SavedCode } from '../../services/topology/saved-code.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
 import { type LogFeatures, logFeaturesOf, type Topology } from '../../services/topology/topology.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
+import { trialRefusal } from '../../world/ledger/catalogue-change.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { BEHIND } from '../cluster/copied-state.ts';
 import { ChangeError } from './change-error.ts';
@@ -57,10 +58,12 @@ function refusalOf(cluster: Cluster, log: LogPlan, topology: Topology, code: Wor
   if (host === undefined || state === undefined) return undefined;
   let refusal: string | undefined;
   const rules = { ...logRules(log, { ...code, topology }), refused: (sentence: string) => void (refusal = sentence) };
-  const { machine } = createVersionedMachine(rules, surroundingsOf(topology, number));
+  const { machine, parts } = createVersionedMachine(rules, surroundingsOf(topology, number));
   machine.restore(state);
   const command = machine.opening?.();
-  if (command !== undefined)
+  if (command === undefined) return undefined;
+  refusal = trialRefusal(parts(), rules);
+  if (refusal === undefined)
     silently(() => machine.apply({ index: BEHIND, timeMs: cluster.machine(host.node).wallMs, command }));
   return refusal;
 }

@@ -7,6 +7,7 @@
 // Goods that a player gets after that trial stay theirs, like goods of a kind that no catalogue lists.
 import { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { HUB_MARK, SHARDS } from '../../wire/economy/journeys.ts';
+import type { FeatureRegistry } from '../feature-versions.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { catalogueOf } from '../world-setup.ts';
 import { ItemLedger } from './item-ledger.ts';
@@ -64,6 +65,12 @@ export function catalogueRefusal(
   const more =
     faults.length > NAMED_MAX && isRevised(here, 'catalogue-changes') ? ` (and ${faults.length - NAMED_MAX} more)` : '';
   return faults.length === 0 ? undefined : faults.slice(0, NAMED_MAX).join('. ') + more;
+}
+
+/** A shard takes a catalogue whatever its players hold, so the trials of `publish` and `game.publish` check that. */
+export function trialRefusal(parts: readonly HasState[], { wanted = [], find }: FeatureRegistry): string | undefined {
+  const next = wanted.flatMap((each) => find(each) ?? []).map((feature) => ({ feature }));
+  return catalogueRefusal(parts, next);
 }
 
 /** The hub goes by its mark and its players' homes, because a replay may have a topology with more shards. */
