@@ -79,6 +79,11 @@ export class ShardCalls {
     return this.#logs;
   }
 
+  /** The numbers of the shards that run. */
+  get opened(): readonly number[] {
+    return this.#opened;
+  }
+
   /** Returns whether `ask` must take the call, unless its session has a home. */
   concerns(call: GroupCall): boolean {
     return concernsShards(call) && !(this.hasHomes && call.mode === 'query' && call.inHomes !== undefined);

@@ -41,6 +41,7 @@ import type { Salts } from '../topology/salts.ts';
 import { NOTE_KEY } from '../../wire/staff/issued-keys.ts';
 import type { IssuedKeys } from './issued-keys.ts';
 import { readOwnedRows } from './owned-rows.ts';
+import { type NamedQuery, readShardTotals } from './shard-totals.ts';
 import { FIND_ROWS, findRows, RESTORE, type RowSearch } from '../../wire/staff/row-search.ts';
 import { listed } from '../../base/listed.ts';
 
@@ -303,10 +304,14 @@ export class OutsideCalls {
   }
 
   async #read(call: GroupCall, { log, args }: Prepared, given: unknown): Promise<StaffAnswer> {
-    const ask = (of: number) => this.#send(call, of, encodeQuery({ player: 0, call: call.name, args }));
+    const ask = (of: number, other?: NamedQuery) =>
+      this.#send({ ...call, ...other }, of, encodeQuery({ player: 0, call: other?.name ?? call.name, args }));
     const search = (of: number, body: Uint8Array) =>
       this.#send({ ...call, name: FIND_ROWS, value: findRows.value }, of, body);
-    const answer = await (readOwnedRows(call, given, { shards: this.#o.homes?.() ?? [], ask, search }) ?? ask(log));
+    const ofAllShards =
+      readShardTotals(call, { shards: this.#o.shards?.calls?.opened ?? [], ask }) ??
+      readOwnedRows(call, given, { shards: this.#o.homes?.() ?? [], ask, search });
+    const answer = await (ofAllShards ?? ask(log));
     return call.name === WAITING && answer.kind === 'done' ? this.#staff.withWholeArgs(answer.value) : answer;
   }
 

@@ -57,7 +57,7 @@ async function merged(reads: ShardReads, table: string, merge: Merge): Promise<M
   let before = await trafficIn(reads, table);
   while (looks.length < LOOKS_MAX) {
     const values: unknown[] = [];
-    for (const outcome of await Promise.all(reads.shards.map(reads.ask))) {
+    for (const outcome of await Promise.all(reads.shards.map((log) => reads.ask(log)))) {
       if (outcome.kind !== 'done') return outcome;
       values.push(outcome.value);
     }

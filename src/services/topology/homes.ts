@@ -63,7 +63,12 @@ export function nearbyShards(
 
 /** Returns the shards that may hold slots. */
 export function openHomes(topology: Groups): readonly number[] {
-  return wantsHomes(topology) ? shardsOf(topology).flatMap((shard) => (shard.isOpening ? [] : shard.number)) : [];
+  return wantsHomes(topology) ? openShards(topology) : [];
+}
+
+/** Returns the numbers of the shards that run, the hub's first. */
+export function openShards(topology: Groups): readonly number[] {
+  return shardsOf(topology).flatMap((shard) => (shard.isOpening ? [] : shard.number));
 }
 
 /** Returns the site that has most of a shard's members, so that the shard decides there alone. */

@@ -18,6 +18,7 @@ import type { VirtualProcess } from '../machine/process.ts';
 import type { StoredPart } from '../checks/store-levels.ts';
 import type { AnswerChecker, Call, RegionalPart } from '../checks/answer-checker.ts';
 import type { Ended } from './stage.ts';
+import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
 import { GATHERED, wayOf } from '../../wire/economy/query-ways.ts';
 
 /** Between a player and their gateway, one way. */
@@ -218,7 +219,8 @@ export class TodaysCalls {
   /** A player's client sends names and values: gateways of other code put them into other bytes, or refuse. */
   isAskable(call: Call): boolean {
     const today = this.all.get(call.name);
-    if (today === undefined) return false;
+    // A log adds `$homes` by an entry, so no world lists its calls.
+    if (today === undefined) return call.name === HOMES_AUDIT.name;
     const { args, value } = today;
     if (args === call.shape.args && value === call.shape.value) return true;
     const body = encodedAnew(call, args);

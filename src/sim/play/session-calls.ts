@@ -3,6 +3,7 @@
 // `client.ts`, whose players draw what they do, asks by it. So does `game.call` in a studio's test.
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
+import type { NamedQuery } from '../../services/outside/shard-totals.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import {
   encodeCommand,
@@ -148,12 +149,14 @@ export interface OutsideCall {
   readonly region: RegionPlan;
   /** A query goes to this shard instead of the hub. */
   readonly shard?: number | undefined;
+  /** The shard gets this query instead. Staff may have no call of its name. */
+  readonly other?: NamedQuery | undefined;
 }
 
 /** Asks until there is a decision, or an answer was lost: nothing says then whether a command has happened. */
 export function callFromOutside(
   stage: Stage,
-  { name, args, region, shard }: OutsideCall,
+  { name, args, region, shard, other }: OutsideCall,
   settle: (outcome: Outcome<unknown>) => void,
 ): void {
   const plan = stage.calls.get(name);
@@ -162,7 +165,7 @@ export function callFromOutside(
     throw new InvalidInputError(`${name} is a call of players: make it as one, with game.player('ann')`);
   }
   const asked = {
-    plan: shard === undefined ? plan : { ...plan, group: shard },
+    plan: { ...plan, ...(shard !== undefined && { group: shard }), ...other },
     args: plan.args.parse(args, 'args'),
     where: plan.group === undefined ? { region, ack: undefined, msOld: undefined } : undefined,
   };
@@ -178,7 +181,7 @@ export function callFromOutside(
     stage.ask(region.copies[0] ?? 0, call, (ended) => {
       if (ended.kind === 'answered') {
         const reply = stage.answered(call, ended);
-        return settle(reply.kind === 'done' ? { ...reply, value: decodeWith(plan.value, reply.value) } : reply);
+        return settle(reply.kind === 'done' ? { ...reply, value: decodeWith(asked.plan.value, reply.value) } : reply);
       }
       noteUndecided(stage.answerChecker, call, ended);
       if (ended.kind === 'uncertain' && plan.mode === 'command' && !mayWait) return settle(ended);

@@ -65,7 +65,8 @@ import { bagWarnings } from '../../world/ledger/bag-changes.ts';
 import { isVisitRule, WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 import { readOwnedRows } from '../../services/outside/owned-rows.ts';
-import { openHomes } from '../../services/topology/homes.ts';
+import { type NamedQuery, readShardTotals } from '../../services/outside/shard-totals.ts';
+import { openHomes, openShards } from '../../services/topology/homes.ts';
 import { type AnyStandIns, useStandIns } from './effect-stand-ins.ts';
 import type { OrderAlert } from '../../world/findings/order-alerts.ts';
 
@@ -201,8 +202,7 @@ export class SimulatedGame implements Growth {
     this.#beganMs = this.#wallMs;
     this.#story = new Story(seed, () => this.#wallMs - this.#beganMs);
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver(), dice);
-    // A rehearsal on a copy makes random calls, whose limits say nothing about the game.
-    if (copy === undefined && !isDrawn) this.#startWarnings(features);
+    if (this.#warns) this.#startWarnings(features);
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
     const [mustLive, relink] = [() => this.#mustLive(), () => this.#relink()];
@@ -430,6 +430,7 @@ export class SimulatedGame implements Growth {
     const next = { file: 'the published world', features, retired, digest: `published-${++this.#publishes}` };
     const logs = planPublish(this.#judged.cluster, { former: this.#published, next, saved: this.#code });
     if (logs instanceof ChangeError) throw this.#story.addTo(logs);
+    if (this.#warns) this.#warnOfCode(features);
     [this.#published, this.#isPublishing] = [next, true];
     await this.become(features, next.digest, logs).finally(() => (this.#isPublishing = false));
     return this;
@@ -507,12 +508,16 @@ export class SimulatedGame implements Growth {
     this.#mustBeServed(asked.name);
     const notify = this.#story.calls('operator', asked.name, asked.args);
     const plan = this.#judged.workload.calls.get(asked.name);
-    const ask = (shard?: number) =>
+    const ask = (shard?: number, other?: NamedQuery) =>
       this.#time.until<Outcome<unknown>>((settle) =>
-        callFromOutside(this.#judged.workload, { ...asked, shard }, settle),
+        callFromOutside(this.#judged.workload, { ...asked, shard, other }, settle),
       );
-    const homes = openHomes(this.#judged.cluster.world.topology);
-    const outcome = await ((plan && readOwnedRows(plan, asked.args, { shards: homes, ask })) ?? ask());
+    const { topology } = this.#judged.cluster.world;
+    const ofAllShards =
+      plan &&
+      (readShardTotals(plan, { shards: openShards(topology), ask }) ??
+        readOwnedRows(plan, asked.args, { shards: openHomes(topology), ask }));
+    const outcome = await (ofAllShards ?? ask());
     const cause = this.#rules.thrownBy(asked.name, outcome);
     notify(describeOutcome(outcome, cause));
     if (cause !== undefined) throw cause;
@@ -558,10 +563,19 @@ export class SimulatedGame implements Growth {
     throw this.#story.addTo(new Error(`the world did not ${what} within ${SERVE_MS_MAX / 1_000} s of its time`));
   }
 
+  /** A rehearsal on a copy makes random calls, whose limits say nothing about the game. */
+  get #warns(): boolean {
+    return this.#options.copy === undefined && this.#options.isDrawn !== true;
+  }
+
   #startWarnings(features: readonly Feature[]): void {
     this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
     this.#time.onFinding = this.#zones.note;
     this.#time.onOrderAlert = (alert) => this.#noteAlert(alert);
+    this.#warnOfCode(features);
+  }
+
+  #warnOfCode(features: readonly Feature[]): void {
     for (const text of bagWarnings(features)) this.#warnOnce(text);
   }
 

@@ -177,3 +177,10 @@ test('a bag that could be stranded is refused at level 4, and named in a warning
   const passed = table({ from: t.player.key, to: t.player, bag: goods.bag(1, { owner: 'from', heir: 'to' }) });
   assert.throws(build(passed), /heir would get its owner's untradeable goods/);
 });
+
+test('a publish of level 3 warns that bags lose their heirs', async (context) => {
+  const game = await simulate(fileOf());
+  const warned = context.mock.method(process, 'emitWarning', () => {});
+  await game.publish(fileOf({ bag: {}, apiLevel: 3 }));
+  assert.match(warned.mock.calls.map((call) => call.arguments[0]).join(), /life.corpses.bag would strand its goods/);
+});
