@@ -40,8 +40,8 @@ export function zoneCommands(program: Command): void {
     .addHelpText(
       'after',
       `
-A node is free if it's the preferred primary of no region or zone. With --on, a second run changes nothing.
-Without it, a run after the first has finished makes another zone. If all players of a region stand in one cell,
+A node is free if it's the preferred primary of no region or zone. With --on or --map, a second run changes nothing.
+Without them, a run after the first has finished makes another zone. If all players of a region stand in one cell,
 that cell moves.
 
 Examples:
