@@ -182,7 +182,9 @@ test('a rule that would fill the heap through built-in functions runs out of ste
 
 test('large values cost steps only from API level 4, and change no result or error', async (t) => {
   const source = `const list = [3, 1, 2], clans = { join: () => 9e15, from: (at) => at, repeat: (ms) => ms }
-      export const copy = () => [...new Array(1_000).fill(0)].length + [].concat(list).length
+      const cells = Array(1_000).fill(0), grid = { values: () => cells }, pet = { move: () => 0 }
+      export function copy() { const seen = grid.values(); return [...new Array(1_000).fill(0)].length + [].concat(list).length }
+      export function minified(e){if(e)return 1;else(e||pet).move(1)||(e=2);do(pet).move()||e++;while(0);return[...list,e]}
       export function results() {
         const first = [...list].sort()
         ;[0].map((at) => first.push(at))
@@ -196,7 +198,7 @@ test('large values cost steps only from API level 4, and change no result or err
       export const unpacking = () => { const { one } = JSON.parse('null') }
       export const negative = () => new Array(-1)`;
   const plain = runInNewContext(`${source.replaceAll('export ', '')}
-    ;({ results, calling, spreading, iterating, unpacking, negative })`) as Functions;
+    ;({ results, minified, calling, spreading, iterating, unpacking, negative })`) as Functions;
   const outcomeOf = (run: () => unknown) => {
     try {
       return JSON.stringify(run());
@@ -206,7 +208,7 @@ test('large values cost steps only from API level 4, and change no result or err
   };
   for (const module of await loadBoth(t, { 'main.ts': source })) {
     const stepsOfCopy = (isSealed: boolean) => asRule(() => (module['copy']?.(), stepsTaken()), isSealed);
-    assert.deepEqual([stepsOfCopy(false), stepsOfCopy(true)], [1, 501]);
+    assert.deepEqual([stepsOfCopy(false), stepsOfCopy(true)], [2, 502]);
     assert.equal(runInNewContext(`(${String(module['portable'])})().join()`), '1,2,3');
     for (const [name, rule] of Object.entries(plain))
       for (const isSealed of [false, true])

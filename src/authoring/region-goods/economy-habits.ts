@@ -9,8 +9,6 @@ import type { FeaturePlan } from '../plan.ts';
 
 const COMMENT_OR_TEXT = /\/\/.*|\/\*[^]*?\*\/|(['"`])(?:\\[^]|(?!\1)[^\\])*\1/g;
 const METHOD = /([\w$]+)\s*\.(move|take|give|earn|spend|pay|useUp|make|try\.\w+)\(/g;
-/** The loader puts a bracket around an order that is tested. */
-const CHAINED = /^\)?\s*\?\?/;
 const INSTEAD: Readonly<Record<string, string>> = {
   spend: 'take(player, { gold })',
   pay: 'move(from, to, { gold })',
@@ -35,7 +33,7 @@ export function refuseEconomyHabits(name: string, plan: FeaturePlan): void {
         INSTEAD[method.replace(/\..*/, '')],
       ];
       if (instead !== undefined) throw new InvalidInputError(`${found}, which a region lacks: write ${instead}`);
-      if (CHAINED.test(afterCalls(source.slice(index + call.length))))
+      if (afterCalls(source.slice(index + call.length)).startsWith('??'))
         throw new InvalidInputError(`${found} ?? …, whose right side would never run. ${NO_REFUSAL}`);
     }
   }

@@ -136,10 +136,10 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
   return [...closings, ...insertions, ...openings].sort((one, other) => one.index - other.index);
 }
 
-/** A statement that begins with a bracket would continue the previous line, if that has no semicolon. */
+/** A statement that begins with a bracket would continue the previous line, if that has no semicolon. Minified code may have `else` right before it. */
 function openingOf({ node, kind }: CheckedValue, beginsStatement: boolean): Insertion {
   const check = `(typeof ${CHECK}${kind}=="function"?${CHECK}${kind}:${UNCHANGED})(`;
-  return { ...node.loc.start, text: beginsStatement ? `0,${check}` : check };
+  return { ...node.loc.start, text: beginsStatement ? ` 0,${check}` : check };
 }
 
 /** It yields a node for which `isClosed` holds, but nothing inside it. */

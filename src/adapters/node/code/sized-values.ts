@@ -7,7 +7,9 @@ import { storedBy, withoutWrappers } from './stored-values.ts';
 import type { SyntaxNode } from './syntax-node.ts';
 
 const LIST_METHOD =
-  /^(?:concat|slice|splice|map|filter|flat|flatMap|with|split|match|keys|values|entries|from|parse|union|to(?:Array|Sorted|Reversed|Spliced))$/;
+  /^(?:concat|slice|splice|map|filter|flat|flatMap|with|split|match|union|to(?:Array|Sorted|Reversed|Spliced))$/;
+/** A studio's own methods with these names often return a list that exists already. */
+const LIST_FUNCTION = /^(?:Object\.(?:keys|values|entries)|\w*Array\.from|JSON\.parse)$/;
 const TEXT_METHOD = /^(?:join|repeat|padStart|padEnd|replace|replaceAll|stringify)$/;
 const SIZED_CLASS = /^(?:Array|ArrayBuffer|(?:Big)?(?:Int|Uint|Float)\d+(?:Clamped)?Array)$/;
 const COLLECTION = /^(?:Map|Set)$/;
@@ -74,6 +76,7 @@ function kindOf(node: SyntaxNode): SizeKind | undefined {
 function kindOfCall(callee: SyntaxNode | undefined): SizeKind | undefined {
   const method = callee?.property?.name ?? '';
   if (callee?.name === 'structuredClone' || LIST_METHOD.test(method)) return 'list';
+  if (LIST_FUNCTION.test(`${callee?.object?.name ?? ''}.${method}`)) return 'list';
   if (method === 'fromEntries') return 'object';
   // These return the list that they were called on.
   if (/^(?:sort|reverse|fill)$/.test(method) && callee?.object !== undefined) return kindOf(callee.object);
