@@ -73,6 +73,16 @@ test('counted code keeps its meaning, and its errors keep their line and column'
   }
 });
 
+test('a counted CommonJS module exports the names that Node.js finds in its own text', async (t) => {
+  const modules = await loadBoth(t, {
+    'one.cjs': 'const list = [1]; module.exports = { list, copy: list.slice() }',
+    'two.cjs': "exports.parts = 'a b'.split(' '); Object.defineProperty(exports, 'all', { value: [...'ab'] })",
+    'both.cjs': "module.exports = { ...require('./one.cjs'), ...require('./two.cjs') }",
+    'main.ts': "export { list, copy, parts } from './both.cjs'; export { all } from './two.cjs'",
+  });
+  for (const { list, copy, parts, all } of modules) assert.equal(String([list, copy, parts, all]), '1,1,a,b,a,b');
+});
+
 test("a node tells the errors of a studio's async functions from those that interrupt its own code", async (t) => {
   const modules = await loadBoth(t, {
     'main.ts': `export const plain = () => JSON.parse('{');

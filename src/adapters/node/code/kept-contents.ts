@@ -27,7 +27,7 @@ export interface KeptSource {
   readonly format: string | undefined;
   /** By what the import says: a kept file, or one of this package's by its path. */
   readonly imports: Readonly<Record<string, { readonly kept: string } | { readonly ours: string }>>;
-  /** See `ModuleSource`. Absent in code that 0.3.0 or an earlier release kept. */
+  /** See `ModuleSource`. Absent in code that a release before 0.4.0 kept. */
   readonly exportNames?: readonly string[];
 }
 

@@ -12,7 +12,7 @@ export function storedBy(node: SyntaxNode): readonly (SyntaxNode | null | undefi
     case 'VariableDeclarator':
       return node.id?.type === 'Identifier' ? [node.init] : [];
     case 'AssignmentExpression':
-      return node.left?.type.endsWith('Pattern') === true ? [] : [node.right];
+      return node.left?.type.endsWith('Pattern') === true || isModuleExports(node.left) ? [] : [node.right];
     case 'ReturnStatement':
       return [node.argument];
     case 'ArrowFunctionExpression':
@@ -23,6 +23,11 @@ export function storedBy(node: SyntaxNode): readonly (SyntaxNode | null | undefi
     default:
       return node.arguments ?? [];
   }
+}
+
+/** Node.js finds the names of a CommonJS module in the text of that value. */
+function isModuleExports(target: SyntaxNode | undefined): boolean {
+  return target?.object?.name === 'module' && target.property?.name === 'exports';
 }
 
 /** Returns the expression inside brackets and type assertions. */
