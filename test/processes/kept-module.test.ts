@@ -95,14 +95,19 @@ for (const release of ['418a08b', 'a7ee562']) {
   });
 }
 
-test('the last release loads code that this one kept, also if it imports bluemarble/feature', async (t) => {
+test('earlier releases load code that this one kept, also if it imports bluemarble/feature', async (t) => {
   const home = studioOf(t, 0);
   const [file, kept] = [join(home, 'by-hand.ts'), join(home, 'code')];
   writeFileSync(file, `export { done as default } from '${new URL('../../src/feature.ts', import.meta.url).href}';`);
   const { digest, ...code } = await loadModule(file, '');
   keepModule(kept, digest, code);
-  const released = join(sourcesOf('418a08b'), 'src');
-  const reader = await import(join(released, 'adapters/node/kept-module.ts'));
-  const { done } = await import(join(released, 'base/errors.ts'));
-  assert.equal(reader.loadKept(kept, digest).default, done);
+  for (const [commit, path] of [
+    ['418a08b', 'adapters/node/kept-module.ts'],
+    ['4922014', 'adapters/node/code/kept-module.ts'],
+  ] as const) {
+    const released = join(sourcesOf(commit), 'src');
+    const reader = await import(join(released, path));
+    const { done } = await import(join(released, 'base/errors.ts'));
+    assert.equal(reader.loadKept(kept, digest).default, done);
+  }
 });

@@ -6,6 +6,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { publishFile } from '../files/publish.ts';
+import type { OwnImport } from './own-imports.ts';
 
 export const CONTENTS = 'module.json';
 /** Matches kept code in a tsconfig.json. Its folders are named by a long digest. */
@@ -25,8 +26,8 @@ export interface KeptSource {
   /** The portable path that it had. Absent in code that a release before 0.2.0 kept. */
   readonly place?: string;
   readonly format: string | undefined;
-  /** By what the import says: a kept file, or one of this package's by its path. */
-  readonly imports: Readonly<Record<string, { readonly kept: string } | { readonly ours: string }>>;
+  /** By what the import says: a kept file, or an export of this package. */
+  readonly imports: Readonly<Record<string, { readonly kept: string } | OwnImport>>;
   /** See `ModuleSource`. Absent in code that a release before 0.4.0 kept. */
   readonly exportNames?: readonly string[];
 }

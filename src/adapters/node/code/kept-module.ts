@@ -19,8 +19,7 @@ import { forgetCommonJs, splitAtCommonJs } from './freeable-commonjs.ts';
 import { canFree, type Exports, linkFreeable, needsNodesLoader } from './freeable-modules.ts';
 import { namesSealedLevel } from './load-marks.ts';
 import { LoadedVersions } from './loaded-versions.ts';
-import { asHere, asKept } from './frozen/kept-paths.ts';
-import { OURS } from './import-trace.ts';
+import { ownImportOf, urlOfOwnImport } from './own-imports.ts';
 import { guardRules, type ModuleCode } from './module-file.ts';
 import { makeWithParents, removeFolder, setAside } from '../files/process-files.ts';
 import { filesByHash, tryLink } from './shared-files.ts';
@@ -86,7 +85,7 @@ function filesOf(code: ModuleCode): readonly NamedContent[] {
     imports: Object.fromEntries(
       [...imports].map(([specifier, target]) => {
         const kept = nameOf.get(target);
-        return [specifier, kept === undefined ? { ours: asKept(target.slice(OURS.length)) } : { kept }];
+        return [specifier, kept === undefined ? ownImportOf(target) : { kept }];
       }),
     ),
   }));
@@ -336,7 +335,7 @@ function addressesOf(home: string, files: readonly KeptSource[]): KeptAddresses 
     byUrl,
     urlOf(specifier, parentUrl) {
       const target = byUrl.get(parentUrl)?.imports[specifier];
-      return target && ('kept' in target ? (urls.get(target.kept) ?? '') : new URL(asHere(target.ours), OURS).href);
+      return target && ('kept' in target ? (urls.get(target.kept) ?? '') : urlOfOwnImport(target));
     },
   };
 }

@@ -1,18 +1,30 @@
-// Translates between today's files and the paths by which kept code imports this package.
+// The paths by which releases up to 0.3.0 name this package's exports in kept code.
 //
-// `kept-module.ts` calls it. Frozen: stored worlds have these paths, so only add rules.
-import { extname } from 'node:path';
+// `own-imports.ts` calls it. Frozen: stored worlds and backups have these paths, wherever the files lie today.
 
-/**
- * Returns today's path of a module of this package. Sources and builds use the same paths, with different endings.
- * Kept code names an export by its path, so add a rule here and in `asKept` whenever the file behind an export moves.
- */
-export function asHere(place: string): string {
-  // Before 0.2.0, the file of `bluemarble/feature` was in the folder `world`.
-  return place.replace(/^world\/index\./, 'feature.').replace(/\.[jt]s$/, extname(import.meta.url));
+/** Sources and builds used the same paths, with different endings. */
+const EXPORTS_BY_PATH: ReadonlyMap<string, string> = new Map([
+  ['index', 'bluemarble'],
+  ['client/index', 'bluemarble/client'],
+  ['protocols/raft/index', 'bluemarble/raft'],
+  ['protocols/crdt/index', 'bluemarble/crdt'],
+  ['world/index', 'bluemarble/feature'],
+  ['presets/stock', 'bluemarble/stock'],
+  ['sim/simulate/index', 'bluemarble/test'],
+  ['adapters/node/register', 'bluemarble/register'],
+  ['adapters/archive/open', 'bluemarble/archive'],
+  ['adapters/streams/kafka', 'bluemarble/kafka'],
+  ['adapters/cache/redis', 'bluemarble/redis'],
+  ['adapters/log/etcd', 'bluemarble/etcd'],
+]);
+
+/** Returns the export that such a release meant by a path. */
+export function exportOfKeptPath(path: string): string | undefined {
+  return EXPORTS_BY_PATH.get(path.replace(/\.[jt]s$/, ''));
 }
 
-/** Returns the path that kept code names. It never changes, so that an upgrade can go back. */
-export function asKept(place: string): string {
-  return place.replace(/^feature\./, 'world/index.');
+/** Returns the path under which 0.3.0 finds an export, or `undefined` if it lacks that export. */
+export function keptPathOf(name: string): string | undefined {
+  const [path] = EXPORTS_BY_PATH.entries().find(([, each]) => each === name) ?? [];
+  return path && `${path}.js`;
 }
