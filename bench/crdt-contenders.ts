@@ -2,10 +2,8 @@
 //
 // All do the same operations on a set, a counter or a map. An engine without such a type uses its nearest,
 // and its name says so.
-import * as Automerge from '@automerge/automerge';
-import { LoroDoc } from 'loro-crdt';
-import * as Y from 'yjs';
 import { decode, encode, GCounter, LWWRegister, ORMap, ORSet, type State } from '../src/protocols/crdt/index.ts';
+import { Automerge, type AutomergeDoc, Loro, Y } from './crdt-engines.ts';
 
 export type Job = 'set' | 'counter' | 'map';
 
@@ -66,7 +64,7 @@ function yjs(job: Job): Contender {
     open: (replica) => {
       const doc = new Y.Doc();
       doc.clientID = replica;
-      const map = doc.getMap<number>('all');
+      const map = doc.getMap('all');
       const acts: Record<Job, Copy['act']> = {
         set: (key, number) => void (isRemoval(number) ? map.delete(`${key}`) : map.set(`${key}`, 1)),
         counter: (_, number) => void map.set(`${replica}`, (map.get(`${replica}`) ?? 0) + amountOf(number)),
@@ -93,7 +91,7 @@ function loro(job: Job): Contender {
   return {
     name: `Loro, ${job === 'counter' ? 'LoroCounter' : 'LoroMap'}`,
     open: (replica) => {
-      const doc = new LoroDoc();
+      const doc = new Loro.LoroDoc();
       doc.setPeerId(BigInt(replica));
       const [map, counter] = [doc.getMap('all'), doc.getCounter('count')];
       const acts: Record<Job, Copy['act']> = {
@@ -116,18 +114,13 @@ function loro(job: Job): Contender {
   };
 }
 
-interface Draft {
-  readonly all: Record<string, number>;
-  readonly count: Automerge.Counter;
-}
-
 function automerge(job: Job): Contender {
   const begun = Automerge.save(Automerge.from({ all: {}, count: new Automerge.Counter() }, 'ff'));
   return {
     name: `Automerge, ${job === 'counter' ? 'Counter' : 'an object'}`,
     open: (replica) => {
-      let doc = Automerge.load<Draft>(begun, replica.toString(16).padStart(4, '0'));
-      let draft: Draft = doc;
+      let doc = Automerge.load(begun, replica.toString(16).padStart(4, '0'));
+      let draft: AutomergeDoc = doc;
       const acts: Record<Job, Copy['act']> = {
         set: (key, number) => {
           if (isRemoval(number)) delete draft.all[key];
@@ -186,7 +179,11 @@ export const CONTENDERS: Readonly<Record<Job, readonly Contender[]>> = {
       name: 'GCounter',
       open: (replica) => {
         const counter = new GCounter();
-        return ours(counter.state, (_, number) => void counter.add(replica, amountOf(number)), () => counter.value);
+        return ours(
+          counter.state,
+          (_, number) => void counter.add(replica, amountOf(number)),
+          () => counter.value,
+        );
       },
     },
     yjs('counter'),

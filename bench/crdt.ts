@@ -41,7 +41,7 @@ interface Run {
 }
 
 export async function benchCrdt(rounds: number, words: readonly string[]): Promise<void> {
-  // Some of them are large: other benchmarks do without.
+  // This import installs the other engines, which no other benchmark needs.
   const { CONTENDERS } = await import('./crdt-contenders.ts');
   const rows: Row[] = [];
   for (const scene of SCENES) {

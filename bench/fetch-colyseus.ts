@@ -1,8 +1,5 @@
 // Installs Colyseus (MIT) in a temporary folder, which `main.ts` removes. BlueMarble doesn't depend on it.
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { fetchPackages } from './fetch-packages.ts';
 
 export const COLYSEUS = 'Colyseus 0.18';
 const PACKAGES = [
@@ -15,11 +12,5 @@ const PACKAGES = [
 
 /** Returns the folder. */
 export function fetchColyseus(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'colyseus-'));
-  writeFileSync(join(folder, 'package.json'), '{"private":true}');
-  execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', ...PACKAGES], {
-    cwd: folder,
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
-  return folder;
+  return fetchPackages(PACKAGES);
 }

@@ -16,7 +16,6 @@ const TURN_MAX = 0.1;
 /** Around a birth in a town, as the crowd's walkers. */
 const ROAM_METRES = 300;
 const TOWNS = 500;
-const TOWN_POPULATION_MIN = 20_000;
 
 /** Metres east and north of a place, on a plane: grounds are small. */
 export class Walk {
@@ -91,7 +90,7 @@ export function inSquare(players: number, sideMetres: number): readonly Walk[] {
 export function inTowns(players: number): readonly Walk[] {
   const random = new Random('fan-out towns');
   const isLand = createLand(loadCoasts());
-  const towns = loadTowns(isLand).filter(({ population }) => population >= TOWN_POPULATION_MIN);
+  const towns = loadTowns(isLand);
   const regions = [{ name: 'earth', westLon: -1_800_000_000, eastLon: 1_800_000_000 }];
   const cities = largestCities({ towns, regions, citiesMax: TOWNS, cellOf });
   return Array.from({ length: players }, (_, index) => {

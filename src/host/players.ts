@@ -33,8 +33,6 @@ const LOOK_MS = 500;
 const PLAYERS_PER_CITY = 10;
 const CITIES_MIN = 4;
 const CITIES_MAX = 40;
-/** Smaller towns would change nothing among the largest cities, and there are a hundred thousand. */
-const TOWN_POPULATION_MIN = 20_000;
 
 export interface PlayersOptions {
   readonly folder: string;
@@ -107,7 +105,7 @@ function gather(world: World, options: PlayersOptions): Crowd {
   const { topology } = world;
   const { players, seed } = options;
   const citiesMax = Math.max(CITIES_MIN, Math.min(CITIES_MAX, Math.floor(players / PLAYERS_PER_CITY)));
-  const towns = loadTowns(isLand, TOWN_POPULATION_MIN);
+  const towns = loadTowns(isLand);
   const cities = largestCities({ towns, regions: topology.regions, citiesMax, cellOf });
   const hasStock = followStock(world);
   return new Crowd({

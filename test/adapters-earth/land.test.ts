@@ -2,10 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { feature } from 'topojson-client';
 import type { GeometryCollection, Topology } from 'topojson-specification';
-import { loadCoasts } from '../../src/adapters/earth/land.ts';
+import { COASTS_FILE, loadCoasts } from '../../src/adapters/earth/land.ts';
 import { Random } from '../../src/base/random.ts';
 import { createLand } from '../../src/world/space/land.ts';
 import { degrees } from '../world/space/earth.ts';
@@ -65,8 +64,7 @@ test('Antarctica is land up to the pole, and the Arctic is not', () => {
 
 /** The library's rings in degrees, each unrolled from its first point: no leap at 180 degrees. */
 function unrolledRings(): readonly Float64Array[] {
-  const file = fileURLToPath(import.meta.resolve('world-atlas/land-50m.json'));
-  const topology: Topology<{ land: GeometryCollection }> = JSON.parse(readFileSync(file, 'utf8'));
+  const topology: Topology<{ land: GeometryCollection }> = JSON.parse(readFileSync(COASTS_FILE, 'utf8'));
   const { features } = feature(topology, topology.objects.land);
   const rings: Float64Array[] = [];
   for (const { geometry } of features) {

@@ -18,8 +18,8 @@ function town(name: string, country: string): Town {
   return largest;
 }
 
-test('there are a hundred thousand towns, each with its people and on land', () => {
-  assert.ok(towns.length > 100_000 && towns.length < 135_233);
+test('there are over 15,000 towns, each with its people and on land', () => {
+  assert.ok(towns.length > 15_000 && towns.length < 20_000);
   for (const each of towns) {
     assert.ok(each.population >= TOWN_POPULATION_MIN);
     assert.ok(isLand(each), each.name);

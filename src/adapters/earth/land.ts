@@ -1,4 +1,4 @@
-// The coasts of the real Earth: Natural Earth's land at 1:50 million, out of the package `world-atlas`.
+// The coasts of the real Earth: Natural Earth's land at 1:50 million, from the folder `earth`.
 //
 // Every region node and the crowd load it once at start and hand it to `world/space/land`. Coasts are true to
 // some 500 m, and islands below a few square kilometres are missing. The file is TopoJSON: an arc is a
@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { createRequire } from 'node:module';
 import type { Place } from '../../wire/calls/calls.ts';
 
+export const COASTS_FILE: string = fileURLToPath(new URL('../../../earth/land-50m.json', import.meta.url));
 /** Cells of about 1,770 square kilometres, 45 km across: a city with its suburbs. */
 const CONURBATION_RESOLUTION = 4;
 /** Cells of about ten hectares, 350 m across: what a player can own. */
@@ -26,7 +27,7 @@ interface Transform {
 
 /** Lines of latitude and longitude in turn, in units of 1e-7 degree; about 60,000 points. */
 export function loadCoasts(): readonly Int32Array[] {
-  const text = readFileSync(fileURLToPath(import.meta.resolve('world-atlas/land-50m.json')), 'latin1');
+  const text = readFileSync(COASTS_FILE, 'latin1');
   const start = text.lastIndexOf(ARCS) + ARCS.length;
   const end = text.indexOf(']]]', start) + 3;
   // Parsed arc by arc: the whole as one value would take 30 MB of every region node for its life.

@@ -1,6 +1,6 @@
 // The coasts of the Earth as a flat picture that the globe is wrapped in: land in red, the shore line in green.
 //
-// `globe.ts` asks for it once. Source: Natural Earth's land at 1:50 million, out of the package `world-atlas`: the very
+// `globe.ts` asks for it once. Source: Natural Earth's land at 1:50 million, from the folder `earth`: the very
 // coast that players walk on.
 import { feature } from 'topojson-client';
 import type { GeometryCollection, Topology } from 'topojson-specification';

@@ -14,6 +14,7 @@ import { gzip } from 'node:zlib';
 
 import type { PlayerListener } from '../../../runtime/ports.ts';
 import { FROM_PAGE_BYTES_MAX } from '../../../wire/page/watch.ts';
+import { COASTS_FILE } from '../../earth/land.ts';
 import { challengeFor } from './bearer.ts';
 import { isSameToken } from '../keys/world-key.ts';
 import { http, listen } from './listen.ts';
@@ -153,7 +154,7 @@ async function answer(request: IncomingMessage, options: PageServerOptions): Pro
   // Whoever asks for this very build may keep it for ever.
   const caching = { 'Cache-Control': query === page.build ? 'public, max-age=31536000, immutable' : 'no-cache' };
   if (path === LAND_PATH)
-    return { code: 200, type: 'application/json', body: readFileSync(landFile()), headers: caching };
+    return { code: 200, type: 'application/json', body: readFileSync(COASTS_FILE), headers: caching };
   if (path === STORY_PATH && options.story !== undefined) {
     return { code: 200, type: 'application/jsonl', body: readTextFile(options.story) ?? '' };
   }
@@ -164,11 +165,6 @@ async function answer(request: IncomingMessage, options: PageServerOptions): Pro
   if (name !== INDEX) return { code: 200, type, body, headers: caching };
   const headers = { 'Cache-Control': 'no-cache', 'Content-Security-Policy': policyFor(request, options.gateways()) };
   return { code: 200, type, body: Buffer.from(body).toString('utf8').replaceAll('{build}', page.build), headers };
-}
-
-/** The very coasts that players walk on. */
-function landFile(): string {
-  return fileURLToPath(import.meta.resolve('world-atlas/land-50m.json'));
 }
 
 /** `'self'` has no WebSockets in it for every browser. */
