@@ -11,7 +11,7 @@ import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { MAPS_ORIGIN, PLOTS } from '../../world/maps/terrain.ts';
 import { within } from '../../world/space/region-map.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
-import { zoneWithMap } from './moved-maps.ts';
+import { zoneWithMap } from './zone-with-map.ts';
 import { hasOtherGoal } from './split-nonce.ts';
 import { tilesAround } from './tile-choice.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
