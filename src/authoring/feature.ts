@@ -145,6 +145,7 @@ export interface Feature<
   P extends Parts = Parts,
   C = unknown,
   Q = unknown,
+  O = unknown,
 > extends SomeFeature {
   /** The guarantee that you passed to `feature()`. */
   readonly guarantee: K;
@@ -153,12 +154,14 @@ export interface Feature<
   readonly [OFFERED]?: FeatureOffer<K, OfferedCalls<C, C>, OfferedCalls<C, Q>, ToldIn<P, 'push'>> & {
     readonly things: ThingsIn<P>;
     readonly layers: LayersIn<P>;
+    /** The calls for operators and services. */
+    readonly outside: O;
   };
   /** Adds commands: calls by which players change something. */
   commands<More extends Calls<CommandContext<K, P>>>(
     calls: More,
     options?: PerZone,
-  ): Feature<K, P, C & { [Name in keyof More]: CallOf<More[Name], Undeleted<K, P>> }, Q>;
+  ): Feature<K, P, C & { [Name in keyof More]: CallOf<More[Name], Undeleted<K, P>> }, Q, O>;
   /**
    * Adds queries: calls by which players only read. Clients can watch them. With `maxAgeMs`, a watch of these queries runs
    * at most once in that time, so its result may be that old. A plain call always runs the query.
@@ -166,14 +169,14 @@ export interface Feature<
   queries<More extends Calls<QueryContextIn<K, P>>>(
     calls: More,
     options?: { readonly maxAgeMs?: number } & PerZone,
-  ): Feature<K, P, C, Q & { [Name in keyof More]: CallOf<More[Name]> }>;
+  ): Feature<K, P, C, Q & { [Name in keyof More]: CallOf<More[Name]> }, O>;
   /**
    * Adds requests: commands that only a regional feature can make for a player, with `ask`. Players can't call them.
    * A request runs as that player's command, so bans, holds, `spends` and the audit log apply.
    */
   requests<More extends Calls<CommandContext<K, P>>>(
     calls: K extends 'linearizable' ? More : 'only a linearizable feature answers requests',
-  ): Feature<K, P & Answering<{ [Name in keyof More]: RequestOf<More[Name]> }>, C, Q>;
+  ): Feature<K, P & Answering<{ [Name in keyof More]: RequestOf<More[Name]> }>, C, Q, O>;
   /**
    * Adds a rule that runs once for each reply to a request of this feature, before the player gets the answer. Use it
    * to finish the command's own changes, or to undo them after a refusal.
@@ -187,7 +190,7 @@ export interface Feature<
       args: CheckedOf<RequestsOf<Theirs>[Name]>,
     ) => Answer,
     options?: PerZone,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Adds a rule that runs once for each order with `.reportTo(name, values)`, when the economy has decided it. It runs
    * before a waiting player gets the answer. `values` describes what the order passes on.
@@ -201,7 +204,7 @@ export interface Feature<
       values: ObjectOf<Values>,
     ) => Answer,
     options?: PerZone,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Adds the rule that gets the outcome of each start of an effect, exactly once. If the rule throws, the log keeps the
    * outcome as a skipped event. If it rejects, nothing changes, and the outcome doesn't come again.
@@ -210,7 +213,7 @@ export interface Feature<
     effect: Name,
     run: (context: DueContext<K, P>, outcome: OutcomeOfEffect<P[Name]>, input: InputOfEffect<P[Name]>) => Answer,
     options?: PerZone,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Adds commands for operators (`bluemarble call`), or also for your own services with a key (`bluemarble key`). A
    * player who calls one gets `not-allowed`. Their context has no `player`.
@@ -219,13 +222,13 @@ export interface Feature<
     caller: ByOthers<K>,
     calls: More,
     options?: PerZone,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O & { [Name in keyof More]: CallOf<More[Name]> }>;
   /** Adds queries for operators, or also for your own services. See `commandsBy`. */
   queriesBy<More extends Calls<OutsideQueryContext<P>>>(
     caller: ByOthers<K>,
     calls: More,
     options?: PerZone,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O & { [Name in keyof More]: CallOf<More[Name]> }>;
   /**
    * Adds a rule that runs when `player` enters the world. It runs once until `left`, however many devices the player
    * uses. A connection that breaks for a few seconds doesn't count as leaving.
@@ -236,12 +239,12 @@ export interface Feature<
   joined(
     run: Hearing<K, P>,
     options?: PerZone,
-  ): Feature<K, P, K extends 'regional' ? C & { readonly '~joined': true } : C, Q>;
+  ): Feature<K, P, K extends 'regional' ? C & { readonly '~joined': true } : C, Q, O>;
   /**
    * Adds a rule that runs after the last device of `player` has left. It runs a few seconds later, or half a minute
    * later if a server failed. In a regional feature, it runs 5 seconds after the player has left the region.
    */
-  left(run: Hearing<K, P>, options?: PerZone): Feature<K, P, C, Q>;
+  left(run: Hearing<K, P>, options?: PerZone): Feature<K, P, C, Q, O>;
   /**
    * Adds a rule that runs when a mirror or `playerStatus` shows something new for `player`, who needn't act or be
    * online. It may skip a value, but always runs for the last one. If it rejects, it runs again a minute later.
@@ -250,7 +253,7 @@ export interface Feature<
     part: Followed<P>,
     run: (context: DueContext<K, P> & { readonly player: number }) => Answer,
     options?: PerZone,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Adds a rule that runs once for each map and each new instance. Use it to turn the map's objects into rows. It runs
    * again when a publish changes the map, so write the rows with `put`.
@@ -260,7 +263,7 @@ export interface Feature<
       ? (context: DueContext<K, P>, map: GameMap) => Answer
       : 'maps lie in a region: make the feature regional',
     options?: PerZone,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Says which groups a player belongs to, and which groups see the player. It reads only that player's rows and mirrors,
    * and runs again when they change. Players' calls wait as for `joined`. A world has one such rule, from API level 3.
@@ -269,7 +272,7 @@ export interface Feature<
     run: K extends 'regional'
       ? (context: SightContext<P>) => PlayerGroups
       : 'players stand in regions: make the feature regional',
-  ): Feature<K, P, C & { readonly '~joined': true }, Q>;
+  ): Feature<K, P, C & { readonly '~joined': true }, Q, O>;
   /**
    * Adds a rule that judges each stock call that passes goods between players. If it rejects, the player gets
    * `call-closed`, with your reason as its `detail`. It changes nothing, and needs API level 4.
@@ -278,7 +281,7 @@ export interface Feature<
     run: K extends 'linearizable'
       ? (context: QueryContext<P>, deal: Deal) => Rejection<string> | undefined | void
       : 'trade runs in the economy: make the feature linearizable',
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Adds a rule that runs just before `endOffers: 'all'` takes the goods of `player`. Free what this feature holds for
    * them, and delete those rows. A refused move undoes this rule, and a rejection here rejects the rule that moves.
@@ -288,11 +291,11 @@ export interface Feature<
     run: K extends 'linearizable'
       ? (context: CommandContext<K, P>) => Answer
       : 'only a linearizable feature holds goods',
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /** Names the feature's former name. The feature keeps its tables, and calls under the former name still work. */
   was(
     name: K extends Merging ? 'copies that change apart find a feature by its name alone' : string,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Keeps the `version` and the saved bytes of a feature that used to write its own bytes, so existing worlds open.
    *
@@ -304,7 +307,7 @@ export interface Feature<
     version: K extends Merging ? 'copies that change apart keep what their tables say' : number,
     tables: { readonly [Name in PartsThatAre<P, 'table'>]: SavedTable<RowIn<P[Name]>, ReadParts<P>> },
     duePerEntry?: number,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Adds a timer: a rule that runs when the time in a row's column has come. Name the column as `table.column`. The
    * rule runs once for each time, even if servers fail. If it rejects, nothing changes and it runs again a minute
@@ -314,7 +317,7 @@ export interface Feature<
     column: K extends Merging ? 'copies that change apart have no time in common' : Column,
     run: (context: DueContext<K, P, [Sees] extends [number] ? true : false>, row: Times<P>[Column]) => Answer,
     options?: PerZone & LooksAround & { readonly sees?: Sees } & RowLooks<OutsideQueryContext<P>, Times<P>[Column]>,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Adds a rule that runs when a player comes within `metres` of a row that had nobody near it. It may run again after
    * a server has failed. The rule sees `metres` far, unless `options.sees` is larger.
@@ -326,7 +329,7 @@ export interface Feature<
     metres: number,
     run: (context: DueContext<K, P, true>, row: Standing<P>[Column], player: number) => Answer,
     options?: PerZone & LooksAround & RowLooks<OutsideQueryContext<P>, Standing<P>[Column]>,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Adds a handler for another feature's event. Several features can handle one event, and each fails alone.
    */
@@ -347,7 +350,7 @@ export interface Feature<
         value: ToldIn<Theirs['parts'], 'event'>[Name],
       ) => (Spending & { readonly player: number }) | Record<string, never>;
     },
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
   /**
    * Adds a handler for an event from a feature that writes its own bytes. `context.origin` is the number of the sending
    * log. `by` names the call that caused the event, such as `stash.send`, for the audit log.
@@ -357,7 +360,7 @@ export interface Feature<
     run: (context: DueContext<K, P> & { readonly origin: number }, value: Value) => Answer,
     by?: string,
     options?: PerZone,
-  ): Feature<K, P, C, Q>;
+  ): Feature<K, P, C, Q, O>;
 }
 
 /**

@@ -35,7 +35,7 @@ const mia = await connect<typeof chosen>().enter();
 
 // The world doesn't list this stock feature.
 await mia.guilds.leave();
-//! Property 'guilds' does not exist on type 'Player<World<{ chat: Feature<"linearizable", { lines: Table<{ line: number; words: string; }, "line", never, never, "auto:line">; said: Push<{ words: string; }>; }, None & { say: Call<{ ...; }, Readonly<...>>; }, None & { ...; }>; }, "mail">>'.
+//! Property 'guilds' does not exist on type 'Player<World<{ chat: Feature<"linearizable", { lines: Table<{ line: number; words: string; }, "line", never, never, "auto:line">; said: Push<{ words: string; }>; }, None & { say: Call<{ ...; }, Readonly<...>>; }, None & { ...; }, unknown>; }, "mail">>'.
 
 // The world has its own chat, and these are the arguments of the stock one.
 await mia.chat.say({ channel: 'world', text: 'hello' });

@@ -104,11 +104,11 @@ export const sending = feature('convergent', { shot: event({ gold: t.int }) });
 
 // A feature reads the tables of another log.
 export const reading = feature('regional', { looked });
-//! Type 'Feature<"linearizable", { lots: Table<{ lot: number; title: string; seller: number; gold: number; endsAt: number; }, "lot", never, "endsAt" | "seller", "auto:lot" | "time:endsAt">; }, None, None & { ...; }>' is not assignable to type '"looked is linearizable: a regional feature is in another log, and can't read it. Send an event"'.
+//! Type 'Feature<"linearizable", { lots: Table<{ lot: number; title: string; seller: number; gold: number; endsAt: number; }, "lot", never, "endsAt" | "seller", "auto:lot" | "time:endsAt">; }, None, None & { ...; }, unknown>' is not assignable to type '"looked is linearizable: a regional feature is in another log, and can't read it. Send an event"'.
 
 // Copies that change apart take an event.
 feature('convergent', {}).on(feature('regional', { shot: event({ gold: t.int }) }), 'shot', () => {});
-//! Argument of type 'Feature<"regional", { shot: Event<{ gold: number; }>; }, None, None>' is not assignable to parameter of type '"only linearizable and regional features have a log that takes events"'.
+//! Argument of type 'Feature<"regional", { shot: Event<{ gold: number; }>; }, None, None, unknown>' is not assignable to parameter of type '"only linearizable and regional features have a log that takes events"'.
 
 // A world has something that is no feature.
 export default world({ lots });
