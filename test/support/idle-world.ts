@@ -33,9 +33,9 @@ export class IdleWorld {
     const group = call.startsWith('idle-holdings.') || region === 'economy' ? this.economy : this.auth;
     if (call === FIND_PLAYED) {
       const query = serviceQuery(PLAYED, findPlayed.args.parse(args, 'args'));
-      return { value: serviceValue(PLAYED, group.machine.query(query, group.index, group.timeMs)) };
+      return { value: serviceValue(PLAYED, group.machine.query(query, group.index, group.timeMs)) as never };
     }
-    return { value: valueIn(why === undefined ? group.query(0, call, args) : group.serve(call, args)) };
+    return { value: valueIn(why === undefined ? group.query(0, call, args) : group.serve(call, args)) as never };
   };
 
   /** Makes a guest, and returns their number. The devices are numbered from 1. */

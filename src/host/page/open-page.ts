@@ -25,13 +25,13 @@ import { dataTablesOf } from './data-tables.ts';
 import { answerSupport } from './support-desk.ts';
 
 import type { TablesAnswer } from '../../wire/page/table-questions.ts';
-import { callAsOperator } from '../staff/calls.ts';
+import { callWorld } from '../staff/calls.ts';
 import { readDescription } from '../staff/described-features.ts';
 import { readLines } from '../../adapters/node/files/drill-files.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { readHead } from '../../wire/page/story.ts';
-import { FIND_ROWS, type FoundRows } from '../../wire/staff/row-search.ts';
+import { FIND_ROWS, type RowSearch } from '../../wire/staff/row-search.ts';
 import type { WorldDescription } from '../../wire/calls/world-description.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
 import { isForClients, namedCalls } from '../../world/named-calls.ts';
@@ -145,11 +145,13 @@ function answerTables(question: unknown, { world, clock }: TablesSource): Promis
     }));
   if (kind === 'data-tables') return Promise.resolve(dataTablesOf(world()));
   if (kind !== 'rows' || typeof table !== 'string') return undefined;
-  const args = JSON.stringify({ of: table, where, after, hidden: true });
-  const asked = { call: FIND_ROWS, args, region: typeof region === 'string' ? region : undefined };
-  return callAsOperator(world(), asked, clock).then((outcome) => {
+  // The gateway checks what the page has sent.
+  const search = { where, after } as Pick<RowSearch, 'where' | 'after'>;
+  const args = { of: table, ...search, max: undefined, hidden: true };
+  const asked = { call: FIND_ROWS, args, region: typeof region === 'string' ? region : undefined } as const;
+  return callWorld(world(), asked, clock).then((outcome) => {
     if (outcome.kind !== 'done') return { kind: 'rows', outcome };
-    const found = outcome.value as FoundRows;
+    const found = outcome.value;
     return { kind: 'rows', outcome: { ...outcome, value: found.rows.map(({ row }) => row) }, found };
   });
 }

@@ -3,9 +3,8 @@
 // `support-desk.ts` hands the questions in. The page closes and decides by calls of staff, as it makes all others.
 import type { Clock } from '../../runtime/ports.ts';
 import type { ListedPlayer, SupportAnswer } from '../../wire/staff/support-questions.ts';
-import type { ShownAppeal } from '../../system/appeals.ts';
-import type { FoundCase, ShownCase } from '../../system/cases.ts';
-import { callAsOperator } from '../staff/calls.ts';
+import { callWorld } from '../staff/calls.ts';
+import type { AnswerOf, ArgsOf, CallName } from '../staff/operator-calls.ts';
 import { chatAround, isMeantBy, namesOf } from '../staff/cases.ts';
 import { hasStockFeature } from '../stock-in-world.ts';
 import type { World } from '../world-folder.ts';
@@ -18,8 +17,8 @@ export async function reportsShown(world: World, clock: Clock): Promise<SupportA
   ]);
   if (listed === undefined || appealed === undefined)
     return { kind: 'reports', open: 0, cases: [], appeals: [], hasReports, isAway: true };
-  const { open, cases } = listed as { readonly open: number; readonly cases: readonly ShownCase[] };
-  const { appeals } = appealed as { readonly appeals: readonly ShownAppeal[] };
+  const { open, cases } = listed;
+  const { appeals } = appealed;
   const named = await naming(
     world,
     [...cases, ...appeals].map(({ player }) => player),
@@ -35,7 +34,7 @@ export async function reportsShown(world: World, clock: Clock): Promise<SupportA
 }
 
 export async function caseShown(number: number, world: World, clock: Clock): Promise<SupportAnswer> {
-  const found = (await valueOf(world, 'cases.get', { case: number }, clock)) as FoundCase | undefined;
+  const found = await valueOf(world, 'cases.get', { case: number }, clock);
   if (found === undefined) return { kind: 'case', reports: [], earlier: [] };
   const chat = await chatAround(world, found.case, clock);
   const named = await naming(
@@ -56,8 +55,13 @@ export async function caseShown(number: number, world: World, clock: Clock): Pro
   };
 }
 
-async function valueOf(world: World, call: string, args: object | null, clock: Clock): Promise<unknown> {
-  const outcome = await callAsOperator(world, { call, args: JSON.stringify(args), region: undefined }, clock);
+async function valueOf<Name extends CallName>(
+  world: World,
+  call: Name,
+  args: ArgsOf<Name>,
+  clock: Clock,
+): Promise<AnswerOf<Name> | undefined> {
+  const outcome = await callWorld(world, { call, args }, clock);
   return outcome.kind === 'done' ? outcome.value : undefined;
 }
 

@@ -4,8 +4,7 @@
 import type { Clock } from '../../runtime/ports.ts';
 import { groupCalls } from '../../services/calls/group-calls.ts';
 import { withRight } from '../../services/outside/permissions.ts';
-import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
-import { FIND_PERSONAL, type PersonalPage, type PersonalPlace } from '../../wire/personal.ts';
+import { FIND_PERSONAL, type PersonalPlace } from '../../wire/personal.ts';
 import type { Preview } from '../../wire/calls/preview.ts';
 import { placesFor } from '../../wire/calls/parcel-arguments.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
@@ -13,7 +12,8 @@ import type { ShownRow, ShownStaffCall, SupportAnswer, SupportQuestion } from '.
 import { worldFeatures } from '../../presets/registry.ts';
 import type { Feature } from '../../world/feature.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
-import { callAsOperator, changesIn } from '../staff/calls.ts';
+import { callAsOperator, callWorld, changesIn } from '../staff/calls.ts';
+import type { ArgsOf } from '../staff/operator-calls.ts';
 import { nameInRegion } from '../staff/same-rows.ts';
 import { findPlayers } from '../staff/find-player.ts';
 import { lookAt } from '../staff/who.ts';
@@ -73,10 +73,10 @@ async function rowsAbout(player: number, { world, own, clock }: SupportDesk): Pr
       const rows: ShownRow[] = [];
       let from: PersonalPlace | null = null;
       for (let pages = 0; pages < PAGES_MAX && rows.length < ROWS_MAX; pages++) {
-        const asked = { call: FIND_PERSONAL, args: JSON.stringify({ player, from }), region: log, why: LOOKED };
-        const outcome: StaffAnswer = await callAsOperator(world(), asked, clock);
+        const args: ArgsOf<typeof FIND_PERSONAL> = { player, from };
+        const outcome = await callWorld(world(), { call: FIND_PERSONAL, args, region: log, why: LOOKED }, clock);
         if (outcome.kind !== 'done') return { rows, isWhole: false };
-        const page = outcome.value as PersonalPage;
+        const page = outcome.value;
         rows.push(
           ...page.rows.map(({ of, key, row, ranks }) => ({
             log,
@@ -104,9 +104,8 @@ async function correctRow(
   { row, set, why, id }: Extract<SupportQuestion, { kind: 'correct-row' }>,
   { world, clock }: SupportDesk,
 ): Promise<SupportAnswer> {
-  const { args, ...call } = correctionOf(String(row.of), row, set);
-  const asked = { ...call, args: JSON.stringify(args), why: String(why), id: String(id) };
-  return { kind: 'staff-call', outcome: await callAsOperator(world(), asked, clock), changes: [] };
+  const asked = { ...correctionOf(String(row.of), row, set), why: String(why), id: String(id) };
+  return { kind: 'staff-call', outcome: await callWorld(world(), asked, clock), changes: [] };
 }
 
 /** Those that name a player, in the order of the features. */

@@ -1,5 +1,4 @@
 // `bluemarble appeals`: lists and decides the appeals of banned and muted players, who ask for a second review.
-import type { ShownAppeal } from '../../system/appeals.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callOrReport, worldIn } from './calls.ts';
 import { playerLabel, namesOf } from './cases.ts';
@@ -10,7 +9,7 @@ export async function listAppeals({ folder, isJson }: AskOptions, ports: Command
   const world = worldIn(folder, ports.terminal);
   const answer = world && (await callOrReport(world, { call: 'moderation.appeals', args: { player: null } }, ports));
   if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
-  const { open, appeals } = answer.value as { readonly open: number; readonly appeals: readonly ShownAppeal[] };
+  const { open, appeals } = answer.value;
   const names = await namesOf(
     world,
     appeals.map(({ player }) => player),
@@ -48,9 +47,7 @@ export async function decideAppeal(
   const world = worldIn(folder, ports.terminal);
   const listed = world && (await callOrReport(world, { call: 'moderation.appeals', args: { player: null } }, ports));
   if (world === undefined || listed === undefined) return EXIT_NOT_DONE;
-  const found = (listed.value as { readonly appeals: readonly ShownAppeal[] }).appeals.find(
-    (each) => each.appeal === appeal,
-  );
+  const found = listed.value.appeals.find((each) => each.appeal === appeal);
   if (found === undefined) {
     ports.terminal.note(`There is no open appeal ${appeal}. \`bluemarble appeals\` lists the oldest that are.\n`);
     return EXIT_NOT_DONE;

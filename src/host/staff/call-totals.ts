@@ -1,6 +1,7 @@
 // Adds up what a waiting call would move, so that the second person knows what they confirm.
 import { givenAway, playersIn, stacksIn } from '../../services/outside/amounts.ts';
 import type { Loss } from '../../system/undo.ts';
+import { waitingArgs } from './calls.ts';
 import { count, grouped } from '../lines.ts';
 import { andStacks, stacksField } from '../stacks-text.ts';
 import type { Stacks } from '../../wire/economy/goods.ts';
@@ -23,10 +24,11 @@ export async function totalsOf(
   hasStacks = false,
 ): Promise<CallTotals> {
   const { gold, items } = givenAway(args);
-  const { plan, players } = (args ?? {}) as { readonly plan?: unknown; readonly players?: unknown };
-  if (call === 'undo.approve') return totalsOfPlan(lossesOf(Number(plan)));
+  const approval = waitingArgs('undo.approve', { call, args });
+  if (approval !== undefined) return totalsOfPlan(lossesOf(Number(approval.plan)));
   const stacks = hasStacks ? stacksIn(args) : [];
-  if (call === 'gifts.open' && typeof players === 'number') {
+  const players = waitingArgs('gifts.open', { call, args })?.players;
+  if (typeof players === 'number') {
     const all = stacks.map((stack) => ({ ...stack, count: stack.count * players }));
     return { gold: gold * players, items: items * players, players, ...stacksField(all) };
   }

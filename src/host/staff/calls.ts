@@ -2,7 +2,7 @@
 //
 // The command calls a region node over HTTP, as a service does. It signs a short-lived key with the world's key. From
 // an operator's own folder, a supervisor does that (`operators-folder.ts`). An undecided call is retried with the same
-// ID, on another node if there is one.
+// ID, on another node if there is one. All other commands use `callWorld` or `callOrReport`, which are typed.
 import { digest, openSecrets, systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { type StaffKey, staffKey } from '../../adapters/node/keys/staff-key.ts';
 import { askControl } from '../../adapters/node/processes/control.ts';
@@ -18,6 +18,7 @@ import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } f
 import type { Preview } from '../../wire/calls/preview.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
 import { describeMove } from '../audit/audit-lines.ts';
+import type { AnswerOf, ArgsOf, CallName, WaitingCall } from './operator-calls.ts';
 import { readStock } from './described-features.ts';
 import { missingStock } from '../stock-in-world.ts';
 import { plainText, printResult } from '../lines.ts';
@@ -67,7 +68,7 @@ export interface CallRequest {
   /** The arguments as JSON, or `undefined` for a call that takes none. */
   readonly args: string | undefined;
   readonly id: string | undefined;
-  readonly region: string | undefined;
+  readonly region?: string | undefined;
   /** The reason, for the audit log. */
   readonly why?: string | undefined;
   /** Shows what the call would do, and does nothing. */
@@ -114,7 +115,10 @@ async function noteMissingStock(world: World, feature: string, terminal: Termina
   if (isListable && !(await readStock(world))(feature)) terminal.note(`${missingStock(feature)}\n`);
 }
 
-/** Calls a running world. The caller must be authenticated as its operator, or have a staff key. */
+/**
+ * Calls a running world. The caller must be authenticated as its operator, or have a staff key. It's for calls that a
+ * user names or confirms at run time.
+ */
 export function callAsOperator(
   world: Pick<World, 'folder' | 'topology'>,
   { id = newId(), ...request }: Omit<CallRequest, 'id'> & { readonly id?: string },
@@ -132,13 +136,47 @@ export function callAsOperator(
   );
 }
 
-/** Works like `callAsOperator`, but doesn't wait for a stopped world to start. */
-export function callUnlessStopped(
-  world: World,
-  request: Parameters<typeof callAsOperator>[1],
+export interface OperatorsCall<Name extends CallName, IsPreview extends boolean = false> extends Pick<
+  CallRequest,
+  'why' | 'as'
+> {
+  readonly call: Name;
+  readonly args: ArgsOf<Name>;
+  readonly id?: string;
+  readonly isPreview?: IsPreview;
+  /** The log, for a call that several logs answer. */
+  readonly region?: string | undefined;
+}
+
+type Returned<Name extends CallName, IsPreview> = IsPreview extends true ? Preview<AnswerOf<Name>> : AnswerOf<Name>;
+
+/** Works like `callAsOperator`, with the types of the call's definition. */
+export function callWorld<Name extends CallName, IsPreview extends boolean = false>(
+  world: Pick<World, 'folder' | 'topology'>,
+  request: OperatorsCall<Name, IsPreview>,
   clock: Clock,
-): Promise<StaffAnswer> {
-  return callAsOperator(world, request, clock, () => looksStopped(world));
+  isHopeless?: () => Promise<boolean>,
+): Promise<StaffAnswer<Returned<Name, IsPreview>>> {
+  const answer = callAsOperator(world, { ...request, args: JSON.stringify(request.args) }, clock, isHopeless);
+  // A check against the schema would refuse the answers of older gateways.
+  return answer as Promise<StaffAnswer<Returned<Name, IsPreview>>>;
+}
+
+/** Returns the unchecked arguments of a waiting call, or `undefined` if the call has another name. */
+export function waitingArgs<Name extends CallName>(
+  name: Name,
+  { call, args }: Pick<WaitingCall, 'call' | 'args'>,
+): { readonly [Field in keyof ArgsOf<Name>]?: unknown } | undefined {
+  return call === name ? (args ?? {}) : undefined;
+}
+
+/** Works like `callWorld`, but doesn't wait for a stopped world to start. */
+export function callUnlessStopped<Name extends CallName>(
+  world: World,
+  request: OperatorsCall<Name>,
+  clock: Clock,
+): Promise<StaffAnswer<AnswerOf<Name>>> {
+  return callWorld(world, request, clock, () => looksStopped(world));
 }
 
 /** Whether no node runs here, and no supervisor could start one. */
@@ -153,11 +191,12 @@ async function looksStopped(world: World): Promise<boolean> {
  * Calls all region nodes in parallel, for data that only one of them has. `isComplete` says that all answered `done`.
  * A staff key reaches only one node.
  */
-export async function callEachRegionNode(
+export async function callEachRegionNode<Name extends CallName>(
   world: Pick<World, 'folder' | 'topology'>,
-  request: Omit<CallRequest, 'id'>,
+  { call, args }: Pick<OperatorsCall<Name>, 'call' | 'args'>,
   clock: Clock,
 ): Promise<{ readonly answers: readonly StaffAnswer[]; readonly isComplete: boolean }> {
+  const request = { call, args: JSON.stringify(args) };
   if (staffKey() !== undefined) return { answers: [await callAsOperator(world, request, clock)], isComplete: false };
   // An earlier call of this command may have brought an operator's folder a newer topology.
   const { topology } = (isOperatorsFolder(world.folder) && operatedWorld(world.folder)) || world;
@@ -171,16 +210,6 @@ export async function callEachRegionNode(
   };
 }
 
-export interface OperatorsCall {
-  readonly call: string;
-  readonly args: object | null;
-  readonly why?: string | undefined;
-  readonly id?: string;
-  readonly isPreview?: boolean;
-  /** The log, for a call that several logs answer. */
-  readonly region?: string | undefined;
-}
-
 /** Each of these commands recognizes the work of an earlier run. */
 const RUN_AGAIN =
   'The answer did not come in time, so this may have happened. Run the same command again: nothing happens twice.';
@@ -189,13 +218,13 @@ const RUN_AGAIN =
  * Makes one call of a command that makes several. If the call isn't done, it prints why and returns `undefined`.
  * `explain` can supply a better message for a refusal.
  */
-export async function callOrReport(
+export async function callOrReport<Name extends CallName, IsPreview extends boolean = false>(
   world: Pick<World, 'folder' | 'topology'>,
-  { call, args, region, id = newId(), ...said }: OperatorsCall,
+  { call, args, region, id = newId(), ...said }: OperatorsCall<Name, IsPreview>,
   { terminal, clock }: CommandPorts,
   explain: (reason: string, detail?: string) => string | undefined = () => undefined,
-): Promise<{ readonly value: unknown; readonly staffCall?: number } | undefined> {
-  const outcome = await callAsOperator(world, { ...said, call, args: JSON.stringify(args), region, id }, clock);
+): Promise<{ readonly value: Returned<Name, IsPreview>; readonly staffCall?: number } | undefined> {
+  const outcome = await callWorld(world, { ...said, call, args, region, id }, clock);
   if (outcome.kind === 'done') return outcome;
   const better =
     outcome.kind === 'rejected'

@@ -2,7 +2,7 @@
 //
 // The accounts log holds the cases, and each region's log holds its chat.
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
-import { callAsOperator, callOrReport, worldIn } from './calls.ts';
+import { callOrReport, callWorld, worldIn } from './calls.ts';
 import { readStock } from './described-features.ts';
 import { missingStock } from '../stock-in-world.ts';
 import { formatDuration } from '../duration.ts';
@@ -22,7 +22,7 @@ export async function listCases({ folder, isJson }: AskOptions, ports: CommandPo
   const world = worldIn(folder, ports.terminal);
   const answer = world && (await callOrReport(world, { call: 'cases.list', args: {} }, ports, withoutCases));
   if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
-  const { open, cases } = answer.value as { readonly open: number; readonly cases: readonly ShownCase[] };
+  const { open, cases } = answer.value;
   // A world that gave up `reports` may still have open cases.
   if (open === 0 && !(await readStock(world))('reports')) {
     ports.terminal.note(`${NO_REPORTS}\n`);
@@ -64,7 +64,7 @@ export async function showCase(number: number, { folder, isJson }: AskOptions, p
 /** If the case doesn't exist or the world doesn't answer, it prints why and returns `undefined`. */
 export async function caseNumbered(number: number, world: World, ports: CommandPorts): Promise<FoundCase | undefined> {
   const answer = await callOrReport(world, { call: 'cases.get', args: { case: number } }, ports, explained(number));
-  return answer && (answer.value as FoundCase);
+  return answer?.value;
 }
 
 /** Returns the chat around a reported message or player, or `undefined` if the region doesn't answer. */
@@ -74,12 +74,8 @@ export async function chatAround(
   clock: Clock,
 ): Promise<readonly ChatMessage[] | undefined> {
   if (!(await readStock(world))('reports')) return [];
-  const outcome = await callAsOperator(
-    world,
-    { call: 'reports.evidence', args: JSON.stringify({ subject }), region: seenIn },
-    clock,
-  );
-  return outcome.kind === 'done' ? (outcome.value as readonly ChatMessage[]) : undefined;
+  const outcome = await callWorld(world, { call: 'reports.evidence', args: { subject }, region: seenIn }, clock);
+  return outcome.kind === 'done' ? outcome.value : undefined;
 }
 
 /** Whether it is the reported message, or one by the reported player. */
@@ -131,10 +127,9 @@ export async function namesOf(
 ): Promise<Names> {
   const [all, names] = [[...new Set(players)], new Map<number, string>()];
   for (let first = 0; first < all.length; first += NAMED_MAX) {
-    const args = JSON.stringify({ name: null, players: all.slice(first, first + NAMED_MAX) });
-    const outcome = await callAsOperator(world, { call: 'names.find', args, region: undefined }, clock);
-    const found =
-      outcome.kind === 'done' ? (outcome.value as readonly { readonly player: number; readonly name: string }[]) : [];
+    const args = { name: null, players: all.slice(first, first + NAMED_MAX) };
+    const outcome = await callWorld(world, { call: 'names.find', args }, clock);
+    const found = outcome.kind === 'done' ? outcome.value : [];
     for (const { player, name } of found) names.set(player, plainText(name));
   }
   return names;

@@ -7,7 +7,8 @@ import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { AUTHOR_REMOVED } from '../../wire/staff/staff-calls.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { type CallTotals, totalsOf, totalsText } from './call-totals.ts';
-import { callAsOperator, callOrReport, sentenceOf, worldIn } from './calls.ts';
+import { callAsOperator, callOrReport, callWorld, sentenceOf, waitingArgs, worldIn } from './calls.ts';
+import type { WaitingCall } from './operator-calls.ts';
 import { whyNotToErase } from './earlier-erasure.ts';
 import {
   PREVIEWED_MAX,
@@ -22,20 +23,8 @@ import type { World } from '../world-folder.ts';
 
 const SEEN = '`bluemarble audit staff` shows what came of it.';
 
-interface Waiting {
-  readonly staffCall: number;
-  readonly by: string;
-  readonly call: string;
-  /** The arguments for display, truncated if they are long. */
-  readonly shownArgs: string;
-  /** The whole arguments. They are missing until the last node of the world is upgraded. */
-  readonly args?: unknown;
-  readonly why: string;
-  readonly atMs: number;
-}
-
 /** `totals` is `null` if the arguments, or the plan that they name, can't be read. */
-type Reviewed = Waiting & {
+type Reviewed = WaitingCall & {
   readonly totals: CallTotals | null;
   /** Only a gift has them. They are `null` if they can't be read. */
   readonly receivers?: ShownReceivers | null;
@@ -47,7 +36,7 @@ export async function listWaiting({ folder, isJson }: AskOptions, ports: Command
   const list: Reviewed[] = [];
   for (;;) {
     const args = { after: list.at(-1)?.staffCall ?? 0 };
-    const page = (await callOrReport(world, { call: 'staff.waiting', args }, ports))?.value as Waiting[] | undefined;
+    const page = (await callOrReport(world, { call: 'staff.waiting', args }, ports))?.value;
     if (page === undefined) return EXIT_NOT_DONE;
     if (page.length === 0) break;
     for (const each of page) list.push(await reviewed(each, world, ports));
@@ -77,23 +66,23 @@ export async function previewWaiting(
   return 0;
 }
 
-function numbered(staffCall: number, page: unknown): Waiting | undefined {
-  return (page as readonly Waiting[]).find((each) => each.staffCall === staffCall);
+function numbered(staffCall: number, page: readonly WaitingCall[]): WaitingCall | undefined {
+  return page.find((each) => each.staffCall === staffCall);
 }
 
 async function reviewed(
-  waiting: Waiting,
+  waiting: WaitingCall,
   world: World,
   ports: CommandPorts,
   namesMax: number = SHOWN_MAX,
 ): Promise<Reviewed> {
   const { call, args } = waiting;
   if (args === undefined) return { ...waiting, totals: null };
-  const { gift } = (args ?? {}) as { readonly gift?: unknown };
-  const isGift = call === 'gifts.open' && typeof gift === 'number';
-  const shown = isGift
-    ? { ...waiting, receivers: await receiversOfGift({ gift, max: namesMax }, world, ports) }
-    : waiting;
+  const gift = waitingArgs('gifts.open', waiting)?.gift;
+  const shown =
+    typeof gift === 'number'
+      ? { ...waiting, receivers: await receiversOfGift({ gift, max: namesMax }, world, ports) }
+      : waiting;
   try {
     const lossesOf = (plan: number) => new SavedPlans(world, ports.clock).losses(plan);
     const mayHaveStacks = world.stock === undefined || hasStacks(world.stock['holdings']);
@@ -147,8 +136,7 @@ export async function confirmCall(
 
 /** Shows the call and its totals. If it can't be read, the answer to the confirmation says why. */
 async function showBefore(staffCall: number, world: World, ports: CommandPorts): Promise<void> {
-  const request = { call: 'staff.waiting', args: JSON.stringify({ after: staffCall - 1 }), region: undefined };
-  const page = await callAsOperator(world, request, ports.clock);
+  const page = await callWorld(world, { call: 'staff.waiting', args: { after: staffCall - 1 } }, ports.clock);
   const waiting = page.kind === 'done' ? numbered(staffCall, page.value) : undefined;
   if (waiting !== undefined) ports.terminal.note(`${linesOf(await reviewed(waiting, world, ports)).join('\n')}\n`);
 }
@@ -159,7 +147,7 @@ export async function declineCall(
   ports: CommandPorts,
 ): Promise<number> {
   const world = worldIn(folder, ports.terminal);
-  const order = { call: 'staff.decline', args: { staffCall }, why };
+  const order = { call: 'staff.decline', args: { staffCall }, why } as const;
   const declined = world && (await callOrReport(world, order, ports, (reason) => whyNotDeclined(staffCall, reason)));
   if (declined === undefined) return EXIT_NOT_DONE;
   const line = `Staff call ${staffCall} is declined. Nobody can confirm it any more.`;

@@ -4,7 +4,8 @@
 import type { Clock } from '../../runtime/ports.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { WAIT_DAYS } from '../../system/erasures.ts';
-import { callAsOperator } from './calls.ts';
+import { callWorld } from './calls.ts';
+import type { AnswerOf, ArgsOf, WaitingCall } from './operator-calls.ts';
 import type { World } from '../world-folder.ts';
 
 export const ERASE = 'erasures.erase';
@@ -15,12 +16,7 @@ export interface AskedErasure {
   readonly days: number;
 }
 
-interface WaitingCall {
-  readonly staffCall: number;
-  readonly call: string;
-  readonly shownArgs: string;
-  readonly args?: unknown;
-}
+export type EarlierErasure = StaffAnswer<NonNullable<AnswerOf<'erasures.mine'>>>;
 
 /**
  * Answers `done` with the time of the player's erasure, if the asked one would come no sooner.
@@ -30,12 +26,11 @@ export async function scheduledErasure(
   world: World,
   { player, days, why }: AskedErasure & { readonly why: string },
   clock: Clock,
-): Promise<StaffAnswer | undefined> {
-  const asked = { call: 'erasures.mine', args: 'null', region: undefined, as: player, why };
-  const answer = await callAsOperator(world, asked, clock);
+): Promise<EarlierErasure | undefined> {
+  const answer = await callWorld(world, { call: 'erasures.mine', args: null, as: player, why }, clock);
   if (answer.kind !== 'done') return answer;
-  const known = answer.value as { readonly dueAtMs: number } | null;
-  return known !== null && known.dueAtMs <= clock.wallMs() + days * DAY_MS ? answer : undefined;
+  const known = answer.value;
+  return known !== null && known.dueAtMs <= clock.wallMs() + days * DAY_MS ? { ...answer, value: known } : undefined;
 }
 
 /** Answers `waiting` if this erasure or a sooner one awaits a second person. Other results match `scheduledErasure`. */
@@ -43,11 +38,11 @@ export async function unconfirmedErasure(
   world: World,
   { player, days }: AskedErasure,
   clock: Clock,
-): Promise<StaffAnswer | undefined> {
+): Promise<EarlierErasure | undefined> {
   for (let after = 0; ;) {
     const answer = await waitingAfter(world, after, clock);
     if (answer.kind !== 'done') return answer;
-    const page = answer.value as readonly WaitingCall[];
+    const page = answer.value;
     const same = page.find((each) => {
       const asked = erasureIn(each);
       return asked?.player === player && asked.days <= days;
@@ -62,36 +57,33 @@ export async function unconfirmedErasure(
 /** Returns sentences for the second person if this call is an erasure that they must not confirm now. */
 export async function whyNotToErase(world: World, staffCall: number, clock: Clock): Promise<string | undefined> {
   const answer = await waitingAfter(world, Math.max(0, staffCall - 1), clock);
-  const [waiting] = answer.kind === 'done' ? (answer.value as readonly WaitingCall[]) : [];
+  const [waiting] = answer.kind === 'done' ? answer.value : [];
   const asked = waiting?.staffCall === staffCall ? erasureIn(waiting) : undefined;
   const earlier = asked && (await scheduledErasure(world, { ...asked, why: `staff call ${staffCall}` }, clock));
   if (asked === undefined || earlier === undefined) return undefined;
   if (earlier.kind !== 'done')
     return `The world can't say whether player ${asked.player} has an erasure already, so nothing was confirmed. Repeat the command.`;
   // The log itself refuses to erase a player again, and so ends the call.
-  if (dueOf(earlier) <= clock.wallMs()) return undefined;
+  if (earlier.value.dueAtMs <= clock.wallMs()) return undefined;
   return (
-    `The erasure of player ${asked.player} is already scheduled for ${dateOf(dueOf(earlier))}. ` +
+    `The erasure of player ${asked.player} is already scheduled for ${dateOf(earlier.value.dueAtMs)}. ` +
     `Staff call ${staffCall} would postpone it, so nothing was confirmed. End the call with \`bluemarble decline ${staffCall} --why …\`.`
   );
-}
-
-export function dueOf({ value }: { readonly value: unknown }): number {
-  return (value as { readonly dueAtMs: number }).dueAtMs;
 }
 
 export function dateOf(timeMs: number): string {
   return `${new Date(timeMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
-function waitingAfter(world: World, after: number, clock: Clock): Promise<StaffAnswer> {
-  return callAsOperator(world, { call: 'staff.waiting', args: JSON.stringify({ after }), region: undefined }, clock);
+function waitingAfter(world: World, after: number, clock: Clock): Promise<StaffAnswer<readonly WaitingCall[]>> {
+  return callWorld(world, { call: 'staff.waiting', args: { after } }, clock);
 }
 
 /** The whole arguments are missing during an upgrade. The shown ones are JSON, unless they were cut off. */
 function erasureIn({ call, shownArgs, args }: WaitingCall): AskedErasure | undefined {
   if (call !== ERASE) return undefined;
   const text = args === undefined ? shownArgs : JSON.stringify(args);
-  const [player, days = WAIT_DAYS] = ['player', 'days'].map((name) => new RegExp(`"${name}":(\\d+)`).exec(text)?.[1]);
+  const digitsOf = (name: keyof ArgsOf<typeof ERASE>) => new RegExp(`"${name}":(\\d+)`).exec(text)?.[1];
+  const [player, days = WAIT_DAYS] = [digitsOf('player'), digitsOf('days')];
   return player === undefined ? undefined : { player: Number(player), days: Number(days) };
 }

@@ -11,8 +11,9 @@ import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { ERASURES_OF } from '../../wire/personal.ts';
 import { latenessOf, LISTED_MAX, type Progress, REPEATED_MAX } from '../../system/erasures.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
-import { callAsOperator, callOrReport, worldIn } from './calls.ts';
-import { dateOf, dueOf, ERASE, scheduledErasure, unconfirmedErasure } from './earlier-erasure.ts';
+import { callOrReport, callWorld, worldIn } from './calls.ts';
+import type { AnswerOf } from './operator-calls.ts';
+import { dateOf, type EarlierErasure, ERASE, scheduledErasure, unconfirmedErasure } from './earlier-erasure.ts';
 import { erasedIn } from './erasure-list.ts';
 import { playerInWorld, REMOVED_GUEST } from './find-player.ts';
 import { printResult } from '../lines.ts';
@@ -63,13 +64,7 @@ export async function erasePlayer(
   const earlier =
     (await scheduledErasure(world, { player, days, why }, clock)) ??
     (await unconfirmedErasure(world, { player, days }, clock));
-  const outcome =
-    earlier ??
-    (await callAsOperator(
-      world,
-      { call: ERASE, args: JSON.stringify({ player, days }), region: undefined, why },
-      clock,
-    ));
+  const outcome = earlier ?? (await callWorld(world, { call: ERASE, args: { player, days }, why }, clock));
   const isAsked = outcome.kind === 'waiting' || outcome.kind === 'done';
   if (isJson) terminal.print(`${JSON.stringify({ ...outcome, isRepeat: isAsked && earlier !== undefined })}\n`);
   else if (earlier === undefined) terminal.note(`${sentenceOf(outcome, player, who)}\n`);
@@ -77,14 +72,14 @@ export async function erasePlayer(
   return isAsked ? 0 : EXIT_NOT_DONE;
 }
 
-function repeatSentenceOf(earlier: StaffAnswer, who: string, nowMs: number): string {
+function repeatSentenceOf(earlier: EarlierErasure, who: string, nowMs: number): string {
   if (earlier.kind === 'waiting')
     return `The erasure of player ${who} already waits for a second person, who runs \`bluemarble confirm ${earlier.staffCall}\`.`;
   if (earlier.kind === 'rejected') return refusalOf(earlier);
   if (earlier.kind !== 'done') return "The world doesn't answer, so nothing was done: `bluemarble status` says why.";
-  return dueOf(earlier) <= nowMs
+  return earlier.value.dueAtMs <= nowMs
     ? `Player ${who} is erased already: \`bluemarble erasures\` shows how far that is.`
-    : `The erasure of player ${who} is already scheduled for ${dateOf(dueOf(earlier))}. Nothing was changed.`;
+    : `The erasure of player ${who} is already scheduled for ${dateOf(earlier.value.dueAtMs)}. Nothing was changed.`;
 }
 
 function sentenceOf(outcome: StaffAnswer, player: number, who: string): string {
@@ -124,8 +119,8 @@ export async function repeatErasures(
     return EXIT_USAGE;
   }
   for (let from = 0; from < players.length; from += REPEATED_MAX) {
-    const args = JSON.stringify({ players: players.slice(from, from + REPEATED_MAX) });
-    const outcome = await callAsOperator(world, { call: 'erasures.repeat', args, region: undefined, why }, clock);
+    const args = { players: players.slice(from, from + REPEATED_MAX) };
+    const outcome = await callWorld(world, { call: 'erasures.repeat', args, why }, clock);
     if (outcome.kind !== 'waiting') {
       terminal.note(`${outcome.kind === 'rejected' ? refusalOf(outcome) : UNDECIDED}\n`);
       return EXIT_NOT_DONE;
@@ -137,18 +132,8 @@ export async function repeatErasures(
   return 0;
 }
 
-interface ListedErasure {
-  readonly player: number;
-  readonly askedAtMs: number;
-  readonly dueAtMs: number;
-  readonly by: string;
-  readonly number: number;
-}
-
-interface Erasures {
-  readonly erasures: readonly ListedErasure[];
-  readonly logs: readonly Progress[];
-}
+type Erasures = AnswerOf<'erasures.list'>;
+type ListedErasure = Erasures['erasures'][number];
 
 export interface ShownErasure extends ListedErasure {
   readonly state: 'waiting' | 'erasing' | 'in old files' | 'done';
@@ -166,7 +151,7 @@ export async function listErasures({ folder, isJson }: AskOptions, ports: Comman
   for (let before: number | null = null; before !== 0;) {
     const found = await callOrReport(world, { call: 'erasures.list', args: { before } }, ports);
     if (found === undefined) return EXIT_NOT_DONE;
-    const page = found.value as Erasures;
+    const page: Erasures = found.value;
     erasures.push(...(isJson && before === null ? page.erasures.filter(({ number }) => number === 0) : page.erasures));
     logs = page.logs;
     if (!isJson) break;
@@ -200,10 +185,10 @@ export async function listErasures({ folder, isJson }: AskOptions, ports: Comman
 async function currentProgress(world: World, recorded: Progress, { clock }: CommandPorts): Promise<Progress> {
   const region = world.topology.regions.find(({ number }) => number === recorded.log)?.name;
   if (region === undefined) return recorded;
-  const found = await callAsOperator(world, { call: 'erased.upTo', args: '{}', region }, clock);
+  const found = await callWorld(world, { call: 'erased.upTo', args: {}, region }, clock);
   // An older gateway refuses the question. A silent region may have gone back.
   if (found.kind !== 'done') return found.kind === 'rejected' ? recorded : { ...recorded, upTo: 0 };
-  return { ...recorded, upTo: Math.min(recorded.upTo, (found.value as Pick<Progress, 'upTo'>).upTo) };
+  return { ...recorded, upTo: Math.min(recorded.upTo, found.value.upTo) };
 }
 
 /** Returns a line for each node that says why it can't erase. */

@@ -22,7 +22,8 @@ import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { missingHistory, withUnwritten } from '../audit/missing-history.ts';
 import { saidBefore, saidInArchive } from '../audit/said-before.ts';
 import { type MergedStory, reportMissing, storyAbout } from './audit.ts';
-import { callAsOperator } from './calls.ts';
+import { callWorld } from './calls.ts';
+import type { ArgsOf } from './operator-calls.ts';
 import { readDescription } from './described-features.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers } from '../machines/far-world.ts';
@@ -168,13 +169,13 @@ async function printRows(
     const isNew = listings.beginLook(log);
     let [from, traffic]: [PersonalPlace | null, PersonalPage['traffic']] = [null, undefined];
     do {
-      const args = JSON.stringify({ player, from });
-      const outcome = await callAsOperator(world, { call: FIND_PERSONAL, args, region, why }, clock);
+      const args: ArgsOf<typeof FIND_PERSONAL> = { player, from };
+      const outcome = await callWorld(world, { call: FIND_PERSONAL, args, region, why }, clock);
       if (outcome.kind !== 'done') {
         hindrance ??= hindranceAt(log, outcome);
         return { kind: 'uncertain' };
       }
-      const page = outcome.value as PersonalPage;
+      const page = outcome.value;
       print(log, page.rows.filter(isNew));
       from = page.next;
       // A row may be missing if it has come after the first page, or left before the last one.

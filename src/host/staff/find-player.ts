@@ -3,20 +3,17 @@
 // Every command that acts on a player uses it. If a text matches two players, the command lists both and does nothing.
 // `#12` always means player 12, because no name contains `#`.
 import type { Clock } from '../../runtime/ports.ts';
-import { type AccountCharacters, CHARACTERS_OF } from '../../wire/accounts/character-calls.ts';
+import { CHARACTERS_OF } from '../../wire/accounts/character-calls.ts';
 import { bagNumberIn } from '../../wire/economy/bags.ts';
 import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
-import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
-import { callAsOperator, callUnlessStopped, gatewayHint, sentenceOf, worldIn } from './calls.ts';
+import { isInRanges } from '../../system/account-numbers.ts';
+import { callUnlessStopped, callWorld, gatewayHint, sentenceOf, worldIn } from './calls.ts';
+import type { AnswerOf, ArgsOf } from './operator-calls.ts';
 import { type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import { plainText } from '../lines.ts';
 import type { World } from '../world-folder.ts';
 
-interface Named {
-  readonly player: number;
-  readonly logIn?: string;
-  readonly name?: string;
-}
+type LookUp = 'accounts.find' | 'accounts.ranges' | 'names.find' | 'proofs.find';
 
 export const REMOVED_GUEST = 'removed guest';
 
@@ -31,9 +28,12 @@ export async function findPlayers(
 ): Promise<readonly FoundPlayer[] | undefined> {
   const number = /^#?(\d{1,15})$/.exec(text)?.[1];
   const numbers = number === undefined || Number(number) === 0 ? [] : [Number(number)];
-  const ask = async <Found = Named>(call: string, args: object): Promise<readonly Found[] | undefined> => {
-    const outcome = await callUnlessStopped(world, { call, args: JSON.stringify(args), region: undefined }, clock);
-    if (outcome.kind === 'done') return outcome.value as readonly Found[];
+  const ask = async <Name extends LookUp>(
+    call: Name,
+    args: ArgsOf<Name>,
+  ): Promise<AnswerOf<Name> | readonly never[] | undefined> => {
+    const outcome = await callUnlessStopped(world, { call, args }, clock);
+    if (outcome.kind === 'done') return outcome.value;
     if (outcome.kind !== 'rejected') return undefined;
     // The text isn't a valid name, or the world is still being upgraded.
     if (NOBODY.includes(outcome.reason)) return [];
@@ -43,12 +43,12 @@ export async function findPlayers(
   const [byLogIn, byName, byService] = await Promise.all([
     ask('accounts.find', { text, players: numbers }),
     ask('names.find', { name: text, players: [] }),
-    ask<number>('proofs.find', { subject: text }),
+    ask('proofs.find', { subject: text }),
   ]);
   if (byLogIn === undefined || byName === undefined || byService === undefined) return undefined;
   // A removed guest has no account, but their number stays in its range.
   const unknown = numbers.filter((each) => !byLogIn.some(({ player }) => player === each));
-  const ranges = unknown.length === 0 ? [] : await ask<PlayerRange>('accounts.ranges', { from: 1 });
+  const ranges = unknown.length === 0 ? [] : await ask('accounts.ranges', { from: 1 });
   if (ranges === undefined) return undefined;
   const removed = unknown.filter((each) => isInRanges(each, ranges));
   const players = [...new Set([...[...byLogIn, ...byName].map(({ player }) => player), ...byService, ...removed])];
@@ -125,9 +125,8 @@ export async function charactersInWorld(
   player: number,
   { terminal, clock }: CommandPorts,
 ): Promise<readonly number[] | number> {
-  const asked = { call: CHARACTERS_OF, args: JSON.stringify({ player }), region: undefined };
-  const outcome = await callAsOperator(world, asked, clock);
-  if (outcome.kind === 'done') return (outcome.value as AccountCharacters).characters.map((each) => each.player);
+  const outcome = await callWorld(world, { call: CHARACTERS_OF, args: { player } }, clock);
+  if (outcome.kind === 'done') return outcome.value.characters.map((each) => each.player);
   // The world has one character for each account.
   if (outcome.kind === 'rejected' && outcome.reason === 'unknown-call') return [player];
   terminal.note(`${sentenceOf('The look-up', '', outcome)}\n`);

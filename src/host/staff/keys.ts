@@ -62,7 +62,7 @@ export async function registerKey(
   if (world === undefined) return undefined;
   const { name } = caller;
   const { number: keyNumber, text: key } = await newKey(world, name);
-  const order = { call: ADD_CALLER, args: { ...caller, keyNumber }, why: `a key for ${name}` };
+  const order = { call: ADD_CALLER, args: { ...caller, keyNumber }, why: `a key for ${name}` } as const;
   const isAdded = await callOrReport(world, order, ports, (reason, detail) =>
     reason === 'name-taken' ? nameIsTaken : reason === 'bad-arguments' ? `No key was made: ${detail}.` : undefined,
   );
@@ -80,7 +80,11 @@ export async function renewKey(
   if (world === undefined) return EXIT_NOT_DONE;
   const { number: keyNumber, text: key } = await newKey(world, name);
   const endsAtMs = clock.wallMs() + days * DAY_MS;
-  const order = { call: 'staff.renewCaller', args: { name, keyNumber, endsAtMs }, why: `another key for ${name}` };
+  const order = {
+    call: 'staff.renewCaller',
+    args: { name, keyNumber, endsAtMs },
+    why: `another key for ${name}`,
+  } as const;
   const isRenewed = await callOrReport(world, order, ports, (reason) =>
     reason === 'no-such-caller' ? `"${name}" has no key that works. \`bluemarble keys\` lists them.` : undefined,
   );
@@ -111,7 +115,7 @@ export async function newKey({ folder }: Pick<World, 'folder'>, name: string): P
 
 export async function revokeKey(name: string, { folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
   const world = worldIn(folder, ports.terminal);
-  const order = { call: 'staff.revokeCaller', args: { name }, why: `the key of ${name} is revoked` };
+  const order = { call: 'staff.revokeCaller', args: { name }, why: `the key of ${name} is revoked` } as const;
   const isRevoked =
     world &&
     (await callOrReport(world, order, ports, (reason) =>

@@ -3,10 +3,10 @@
 // The world may have lost a key's revocation, so only a person can decide which keys stay valid.
 import type { ShownCaller } from '../../system/staff-callers.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
-import { callAsOperator, callOrReport, worldIn } from './calls.ts';
+import { callOrReport, callWorld, worldIn } from './calls.ts';
 import { printResult } from '../lines.ts';
 
-type Operated = Parameters<typeof callAsOperator>[0];
+type Operated = Parameters<typeof callWorld>[0];
 export type ListedCaller = ShownCaller & { readonly isPaused: boolean };
 
 /** Returns the programs or the people. If the world doesn't list them, it prints why and returns `undefined`. */
@@ -24,15 +24,15 @@ export async function callersIn(
     );
     return undefined;
   }
-  return (listed.value as readonly ShownCaller[]).map((caller) => ({
+  return listed.value.map((caller) => ({
     ...caller,
     isPaused: names.includes(caller.name),
   }));
 }
 
 async function pausedIn(world: Operated, { clock }: CommandPorts): Promise<readonly string[] | undefined> {
-  const answer = await callAsOperator(world, { call: 'staff.paused', args: '{}', region: undefined }, clock);
-  if (answer.kind === 'done') return answer.value as readonly string[];
+  const answer = await callWorld(world, { call: 'staff.paused', args: {} }, clock);
+  if (answer.kind === 'done') return answer.value;
   // Releases before 0.2.0 pause no keys.
   return answer.kind === 'rejected' && answer.reason === 'unknown-call' ? [] : undefined;
 }
@@ -69,7 +69,11 @@ export async function keepKeys(
     return EXIT_NOT_DONE;
   }
   for (const { name, keyNumber, endsAtMs } of kept.filter(({ isPaused }) => isPaused)) {
-    const order = { call: 'staff.renewCaller', args: { name, keyNumber, endsAtMs }, why: `the key of ${name} is kept` };
+    const order = {
+      call: 'staff.renewCaller',
+      args: { name, keyNumber, endsAtMs },
+      why: `the key of ${name} is kept`,
+    } as const;
     if ((await callOrReport(world, order, ports)) === undefined) return EXIT_NOT_DONE;
   }
   printResult(

@@ -5,9 +5,9 @@
 // An interrupted run leaves holdings or rows without an account. So each run checks all removed guests again.
 import { STORE_AS_LOG } from '../../wire/personal.ts';
 import { FIND_PLAYED, GUESTS_AT_ONCE, type PlayedPage } from '../../wire/accounts/played.ts';
-import type { PlayerRange } from '../../system/account-numbers.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callOrReport } from './calls.ts';
+import type { AnswerOf, ArgsOf, CallName } from './operator-calls.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { printResult } from '../lines.ts';
 
@@ -29,11 +29,11 @@ export interface IdleCount {
 }
 
 /** Returns the call's value, or `undefined` after it has said why there is none. */
-export type AskWorld = (
-  call: string,
-  args: object,
+export type AskWorld = <Name extends CallName>(
+  call: Name,
+  args: ArgsOf<Name>,
   more?: { readonly why?: string; readonly region?: string },
-) => Promise<{ readonly value: unknown } | undefined>;
+) => Promise<{ readonly value: AnswerOf<Name> } | undefined>;
 
 export interface SweptWorld {
   readonly ask: AskWorld;
@@ -82,7 +82,7 @@ export async function sweepGuests(removal: GuestRemoval, world: SweptWorld): Pro
   const ranges = await world.ask('accounts.ranges', { from: 1 });
   if (ranges === undefined) return undefined;
   let [guests, kept] = [0, 0];
-  for (const { first, count } of ranges.value as readonly PlayerRange[]) {
+  for (const { first, count } of ranges.value) {
     for (let at = 0; at < count; at += GUESTS_AT_ONCE) {
       const numbers = Array.from({ length: Math.min(GUESTS_AT_ONCE, count - at) }, (_, place) => first + at + place);
       const swept = await sweepSome(numbers, removal, world);
@@ -102,11 +102,11 @@ async function sweepSome(
   const { ask } = world;
   const accounts = await ask('idle-guests.among', { guests: numbers, days });
   if (accounts === undefined) return undefined;
-  const { idle, gone } = accounts.value as Record<'idle' | 'gone', readonly number[]>;
+  const { idle, gone } = accounts.value;
   if (idle.length + gone.length === 0) return { guests: 0, kept: 0 };
   const holdings = await ask('idle-holdings.among', { guests: [...idle, ...gone] });
   if (holdings === undefined) return undefined;
-  const { untouched, inUse } = holdings.value as Record<'untouched' | 'inUse', readonly number[]>;
+  const { untouched, inUse } = holdings.value;
   const unused = await guestsWhoNeverPlayed(
     idle.filter((guest) => !inUse.includes(guest)),
     world,
@@ -117,7 +117,7 @@ async function sweepSome(
   const removal =
     unused.length === 0 ? { value: [] } : await ask('idle-guests.remove', { guests: unused, days }, { why });
   if (removal === undefined) return undefined;
-  const removed = removal.value as readonly number[];
+  const removed: readonly number[] = removal.value;
   const holders = [...untouched, ...inUse];
   const back = await finishRemovals([...removed, ...gone], { holders, why }, world);
   if (back === undefined) return undefined;
@@ -131,8 +131,11 @@ async function finishRemovals(
   { holders, why }: { readonly holders: readonly number[]; readonly why: string },
   world: SweptWorld,
 ): Promise<readonly number[] | undefined> {
-  const change = async (call: string, guests: readonly number[]): Promise<readonly number[] | undefined> =>
-    guests.length === 0 ? [] : ((await world.ask(call, { guests }, { why }))?.value as readonly number[] | undefined);
+  const change = async (
+    call: 'idle-holdings.close' | typeof BRING_BACK,
+    guests: readonly number[],
+  ): Promise<readonly number[] | undefined> =>
+    guests.length === 0 ? [] : (await world.ask(call, { guests }, { why }))?.value;
   const withoutRows = await guestsWhoNeverPlayed(removed, world);
   if (withoutRows === undefined) return undefined;
   const closing = withoutRows.filter((guest) => holders.includes(guest));
@@ -157,9 +160,8 @@ async function guestsWhoNeverPlayed(
     if (guests.length === 0) break;
     let from: PlayedPage['next'] = null;
     do {
-      const answer = await ask(FIND_PLAYED, { guests, from }, { region });
-      if (answer === undefined) return undefined;
-      const page = answer.value as PlayedPage;
+      const page: PlayedPage | undefined = (await ask(FIND_PLAYED, { guests, from }, { region }))?.value;
+      if (page === undefined) return undefined;
       for (const guest of page.played) played.add(guest);
       from = page.next;
     } while (from !== null);

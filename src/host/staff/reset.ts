@@ -24,7 +24,7 @@ export async function resetPlayer(
   const code = formatCode(player, systemEntropy.bytes(CODE_BYTES));
   const added = await callOrReport(world, { call: 'proofs.addCode', args: { player, code: digest(code) }, why }, ports);
   if (added === undefined) return EXIT_NOT_DONE;
-  const { endsAtMs } = added.value as { readonly endsAtMs: number };
+  const { endsAtMs } = added.value;
   printResult(terminal, isJson, { player, code, endsAtMs, staffCall: added.staffCall }, [code]);
   if (!isJson)
     terminal.note(

@@ -8,6 +8,7 @@ import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/staff/sanctio
 import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { type AskOptions, ask, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import { callOrReport, worldIn } from './calls.ts';
+import type { AnswerOf } from './operator-calls.ts';
 import { playerLabel, caseNumbered, closeCase, namesOf } from './cases.ts';
 import { cutOffGateways } from './cut-off-gateways.ts';
 import { closableIn, readDescription } from './described-features.ts';
@@ -64,19 +65,24 @@ export async function imposeOn(
     const former = await sanctionOf({ kind, player: found.player }, world, ports);
     const isLonger = kind === 'ban' && (isLong(forMs) || isLongBan(former, ports));
     const why = shortened(note === '' ? reason : `${reason}. ${note}`, WHY_MAX);
-    const done = await callOrReport(
-      world,
-      {
-        call: `moderation.${mayShorten ? 'replace' : kind}${isLonger ? 'Longer' : ''}`,
-        args: { ...said, ...(mayShorten ? { kind } : {}), player: found.player, report: report ?? null },
-        why,
-      },
-      ports,
-      (_reason, detail) =>
-        isLonger && needsRole(detail) ? onlyLeads(found, isLong(forMs) ? undefined : former) : undefined,
-    );
+    const whom = { player: found.player, report: report ?? null };
+    const explain = (_reason: string, detail?: string) =>
+      isLonger && needsRole(detail) ? onlyLeads(found, isLong(forMs) ? undefined : former) : undefined;
+    const done = await (mayShorten
+      ? callOrReport(
+          world,
+          { call: `moderation.replace${isLonger ? 'Longer' : ''}`, args: { ...said, kind, ...whom }, why },
+          ports,
+          explain,
+        )
+      : callOrReport(
+          world,
+          { call: `moderation.${isLonger ? 'banLonger' : kind}`, args: { ...said, ...whom }, why },
+          ports,
+          explain,
+        ));
     if (done === undefined) return undefined;
-    const { untilMs, number } = done.value as Pick<Listed, 'untilMs' | 'number'>;
+    const { untilMs, number } = done.value;
     const kept = former?.number === number ? former : undefined;
     const lines = [
       `${named(found)} ${WORDS[kind].done}, ${untilWhen(untilMs)}: ${plainText(kept?.reason ?? reason)}`,
@@ -107,7 +113,7 @@ export async function liftFrom(
     const isLonger = isLongBan(former, ports);
     const done = await callOrReport(
       world,
-      { call: `moderation.${lift}${isLonger ? 'Longer' : ''}`, args: { player }, why },
+      { call: `moderation.${isLonger ? 'unbanLonger' : lift}`, args: { player }, why },
       ports,
       (reason, detail) => {
         if (isLonger && needsRole(detail)) return onlyLeads(found, former);
@@ -175,13 +181,10 @@ export async function closeCalls(
         : undefined;
     };
   for (const call of calls) {
-    const args = isClosed ? { call, reason: shortened(why, SANCTION_REASON_MAX) } : { call };
-    const done = await callOrReport(
-      world,
-      { call: `moderation.${isClosed ? 'close' : 'open'}`, args, why },
-      ports,
-      explain(call),
-    );
+    const args = { call, reason: shortened(why, SANCTION_REASON_MAX), note: undefined };
+    const done = await (isClosed
+      ? callOrReport(world, { call: 'moderation.close', args, why }, ports, explain(call))
+      : callOrReport(world, { call: 'moderation.open', args: { call }, why }, ports, explain(call)));
     if (done === undefined && !refused.has(call)) return EXIT_NOT_DONE;
     if (done !== undefined && !isJson)
       terminal.print(`${call} is ${isClosed ? 'closed for all players' : 'open again'}.\n`);
@@ -190,24 +193,14 @@ export async function closeCalls(
   return refused.size === 0 ? 0 : EXIT_NOT_DONE;
 }
 
-interface Listed {
-  readonly number: number;
-  readonly kind: SanctionKind;
-  readonly player: number;
-  readonly call: string;
-  readonly reason: string;
-  readonly note: string;
-  readonly by: string;
-  readonly atMs: number;
-  readonly untilMs: number | null;
-}
+type Listed = AnswerOf<'moderation.list'>[number];
 
 export async function listSanctions(options: AskOptions, ports: CommandPorts): Promise<number> {
   const { terminal } = ports;
   const world = worldIn(options.folder, terminal);
   const done = world && (await callOrReport(world, { call: 'moderation.list', args: { player: null } }, ports));
   if (world === undefined || done === undefined) return EXIT_NOT_DONE;
-  const list = done.value as readonly Listed[];
+  const list = done.value;
   const names = await namesOf(
     world,
     list.flatMap(({ player }) => (player === 0 ? [] : [player])),
@@ -268,7 +261,7 @@ async function sanctionOf(
   ports: CommandPorts,
 ): Promise<Listed | undefined> {
   const done = await callOrReport(world, { call: 'moderation.list', args: { player } }, ports);
-  return ((done?.value ?? []) as readonly Listed[]).find((each) => each.kind === kind);
+  return (done?.value ?? []).find((each) => each.kind === kind);
 }
 
 interface Told {

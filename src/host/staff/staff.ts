@@ -77,7 +77,7 @@ export async function addPerson(
 
 export async function removePerson(name: string, { folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
   const world = worldIn(folder, ports.terminal);
-  const order = { call: 'staff.revokeCaller', args: { name }, why: `${name} leaves the staff` };
+  const order = { call: 'staff.revokeCaller', args: { name }, why: `${name} leaves the staff` } as const;
   const isRemoved =
     world &&
     (await callOrReport(world, order, ports, (reason) =>

@@ -1,17 +1,11 @@
 // `bluemarble unlink`: lists the accounts at other services that a player has linked, or removes one of them.
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import { callOrReport } from './calls.ts';
+import type { AnswerOf } from './operator-calls.ts';
 import { playerInWorld } from './find-player.ts';
 import { plainText, printResult } from '../lines.ts';
 
-interface Identity {
-  readonly issuer: string;
-  readonly subject: string;
-}
-interface Proofs {
-  readonly hasPassword: boolean;
-  readonly identities: readonly Identity[];
-}
+type Identity = AnswerOf<'proofs.of'>['identities'][number];
 
 export interface Unlinking {
   readonly name: string;
@@ -36,7 +30,7 @@ export async function unlinkIdentity(
   const { player } = found;
   const known = await callOrReport(world, { call: 'proofs.of', args: { player } }, ports);
   if (known === undefined) return EXIT_NOT_DONE;
-  const { identities, hasPassword } = known.value as Proofs;
+  const { identities, hasPassword } = known.value;
   const lines = identities.length === 0 ? [`Player ${player} has no linked account.`] : identities.map(lineOf);
   if (identity === undefined) {
     printResult(terminal, isJson, { player, identities }, lines);

@@ -3,12 +3,11 @@
 // Each section is a query and a formatter for its answer. To add one, add a line to the list. Use `ofPlayer` for a call
 // that the player could make, or `ofStaff` for an operator's call. A section that names a stock feature in `needs` is
 // left out of a world without that feature.
-import type { CallName, StockCalls } from '../../client/stock-world.ts';
-import type { Shape } from '../../wire/calls/call-shape.ts';
 import { type AccountCharacters, CHARACTERS_OF } from '../../wire/accounts/character-calls.ts';
 import type { HoldingsView } from '../../wire/calls/calls.ts';
 import type { ItemsView } from '../../wire/economy/goods.ts';
 import { count, grouped, untilWhen } from '../lines.ts';
+import type { AnswerOf, ArgsOf, CallName, PlayerQuery } from './operator-calls.ts';
 
 const KINDS_SHOWN_MAX = 4;
 const PROPS_SHOWN_MAX = 4;
@@ -23,25 +22,23 @@ export interface About {
 export interface Section {
   /** The section's label, and its key in the JSON output. */
   readonly title: string;
-  readonly call: string;
+  readonly call: CallName;
   /** The stock feature that the section is about. It's absent for the system's features, which every world has. */
   readonly needs?: string;
   /** Whether it is asked as the player. */
   readonly isAsPlayer: boolean;
-  args(player: number): unknown;
+  args(player: number): ArgsOf<CallName>;
   /**
    * Formats the answer, or returns an empty string if there is nothing to show. The caller must escape players' text.
    */
   words(value: unknown, about: About): string;
 }
 
-type ValueOf<Name extends CallName> = StockCalls[Name] extends Shape<infer _Args, infer Value> ? Value : never;
-
 export const sections: readonly Section[] = [
-  ofPlayer('holdings', 'holdings.mine', holdingsWords),
+  ofPlayer('holdings', 'holdings.mine', noArgs, holdingsWords),
   needing(
     'mail',
-    ofPlayer('letters', 'mail.mine', (letters, { player }) => {
+    ofPlayer('letters', 'mail.mine', noArgs, (letters, { player }) => {
       const received = letters.filter(({ to }) => to === player);
       const sent = letters.length - received.length;
       const full = received.filter(hasGoods).length;
@@ -53,7 +50,7 @@ export const sections: readonly Section[] = [
   ),
   needing(
     'land',
-    ofPlayer('land', 'land.mine', (parcels) => {
+    ofPlayer('land', 'land.mine', noArgs, (parcels) => {
       const forSale = parcels.filter(({ gold }) => gold > 0).length;
       return parcels.length === 0
         ? ''
@@ -62,14 +59,11 @@ export const sections: readonly Section[] = [
   ),
   needing(
     'guilds',
-    ofPlayer(
-      'guild',
-      'guilds.of',
-      (found) => (found === null ? '' : `${found.member.rank} of ${found.guild.name}`),
-      (player) => ({ player }),
+    ofPlayer('guild', 'guilds.of', onlyPlayer, (found) =>
+      found === null ? '' : `${found.member.rank} of ${found.guild.name}`,
     ),
   ),
-  ofStaff<ListedSanction[]>('bans', 'moderation.list', (list, { nowMs }) => {
+  ofStaff('bans', 'moderation.list', onlyPlayer, (list, { nowMs }) => {
     const inForce = list.filter(
       ({ kind, untilMs }) => PUNISHMENTS.includes(kind) && (untilMs === null || untilMs > nowMs),
     );
@@ -77,7 +71,7 @@ export const sections: readonly Section[] = [
   }),
   needing(
     'reports',
-    ofStaff<{ readonly isOpen: boolean }[]>('reports', 'cases.about', (cases) => {
+    ofStaff('reports', 'cases.about', onlyPlayer, (cases) => {
       const open = cases.filter(({ isOpen }) => isOpen).length;
       return listed([
         open > 0 && `${count(open, 'case')} open`,
@@ -85,11 +79,11 @@ export const sections: readonly Section[] = [
       ]);
     }),
   ),
-  ofStaff<AccountCharacters>('characters', CHARACTERS_OF, ({ account, characters }) => {
+  ofStaff('characters', CHARACTERS_OF, onlyPlayer, ({ account, characters }: AccountCharacters) => {
     const all = characters.map(({ player, deletedAtMs }) => `#${player}${deletedAtMs === null ? '' : ' (deleted)'}`);
     return all.length === 1 ? '' : `${all.join(', ')}; #${account} has the account's log-ins`;
   }),
-  ofStaff<Proofs>('log-ins', 'proofs.of', ({ hasPassword, identities, devices }) =>
+  ofStaff('log-ins', 'proofs.of', onlyPlayer, ({ hasPassword, identities, devices }) =>
     [
       ...(hasPassword ? ['password'] : []),
       ...identities.map(({ issuer }) => issuer),
@@ -98,33 +92,35 @@ export const sections: readonly Section[] = [
   ),
 ];
 
-interface ListedSanction {
-  readonly kind: string;
-  readonly reason: string;
-  readonly untilMs: number | null;
-}
-interface Proofs {
-  readonly hasPassword: boolean;
-  readonly identities: readonly { readonly issuer: string }[];
-  readonly devices: readonly unknown[];
-}
-
 function needing(needs: string, section: Section): Section {
   return { ...section, needs };
 }
 
-function ofPlayer<Name extends CallName>(
+function ofPlayer<Name extends PlayerQuery>(
   title: string,
   call: Name,
-  words: (value: ValueOf<Name>, about: About) => string,
-  args: Section['args'] = () => null,
+  args: (player: number) => ArgsOf<Name>,
+  words: (value: AnswerOf<Name>, about: About) => string,
 ): Section {
-  return { title, call, isAsPlayer: true, args, words: words as Section['words'] };
+  return { title, call, isAsPlayer: true, args, words };
 }
 
 /** Builds a section from an operator's call about the player. */
-function ofStaff<Value>(title: string, call: string, words: (value: Value, about: About) => string): Section {
-  return { title, call, isAsPlayer: false, args: (player) => ({ player }), words: words as Section['words'] };
+function ofStaff<Name extends CallName>(
+  title: string,
+  call: Name,
+  args: (player: number) => ArgsOf<Name>,
+  words: (value: AnswerOf<Name>, about: About) => string,
+): Section {
+  return { title, call, isAsPlayer: false, args, words };
+}
+
+function noArgs(): null {
+  return null;
+}
+
+function onlyPlayer(player: number): { readonly player: number } {
+  return { player };
 }
 
 function holdingsWords(view: HoldingsView | ItemsView): string {

@@ -7,7 +7,7 @@ import { whereabouts } from '../../wire/space/position-calls.ts';
 import { presenceText } from '../../wire/staff/presence-text.ts';
 import type { FoundPlayer, ShownPlayer, ShownSection } from '../../wire/staff/support-questions.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
-import { callAsOperator, callEachRegionNode } from './calls.ts';
+import { callEachRegionNode, callWorld } from './calls.ts';
 import { readStock } from './described-features.ts';
 import { lineOf, playerInWorld } from './find-player.ts';
 import { plainText, printResult } from '../lines.ts';
@@ -43,14 +43,8 @@ export async function lookAt(world: World, found: FoundPlayer, why: string, cloc
   const wanted = sections.filter(({ needs }) => needs === undefined || hasStock(needs));
   const read = wanted.map(async ({ title, call, isAsPlayer, args, words }): Promise<readonly ShownSection[]> => {
     const section = { title, of: call.slice(0, call.lastIndexOf('.')) };
-    const asked = {
-      call,
-      args: JSON.stringify(args(player)),
-      region: undefined,
-      why,
-      ...(isAsPlayer ? { as: player } : {}),
-    };
-    const outcome = await callAsOperator(world, asked, clock);
+    const asked = { call, args: args(player), why, as: isAsPlayer ? player : undefined } as const;
+    const outcome = await callWorld(world, asked, clock);
     if (outcome.kind === 'done')
       return [{ ...section, value: outcome.value, words: words(outcome.value, { player, nowMs: clock.wallMs() }) }];
     if (outcome.kind === 'rejected' && outcome.reason === 'unknown-call') return [];
@@ -79,7 +73,7 @@ async function presenceOf(
 ): Promise<Pick<ShownPlayer, 'region' | 'isRegionUnknown'>> {
   const { answers, isComplete } = await callEachRegionNode(
     world,
-    { call: 'position.of', args: JSON.stringify({ players: [player] }), region: undefined },
+    { call: 'position.of', args: { players: [player] } },
     clock,
   );
   const places = answers.flatMap((answer) =>

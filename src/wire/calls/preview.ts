@@ -7,9 +7,9 @@ import { octets, type Schema } from '../schema.ts';
 /** No feature has such a call. */
 export const PREVIEW = '$preview';
 
-export interface Preview {
+export interface Preview<Value = unknown> {
   readonly outcome:
-    | { readonly kind: 'done'; readonly value: unknown }
+    | { readonly kind: 'done'; readonly value: Value }
     | { readonly kind: 'rejected'; readonly reason: string; readonly detail?: string };
   /** Gold and items that would change hands. */
   readonly moves: readonly Move[];

@@ -39,7 +39,7 @@ export interface OutsideCall {
 }
 
 /** `waiting`: the call is recorded, and another person has to confirm it. */
-export type StaffAnswer = (Outcome<unknown> | { readonly kind: 'waiting' }) & {
+export type StaffAnswer<Value = unknown> = (Outcome<Value> | { readonly kind: 'waiting' }) & {
   readonly staffCall?: number;
   /** Says why the value may lack rows. */
   readonly incomplete?: string;

@@ -76,11 +76,11 @@ export class Staff {
     );
     // Only its calls need a folder and a clock.
     const plans = new SavedPlans(undefined as never, undefined as never);
-    plans.try = (call, args) => this.ask(`undo.${call}`, args);
+    plans.try = (call, args) => this.ask(call, args) as Promise<never>;
     const plan = await plans.save(exploit.call, suspects.map(lossOf));
     for (const { player, verdict } of await plans.allLosses(plan))
-      if (verdict === 'perhaps') await plans.ask('judge', { plan, player, isGuilty: true });
-    await plans.ask('approve', { plan, revision: (await plans.find(plan))?.revision, why: WHY, text: WHY });
+      if (verdict === 'perhaps') await plans.ask('undo.judge', { plan, player, isGuilty: true });
+    await plans.ask('undo.approve', { plan, revision: (await plans.find(plan))?.revision ?? 0, why: WHY, text: WHY });
     await this.#life.until('the plan is carried out', async () => {
       const { waiting, failed } = await carryOut(plans, plan, WHY);
       return waiting.length + failed.length === 0;
@@ -89,7 +89,7 @@ export class Staff {
       ({ goldTaken, itemsTaken, stacksTaken = [] }) => goldTaken + itemsTaken.length + stacksTaken.length > 0,
     );
     const { player } = setting.random.pick(lost) ?? assert.fail('undo has taken nothing');
-    if (setting.random.chance(1, 2)) await plans.ask('giveBack', { plan, player });
+    if (setting.random.chance(1, 2)) await plans.ask('undo.giveBack', { plan, player });
   }
 
   async #succeed(hero: Hero, ...calls: readonly string[]): Promise<void> {

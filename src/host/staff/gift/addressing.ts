@@ -6,27 +6,18 @@
 import { digest } from '../../../adapters/node/keys/secrets.ts';
 import { toBase64Url } from '../../../base/base64url.ts';
 import { PARTS_MAX, PlayerSet } from '../../../wire/player-sets.ts';
-import type { Preview } from '../../../wire/calls/preview.ts';
-import type { SentGift } from '../../../system/gifts.ts';
 import type { CommandPorts } from '../../ask.ts';
 import { callOrReport } from '../calls.ts';
+import type { AnswerOf, CallName } from '../operator-calls.ts';
 import type { World } from '../../world-folder.ts';
 import type { Receivers } from './receivers.ts';
 
+const OPEN: CallName = 'gifts.open';
 const TOO_MANY = 'There are too many gifts at a time. `bluemarble gift` lists them, and `--withdraw` ends one.';
 
-export interface Addressed {
-  readonly gift: number;
-  readonly players: number;
-  readonly isOpen: boolean;
+export interface Addressed extends AnswerOf<'gifts.address'> {
   /** An earlier run has asked a second person with this staff call, so the gift keeps the receivers of that run. */
   readonly waiting?: number;
-}
-
-interface WaitingCall {
-  readonly staffCall: number;
-  readonly call: string;
-  readonly shownArgs: string;
 }
 
 /** If a call isn't done, it prints why and returns `undefined`. */
@@ -41,11 +32,11 @@ export async function addressGift(
   if (former !== null) return former;
   const list = digest(JSON.stringify([content, rule ?? { file: parts }]));
   const add = async (some: typeof parts): Promise<Addressed | undefined> => {
-    const order = { call: 'gifts.address', args: { list, parts: some }, why };
+    const order = { call: 'gifts.address', args: { list, parts: some }, why } as const;
     const answer = await callOrReport(world, order, ports, (reason) =>
       reason === 'too-many-gifts' ? TOO_MANY : undefined,
     );
-    return answer?.value as Addressed | undefined;
+    return answer?.value;
   };
   // A call without receivers finds an earlier run's gift, and adds nobody to it.
   let addressed = await add([]);
@@ -76,15 +67,15 @@ async function formerGift(
 ): Promise<Addressed | null | undefined> {
   const sent = await callOrReport(world, { call: 'gifts.sent', args: null }, ports);
   if (sent === undefined) return undefined;
-  for (const count of new Set((sent.value as readonly SentGift[]).map((each) => each.players))) {
+  for (const count of new Set(sent.value.map((each) => each.players))) {
     if (count === 0 || (rule !== 'all' && count !== players.length)) continue;
     const then = rule === 'all' ? Array.from({ length: count }, (_, place) => place + 1) : players;
     const args = { list: digest(JSON.stringify([content, partsOf(then)])), parts: [] };
     // A preview finds the gift with this name without creating one.
     const preview = await callOrReport(world, { call: 'gifts.address', args, why, isPreview: true }, ports);
     if (preview === undefined) return undefined;
-    const { outcome } = preview.value as Preview;
-    const found = outcome.kind === 'done' ? (outcome.value as Addressed) : undefined;
+    const { outcome } = preview.value;
+    const found = outcome.kind === 'done' ? outcome.value : undefined;
     if (found === undefined || found.players === 0) continue;
     if (found.isOpen) return found;
     const waiting = await waitingCallOf(found.gift, world, ports);
@@ -101,8 +92,8 @@ async function waitingCallOf(gift: number, world: World, ports: CommandPorts): P
   for (let after = 0; ;) {
     const page = await callOrReport(world, { call: 'staff.waiting', args: { after } }, ports);
     if (page === undefined) return undefined;
-    const calls = page.value as readonly WaitingCall[];
-    const found = calls.find(({ call, shownArgs }) => call === 'gifts.open' && field.test(shownArgs));
+    const calls = page.value;
+    const found = calls.find(({ call, shownArgs }) => call === OPEN && field.test(shownArgs));
     if (found !== undefined) return found.staffCall;
     const last = calls.at(-1);
     if (last === undefined) return null;

@@ -36,8 +36,8 @@ export function kindFault({ items, stacks = NO_STACKS }: Kinds, { folder, own, s
 }
 
 /** Returns the same sentences for a preview of `gifts.open`. A person with a staff key has no folder to look into. */
-export function kindFaultIn(preview: StaffAnswer, { stacks = NO_STACKS }: Kinds): string | undefined {
-  const outcome = preview.kind === 'done' ? (preview.value as Preview).outcome : preview;
+export function kindFaultIn(preview: StaffAnswer<Preview>, { stacks = NO_STACKS }: Kinds): string | undefined {
+  const outcome = preview.kind === 'done' ? preview.value.outcome : preview;
   if (outcome.kind !== 'rejected') return undefined;
   if (outcome.reason === 'unknown-kind') return wrongKinds(outcome.detail);
   if (outcome.reason !== 'bad-arguments' || stacks.length === 0) return undefined;

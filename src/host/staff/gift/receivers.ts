@@ -11,7 +11,8 @@ import { NAMED_MAX, playersIn } from '../../../wire/player-sets.ts';
 import type { PlayerRange } from '../../../system/account-numbers.ts';
 import { NAME_BYTES_MAX } from '../../../world/names/world-name.ts';
 import type { CommandPorts } from '../../ask.ts';
-import { callAsOperator, callOrReport } from '../calls.ts';
+import { callOrReport, callWorld } from '../calls.ts';
+import type { AnswerOf } from '../operator-calls.ts';
 import { plainText } from '../../lines.ts';
 import { noteGaps } from '../../archive/command.ts';
 import type { World } from '../../world-folder.ts';
@@ -64,19 +65,15 @@ export async function receiversOf(
 type AllPlayers = readonly PlayerRange[];
 
 async function allPlayers(world: World, ports: CommandPorts): Promise<AllPlayers | undefined> {
-  const asked = { call: 'accounts.ranges', args: { from: 1 } };
-  const first = await callAsOperator(
-    world,
-    { ...asked, args: JSON.stringify(asked.args), region: undefined },
-    ports.clock,
-  );
+  const asked = { call: 'accounts.ranges', args: { from: 1 } } as const;
+  const first = await callWorld(world, asked, ports.clock);
   if (first.kind !== 'rejected' || first.reason !== 'unknown-call') {
-    return (first.kind === 'done' ? first : await callOrReport(world, asked, ports))?.value as AllPlayers | undefined;
+    return (first.kind === 'done' ? first : await callOrReport(world, asked, ports))?.value;
   }
   // Releases before 0.2.0 know no ranges. They number players from 1, and remove none.
   const counted = await callOrReport(world, { call: 'accounts.count', args: null }, ports);
   if (counted === undefined) return undefined;
-  const { players: count } = counted.value as { readonly players: number };
+  const { players: count } = counted.value;
   return count === 0 ? [] : [{ first: 1, count }];
 }
 
@@ -99,10 +96,7 @@ async function playersOn(day: number, world: World, ports: CommandPorts): Promis
   for (let [from, more] = [0, true]; more;) {
     const page = await callOrReport(world, { call: 'attendance.on', args: { day, from } }, ports);
     if (page === undefined) return undefined;
-    const { parts, ...rest } = page.value as {
-      readonly parts: readonly { readonly part: number; readonly players: string }[];
-      readonly more: boolean;
-    };
+    const { parts, ...rest } = page.value;
     for (const { part, players: bits } of parts) players.push(...playersIn({ part, players: fromBase64Url(bits) }));
     [from, more] = [(parts.at(-1)?.part ?? 0) + 1, rest.more];
   }
@@ -161,21 +155,12 @@ async function listed(
   return { players: matched.players, words: `from ${file}${column}` };
 }
 
-interface NamedPlayer {
-  readonly name: string;
-  readonly player: number;
-}
-interface Account {
-  readonly logIn: string;
-  readonly player: number;
-}
-
 /** Looks players up by log-in name and by name in the game. Each result keeps the spelling of `names`. */
 async function playersNamed(
   names: readonly string[],
   world: World,
   ports: CommandPorts,
-): Promise<readonly NamedPlayer[] | undefined> {
+): Promise<AnswerOf<'names.named'> | undefined> {
   const [logIns, inGame] = await Promise.all([
     callOrReport(
       world,
@@ -185,6 +170,6 @@ async function playersNamed(
     callOrReport(world, { call: 'names.named', args: { names } }, ports),
   ]);
   if (logIns === undefined || inGame === undefined) return undefined;
-  const accounts = (logIns.value as readonly Account[]).map(({ player, logIn: name }) => ({ player, name }));
-  return [...accounts, ...(inGame.value as readonly NamedPlayer[])];
+  const accounts = logIns.value.map(({ player, logIn: name }) => ({ player, name }));
+  return [...accounts, ...inGame.value];
 }

@@ -6,7 +6,7 @@ import type { Stacks } from '../../../wire/economy/goods.ts';
 import { AUTHOR_REMOVED, DECLINED } from '../../../wire/staff/staff-calls.ts';
 import type { SentGift } from '../../../system/gifts.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
-import { callAsOperator, callOrReport, sentenceOf, worldIn } from '../calls.ts';
+import { callOrReport, callWorld, type OperatorsCall, sentenceOf, worldIn } from '../calls.ts';
 import { count, grouped, plainText, printResult } from '../../lines.ts';
 import type { World } from '../../world-folder.ts';
 import { type Addressed, addressGift } from './addressing.ts';
@@ -95,15 +95,12 @@ async function openGift(
   const { days, text, gold, items, stacks } = content;
   const order = {
     call: 'gifts.open',
-    args: JSON.stringify({ gift, players, text, gold, items, stacks, days }),
-    region: undefined,
+    args: { gift, players, text, gold, items, stacks, days },
     why,
     id: `gift-${gift}`,
-  };
+  } as const;
   if (!waiting && (await withdrawIfUnfit(order, { gift, content }, world, { terminal, clock }))) return EXIT_USAGE;
-  const outcome = waiting
-    ? ({ kind: 'waiting', staffCall: waiting } as const)
-    : await callAsOperator(world, order, clock);
+  const outcome = waiting ? ({ kind: 'waiting', staffCall: waiting } as const) : await callWorld(world, order, clock);
   // The gift isn't open, so a call that may be lost is lost.
   const isLost = outcome.kind === 'uncertain' && outcome.mayBeLost === true;
   if (isLost || (outcome.kind === 'rejected' && ENDED.includes(outcome.reason))) {
@@ -139,12 +136,12 @@ async function openGift(
 
 /** Previews the call that opens a gift. If the world can't give its kinds, it prints why and withdraws the gift. */
 async function withdrawIfUnfit(
-  order: Parameters<typeof callAsOperator>[1],
+  order: OperatorsCall<'gifts.open'>,
   { gift, content }: { readonly gift: number; readonly content: Content },
   world: World,
   ports: CommandPorts,
 ): Promise<boolean> {
-  const fault = kindFaultIn(await callAsOperator(world, { ...order, isPreview: true }, ports.clock), content);
+  const fault = kindFaultIn(await callWorld(world, { ...order, isPreview: true }, ports.clock), content);
   if (fault === undefined) return false;
   ports.terminal.note(`${fault}\n`);
   await callOrReport(world, { call: 'gifts.withdraw', args: { gift }, why: order.why }, ports);
@@ -174,7 +171,7 @@ export async function listGifts({ folder, isJson }: AskOptions, ports: CommandPo
   const world = worldIn(folder, ports.terminal);
   const answer = world && (await callOrReport(world, { call: 'gifts.sent', args: null }, ports));
   if (answer === undefined) return EXIT_NOT_DONE;
-  const gifts = answer.value as readonly SentGift[];
+  const gifts = answer.value;
   printResult(
     ports.terminal,
     isJson,

@@ -28,7 +28,7 @@ export async function receiversOfGift(
 ): Promise<ShownReceivers | null> {
   const saved = await callOrReport(world, { call: 'gifts.receivers', args }, ports);
   if (saved === undefined) return null;
-  const { players, first } = saved.value as { readonly players: number; readonly first: readonly number[] };
+  const { players, first } = saved.value;
   const named = await withNames(first, world, ports);
   return named === undefined ? null : { players, first: named };
 }
@@ -46,10 +46,9 @@ export async function withNames(
     const names =
       logIns && (await callOrReport(world, { call: 'names.find', args: { name: null, players: some } }, ports));
     if (logIns === undefined || names === undefined) return undefined;
-    const rowOf = (rows: unknown, player: number): FoundPlayer | undefined =>
-      (rows as readonly FoundPlayer[]).find((each) => each.player === player);
     for (const player of some) {
-      found.push({ player, logIn: rowOf(logIns.value, player)?.logIn ?? '', name: rowOf(names.value, player)?.name });
+      const logIn = logIns.value.find((each) => each.player === player)?.logIn ?? '';
+      found.push({ player, logIn, name: names.value.find((each) => each.player === player)?.name });
     }
   }
   return found;

@@ -92,8 +92,8 @@ export function correctionOf(
   of: string,
   { log, row }: Pick<FoundRow, 'log' | 'row'>,
   set: RowValues | null,
-): OperatorsCall & { readonly region: string } {
-  const [feature, table] = of.split('.');
+): OperatorsCall<`${string}.${typeof CORRECT}`> & { readonly region: string } {
+  const [feature, table = ''] = of.split('.');
   return { call: `${feature}.${CORRECT}`, args: { table, was: row, set }, region: log };
 }
 
@@ -144,7 +144,7 @@ async function firstRows(
     const args = { of, where, after: from, max: max - rows.length, hidden };
     const answer = await callOrReport(world, { call: FIND_ROWS, args, region, why }, ports);
     if (answer === undefined) return undefined;
-    const page = answer.value as FoundRows;
+    const page: FoundRows = answer.value;
     rows.push(...page.rows);
     [from, isMoving] = [page.next, isMoving || page.isMoving];
     if (from === null || rows.length >= max || page.absent.length > 0) return { ...page, rows, isMoving };

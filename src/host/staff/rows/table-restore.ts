@@ -9,11 +9,10 @@ import {
   FIND_ROWS,
   FOUND_MAX,
   type FoundRow,
-  type FoundRows,
   RESTORE,
-  type RestoreAnswer,
   type RestoredRow,
   type RowResult,
+  type RowSearch,
   type SortKey,
   unpackedResults,
 } from '../../../wire/staff/row-search.ts';
@@ -23,7 +22,8 @@ import { type CommandPorts, EXIT_NOT_DONE } from '../../ask.ts';
 import { count, plainText, printResult } from '../../lines.ts';
 import { waitFor } from '../../waits.ts';
 import type { World } from '../../world-folder.ts';
-import { callAsOperator, sentenceOf } from '../calls.ts';
+import { callWorld, sentenceOf } from '../calls.ts';
+import type { AnswerOf, ArgsOf, CallName } from '../operator-calls.ts';
 import type { PastTable } from './past-table.ts';
 import { sendChanges } from './restore-calls.ts';
 import { absentLogs, changesText } from './row-commands.ts';
@@ -133,10 +133,9 @@ export class TableRestore {
   }
 
   async #erasedPlayers(): Promise<ReadonlySet<number>> {
-    type Listed = { readonly erasures: readonly { readonly player: number; readonly number: number }[] };
     const players = new Set<number>();
     for (let before: number | undefined = Number.MAX_SAFE_INTEGER; before !== undefined;) {
-      const { erasures } = (await this.#ask('erasures.list', { before })) as Listed;
+      const { erasures }: AnswerOf<'erasures.list'> = await this.#ask('erasures.list', { before });
       for (const { player } of erasures) players.add(player);
       before = erasures.at(-1)?.number;
     }
@@ -147,8 +146,8 @@ export class TableRestore {
     const rows: FoundRow[] = [];
     let after: SortKey = null;
     do {
-      const search: object = { of: this.#o.scope.table, where, after, max: FOUND_MAX, hidden: true };
-      const page = (await this.#ask(FIND_ROWS, search)) as FoundRows;
+      const search: RowSearch = { of: this.#o.scope.table, where, after, max: FOUND_MAX, hidden: true };
+      const page = await this.#ask(FIND_ROWS, search);
       if (page.absent.length > 0) throw new StartError(`The restore can't see the whole table. ${absentLogs(page)}`);
       rows.push(...page.rows);
       after = page.next;
@@ -157,9 +156,9 @@ export class TableRestore {
     return rows;
   }
 
-  async #ask(call: string, args: object): Promise<unknown> {
+  async #ask<Name extends CallName>(call: Name, args: ArgsOf<Name>): Promise<AnswerOf<Name>> {
     const { world, scope, clock } = this.#o;
-    const outcome = await callAsOperator(world, { call, args: JSON.stringify(args), region: scope.region }, clock);
+    const outcome = await callWorld(world, { call, args, region: scope.region }, clock);
     if (outcome.kind === 'done') return outcome.value;
     throw new StartError(
       sentenceOf(call, '', outcome.kind === 'rejected' ? outcome : { kind: 'unavailable', retryAfterMs: 0 }),
@@ -168,9 +167,9 @@ export class TableRestore {
 
   async #restore(region: string, rows: readonly RestoredRow[], why: string): Promise<readonly RowResult[] | string> {
     const { world, feature, table, clock } = this.#o;
-    const [call, args] = [`${feature.name}.${RESTORE}`, JSON.stringify({ table, at: this.#at, rows })];
-    const outcome = await callAsOperator(world, { call, args, region, why }, clock);
-    if (outcome.kind === 'done' && outcome.value !== null) return unpackedResults(outcome.value as RestoreAnswer);
+    const [call, args] = [`${feature.name}.${RESTORE}`, { table, at: this.#at, rows }] as const;
+    const outcome = await callWorld(world, { call, args, region, why }, clock);
+    if (outcome.kind === 'done' && outcome.value !== null) return unpackedResults(outcome.value);
     if (outcome.kind === 'rejected' || outcome.kind === 'unavailable') return sentenceOf(call, '', outcome);
     throw new StartError(`The answer for ${count(rows.length, 'row')} didn't come in time. ${GO_ON}`);
   }

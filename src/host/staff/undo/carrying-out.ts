@@ -55,13 +55,6 @@ function mayLose({ verdict, state, goldLeft, itemsLeft, refund, stacksLeft = [] 
   );
 }
 
-interface Answer {
-  readonly gold: number;
-  readonly items: readonly number[];
-  readonly stacks?: Stacks;
-  readonly left: number;
-}
-
 /** Returns `undefined` if the log refused the call. */
 async function takeFrom(
   plans: SavedPlans,
@@ -81,12 +74,12 @@ async function takeFrom(
       player,
       goldLeft: at === 0 ? goldLeft : 0,
       itemsLeft: itemsLeft.slice(at * TAKEN_AT_ONCE, (at + 1) * TAKEN_AT_ONCE),
-      ...(some.length === 0 ? {} : { stacksLeft: some }),
+      stacksLeft: some.length === 0 ? undefined : some,
     };
-    const answer = await plans.try('take', args, { why });
+    const answer = await plans.try('undo.take', args, { why });
     if (answer.kind === 'rejected') return undefined;
     if (answer.kind !== 'done') throw new NotDone('undo.take', answer);
-    const taken = answer.value as Answer;
+    const taken = answer.value;
     [gold, items, left] = [gold + taken.gold, items + taken.items.length, taken.left];
     stacks = [...stacks, ...(taken.stacks ?? [])];
   }

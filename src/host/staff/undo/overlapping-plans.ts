@@ -55,7 +55,7 @@ export async function claimApproval(plans: Plans, draft: Plan): Promise<string |
 
 /** Raises a draft's revision by saving its first loss again, unchanged. */
 async function raiseRevision(plans: Plans, plan: number): Promise<'already-approved' | 'not-allowed' | undefined> {
-  const [first] = await plans.ask<readonly Loss[]>('losses', { plan, after: 0 });
+  const [first]: readonly Loss[] = await plans.ask('undo.losses', { plan, after: 0 });
   if (first === undefined) return undefined;
   const { player, verdict, gold, items, refund, evidence, stacks } = first;
   const loss = {
@@ -68,7 +68,7 @@ async function raiseRevision(plans: Plans, plan: number): Promise<'already-appro
     ...stacksField(stacks),
     ...refundField(first.stacksRefund),
   };
-  const answer = await plans.try('add', { plan, losses: [loss] });
+  const answer = await plans.try('undo.add', { plan, losses: [loss] });
   if (answer.kind === 'done' || (answer.kind === 'rejected' && answer.reason === 'no-such-plan')) return undefined;
   if (answer.kind === 'rejected' && (answer.reason === 'already-approved' || answer.reason === 'not-allowed'))
     return answer.reason;

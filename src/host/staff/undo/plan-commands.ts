@@ -3,9 +3,10 @@
 // A killed run can be repeated. The world tracks what is left of each loss, and takes no more than that.
 import { crc32c } from '../../../base/crc32c.ts';
 import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
-import type { Loss, Plan } from '../../../system/undo.ts';
+import type { Plan } from '../../../system/undo.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
-import { callAsOperator, worldIn } from '../calls.ts';
+import { callWorld, worldIn } from '../calls.ts';
+import type { AnswerOf, ArgsOf, CallName } from '../operator-calls.ts';
 import { formatDuration } from '../../duration.ts';
 import { playerMeant } from '../find-player.ts';
 import { count, grouped, printResult } from '../../lines.ts';
@@ -120,7 +121,7 @@ async function judge(desk: PlanContext, plan: Plan, verdicts: string): Promise<n
   const others = said.get(0);
   for (const { player, verdict } of losses) {
     const isGuilty = said.get(player) ?? (verdict === 'perhaps' ? others : undefined);
-    if (isGuilty !== undefined) await desk.plans.ask('judge', { plan: plan.plan, player, isGuilty });
+    if (isGuilty !== undefined) await desk.plans.ask('undo.judge', { plan: plan.plan, player, isGuilty });
   }
   return show(desk, (await desk.plans.find(plan.plan)) ?? plan);
 }
@@ -194,22 +195,15 @@ async function hold(
 ): Promise<number> {
   const losses = (await desk.plans.allLosses(plan)).filter(({ verdict }) => verdict !== 'cleared');
   const refused: number[] = [];
-  const ask = async (call: string, args: object): Promise<StaffAnswer> => {
-    const answer = await callAsOperator(
-      desk.world,
-      { call, args: JSON.stringify(args), region: undefined, why: `undo ${plan}` },
-      desk.ports.clock,
-    );
+  const ask = async <Name extends CallName>(call: Name, args: ArgsOf<Name>): Promise<StaffAnswer<AnswerOf<Name>>> => {
+    const answer = await callWorld(desk.world, { call, args, why: `undo ${plan}` }, desk.ports.clock);
     if (answer.kind !== 'done' && answer.kind !== 'rejected') throw new NotDone(call, answer);
     return answer;
   };
   const untilMs = desk.ports.clock.wallMs() + forMs;
   for (const { player } of losses) {
     const known = await ask('moderation.list', { player });
-    const held =
-      known.kind === 'done'
-        ? (known.value as readonly { readonly kind: string; readonly untilMs: number | null }[])
-        : [];
+    const held = known.kind === 'done' ? known.value : [];
     if (held.some((each) => each.kind === 'hold' && (each.untilMs === null || each.untilMs > untilMs))) continue;
     const answer = await ask('moderation.hold', { player, forMs, reason, note: `undo ${plan}`, report: null });
     if (answer.kind !== 'done') refused.push(player);
@@ -236,7 +230,7 @@ async function perform(
     const args = { plan: plan.plan, revision: plan.revision, why, text };
     // The same text gives the same ID, so a rerun finds its call, which may be confirmed by now.
     const id = `undo-${plan.plan}-approve-${plan.revision}-${crc32c(new TextEncoder().encode(`${why}\n${text}`))}`;
-    const answer = await desk.plans.try('approve', args, { id, why });
+    const answer = await desk.plans.try('undo.approve', args, { id, why });
     if (answer.kind === 'waiting') {
       const then = `Nothing is taken before somebody else runs \`bluemarble confirm ${answer.staffCall}\`. Then run \`bluemarble undo ${plan.plan} --do\` again.`;
       printResult(desk.ports.terminal, desk.options.isJson, { plan: plan.plan, waitsFor: answer.staffCall }, [then]);
@@ -288,9 +282,9 @@ async function giveBack(
   const found = bag !== undefined ? { player: bag } : await playerMeant(desk.world, name, desk.ports);
   if (typeof found === 'number') return found;
   const { player } = found;
-  const answer = await desk.plans.try('giveBack', { plan, player }, { why });
+  const answer = await desk.plans.try('undo.giveBack', { plan, player }, { why });
   if (answer.kind === 'done') {
-    const { gold, items, stacks } = answer.value as Pick<Loss, 'gold' | 'items' | 'stacks'>;
+    const { gold, items, stacks } = answer.value;
     printResult(desk.ports.terminal, desk.options.isJson, { plan, player, gold, items, ...stacksField(stacks) }, [
       `${bag === undefined ? 'Player' : 'Bag'} ${player} has ${grouped(gold)} gold and ${count(items.length, 'item')}${andStacks(stacks)} back.`,
     ]);

@@ -4,8 +4,7 @@
 import { inBatches } from '../../../base/in-batches.ts';
 import { shortened } from '../../../base/shortened.ts';
 import type { Clock } from '../../../runtime/ports.ts';
-import type { HoldingsView } from '../../../wire/calls/calls.ts';
-import type { ItemsView, Stacks } from '../../../wire/economy/goods.ts';
+import type { Stacks } from '../../../wire/economy/goods.ts';
 import { stacksField } from '../../stacks-text.ts';
 import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
 import {
@@ -18,7 +17,8 @@ import {
   type PlannedLoss,
   TEXT_MAX,
 } from '../../../system/undo.ts';
-import { callAsOperator, callUnlessStopped } from '../calls.ts';
+import { callUnlessStopped, callWorld } from '../calls.ts';
+import type { AnswerOf, ArgsOf, CallName } from '../operator-calls.ts';
 import { namesOf } from '../cases.ts';
 import type { World } from '../../world-folder.ts';
 
@@ -47,6 +47,8 @@ export interface Asked {
   readonly why?: string | undefined;
 }
 
+type UndoCall = Extract<CallName, `undo.${string}`>;
+
 export class SavedPlans {
   readonly #world: World;
   readonly #clock: Clock;
@@ -57,23 +59,19 @@ export class SavedPlans {
   }
 
   /** Makes an `undo` call and returns its outcome, even if it failed. */
-  try(call: string, args: object, asked: Asked = {}): Promise<StaffAnswer> {
-    return callUnlessStopped(
-      this.#world,
-      { call: `undo.${call}`, args: JSON.stringify(args), region: undefined, ...asked },
-      this.#clock,
-    );
+  try<Name extends UndoCall>(call: Name, args: ArgsOf<Name>, asked: Asked = {}): Promise<StaffAnswer<AnswerOf<Name>>> {
+    return callUnlessStopped(this.#world, { call, args, ...asked }, this.#clock);
   }
 
   /** Returns the call's value. Throws `NotDone` for any other outcome. */
-  async ask<Value>(call: string, args: object, asked?: Asked): Promise<Value> {
+  async ask<Name extends UndoCall>(call: Name, args: ArgsOf<Name>, asked?: Asked): Promise<AnswerOf<Name>> {
     const answer = await this.try(call, args, asked);
-    if (answer.kind !== 'done') throw new NotDone(`undo.${call}`, answer);
-    return answer.value as Value;
+    if (answer.kind !== 'done') throw new NotDone(call, answer);
+    return answer.value;
   }
 
   all(): Promise<readonly Plan[]> {
-    return this.ask('plans', { after: 0 });
+    return this.ask('undo.plans', { after: 0 });
   }
 
   async find(number: number): Promise<Plan | undefined> {
@@ -83,7 +81,7 @@ export class SavedPlans {
   /** Yields the plan's losses, including the uncertain ones. It reads them page by page. */
   async *losses(plan: number): AsyncGenerator<Loss> {
     for (let after = 0; ;) {
-      const page = await this.ask<readonly Loss[]>('losses', { plan, after });
+      const page = await this.ask('undo.losses', { plan, after });
       yield* page;
       const last = page.at(-1);
       if (last === undefined || page.length < LOSSES_AT_ONCE) return;
@@ -99,7 +97,7 @@ export class SavedPlans {
 
   /** Returns the plan's number. */
   async save(cause: string, losses: readonly PlannedLoss[]): Promise<number> {
-    const { plan } = await this.ask<{ readonly plan: number }>('open', { cause, planned: losses.length });
+    const { plan } = await this.ask('undo.open', { cause, planned: losses.length });
     // The evidence about many kinds may be longer than a plan keeps.
     const fitting = losses.map((loss) => ({ ...loss, evidence: shortened(loss.evidence, TEXT_MAX) }));
     const batches = inBatches(fitting, {
@@ -108,7 +106,7 @@ export class SavedPlans {
       bytesOf: ({ items, stacks = [], stacksRefund = [] }) =>
         items.length + ITEMS_A_STACK * (stacks.length + stacksRefund.length),
     });
-    for (const some of batches) await this.ask('add', { plan, losses: some });
+    for (const some of batches) await this.ask('undo.add', { plan, losses: some });
     return plan;
   }
 
@@ -116,13 +114,9 @@ export class SavedPlans {
   async holdingsOf(player: number): Promise<HeldGoods | undefined> {
     if (this.#world.topology.groups.filter(({ features }) => features.includes('holdings')).length !== 1)
       return undefined;
-    const answer = await callAsOperator(
-      this.#world,
-      { call: 'holdings.of', args: JSON.stringify({ player }), region: undefined },
-      this.#clock,
-    );
+    const answer = await callWorld(this.#world, { call: 'holdings.of', args: { player } }, this.#clock);
     if (answer.kind !== 'done') return undefined;
-    const { gold, goldLocked, items, stacks = [] } = answer.value as HoldingsView & Partial<Pick<ItemsView, 'stacks'>>;
+    const { gold, goldLocked, items, stacks = [] } = answer.value;
     const whole = stacks.map(({ kind, count, locked }) => ({ kind, count: count + locked }));
     return { gold: gold + goldLocked, items: items.map(({ id }) => id), ...stacksField(whole) };
   }
