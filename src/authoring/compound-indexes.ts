@@ -6,11 +6,10 @@ import { FIRST_LEVELS, supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Columns } from '../wire/columns.ts';
 import { formOf } from '../wire/schema.ts';
-import { required } from '../world/tables/inner-values.ts';
+import { isSortable } from '../world/tables/row-form.ts';
 
 /** Each column makes the index's entry for a row longer, and each write slower. */
 const COLUMNS_MAX = 4;
-const SORTED_KINDS = ['integer', 'text', 'word', 'flag'];
 
 /** The columns of each compound index, by its name. */
 export type CompoundIndexes = Readonly<Record<string, readonly string[]>>;
@@ -54,8 +53,7 @@ function faultOf(name: string, list: unknown, columns: Columns): string | undefi
     const column = Object.hasOwn(columns, each) ? columns[each] : undefined;
     if (column === undefined) return `names "${each}", but the table only has ${Object.keys(columns).join(', ')}`;
     if (list.indexOf(each) !== place) return `names "${each}" twice: name each column once`;
-    if (!SORTED_KINDS.includes(required(formOf(column['~column'].kept)).kind))
-      return `can't sort by "${each}": use a number, text, word or flag`;
+    if (!isSortable(formOf(column['~column'].kept))) return `can't sort by "${each}": use a number, text, word or flag`;
   }
   return undefined;
 }

@@ -6,7 +6,7 @@ import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { type Key, TEXT_LENGTH_MAX } from '../protocols/crdt/scalars.ts';
 import type { ColumnFacts, Columns } from '../wire/columns.ts';
-import { type Form, formOf } from '../wire/schema.ts';
+import { type Form, formOf, innerForms } from '../wire/schema.ts';
 
 /** The store's key for the value of a key column, or for a member of a set. */
 export function storedKey(value: unknown): Key {
@@ -15,8 +15,22 @@ export function storedKey(value: unknown): Key {
 
 /** Undoes `storedKey`. `form`: of the key column, or of the set. */
 export function valueOfKey(key: Key, form: Form): unknown {
-  if (form.kind === 'optional' || form.kind === 'list') return valueOfKey(key, form.of);
-  return typeof key === 'string' && (form.kind === 'integer' || form.kind === 'flag') ? JSON.parse(key) : key;
+  switch (form.kind) {
+    case 'optional':
+    case 'list':
+      return valueOfKey(key, form.of);
+    case 'integer':
+    case 'flag':
+      return typeof key === 'string' ? JSON.parse(key) : key;
+    case 'text':
+    case 'word':
+    case 'nothing':
+    case 'object':
+    case 'any':
+      return key;
+    default:
+      return form satisfies never;
+  }
 }
 
 /** Throws `InvalidInputError` for a text that the store can't hold. `path` names its column. */
@@ -55,7 +69,5 @@ function faultOf({ kept, traits, initial }: ColumnFacts): string | undefined {
 }
 
 function longestText(form: Form): number {
-  if (form.kind === 'text') return form.max;
-  if (form.kind === 'optional' || form.kind === 'list') return longestText(form.of);
-  return form.kind === 'object' ? Math.max(0, ...Object.values(form.fields).map(longestText)) : 0;
+  return form.kind === 'text' ? form.max : Math.max(0, ...innerForms(form).map(longestText));
 }

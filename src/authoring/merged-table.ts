@@ -402,7 +402,19 @@ function hasTrait(column: AnyColumn | undefined, trait: Trait): boolean {
 function isScalar({ '~column': { kept } }: AnyColumn): boolean {
   const form = formOf(kept);
   const { kind } = form.kind === 'optional' ? form.of : form;
-  return kind === 'integer' || kind === 'text' || kind === 'flag' || kind === 'word';
+  switch (kind) {
+    case 'integer':
+    case 'text':
+    case 'flag':
+    case 'word':
+      return true;
+    case 'nothing':
+    case 'list':
+    case 'optional':
+    case 'object':
+    case 'any':
+      return false;
+  }
 }
 
 function compared(a: unknown, b: unknown): number {

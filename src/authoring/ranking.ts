@@ -3,7 +3,7 @@
 // `rows.ts` asks it. Each answer takes a few searches in the index, however many rows there are and however many tie.
 // Invariant: the results equal those of sorting all rows by the index's columns, then by key.
 import { InvalidInputError } from '../base/errors.ts';
-import { formOf, type Schema } from '../wire/schema.ts';
+import { type Form, formOf, type Schema } from '../wire/schema.ts';
 import { behindPrefix, compoundValue } from '../world/tables/compound-key.ts';
 import { required } from '../world/tables/inner-values.ts';
 import type { Bounds } from '../world/tables/ordered-index.ts';
@@ -31,8 +31,25 @@ export interface RangeOptions extends RankOptions {
 /** A stretch of the index. An absent end is open. */
 type Span = Pick<Bounds, 'from' | 'below'>;
 
-const TYPES: Readonly<Record<string, string>> = { integer: 'number', text: 'string', word: 'string', flag: 'boolean' };
-const WANTED: Readonly<Record<string, string>> = { number: 'a whole number', string: 'a text', boolean: 'a flag' };
+interface Wanted {
+  readonly name: string;
+  fits(value: unknown): boolean;
+}
+
+const WHOLE: Wanted = { name: 'a whole number', fits: Number.isSafeInteger };
+const TEXT: Wanted = { name: 'a text', fits: (value) => typeof value === 'string' };
+/** The values that sort among those of a column. No index has the last five kinds. */
+const WANTED: Readonly<Record<Form['kind'], Wanted>> = {
+  integer: WHOLE,
+  text: TEXT,
+  word: TEXT,
+  flag: { name: 'a flag', fits: (value) => typeof value === 'boolean' },
+  nothing: WHOLE,
+  list: WHOLE,
+  optional: WHOLE,
+  object: WHOLE,
+  any: WHOLE,
+};
 
 /** Whether `range` got an option that counts rows or selects by leading columns. */
 export function needsRanking({ where, offset, around }: RangeOptions): boolean {
@@ -160,9 +177,9 @@ export class Ranking {
 
   /** A value of another type, or a fraction, would sort into a wrong place without an error. */
   #checked(column: string, value: unknown): Value {
-    const type = TYPES[required(formOf(this.#table.plan.columns[column] as Schema<unknown>)).kind] ?? 'number';
-    if (type === 'number' ? Number.isSafeInteger(value) : typeof value === type) return value as Value;
-    throw this.#fault(`needs ${WANTED[type]} for ${column}, and got ${shown(value)}`);
+    const wanted = WANTED[required(formOf(this.#table.plan.columns[column] as Schema<unknown>)).kind];
+    if (wanted.fits(value)) return value as Value;
+    throw this.#fault(`needs ${wanted.name} for ${column}, and got ${shown(value)}`);
   }
 
   #mustBeCount(option: string, count: number): void {

@@ -8,13 +8,15 @@ import { STACK_KINDS_MAX, STACK_MAX } from '../wire/economy/goods.ts';
 import {
   type Catalogue,
   CatalogueIndex,
+  isPropForm,
   type ItemKind,
   type ItemProp,
+  type PropForm,
   PROPS_BYTES_MAX,
   propSchema,
   type PropValue,
 } from '../wire/economy/item-catalogue.ts';
-import { encodeWith, type Form, formOf } from '../wire/schema.ts';
+import { encodeWith, formOf } from '../wire/schema.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 
 /** A row of `kinds`. It may have further columns. */
@@ -136,7 +138,7 @@ function readProp(name: string, column: AnyColumn | undefined): ItemProp {
   const facts = column?.['~column'];
   const form = formOf(facts?.kept ?? {});
   const inner = form.kind === 'optional' ? form.of : form;
-  if (facts === undefined || !['integer', 'flag', 'word', 'text'].includes(inner.kind)) {
+  if (facts === undefined || !isPropForm(form) || inner.kind === 'optional') {
     throw fault(`can't store the property "${name}": make it t.int, t.flag, t.word or t.text`);
   }
   if (inner.kind === 'word' && inner.words.length > WORDS_MAX) {
@@ -152,17 +154,32 @@ function readProp(name: string, column: AnyColumn | undefined): ItemProp {
 }
 
 /** Returns the value of a property that has no default. */
-function leastOf(form: Form): PropValue {
-  if (form.kind === 'integer') return Math.min(Math.max(0, form.min), form.max);
-  if (form.kind === 'word') return form.words[0] ?? '';
-  return form.kind === 'text' ? '' : false;
+function leastOf(form: PropForm): PropValue {
+  switch (form.kind) {
+    case 'integer':
+      return Math.min(Math.max(0, form.min), form.max);
+    case 'word':
+      return form.words[0] ?? '';
+    case 'text':
+      return '';
+    case 'flag':
+    case 'optional':
+      return false;
+  }
 }
 
-function bytesMaxOf(form: Form): number {
-  if (form.kind === 'optional') return 1 + bytesMaxOf(form.of);
-  if (form.kind === 'text') return 1 + UNIT_BYTES * form.max;
-  if (form.kind !== 'integer') return 1;
-  return Math.max(...[form.min, form.max].map((bound) => encodeWith(propSchema(form), bound).length));
+function bytesMaxOf(form: PropForm): number {
+  switch (form.kind) {
+    case 'optional':
+      return 1 + bytesMaxOf(form.of);
+    case 'text':
+      return 1 + UNIT_BYTES * form.max;
+    case 'flag':
+    case 'word':
+      return 1;
+    case 'integer':
+      return Math.max(...[form.min, form.max].map((bound) => encodeWith(propSchema(form), bound).length));
+  }
 }
 
 function fault(sentence: string): InvalidInputError {

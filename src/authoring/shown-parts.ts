@@ -180,7 +180,8 @@ function longest(form: Form): number {
       return Object.entries(form.fields).reduce((sum, [name, field]) => sum + name.length + 4 + longest(field), 2);
     case 'any':
       return form.looks === undefined ? Infinity : longest(form.looks);
-    default:
+    case 'flag':
+    case 'nothing':
       return 5;
   }
 }

@@ -107,7 +107,8 @@ export class FeatureTypes {
       case 'object':
         if (Object.keys(form.fields).length === 2 && hasPlace(form)) return PLACE;
         return (form.row === undefined ? undefined : this.#rows.get(form.row)) ?? this.#class(form, name);
-      default:
+      case 'either':
+      case 'any':
         return ANY;
     }
   }
@@ -282,7 +283,14 @@ function limitsOf(form: ShownForm): string {
       return form.max < ANSWER_CHARACTERS_MAX ? `At most ${grouped(form.max)} items.` : '';
     case 'optional':
       return limitsOf(form.of);
-    default:
+    case 'number':
+    case 'flag':
+    case 'nothing':
+    case 'word':
+    case 'object':
+    case 'record':
+    case 'either':
+    case 'any':
       return '';
   }
 }

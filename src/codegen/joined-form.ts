@@ -6,6 +6,21 @@ import type { ShownForm } from '../wire/calls/world-description.ts';
 
 const ANY: ShownForm = { kind: 'any' };
 const NOTHING: ShownForm = { kind: 'nothing' };
+/** For each kind, the widest kind that has its values and still has a C# type of its own. */
+const WIDEST: Readonly<Record<ShownForm['kind'], ShownForm['kind']>> = {
+  integer: 'number',
+  number: 'number',
+  word: 'text',
+  text: 'text',
+  flag: 'flag',
+  list: 'list',
+  record: 'record',
+  object: 'object',
+  nothing: 'any',
+  optional: 'any',
+  either: 'any',
+  any: 'any',
+};
 
 /** Never returns an `either`. If the result is `optional`, its inner form is neither `either` nor `optional`. */
 export function joinedForm(forms: readonly ShownForm[]): ShownForm {
@@ -25,15 +40,16 @@ function common(forms: readonly ShownForm[]): ShownForm {
   const [first = ANY] = forms;
   if (new Set(forms.map((form) => JSON.stringify(form))).size === 1) return first;
   const are = (...kinds: readonly ShownForm['kind'][]): boolean => forms.every(({ kind }) => kinds.includes(kind));
+  const widenTo = (wide: ShownForm['kind']): boolean => forms.every(({ kind }) => WIDEST[kind] === wide);
   const items: ShownForm = {
     kind: 'either',
     of: forms.flatMap((form) => (form.kind === 'list' || form.kind === 'record' ? [form.of] : [])),
   };
   if (are('word'))
     return { kind: 'word', words: [...new Set(forms.flatMap((form) => (form.kind === 'word' ? form.words : [])))] };
-  if (are('word', 'text')) return { kind: 'text', min: 0, max: Infinity };
+  if (widenTo('text')) return { kind: 'text', min: 0, max: Infinity };
   if (are('integer')) return { kind: 'integer', min: -Infinity, max: Infinity };
-  if (are('integer', 'number')) return { kind: 'number' };
+  if (widenTo('number')) return { kind: 'number' };
   if (are('list')) return { kind: 'list', of: items, max: Infinity };
   if (are('record')) return { kind: 'record', of: items };
   if (!are('object')) return ANY;

@@ -100,7 +100,9 @@ function renamedIn({ sentAs, value }: Fields): RenamedPush {
 
 function formIn(given: unknown, depth: number): ShownForm {
   if (depth > DEPTH_MAX) return ANY;
-  const { kind, of, min, max, words, fields, defaults, row } = fieldsOf(given);
+  const { kind: named, of, min, max, words, fields, defaults, row } = fieldsOf(given);
+  // The cast makes the compiler ask for each kind of this release. Later kinds reach `default`.
+  const kind = named as ShownForm['kind'];
   const inner = (form: unknown): ShownForm => formIn(form, depth + 1);
   const limits = { min: typeof min === 'number' ? min : -Infinity, max: typeof max === 'number' ? max : Infinity };
   switch (kind) {
@@ -128,6 +130,7 @@ function formIn(given: unknown, depth: number): ShownForm {
         ...(typeof row === 'string' ? { row } : {}),
       };
     default:
+      kind satisfies 'any';
       return ANY;
   }
 }

@@ -64,7 +64,10 @@ export function hintOf(form: ShownForm): string {
       return 'JSON';
     case 'number':
       return 'a number';
-    default:
+    case 'flag':
+    case 'nothing':
+    case 'word':
+    case 'object':
       return '';
   }
 }
@@ -87,8 +90,12 @@ function read(form: ShownForm, text: string): unknown {
     case 'either':
     case 'any':
       return json(text);
-    default:
+    case 'text':
+    case 'word':
+    case 'nothing':
       return text;
+    default:
+      return form satisfies never;
   }
 }
 
@@ -103,7 +110,22 @@ function stackIn(text: string): unknown {
 }
 
 function isPlain({ kind }: ShownForm): boolean {
-  return kind === 'integer' || kind === 'text' || kind === 'word';
+  switch (kind) {
+    case 'integer':
+    case 'text':
+    case 'word':
+      return true;
+    case 'number':
+    case 'flag':
+    case 'nothing':
+    case 'list':
+    case 'optional':
+    case 'object':
+    case 'record':
+    case 'either':
+    case 'any':
+      return false;
+  }
 }
 
 function json(text: string): unknown {

@@ -14,6 +14,7 @@ const ANY = '<any>';
 const FIELD_SHOWN_MAX = 64;
 
 /** What a value looks like in JSON, for those who ask a person for one. It is plain data, and promises nothing. */
+// Code that treats kinds differently names them all, in a switch or a record. A new kind then fails to compile there.
 export type Form =
   | { readonly kind: 'integer'; readonly min: number; readonly max: number }
   /** `isShown`: other players see it. */
@@ -24,7 +25,8 @@ export type Form =
       readonly rule?: string;
       readonly isShown?: true;
     }
-  | { readonly kind: 'flag' | 'nothing' }
+  | { readonly kind: 'flag' }
+  | { readonly kind: 'nothing' }
   | { readonly kind: 'word'; readonly words: readonly string[] }
   | { readonly kind: 'list'; readonly of: Form; readonly max: number; readonly isDistinct?: true }
   | { readonly kind: 'optional'; readonly of: Form }
@@ -57,6 +59,24 @@ export interface Schema<Value> {
 
 export function formOf(schema: Pick<Schema<unknown>, 'form'>): Form {
   return schema.form ?? { kind: 'any' };
+}
+
+/** Returns the forms of the values that lie directly inside a value. */
+export function innerForms(form: Form): readonly Form[] {
+  switch (form.kind) {
+    case 'list':
+    case 'optional':
+      return [form.of];
+    case 'object':
+      return Object.values(form.fields);
+    case 'integer':
+    case 'text':
+    case 'flag':
+    case 'nothing':
+    case 'word':
+    case 'any':
+      return [];
+  }
 }
 
 /**
@@ -95,7 +115,9 @@ export function layoutOf(form: Form): string {
         .join()}}`;
     case 'any':
       return form.isText === true ? 'text of JSON' : (form.layout ?? ANY);
-    default:
+    case 'text':
+    case 'flag':
+    case 'nothing':
       return form.kind;
   }
 }

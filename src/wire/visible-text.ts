@@ -68,7 +68,11 @@ export function showsText(form: Form, value: unknown): boolean {
       return Object.entries(form.fields).some(([name, field]) =>
         showsText(field, (value as Readonly<Record<string, unknown>>)[name]),
       );
-    default:
+    case 'integer':
+    case 'flag':
+    case 'nothing':
+    case 'word':
+    case 'any':
       return false;
   }
 }

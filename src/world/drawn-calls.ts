@@ -4,7 +4,7 @@
 // for the same lots and greet the same players.
 import { InvalidInputError } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
-import { type Form, formOf, type Schema } from '../wire/schema.ts';
+import { type Form, formOf, innerForms, type Schema } from '../wire/schema.ts';
 import type { DrawDeed } from './deed.ts';
 import type { Feature } from './feature.ts';
 import { isForClients, namedCalls } from './named-calls.ts';
@@ -71,8 +71,7 @@ function met(drawn: unknown, random: Random, all: KnownValues): unknown {
 /** `isOwn` names the further forms that the caller draws itself. */
 export function isDrawable(form: Form, isOwn?: (form: Form) => boolean): boolean {
   if (form.kind === 'any') return isOwn?.(form) === true;
-  if (form.kind === 'object') return Object.values(form.fields).every((each) => isDrawable(each, isOwn));
-  return form.kind === 'list' || form.kind === 'optional' ? isDrawable(form.of, isOwn) : true;
+  return innerForms(form).every((each) => isDrawable(each, isOwn));
 }
 
 function draw(form: Form, random: Random, own: OwnDraws | undefined): unknown {
@@ -97,8 +96,11 @@ function draw(form: Form, random: Random, own: OwnDraws | undefined): unknown {
     }
     case 'object':
       return Object.fromEntries(Object.entries(form.fields).map(([name, each]) => [name, draw(each, random, own)]));
-    default:
+    case 'nothing':
+    case 'any':
       return null;
+    default:
+      return form satisfies never;
   }
 }
 

@@ -58,7 +58,14 @@ function valueOf(form: ShownForm): string {
       return `a list (up to ${count(form.max)}) of ${valueOf(form.of)}`;
     case 'optional':
       return `${valueOf(form.of)}, or \`null\``;
-    default:
+    case 'integer':
+    case 'number':
+    case 'text':
+    case 'flag':
+    case 'word':
+    case 'record':
+    case 'either':
+    case 'any':
       return wordsOf(form);
   }
 }
@@ -81,7 +88,12 @@ function limitOf(form: ShownForm): string {
         : ` (${count(form.min)} to ${count(form.max)})`;
     case 'object':
       return ` {${Object.keys(form.fields).join(', ')}}`;
-    default:
+    case 'number':
+    case 'flag':
+    case 'nothing':
+    case 'record':
+    case 'either':
+    case 'any':
       return '';
   }
 }

@@ -49,7 +49,19 @@ function holdsAudience({ '~column': { schema, personal } }: AnyColumn): boolean 
   let form = formOf(schema);
   if (form.kind === 'optional') form = form.of;
   if (form.kind === 'list' && form.max <= GROUPS_MAX) form = form.of;
-  if (form.kind === 'integer') return personal !== undefined && namesPlayers(personal);
-  if (form.kind === 'word') return form.words.every((word) => word.length <= GROUP_BYTES_MAX);
-  return form.kind === 'text' && form.max <= GROUP_BYTES_MAX;
+  switch (form.kind) {
+    case 'integer':
+      return personal !== undefined && namesPlayers(personal);
+    case 'word':
+      return form.words.every((word) => word.length <= GROUP_BYTES_MAX);
+    case 'text':
+      return form.max <= GROUP_BYTES_MAX;
+    case 'flag':
+    case 'nothing':
+    case 'list':
+    case 'optional':
+    case 'object':
+    case 'any':
+      return false;
+  }
 }

@@ -49,7 +49,20 @@ function isDamaged(cell: unknown): boolean {
 }
 
 function isNumber(form: Form): boolean {
-  return form.kind === 'integer' || form === DECIMAL_FORM;
+  switch (form.kind) {
+    case 'integer':
+      return true;
+    case 'any':
+      return form === DECIMAL_FORM;
+    case 'text':
+    case 'flag':
+    case 'nothing':
+    case 'word':
+    case 'list':
+    case 'optional':
+    case 'object':
+      return false;
+  }
 }
 
 function innermost(form: Form): Form {
@@ -84,8 +97,12 @@ function valueIn(cell: string, form: Form, notation: Notation): unknown {
       return cell.startsWith('[')
         ? jsonIn(cell)
         : partsOf(cell, form.of).map((part) => valueIn(part, form.of, notation));
-    default:
+    case 'nothing':
+    case 'object':
+    case 'any':
       return jsonIn(cell);
+    default:
+      return form satisfies never;
   }
 }
 

@@ -121,13 +121,25 @@ function layerColumnOf(name: string, { kept, traits, personal }: ColumnFacts): L
   if (personal !== undefined)
     refuse(`can't keep a player's data in "${name}", because erasures don't search tiles: keep owners in a table`);
   if (trait !== undefined) refuse(`can't make "${name}" ${trait}: its columns can only have .seen, .default and .was`);
-  if (form.kind === 'flag') return { name, kind: 'flag' };
-  if (form.kind === 'integer') return { name, kind: 'integer', min: form.min, max: form.max };
-  if (form.kind !== 'word') refuse(`can't store "${name}": make it t.word(…), t.flag or t.int(min, max)`);
-  const { words } = form;
-  if (words.length === 0 || words.length > WORDS_MAX || words.some(({ length }) => length > WORD_LENGTH_MAX))
-    refuse(`needs 1 to ${WORDS_MAX} words for "${name}", each with up to ${WORD_LENGTH_MAX} characters`);
-  return { name, kind: 'word', words };
+  switch (form.kind) {
+    case 'flag':
+      return { name, kind: 'flag' };
+    case 'integer':
+      return { name, kind: 'integer', min: form.min, max: form.max };
+    case 'word': {
+      const { words } = form;
+      if (words.length === 0 || words.length > WORDS_MAX || words.some(({ length }) => length > WORD_LENGTH_MAX))
+        refuse(`needs 1 to ${WORDS_MAX} words for "${name}", each with up to ${WORD_LENGTH_MAX} characters`);
+      return { name, kind: 'word', words };
+    }
+    case 'text':
+    case 'nothing':
+    case 'list':
+    case 'optional':
+    case 'object':
+    case 'any':
+      return refuse(`can't store "${name}": make it t.word(…), t.flag or t.int(min, max)`);
+  }
 }
 
 function refuse(sentence: string): never {

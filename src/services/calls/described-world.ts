@@ -189,7 +189,13 @@ function shownForm(form: ShownForm): ShownForm {
       return { ...form, of: shownForm(form.of) };
     case 'object':
       return { ...form, fields: mapped(form.fields, shownForm) };
-    default:
+    case 'integer':
+    case 'number':
+    case 'flag':
+    case 'nothing':
+    case 'word':
+    case 'record':
+    case 'either':
       return form;
   }
 }
@@ -210,7 +216,13 @@ function withRows(form: ShownForm, tables: Readonly<Record<string, ShownTable>>)
       const fields = mapped(form.fields, (each) => withRows(each, tables));
       return { ...form, fields, ...(row === undefined ? {} : { row }) };
     }
-    default:
+    case 'integer':
+    case 'number':
+    case 'text':
+    case 'flag':
+    case 'nothing':
+    case 'word':
+    case 'any':
       return form;
   }
 }
@@ -237,7 +249,11 @@ function typeOf(form: ShownForm): string {
         .toSorted()
         .map((name) => `${JSON.stringify(name)}:${typeOf(form.fields[name] as ShownForm)}`)
         .join()}}`;
-    default:
+    case 'number':
+    case 'text':
+    case 'flag':
+    case 'nothing':
+    case 'any':
       return form.kind;
   }
 }

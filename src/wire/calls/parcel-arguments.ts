@@ -3,7 +3,7 @@
 // Gateways, descriptions and the dashboard ask here, for calls that are marked as surveyed.
 import { t } from '../columns.ts';
 import { enter } from '../space/position-calls.ts';
-import { type Form, formOf } from '../schema.ts';
+import { type Form, formOf, innerForms } from '../schema.ts';
 
 const PARCEL: Form = formOf(t.parcel['~column'].schema);
 const PLACE: Form = formOf(enter.args);
@@ -35,11 +35,22 @@ export function placesFor(args: Form): Readonly<Record<string, Form>> {
 }
 
 function hasParcel(form: Form): boolean {
-  if (form.kind === 'optional' || form.kind === 'list') return hasParcel(form.of);
-  return form === PARCEL || parcelsIn(form).length > 0;
+  return form === PARCEL || innerForms(form).some(hasParcel);
 }
 
 function withPlaces(form: Form): Form {
-  if (form.kind === 'optional' || form.kind === 'list') return { ...form, of: withPlaces(form.of) };
-  return form.kind === 'object' ? { ...form, fields: { ...form.fields, ...placesFor(form) } } : PLACE;
+  switch (form.kind) {
+    case 'optional':
+    case 'list':
+      return { ...form, of: withPlaces(form.of) };
+    case 'object':
+      return { ...form, fields: { ...form.fields, ...placesFor(form) } };
+    case 'integer':
+    case 'text':
+    case 'flag':
+    case 'nothing':
+    case 'word':
+    case 'any':
+      return PLACE;
+  }
 }

@@ -22,9 +22,15 @@ export interface ItemKind {
   readonly slot: string | null;
 }
 
+/** The forms that a property can have. */
+export type PropForm =
+  | Extract<Form, { readonly kind: 'integer' | 'word' | 'text' }>
+  | { readonly kind: 'flag' }
+  | { readonly kind: 'optional'; readonly of: PropForm };
+
 export interface ItemProp {
   readonly name: string;
-  readonly form: Form;
+  readonly form: PropForm;
   readonly initial: PropValue;
 }
 
@@ -136,23 +142,57 @@ export class CatalogueIndex {
   }
 }
 
+export function isPropForm(form: Form): form is PropForm {
+  switch (form.kind) {
+    case 'integer':
+    case 'flag':
+    case 'word':
+    case 'text':
+      return true;
+    case 'optional':
+      return isPropForm(form.of);
+    case 'nothing':
+    case 'list':
+    case 'object':
+    case 'any':
+      return false;
+  }
+}
+
 /** Throws `InvalidInputError` for a form that no property can have. */
 export function propSchema(form: Form): Schema<PropValue> {
-  if (form.kind === 'integer') return integer(form.min, form.max);
-  if (form.kind === 'flag') return boolean();
-  if (form.kind === 'word') return oneOf(form.words);
-  if (form.kind === 'text') return text(form.min, form.max);
-  if (form.kind === 'optional') return nullable(propSchema(form.of));
-  throw new InvalidInputError('a property is t.int, t.flag, t.word or t.text');
+  if (!isPropForm(form)) throw new InvalidInputError('a property is t.int, t.flag, t.word or t.text');
+  switch (form.kind) {
+    case 'integer':
+      return integer(form.min, form.max);
+    case 'flag':
+      return boolean();
+    case 'word':
+      return oneOf(form.words);
+    case 'text':
+      return text(form.min, form.max);
+    case 'optional':
+      return nullable(propSchema(form.of));
+  }
 }
 
 /** Reads without the form's bounds, which a later catalogue may widen. Returns `undefined` for a later word. */
-function readProp(reader: ByteReader, form: Form): PropValue | undefined {
-  if (form.kind === 'optional') return reader.u8() === 0 ? null : readProp(reader, form.of);
-  if (form.kind === 'word') return form.words[reader.u8()];
-  if (form.kind === 'text') return reader.text();
-  if (form.kind !== 'integer') return reader.u8() === 1;
-  const raw = reader.varint();
-  if (form.min >= 0) return raw;
-  return raw % 2 === 0 ? raw / 2 : -(raw + 1) / 2;
+function readProp(reader: ByteReader, form: PropForm): PropValue | undefined {
+  switch (form.kind) {
+    case 'optional':
+      return reader.u8() === 0 ? null : readProp(reader, form.of);
+    case 'word':
+      return form.words[reader.u8()];
+    case 'text':
+      return reader.text();
+    case 'flag':
+      return reader.u8() === 1;
+    case 'integer': {
+      const raw = reader.varint();
+      if (form.min >= 0) return raw;
+      return raw % 2 === 0 ? raw / 2 : -(raw + 1) / 2;
+    }
+    default:
+      return form satisfies never;
+  }
 }

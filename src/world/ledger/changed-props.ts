@@ -3,8 +3,7 @@
 // `catalogue-change.ts` calls it. An item stores its values by position, and no change rewrites an item. So a position
 // keeps its meaning for good. A catalogue may leave out the last properties, or allow fewer values. The ledger then
 // remembers the widest form of each position in `storedProps`.
-import type { Catalogue, ItemProp, PropValue } from '../../wire/economy/item-catalogue.ts';
-import type { Form } from '../../wire/schema.ts';
+import type { Catalogue, ItemProp, PropForm, PropValue } from '../../wire/economy/item-catalogue.ts';
 
 /** Returns why `after` would misread items of `before`. A log that isn't revised can only add and widen properties. */
 export function propFaults(before: Catalogue, after: Catalogue, isRevised: boolean): readonly string[] {
@@ -36,12 +35,20 @@ export function narrowedProps(before: Catalogue, after: Catalogue): readonly Ite
   });
 }
 
-export function allows(form: Form, value: PropValue | undefined): boolean {
-  if (form.kind === 'optional') return value === null || allows(form.of, value);
-  if (form.kind === 'word') return form.words.some((word) => word === value);
-  if (form.kind !== 'integer' && form.kind !== 'text') return true;
-  const size = typeof value === 'string' ? value.length : Number(value);
-  return size >= form.min && size <= form.max;
+export function allows(form: PropForm, value: PropValue | undefined): boolean {
+  switch (form.kind) {
+    case 'optional':
+      return value === null || allows(form.of, value);
+    case 'word':
+      return form.words.some((word) => word === value);
+    case 'flag':
+      return true;
+    case 'integer':
+    case 'text': {
+      const size = typeof value === 'string' ? value.length : Number(value);
+      return size >= form.min && size <= form.max;
+    }
+  }
 }
 
 function widerOf({ form }: ItemProp, next: ItemProp): ItemProp {
@@ -57,10 +64,16 @@ function propFault({ name, form, initial }: ItemProp, next: ItemProp | undefined
 }
 
 /** Returns whether `next` reads every value of `form` from the same bytes. */
-function isWithin(form: Form, next: Form): boolean {
-  if (form.kind === 'optional') return next.kind === 'optional' && isWithin(form.of, next.of);
-  if (form.kind === 'word') return next.kind === 'word' && form.words.every((word, at) => next.words[at] === word);
-  if (form.kind !== 'integer' && form.kind !== 'text') return next.kind === form.kind;
-  if (next.kind !== form.kind) return false;
-  return next.min <= form.min && next.max >= form.max && next.min < 0 === form.min < 0;
+function isWithin(form: PropForm, next: PropForm): boolean {
+  switch (form.kind) {
+    case 'optional':
+      return next.kind === 'optional' && isWithin(form.of, next.of);
+    case 'word':
+      return next.kind === 'word' && form.words.every((word, at) => next.words[at] === word);
+    case 'flag':
+      return next.kind === 'flag';
+    case 'integer':
+    case 'text':
+      return next.kind === form.kind && next.min <= form.min && next.max >= form.max && next.min < 0 === form.min < 0;
+  }
 }

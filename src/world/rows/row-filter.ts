@@ -10,14 +10,26 @@ import { type Form, formOf } from '../../wire/schema.ts';
 import { jsonOrText, type LogRows, type RowSearch, type SortKey } from '../../wire/staff/row-search.ts';
 import { CHARACTERS_MAX } from '../personal/pages.ts';
 import { RowKey } from '../tables/compound-key.ts';
-import { required } from '../tables/inner-values.ts';
 import { type Fields, keysOf, type Plan } from '../tables/plan.ts';
 
 /** No row belongs to this player, so they may read no withheld column. */
 export const NOBODY = -1;
 
 export function holdsText(form: Form): boolean {
-  return ['text', 'word'].includes(required(form).kind);
+  switch (form.kind) {
+    case 'text':
+    case 'word':
+      return true;
+    case 'optional':
+      return holdsText(form.of);
+    case 'integer':
+    case 'flag':
+    case 'nothing':
+    case 'list':
+    case 'object':
+    case 'any':
+      return false;
+  }
 }
 
 /** Leaves out raw bytes and hidden columns. The key always stays, because a correction needs it. */

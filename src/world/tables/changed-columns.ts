@@ -29,6 +29,7 @@ export interface ChangedColumn extends Column {
 }
 
 type AnyRow = Readonly<Record<string, unknown>>;
+type Bounds = Pick<Column, 'min' | 'max'>;
 
 /** Finds each column by its name, then by its `.was`. Stock features and entries from before 0.2.0 go by this. */
 export function changedColumns(from: Plan<Fields>, to: Plan<Fields>): readonly ChangedColumn[] {
@@ -161,22 +162,35 @@ function fitOf(schema: Schema<unknown>, former: Schema<unknown>): ChangedColumn[
 
 /** Whether every value of the former one is also one of this. */
 function takes(form: Form, former: Form): boolean {
-  if (form.kind === 'optional') return takes(form.of, former.kind === 'optional' ? former.of : former);
-  if (form.kind === 'integer' || form.kind === 'text') {
-    if (form.kind !== former.kind || form.min > former.min || form.max < former.max) return false;
-    return former.kind !== 'text' || form.kind !== 'text' || form.rule === undefined || form.rule === former.rule;
-  }
-  if (form.kind === 'word') return former.kind === 'word' && former.words.every((word) => form.words.includes(word));
-  if (form.kind === 'list') {
-    if (former.kind !== 'list' || form.max < former.max || (form.isDistinct === true && former.isDistinct !== true))
+  switch (form.kind) {
+    case 'optional':
+      return takes(form.of, former.kind === 'optional' ? former.of : former);
+    case 'integer':
+      return former.kind === 'integer' && spans(form, former);
+    case 'text':
+      return former.kind === 'text' && spans(form, former) && (form.rule === undefined || form.rule === former.rule);
+    case 'word':
+      return former.kind === 'word' && former.words.every((word) => form.words.includes(word));
+    case 'list':
+      if (former.kind !== 'list' || form.max < former.max || (form.isDistinct === true && former.isDistinct !== true))
+        return false;
+      return takes(form.of, former.of);
+    case 'object':
+      return former.kind === 'object' && takesFields(form.fields, former.fields);
+    case 'flag':
+    case 'nothing':
+      return form.kind === former.kind;
+    case 'any':
       return false;
-    return takes(form.of, former.of);
   }
-  if (form.kind === 'object') {
-    if (former.kind !== 'object') return false;
-    const names = Object.keys(form.fields);
-    const isSame = names.join() === Object.keys(former.fields).join();
-    return isSame && names.every((name) => takes(form.fields[name] as Form, former.fields[name] as Form));
-  }
-  return form.kind === former.kind && form.kind !== 'any';
+}
+
+function spans(form: Bounds, former: Bounds): boolean {
+  return form.min <= former.min && form.max >= former.max;
+}
+
+function takesFields(fields: Readonly<Record<string, Form>>, former: Readonly<Record<string, Form>>): boolean {
+  const names = Object.keys(fields);
+  const isSame = names.join() === Object.keys(former).join();
+  return isSame && names.every((name) => takes(fields[name] as Form, former[name] as Form));
 }

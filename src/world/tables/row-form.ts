@@ -2,6 +2,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { copyTemplate, flatCopy } from '../../base/flat-copy.ts';
 import { type Form, formOf, type Schema } from '../../wire/schema.ts';
+import { required } from './inner-values.ts';
 import { type Fields, keysOf, type Plan } from './plan.ts';
 
 export type AnyRow = Readonly<Record<string, unknown>>;
@@ -121,8 +122,23 @@ export interface Column {
   readonly max: number;
 }
 
-/** Rows can be found by values of these kinds. */
-const FOUND_BY = ['integer', 'text', 'word', 'flag'];
+/** An index can have `sorted` values, so `compound-key.ts` must keep their order. `nested` values need freezing. */
+const SHAPES: Readonly<Record<Form['kind'], 'sorted' | 'nested' | 'other'>> = {
+  integer: 'sorted',
+  text: 'sorted',
+  word: 'sorted',
+  flag: 'sorted',
+  list: 'nested',
+  object: 'nested',
+  any: 'nested',
+  nothing: 'other',
+  optional: 'other',
+};
+
+/** Whether rows can be found and sorted by values of this form. */
+export function isSortable(form: Form): boolean {
+  return SHAPES[required(form).kind] === 'sorted';
+}
 
 export function columnsOf(plan: Plan<Fields>): readonly Column[] {
   const { name: table, unique = [], by = [], ordered = [], timer, told, many = {}, manyOf } = plan;
@@ -142,7 +158,7 @@ export function columnsOf(plan: Plan<Fields>): readonly Column[] {
   return Object.entries(plan.columns).map(([name, schema]) => {
     const form = formOf(schema);
     const isIndexed = indexed.has(name);
-    if (isIndexed && !FOUND_BY.includes(unwrapped(form).kind)) {
+    if (isIndexed && !isSortable(form)) {
       throw new InvalidInputError(
         `rows of ${table} can't be found by "${name}": it must be a number, text, word or flag`,
       );
@@ -164,7 +180,7 @@ export function columnOf(table: string, name: string, schema: Schema<unknown>): 
     throw new InvalidInputError(`a column of ${table} can't be named "${name}": choose another name`);
   const form = formOf(schema);
   const { min, max } = form.kind === 'integer' ? form : { min: 1, max: 0 };
-  const isNested = ['list', 'object', 'any'].includes(unwrapped(form).kind);
+  const isNested = SHAPES[required(form).kind] === 'nested';
   return {
     name,
     path: `${table}.${name}`,
@@ -195,8 +211,4 @@ export function deepFrozen<Thing>(thing: Thing): Thing {
     throw new InvalidInputError('bytes can be changed in place: keep them as text or as a list of numbers');
   for (const inner of Object.values(thing)) deepFrozen(inner);
   return Object.freeze(thing);
-}
-
-function unwrapped(form: Form): Form {
-  return form.kind === 'optional' ? unwrapped(form.of) : form;
 }
