@@ -20,6 +20,7 @@ export function valueOfKey(key: Key, form: Form): unknown {
     case 'list':
       return valueOfKey(key, form.of);
     case 'integer':
+    case 'decimal':
     case 'flag':
       return typeof key === 'string' ? JSON.parse(key) : key;
     case 'text':

@@ -24,7 +24,9 @@ import {
 import type { Key, Value } from '../protocols/crdt/scalars.ts';
 import { type AnyColumn, type Columns, personalMarks, type Trait, validated } from '../wire/columns.ts';
 import { blankedIn, isAbout, markOfFields, type PersonalMarks, readableBy } from '../wire/personal-marks.ts';
+import { soughtIn } from '../wire/decimals.ts';
 import { formOf } from '../wire/schema.ts';
+import { required } from '../world/tables/inner-values.ts';
 import { compoundKey } from '../world/tables/compound-key.ts';
 
 /** A field of every row, so that a row exists of which nothing but the key was said. */
@@ -97,8 +99,9 @@ export class MergedTable {
 
   by(column: string, value: unknown, { from, max }: Partial<PartOfRows<Row>> = {}): readonly Row[] {
     const valuesOf = Object.hasOwn(this.#found, column) ? this.#found[column] : undefined;
+    const sought = this.#sought(column, value);
     const rows = this.#inOrder().filter((row) =>
-      valuesOf === undefined ? row[column] === value : valuesOf(row as never).includes(value as never),
+      valuesOf === undefined ? row[column] === sought : valuesOf(row as never).includes(value as never),
     );
     const first = from === undefined ? 0 : rows.findIndex(from);
     return first < 0 ? [] : rows.slice(first, max === undefined ? undefined : first + max);
@@ -129,7 +132,8 @@ export class MergedTable {
 
   range(column: string, o: RangeOptions = {}): readonly Row[] {
     if (this.#isCorrected && needsRanking(o)) this.#refuseRanking();
-    const { from, below, max = Infinity, descending = false } = o;
+    const { max = Infinity, descending = false } = o;
+    const [from, below] = [this.#sought(column, o.from), this.#sought(column, o.below)];
     const found = this.#inOrder().filter((row) => {
       const value = row[column];
       return (
@@ -258,6 +262,10 @@ export class MergedTable {
     return column;
   }
 
+  #sought(name: string, value: unknown): unknown {
+    return soughtIn(this.#columns[name]?.['~column']?.kept.form, value);
+  }
+
   #field(id: Key, name: string): unknown {
     return this.#rows.at(id).at(name);
   }
@@ -310,7 +318,7 @@ export class MergedTable {
     if (this.#keys.includes(name))
       throw new InvalidInputError(`the key of a row stays, and ${this.#name}.${name} is in it`);
     const value = column['~column'].kept.parse(given, `${this.#name}.${name}`);
-    const stored = isScalar(column) ? (value as Value) : JSON.stringify(value);
+    const stored = isScalar(column) || isWholeDecimal(column, value) ? (value as Value) : JSON.stringify(value);
     mustFitStore(stored, `${this.#name}.${name}`);
     (this.#field(id, name) as LWWRegister).set(replica, stored, nowMs);
   }
@@ -408,6 +416,7 @@ function isScalar({ '~column': { kept } }: AnyColumn): boolean {
     case 'flag':
     case 'word':
       return true;
+    case 'decimal':
     case 'nothing':
     case 'list':
     case 'optional':
@@ -415,6 +424,11 @@ function isScalar({ '~column': { kept } }: AnyColumn): boolean {
     case 'any':
       return false;
   }
+}
+
+/** Registers hold no fractions. They hold other decimals like a `t.int`, so a publish can switch between both. */
+function isWholeDecimal({ '~column': { kept } }: AnyColumn, value: unknown): boolean {
+  return (value === null || Number.isInteger(value)) && required(formOf(kept)).kind === 'decimal';
 }
 
 function compared(a: unknown, b: unknown): number {

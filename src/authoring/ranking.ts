@@ -3,6 +3,7 @@
 // `rows.ts` asks it. Each answer takes a few searches in the index, however many rows there are and however many tie.
 // Invariant: the results equal those of sorting all rows by the index's columns, then by key.
 import { InvalidInputError } from '../base/errors.ts';
+import { soughtIn } from '../wire/decimals.ts';
 import { type Form, formOf, type Schema } from '../wire/schema.ts';
 import { behindPrefix, compoundValue } from '../world/tables/compound-key.ts';
 import { required } from '../world/tables/inner-values.ts';
@@ -41,6 +42,7 @@ const TEXT: Wanted = { name: 'a text', fits: (value) => typeof value === 'string
 /** The values that sort among those of a column. No index has the last five kinds. */
 const WANTED: Readonly<Record<Form['kind'], Wanted>> = {
   integer: WHOLE,
+  decimal: { name: 'a number', fits: (value) => typeof value === 'number' && Number.isSafeInteger(Math.floor(value)) },
   text: TEXT,
   word: TEXT,
   flag: { name: 'a flag', fits: (value) => typeof value === 'boolean' },
@@ -175,10 +177,11 @@ export class Ranking {
     return this.#table.keyOf(row);
   }
 
-  /** A value of another type, or a fraction, would sort into a wrong place without an error. */
+  /** A value of another type, or a fraction among whole numbers, would sort into a wrong place without an error. */
   #checked(column: string, value: unknown): Value {
-    const wanted = WANTED[required(formOf(this.#table.plan.columns[column] as Schema<unknown>)).kind];
-    if (wanted.fits(value)) return value as Value;
+    const form = required(formOf(this.#table.plan.columns[column] as Schema<unknown>));
+    const wanted = WANTED[form.kind];
+    if (wanted.fits(value)) return (form.kind === 'decimal' ? soughtIn(form, value) : value) as Value;
     throw this.#fault(`needs ${wanted.name} for ${column}, and got ${shown(value)}`);
   }
 
@@ -197,9 +200,11 @@ function upTo(value: Value, { from, below }: Span, descending: boolean): ReadRan
   return descending ? { from: value, below } : { from, to: value };
 }
 
-/** Returns the lowest value that sorts after this one. Flags compare as 0 and 1. */
+/** Returns a value that sorts after this one, and not after any row's higher value. Flags compare as 0 and 1. */
 function successorOf(value: Value): Value {
-  return typeof value === 'string' ? `${value}\u0000` : Number(value) + 1;
+  if (typeof value === 'string') return `${value}\u0000`;
+  // The step is at most 1 for whole numbers, and less than the unit of any decimal.
+  return Number(value) + Math.min(1, Math.max(Number.MIN_VALUE, Math.abs(Number(value)) * Number.EPSILON));
 }
 
 function clamped(count: number, max: number): number {

@@ -138,6 +138,11 @@ function readProp(name: string, column: AnyColumn | undefined): ItemProp {
   const facts = column?.['~column'];
   const form = formOf(facts?.kept ?? {});
   const inner = form.kind === 'optional' ? form.of : form;
+  if (inner.kind === 'decimal') {
+    throw fault(
+      `can't store a t.decimal in the property "${name}": count its smallest unit in a t.int, as 15 for 0.15`,
+    );
+  }
   if (facts === undefined || !isPropForm(form) || inner.kind === 'optional') {
     throw fault(`can't store the property "${name}": make it t.int, t.flag, t.word or t.text`);
   }

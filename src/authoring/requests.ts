@@ -4,8 +4,9 @@
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Columns } from '../wire/columns.ts';
+import { roundDecimals } from '../wire/decimals.ts';
 import { REQUEST_BYTES_MAX } from '../wire/events/requests.ts';
-import type { Schema } from '../wire/schema.ts';
+import { formOf, type Schema } from '../wire/schema.ts';
 import { fittingJson, plain } from './answer.ts';
 import { argsSchema, isStandard } from './arguments.ts';
 import type { Names } from './names.ts';
@@ -87,7 +88,8 @@ export function writtenArgs({ call, run, args: schema }: KnownRequest, given: un
 /** Returns the checked arguments, or the error that says why the request doesn't take them. */
 export function readArgs({ call, args: schema }: KnownRequest, json: string): unknown {
   try {
-    return schema.parse(JSON.parse(json), call);
+    // A rule has computed them, so its decimals are rounded.
+    return schema.parse(roundDecimals(formOf(schema), JSON.parse(json)), call);
   } catch (cause) {
     if (cause instanceof InvalidInputError) return cause;
     throw cause;

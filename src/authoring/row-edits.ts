@@ -3,7 +3,9 @@
 // Gateways ask before they have a log change the row (`services/outside/row-calls.ts`). The row then has to be as it was when this was asked.
 import { InvalidInputError } from '../base/errors.ts';
 import { personalMarks } from '../wire/columns.ts';
+import { exactDecimals } from '../wire/decimals.ts';
 import type { PersonalMark } from '../wire/personal-marks.ts';
+import { formOf } from '../wire/schema.ts';
 import type { Correctable, Correction } from '../world/corrections.ts';
 import type { Parts } from './context.ts';
 import type { Table } from './table.ts';
@@ -38,7 +40,7 @@ export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: C
     if (traits.includes('key') || traits.includes('auto')) return `${column} tells rows apart, and stays`;
     if (traits.includes('bag')) return `${column} is the row's bag, and stays`;
     try {
-      kept.parse(value, column);
+      kept.parse(exactDecimals(formOf(kept), value, column), column);
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       return cause.message;

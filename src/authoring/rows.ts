@@ -6,6 +6,8 @@ import { API_LEVEL, supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { addReadSteps, addSteps, STEPS_OF } from '../base/step-budget.ts';
 import type { Columns, Trait } from '../wire/columns.ts';
+import { hasDecimals, soughtIn } from '../wire/decimals.ts';
+import { formOf } from '../wire/schema.ts';
 import { placeAt, type Spot } from '../wire/spot.ts';
 import { compoundKey } from '../world/tables/compound-key.ts';
 import type { Bounds as FoundBounds } from '../world/tables/ordered-index.ts';
@@ -42,6 +44,7 @@ export class ReadRows {
   readonly #refusal: string;
   /** Code of the first API level has no `rank`, and its `range` ignores the newer options. Its entries replay that way. */
   readonly #canRank: boolean;
+  readonly #hasDecimals: boolean;
 
   constructor(table: Table<Row>, refusal: string, apiLevel: number = API_LEVEL) {
     this.#canRank = supports({ apiLevel }, 'ranks');
@@ -49,6 +52,7 @@ export class ReadRows {
     this.table = table;
     this.keys = keysOf(table.plan);
     this.#refusal = refusal;
+    this.#hasDecimals = Object.values(table.plan.columns).map(formOf).some(hasDecimals);
   }
 
   /** Returns the rows that this log has, whoever owns them. Only staff read a table in this way. */
@@ -79,6 +83,7 @@ export class ReadRows {
   }
 
   by(column: string, value: Value, part?: PartOfRows<Row>): readonly Row[] {
+    if (this.#hasDecimals) value = this.#sought(column, value);
     this.watch?.searches(column, value);
     if (this.table.plan.compound?.has(column) !== true) return this.listed(this.table.by(column, value, part));
     throw new InvalidInputError(`${this.table.name}.${column} is a compound index: use range('${column}', { where })`);
@@ -86,6 +91,7 @@ export class ReadRows {
 
   countBy(column: string, value: Value | Row): number {
     addReadSteps(STEPS_OF.read);
+    if (this.#hasDecimals) value = this.#sought(column, value);
     this.watch?.searches(column, value);
     this.watch?.counts(column, value);
     if (this.table.plan.compound?.has(column) === true) return new Ranking(this.table, column).count(value as Row);
@@ -93,7 +99,7 @@ export class ReadRows {
   }
 
   range(column: string, options: RangeOptions = {}): readonly Row[] {
-    const { from, below, max, descending } = options;
+    const { from, below, max, descending } = this.#hasDecimals ? this.#soughtRange(column, options) : options;
     this.watch?.searches(column, options.where);
     if (this.#canRank && (this.table.plan.compound?.has(column) === true || needsRanking(options))) {
       const ranking = new Ranking(this.table, column);
@@ -195,6 +201,14 @@ export class ReadRows {
   protected noKey(key: Key): InvalidInputError {
     const form = this.keys.length === 1 ? `its ${this.keys[0]}` : `{ ${this.keys.join(', ')} }`;
     return new InvalidInputError(`a row of ${this.table.name} is found by ${form}, and not by ${JSON.stringify(key)}`);
+  }
+
+  #sought<Given>(column: string, value: Given): Given | number {
+    return soughtIn(this.table.plan.columns[column]?.form, value);
+  }
+
+  #soughtRange(column: string, options: RangeOptions): FoundBounds & Pick<RangeOptions, 'descending'> {
+    return { ...options, from: this.#sought(column, options.from), below: this.#sought(column, options.below) };
   }
 
   #refused(): InvalidInputError {

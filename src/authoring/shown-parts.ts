@@ -165,6 +165,7 @@ function columnsOf({ columns }: Table, trait: Trait): readonly string[] {
 /** Characters of a value as JSON, at most. */
 function longest(form: Form): number {
   switch (form.kind) {
+    case 'decimal':
     case 'integer':
       return 17;
     case 'text':

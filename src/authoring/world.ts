@@ -21,6 +21,7 @@ import { mirrorFeatures } from './mirrors/mirror-features.ts';
 import { takeNamedLevel, withCarriedLevel } from './named-level.ts';
 import { Names } from './names.ts';
 import type { SomeFeature } from './plan.ts';
+import { refuseDecimals } from './refuse-decimals.ts';
 import { repliesFeature } from './replies-feature.ts';
 import { requestsFeature } from './requests-feature.ts';
 import { Requests } from './requests.ts';
@@ -152,6 +153,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseLooks(name, plan);
   refuseTradeRules(name, plan);
   refuseOwners(name, plan);
+  refuseDecimals(name, plan);
   refuseBags(name, o.maps === undefined ? plan : { ...plan, maps: o.maps });
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {

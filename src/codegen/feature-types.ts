@@ -3,6 +3,7 @@
 // `feature-class.ts` asks for the type of each form, and prints the declarations last. A type is named after the place
 // that uses it, and only rows are shared. So changing one call never renames a type of another call.
 import { ANSWER_CHARACTERS_MAX, type ShownForm, type ShownTable } from '../wire/calls/world-description.ts';
+import { placesText } from '../wire/decimals.ts';
 import { grouped } from '../base/grouped.ts';
 import {
   ANY,
@@ -88,6 +89,7 @@ export class FeatureTypes {
     switch (form.kind) {
       case 'integer':
         return INTEGER;
+      case 'decimal':
       case 'number':
         return NUMBER;
       case 'text':
@@ -275,6 +277,8 @@ function limitsOf(form: ShownForm): string {
           ? `From ${grouped(form.min)} to ${grouped(form.max)}.`
           : `At most ${grouped(form.max)}.`;
       return form.min > 1 ? `At least ${grouped(form.min)}.` : '';
+    case 'decimal':
+      return `From ${form.min} to ${form.max}, with at most ${placesText(form)}.`;
     case 'text':
       return form.max < ANSWER_CHARACTERS_MAX
         ? `${form.min > 0 ? `${grouped(form.min)} to` : 'At most'} ${grouped(form.max)} characters.`

@@ -9,6 +9,7 @@ const NOTHING: ShownForm = { kind: 'nothing' };
 /** For each kind, the widest kind that has its values and still has a C# type of its own. */
 const WIDEST: Readonly<Record<ShownForm['kind'], ShownForm['kind']>> = {
   integer: 'number',
+  decimal: 'number',
   number: 'number',
   word: 'text',
   text: 'text',

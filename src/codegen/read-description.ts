@@ -100,7 +100,7 @@ function renamedIn({ sentAs, value }: Fields): RenamedPush {
 
 function formIn(given: unknown, depth: number): ShownForm {
   if (depth > DEPTH_MAX) return ANY;
-  const { kind: named, of, min, max, words, fields, defaults, row } = fieldsOf(given);
+  const { kind: named, of, min, max, places, words, fields, defaults, row } = fieldsOf(given);
   // The cast makes the compiler ask for each kind of this release. Later kinds reach `default`.
   const kind = named as ShownForm['kind'];
   const inner = (form: unknown): ShownForm => formIn(form, depth + 1);
@@ -109,6 +109,8 @@ function formIn(given: unknown, depth: number): ShownForm {
     case 'integer':
     case 'text':
       return { kind, ...limits };
+    case 'decimal':
+      return typeof places === 'number' ? { kind, places, ...limits } : { kind: 'number' };
     case 'number':
     case 'flag':
     case 'nothing':

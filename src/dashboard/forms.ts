@@ -4,6 +4,7 @@
 // argument, in a sentence. Pure.
 import type { OwnCalls } from '../wire/calls/feature-calls.ts';
 import { stockCalls } from '../wire/calls/stock-facts.ts';
+import { placesText } from '../wire/decimals.ts';
 import type { CallFacts } from '../wire/page/watch.ts';
 import type { ShownForm } from '../wire/calls/world-description.ts';
 
@@ -51,6 +52,8 @@ export function hintOf(form: ShownForm): string {
   switch (form.kind) {
     case 'integer':
       return form.max < 1e6 ? `${form.min} to ${form.max}` : 'a whole number';
+    case 'decimal':
+      return `${form.max < 1e6 ? `${form.min} to ${form.max}` : 'a number'}, at most ${placesText(form)}`;
     case 'text':
       return form.rule ?? `${form.min} to ${form.max} characters`;
     case 'list':
@@ -77,6 +80,8 @@ function read(form: ShownForm, text: string): unknown {
     case 'integer':
     case 'number':
       return text === '' ? null : Number(text);
+    case 'decimal':
+      return text === '' ? null : Number.isFinite(Number(text)) ? Number(text) : text;
     case 'flag':
       return text === 'true';
     case 'optional':
@@ -115,6 +120,7 @@ function isPlain({ kind }: ShownForm): boolean {
     case 'text':
     case 'word':
       return true;
+    case 'decimal':
     case 'number':
     case 'flag':
     case 'nothing':

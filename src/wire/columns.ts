@@ -3,9 +3,12 @@
 // A column is a type, its check and its bytes at once (`schema.ts`), and a Standard Schema, so that web forms can use
 // it. Its traits, such as `key`, stand in its type: `authoring` derives tables from them, `offer.ts` what clients say.
 // Source: the interface of https://standardschema.dev, version 1.
+import { FIRST_LEVELS, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Place } from './calls/calls.ts';
 import { type Parcel, surveyedParcel } from './calls/land-calls.ts';
+import { decimalForm, exactSchema, roundingSchema } from './decimal-schemas.ts';
+import { exactDecimals, hasDecimals } from './decimals.ts';
 import { markOfFields, type PersonalMark } from './personal-marks.ts';
 import { boolean, distinct, formOf, integer, list, nullable, object, oneOf, type Schema, text } from './schema.ts';
 import { type Spot, spot } from './spot.ts';
@@ -148,6 +151,11 @@ export interface WholeColumn extends Column<number> {
   (min: number, max?: number): Column<number>;
 }
 
+interface DecimalColumn {
+  (places: number): Column<number>;
+  (places: number, min: number, max: number): Column<number>;
+}
+
 interface TextColumn {
   (max: number): Column<string>;
   (min: number, max: number): Column<string>;
@@ -176,7 +184,10 @@ export function column<Value, Traits extends Trait = never>(
 
 /** All columns share these getters, because a process keeps the columns of each version that it has loaded. */
 const REFINEMENTS: PropertyDescriptorMap = {
-  key: refinement(({ traits }) => ({ traits: [...traits, 'key'] })),
+  key: refinement(({ traits, kept }) => {
+    refuseDecimals(kept, 'a key', 'give it .unique beside another key');
+    return { traits: [...traits, 'key'] };
+  }),
   index: refinement(({ traits }) => ({ traits: [...traits, 'index'] })),
   unique: refinement(({ traits }) => ({ traits: [...traits, 'index', 'unique'] })),
   seen: refinement(({ traits }) => ({ traits: [...traits, 'seen'] })),
@@ -215,7 +226,10 @@ function described(target: object, facts: ColumnFacts): object {
     },
     ...REFINEMENTS,
     default: {
-      value: (initial: unknown) => column(schema, { ...facts, traits: [...traits, 'default'], initial }),
+      value(given: unknown) {
+        const initial = exactDecimals(formOf(schema), given, 'a default');
+        return column(schema, { ...facts, traits: [...traits, 'default'], initial });
+      },
     },
     was: { value: (formerly: string) => column(schema, { ...facts, formerly }) },
   });
@@ -231,6 +245,12 @@ function doorTraits(kept: Schema<unknown>): readonly Trait[] {
   const form = formOf(kept);
   if ((form.kind === 'optional' ? form.of : form).kind === formOf(boolean()).kind) return ['seen', 'blocks'];
   throw new InvalidInputError('only a flag can close a tile: write t.flag.blocks');
+}
+
+/** Keys and members are found by equality, and a computed number may round to its neighbour. */
+function refuseDecimals(kept: Schema<unknown>, use: string, advice: string): void {
+  if (hasDecimals(formOf(kept)))
+    throw new InvalidInputError(`a t.decimal can't be ${use}: count its smallest unit in a t.int, or ${advice}`);
 }
 
 /** The shortest text that such a column can have. */
@@ -255,6 +275,12 @@ function whole(min: number, max: number = min < 0 ? SIGNED_MAX : MAX): Column<nu
   return column(integer(min, max));
 }
 
+function decimal(places: number, ...bounds: readonly number[]): Column<number> {
+  needApiLevel(FIRST_LEVELS.decimals, 't.decimal');
+  const form = decimalForm(places, bounds);
+  return column(exactSchema(form), { kept: roundingSchema(form) });
+}
+
 /** As the stock feature `land` describes a surveyed place. Versions of features are made of forms, so it stays `any`. */
 const parcel: Schema<Parcel> = { ...surveyedParcel, form: { kind: 'any', looks: formOf(surveyedParcel) } };
 
@@ -269,6 +295,11 @@ export const t = {
     formerly: undefined,
     personal: undefined,
   }) as WholeColumn,
+  /**
+   * A number with 1 to 9 decimal places, stored exactly. `t.decimal(2)` allows 0 or more, and `t.decimal(2, 0, 1)` sets
+   * bounds. A rule's value is rounded to these places, and a player's must fit them. It needs API level 4.
+   */
+  decimal: decimal as DecimalColumn,
   /** A text. `t.text(max)` allows up to `max` characters, and `t.text(min, max)` also sets a minimum. */
   text: ((...bounds: readonly number[]) => column(text(bounds.at(-2) ?? 0, bounds.at(-1) ?? 0))) as TextColumn,
   /** An identifier in your rules, such as a quest's name. It has 1 to `max` characters: a to z, and hyphens. See also `t.identifier`. */
@@ -303,13 +334,15 @@ export const t = {
     initial: 0,
   }),
   /** A set of up to 1,000 values. Merging copies keep the values that each has added. */
-  set: <Value extends string | number>(of: Column<Value>): Column<readonly Value[], 'set' | 'default'> =>
-    column(distinct(list(of['~column'].schema, SET_MAX)), {
+  set: <Value extends string | number>(of: Column<Value>): Column<readonly Value[], 'set' | 'default'> => {
+    refuseDecimals(of['~column'].kept, 'in a t.set', 'use t.distinct');
+    return column(distinct(list(of['~column'].schema, SET_MAX)), {
       kept: distinct(list(of['~column'].kept, SET_MAX)),
       traits: ['set', 'default'],
       initial: [],
       personal: listMark(of),
-    }),
+    });
+  },
   /** A list of up to `max` item IDs, without duplicates. */
   items: (max: number): Column<readonly number[]> => t.distinct(column(integer(1, MAX)), max),
   /** A parcel of land. Clients pass `{ lat, lon }`, and the call gets the parcel at that place. */

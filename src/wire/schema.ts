@@ -6,6 +6,8 @@
 // count, a number its least and greatest value, so that hostile input is refused before it costs.
 import { ByteReader, ByteWriter, copyOf, isEqual } from '../base/bytes.ts';
 import { InvalidInputError, invariant } from '../base/errors.ts';
+import { roundDecimals } from './decimals.ts';
+import type { Form } from './form.ts';
 
 const ZIGZAG_MAX: number = 2 ** 52 - 1;
 /** Stands in no layout otherwise: names and words are in quotes. */
@@ -13,35 +15,7 @@ const ANY = '<any>';
 /** Of a name that is refused: longer than any of ours. */
 const FIELD_SHOWN_MAX = 64;
 
-/** What a value looks like in JSON, for those who ask a person for one. It is plain data, and promises nothing. */
-// Code that treats kinds differently names them all, in a switch or a record. A new kind then fails to compile there.
-export type Form =
-  | { readonly kind: 'integer'; readonly min: number; readonly max: number }
-  /** `isShown`: other players see it. */
-  | {
-      readonly kind: 'text';
-      readonly min: number;
-      readonly max: number;
-      readonly rule?: string;
-      readonly isShown?: true;
-    }
-  | { readonly kind: 'flag' }
-  | { readonly kind: 'nothing' }
-  | { readonly kind: 'word'; readonly words: readonly string[] }
-  | { readonly kind: 'list'; readonly of: Form; readonly max: number; readonly isDistinct?: true }
-  | { readonly kind: 'optional'; readonly of: Form }
-  /** `defaults`: what fields have that a caller leaves out. */
-  | {
-      readonly kind: 'object';
-      readonly fields: Readonly<Record<string, Form>>;
-      readonly defaults?: Readonly<Record<string, unknown>>;
-    }
-  /**
-   * Of a description that does not say: any JSON. `isText`: it travels as its text, so that every description reads it.
-   * `looks`: the form for people and their programs, where the bytes are nobody else's business. `layout`: a name for these
-   * bytes, if they stay what they are.
-   */
-  | { readonly kind: 'any'; readonly isText?: true; readonly looks?: Form; readonly layout?: string };
+export type { Form };
 
 /**
  * Describes a value: its type, its validation and its bytes. Build one with `object`, `integer`, `text` and the like.
@@ -70,6 +44,7 @@ export function innerForms(form: Form): readonly Form[] {
     case 'object':
       return Object.values(form.fields);
     case 'integer':
+    case 'decimal':
     case 'text':
     case 'flag':
     case 'nothing':
@@ -104,6 +79,8 @@ export function layoutOf(form: Form): string {
   switch (form.kind) {
     case 'integer':
       return form.min < 0 ? 'signed' : 'unsigned';
+    case 'decimal':
+      return `${form.min < 0 ? 'signed' : 'unsigned'} with ${form.places} places`;
     case 'word':
       return JSON.stringify(form.words);
     case 'list':
@@ -131,11 +108,17 @@ export function encodeWith<Value>(schema: Schema<Value>, value: Value): Uint8Arr
   return writer.finish();
 }
 
-/** Throws `InvalidInputError` for a value that would be read as another one than it is. */
+/** Throws `InvalidInputError` for a value that would be read as another one than it is. It only rounds decimals. */
 export function encodeExactly<Value>(schema: Schema<Value>, value: Value): Uint8Array {
   const bytes = encodeWith(schema, value);
-  if (isReadAs(value, decodeWith(schema, bytes))) return bytes;
+  const read = decodeWith(schema, bytes);
+  if (isReadAs(value, read) || isReadAs(roundDecimals(formOf(schema), value), read)) return bytes;
   throw new InvalidInputError('a value is not what its description says');
+}
+
+/** Whether a value is read back as it is, without rounding. It may throw for a value that doesn't fit at all. */
+export function isReadBack<Value>(schema: Schema<Value>, value: Value): boolean {
+  return isReadAs(value, decodeWith(schema, encodeWith(schema, value)));
 }
 
 export function decodeWith<Value>(schema: Schema<Value>, bytes: Uint8Array): Value {

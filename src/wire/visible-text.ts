@@ -69,6 +69,7 @@ export function showsText(form: Form, value: unknown): boolean {
         showsText(field, (value as Readonly<Record<string, unknown>>)[name]),
       );
     case 'integer':
+    case 'decimal':
     case 'flag':
     case 'nothing':
     case 'word':

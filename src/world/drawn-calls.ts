@@ -4,6 +4,8 @@
 // for the same lots and greet the same players.
 import { InvalidInputError } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
+import { rounded } from '../wire/decimals.ts';
+import type { DecimalForm } from '../wire/form.ts';
 import { type Form, formOf, innerForms, type Schema } from '../wire/schema.ts';
 import type { DrawDeed } from './deed.ts';
 import type { Feature } from './feature.ts';
@@ -15,6 +17,7 @@ const LETTERS_MAX = 12;
 const ITEMS_MAX = 3;
 const NEAR = 9;
 const FAR = 999;
+const DECIMAL_STEPS = 999_983;
 const TRIES_MAX = 8;
 
 /** Values of columns in a world that exists, by the column's name. */
@@ -80,6 +83,8 @@ function draw(form: Form, random: Random, own: OwnDraws | undefined): unknown {
   switch (form.kind) {
     case 'integer':
       return drawNumber(form, random);
+    case 'decimal':
+      return drawDecimal(form, random);
     case 'text':
       return drawText(form, random);
     case 'flag':
@@ -108,6 +113,14 @@ function drawNumber({ min, max }: { readonly min: number; readonly max: number }
   const from = Math.max(min, Math.min(max, 0));
   const span = random.chance(2, 3) ? NEAR : FAR;
   return random.integer(from, Math.min(max, from + span));
+}
+
+/** A quarter of them are whole or at a bound, so that players meet there too. */
+function drawDecimal(form: DecimalForm, random: Random): number {
+  const from = Math.max(form.min, Math.min(form.max, 0));
+  const to = Math.min(form.max, from + (random.chance(2, 3) ? NEAR : FAR));
+  const value = from + ((to - from) * random.integer(0, DECIMAL_STEPS)) / DECIMAL_STEPS;
+  return rounded(random.chance(1, 4) ? Math.max(from, Math.floor(value)) : value, form);
 }
 
 function drawText({ min, max }: { readonly min: number; readonly max: number }, random: Random): string {

@@ -11,6 +11,7 @@ import { AuthoredGroup } from '../support/authored-group.ts';
 import {
   ADDING,
   type ColumnSample,
+  DECIMALS,
   indexed,
   keyed,
   NESTED,
@@ -50,7 +51,7 @@ function columnsFor(guarantee: Guarantee, random: Random): Samples {
     oneOf(random, [sample, optional(sample), withDefault(sample), withDefault(optional(sample))]);
   const adding = [...Object.values(ADDING), ...(isMerged(guarantee) ? [] : Object.values(ORDERED))];
   const samples = [
-    ...Object.values(SCALARS).map((sample) => indexed(varied(sample))),
+    ...Object.values({ ...SCALARS, ...DECIMALS }).map((sample) => indexed(varied(sample))),
     ...Object.values(NESTED).map(varied),
     ...adding.filter(({ isKey }) => isKey !== true && random.chance(2, 3)),
   ];
@@ -111,7 +112,7 @@ function openTable(samples: Samples, guarantee: Guarantee, random: Random): Real
   let next: (rows: object) => void = () => {};
   // The compiler knows neither the columns nor the guarantee.
   const it = feature(guarantee as 'regional', { rows: table(columns as { k: typeof t.id }) });
-  const features: readonly Feature[] = world({ it: it.commands({ run: ({ rows }) => next(rows) }) }, { apiLevel: 3 });
+  const features: readonly Feature[] = world({ it: it.commands({ run: ({ rows }) => next(rows) }) }, { apiLevel: 4 });
   const run = isMerged(guarantee) ? onCopies(features, random) : onLog(features, random);
   return (rule) => {
     let outcome: { readonly value: unknown } | { readonly cause: unknown } = { cause: new Error('no rule ran') };
@@ -144,7 +145,7 @@ function onLog(features: readonly Feature[], random: Random): () => void {
 }
 
 function onCopies(features: readonly Feature[], random: Random): () => void {
-  const copies = new AskedCopies(features as readonly ConvergentFeature[]);
+  const copies = new AskedCopies(features.filter(({ name }) => name === 'it') as readonly ConvergentFeature[]);
   let player = 0;
   return () => {
     copies.join();
@@ -191,7 +192,7 @@ function play(samples: Samples, guarantee: Guarantee, random: Random): void {
 }
 
 test('the samples have every type of column', () => {
-  const named = Object.keys({ ...SCALARS, ...NESTED, ...ADDING, ...ORDERED });
+  const named = Object.keys({ ...SCALARS, ...DECIMALS, ...NESTED, ...ADDING, ...ORDERED });
   assert.deepEqual(
     Object.keys(t).filter((type) => !named.includes(type)),
     [],

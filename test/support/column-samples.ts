@@ -31,6 +31,12 @@ export const SCALARS: Readonly<Record<string, ColumnSample>> = {
   time: { column: t.time, values: [0, 86_400_000, 2 ** 45] },
 };
 
+/** These can have an index, but can't be keys. */
+export const DECIMALS: Readonly<Record<string, ColumnSample>> = {
+  decimal: { column: t.decimal(2), values: [0, 0.01, 0.07, 0.15, 1, 1.1, 999_999_999_999.99] },
+  'decimal signed': { column: t.decimal(9, -5, 5), values: [-5, -1.5, -1, -1e-9, 0, 1e-9, 4.999_999_999] },
+};
+
 export const NESTED: Readonly<Record<string, ColumnSample>> = {
   place: {
     column: t.place,

@@ -4,6 +4,7 @@ import { seedTopology, type Topology } from '../../src/services/topology/topolog
 import { GOLD_MAX } from '../../src/wire/calls/calls.ts';
 import type { ShownCall, ShownForm, WorldDescription } from '../../src/wire/calls/world-description.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
+import { fromUnits } from '../../src/wire/decimals.ts';
 import type { Feature } from '../../src/world/feature.ts';
 
 /** By `calls of FEATURE`. */
@@ -59,6 +60,7 @@ function valueOf(form: ShownForm): string {
     case 'optional':
       return `${valueOf(form.of)}, or \`null\``;
     case 'integer':
+    case 'decimal':
     case 'number':
     case 'text':
     case 'flag':
@@ -86,6 +88,8 @@ function limitOf(form: ShownForm): string {
       return form.max === Number.MAX_SAFE_INTEGER || form.max === GOLD_MAX
         ? ''
         : ` (${count(form.min)} to ${count(form.max)})`;
+    case 'decimal':
+      return ` (${form.min} to ${form.max}, in steps of ${fromUnits(1, form)})`;
     case 'object':
       return ` {${Object.keys(form.fields).join(', ')}}`;
     case 'number':

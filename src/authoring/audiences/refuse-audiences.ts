@@ -56,6 +56,7 @@ function holdsAudience({ '~column': { schema, personal } }: AnyColumn): boolean 
       return form.words.every((word) => word.length <= GROUP_BYTES_MAX);
     case 'text':
       return form.max <= GROUP_BYTES_MAX;
+    case 'decimal':
     case 'flag':
     case 'nothing':
     case 'list':

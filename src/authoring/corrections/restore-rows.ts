@@ -5,7 +5,9 @@
 // 2. No goods move. A row keeps its bags, a returning row gets empty ones, and a row with a filled bag stays.
 // 3. In a divided region, only one log may add a given row. So no row exists twice.
 import { type Decision, done, rejected } from '../../base/errors.ts';
+import { exactDecimals } from '../../wire/decimals.ts';
 import { idIn, logOfId } from '../../wire/economy/journeys.ts';
+import { formOf } from '../../wire/schema.ts';
 import type { Spot } from '../../wire/spot.ts';
 import {
   isSameValue,
@@ -88,7 +90,7 @@ class TableRestore {
     const { was, set } = edit;
     const key = checkedKeyOf(this.#stored.plan, was ?? set ?? {});
     for (const [name, schema] of Object.entries(this.#stored.plan.columns))
-      if (set !== null && Object.hasOwn(set, name)) schema.parse(set[name], name);
+      if (set !== null && Object.hasOwn(set, name)) schema.parse(exactDecimals(formOf(schema), set[name], name), name);
     this.#rows.watch?.writes(was ?? set ?? {});
     const before = this.#rows.get(key);
     if (before === undefined && this.#isElsewhere(key, was === null)) return 'elsewhere';

@@ -50,6 +50,7 @@ function isDamaged(cell: unknown): boolean {
 
 function isNumber(form: Form): boolean {
   switch (form.kind) {
+    case 'decimal':
     case 'integer':
       return true;
     case 'any':
@@ -83,6 +84,10 @@ function valueIn(cell: string, form: Form, notation: Notation): unknown {
   switch (form.kind) {
     case 'integer':
       return integerIn(cell, notation);
+    case 'decimal':
+      if (cell.includes('%'))
+        throw new InvalidInputError('it has a percent sign. Give the cells a number format, so that 15% reads 0.15');
+      return decimalIn(cell, notation.mark);
     case 'optional':
       return valueIn(cell, form.of, notation);
     case 'text':

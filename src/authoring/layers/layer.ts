@@ -132,6 +132,8 @@ function layerColumnOf(name: string, { kept, traits, personal }: ColumnFacts): L
         refuse(`needs 1 to ${WORDS_MAX} words for "${name}", each with up to ${WORD_LENGTH_MAX} characters`);
       return { name, kind: 'word', words };
     }
+    case 'decimal':
+      return refuse(`can't store a t.decimal in "${name}": count its smallest unit in a t.int, as 15 for 0.15`);
     case 'text':
     case 'nothing':
     case 'list':

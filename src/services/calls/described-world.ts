@@ -190,6 +190,7 @@ function shownForm(form: ShownForm): ShownForm {
     case 'object':
       return { ...form, fields: mapped(form.fields, shownForm) };
     case 'integer':
+    case 'decimal':
     case 'number':
     case 'flag':
     case 'nothing':
@@ -210,13 +211,12 @@ function withRows(form: ShownForm, tables: Readonly<Record<string, ShownTable>>)
     case 'either':
       return { ...form, of: form.of.map((each) => withRows(each, tables)) };
     case 'object': {
-      const row = Object.keys(tables).find((name) =>
-        isAlike(form, { kind: 'object', fields: tables[name]?.columns ?? {} }),
-      );
+      const row = rowOf(form, tables);
       const fields = mapped(form.fields, (each) => withRows(each, tables));
       return { ...form, fields, ...(row === undefined ? {} : { row }) };
     }
     case 'integer':
+    case 'decimal':
     case 'number':
     case 'text':
     case 'flag':
@@ -227,27 +227,35 @@ function withRows(form: ShownForm, tables: Readonly<Record<string, ShownTable>>)
   }
 }
 
-/** Whether a compiler takes both for the same type. */
-function isAlike(one: ShownForm, other: ShownForm): boolean {
-  return typeOf(one) === typeOf(other);
+/** Returns the first table that a compiler can't tell from the form, and that reads no decimal as a whole number. */
+function rowOf(form: ShownForm, tables: Readonly<Record<string, ShownTable>>): string | undefined {
+  const alike = Object.entries(tables)
+    .map(([name, { columns }]) => ({ name, row: { kind: 'object', fields: columns } as const }))
+    .filter(({ row }) => typeOf(row) === typeOf(form));
+  const withDecimals = [form, ...alike.map(({ row }) => row)]
+    .map((each) => typeOf(each, 'decimal'))
+    .filter((type) => type !== typeOf(form));
+  return alike.find(({ row }) => withDecimals.every((type) => type === typeOf(row, 'decimal')))?.name;
 }
 
-function typeOf(form: ShownForm): string {
+function typeOf(form: ShownForm, decimalAs: 'number' | 'decimal' = 'number'): string {
   switch (form.kind) {
     case 'integer':
       return 'number';
+    case 'decimal':
+      return decimalAs;
     case 'word':
       return JSON.stringify(form.words.toSorted());
     case 'list':
     case 'optional':
     case 'record':
-      return `${form.kind} ${typeOf(form.of)}`;
+      return `${form.kind} ${typeOf(form.of, decimalAs)}`;
     case 'either':
-      return `either ${form.of.map(typeOf).join(' ')}`;
+      return `either ${form.of.map((each) => typeOf(each, decimalAs)).join(' ')}`;
     case 'object':
       return `{${Object.keys(form.fields)
         .toSorted()
-        .map((name) => `${JSON.stringify(name)}:${typeOf(form.fields[name] as ShownForm)}`)
+        .map((name) => `${JSON.stringify(name)}:${typeOf(form.fields[name] as ShownForm, decimalAs)}`)
         .join()}}`;
     case 'number':
     case 'text':

@@ -46,6 +46,7 @@ function withPlaces(form: Form): Form {
     case 'object':
       return { ...form, fields: { ...form.fields, ...placesFor(form) } };
     case 'integer':
+    case 'decimal':
     case 'text':
     case 'flag':
     case 'nothing':

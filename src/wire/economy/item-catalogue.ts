@@ -151,6 +151,7 @@ export function isPropForm(form: Form): form is PropForm {
       return true;
     case 'optional':
       return isPropForm(form.of);
+    case 'decimal':
     case 'nothing':
     case 'list':
     case 'object':

@@ -3,6 +3,7 @@
 // Logs, the CRDT store and the restore of a table all use it.
 import { InvalidInputError } from '../../base/errors.ts';
 import { SHOWN_ROWS } from '../../wire/calls/world-description.ts';
+import { exactDecimals } from '../../wire/decimals.ts';
 import { checkedKey } from '../../wire/json-checks.ts';
 import { playersNamedIn, readableBy } from '../../wire/personal-marks.ts';
 import type { RowValues } from '../../wire/personal.ts';
@@ -23,6 +24,7 @@ export function holdsText(form: Form): boolean {
     case 'optional':
       return holdsText(form.of);
     case 'integer':
+    case 'decimal':
     case 'flag':
     case 'nothing':
     case 'list':
@@ -98,6 +100,6 @@ export class RowFilter {
     if (personal?.[name]?.isWithheld === true && !this.#showsHidden && !keysOf(this.#plan).includes(name))
       throw new InvalidInputError(`${name} is a hidden column. An operator can search it with --hidden`);
     const value = typeof given === 'string' && !holdsText(formOf(schema)) ? jsonOrText(given) : given;
-    return checkedKey(schema.parse(checkedKey(value, name), name), name);
+    return checkedKey(schema.parse(exactDecimals(formOf(schema), checkedKey(value, name), name), name), name);
   }
 }

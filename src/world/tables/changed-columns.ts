@@ -138,8 +138,10 @@ export function columnFaults(
   });
 }
 
+/** A column can change to another kind with the same name, if its rows fit. */
 const KINDS: Readonly<Record<Form['kind'], string>> = {
   integer: 'a number',
+  decimal: 'a number',
   text: 'text',
   flag: 'a flag',
   nothing: 'nothing',
@@ -157,7 +159,7 @@ function kindOf(form: Form): string {
 function fitOf(schema: Schema<unknown>, former: Schema<unknown>): ChangedColumn['fits'] {
   const [form, other] = [formOf(schema), formOf(former)];
   if (takes(form, other)) return 'all';
-  return required(form).kind === required(other).kind ? 'some' : 'other';
+  return kindOf(form) === kindOf(other) ? 'some' : 'other';
 }
 
 /** Whether every value of the former one is also one of this. */
@@ -167,6 +169,11 @@ function takes(form: Form, former: Form): boolean {
       return takes(form.of, former.kind === 'optional' ? former.of : former);
     case 'integer':
       return former.kind === 'integer' && spans(form, former);
+    case 'decimal':
+      return (
+        (former.kind === 'integer' || (former.kind === 'decimal' && former.places <= form.places)) &&
+        spans(form, former)
+      );
     case 'text':
       return former.kind === 'text' && spans(form, former) && (form.rule === undefined || form.rule === former.rule);
     case 'word':

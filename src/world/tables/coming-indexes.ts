@@ -3,7 +3,7 @@
 // New indexes are built here, and columns whose type takes less are checked. A log does it slice by slice before its rules change;
 // a copy that had no time for it does the rest in the entry that changes them. Both come to the same: what stands here depends on
 // the rows alone. Rows in slots below `#built` are in it, and each change of them is heard of; the others follow.
-import { encodeExactly } from '../../wire/schema.ts';
+import { isReadBack } from '../../wire/schema.ts';
 import { type ChangedColumn, indexable, valueOf } from './changed-columns.ts';
 import { ComingMany, type ComingManyPlan } from './coming-many.ts';
 import { OrderedIndex } from './ordered-index.ts';
@@ -238,8 +238,7 @@ class Misfits implements Coming {
     if (value === null) return schema.form?.kind === 'optional';
     try {
       if (isParsed === true) schema.parse(value, path);
-      encodeExactly(schema, value);
-      return true;
+      return isReadBack(schema, value);
     } catch {
       // Whatever it throws: a value that can't be saved and read again doesn't fit.
       return false;

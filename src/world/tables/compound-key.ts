@@ -15,6 +15,9 @@ const END = '\u0000';
 const INNER_END = '\u0000\uffff';
 /** Sorts after the first character of every part, and before the second one of `INNER_END`. */
 const BEHIND_MARKS = '~';
+/** Its mark sorts after `BEHIND_MARKS`. */
+const FRACTION: readonly string[] = startsOf('\u007f');
+const FRACTION_STEPS = 1e15;
 
 /** The key of rows, whatever it is made of. */
 export class RowKey {
@@ -45,7 +48,12 @@ export function compoundKey(row: Readonly<Record<string, unknown>>, columns: rea
 /** Joins values as a compound index sorts them. The text of the first few values is a prefix of the text of all. */
 export function compoundValue(values: readonly Value[]): string {
   // A joined text is flat. One from `+=` is a tree of its parts, which the index would keep.
-  return values.map(partOf).join('');
+  const parts: string[] = [];
+  for (let at = 0; at < values.length; at++) {
+    const value = values[at] as Value;
+    parts[at] = typeof value === 'number' && !Number.isInteger(value) ? fractionPartOf(value) : partOf(value);
+  }
+  return parts.join('');
 }
 
 /** Returns a row's value in a compound index. A row with `null` in one of the columns isn't in the index. */
@@ -62,6 +70,12 @@ function partOf(value: Value): string {
   if (typeof value === 'string') return `"${value.includes(END) ? value.replaceAll(END, INNER_END) : value}${END}`;
   if (typeof value !== 'number') return String(value);
   return value >= 0 ? padded(PLUS, value) : padded(MINUS, value - LOWEST);
+}
+
+/** Only indexes have fractions. One sorts after its whole part with any further columns, and before the next number. */
+function fractionPartOf(value: number): string {
+  const whole = Math.floor(value);
+  return partOf(whole) + padded(FRACTION, Math.ceil((value - whole) * FRACTION_STEPS));
 }
 
 function padded(starts: readonly string[], value: number): string {

@@ -186,10 +186,13 @@ export class NumberSlots {
   }
 }
 
-/** Mixes a safe integer into 32 bits. The highest ones, which are mixed best, choose the part. */
+/** Mixes a safe integer or a decimal into 32 bits. The highest ones, which are mixed best, choose the part. */
 function mixed(value: number): number {
   const low = value | 0;
-  const whole = low === value ? low : low ^ Math.imul((value / 4294967296) | 0, 0x85ebca6b);
+  const whole =
+    low === value
+      ? low
+      : low ^ Math.imul((value / 4294967296) | 0, 0x85ebca6b) ^ ((value - Math.trunc(value)) * 2147483648);
   const hash = Math.imul(whole, 0x9e3779b1);
   return hash ^ (hash >>> 15);
 }

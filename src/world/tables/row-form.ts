@@ -125,6 +125,7 @@ export interface Column {
 /** An index can have `sorted` values, so `compound-key.ts` must keep their order. `nested` values need freezing. */
 const SHAPES: Readonly<Record<Form['kind'], 'sorted' | 'nested' | 'other'>> = {
   integer: 'sorted',
+  decimal: 'sorted',
   text: 'sorted',
   word: 'sorted',
   flag: 'sorted',
