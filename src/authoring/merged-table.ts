@@ -26,8 +26,8 @@ import { type AnyColumn, type Columns, personalMarks, type Trait, validated } fr
 import { blankedIn, isAbout, markOfFields, type PersonalMarks, readableBy } from '../wire/personal-marks.ts';
 import { soughtIn } from '../wire/decimals.ts';
 import { formOf } from '../wire/schema.ts';
-import { required } from '../world/tables/inner-values.ts';
 import { compoundKey } from '../world/tables/compound-key.ts';
+import { required } from '../world/tables/inner-values.ts';
 
 /** A field of every row, so that a row exists of which nothing but the key was said. */
 const EXISTS = '$';
@@ -66,9 +66,11 @@ export class MergedTable {
   readonly #keys: readonly string[];
   readonly #changer: Changer | undefined;
   readonly #isCorrected: boolean;
+  readonly #apiLevel: number;
 
   constructor(o: MergedTableOptions) {
     this.#isCorrected = supports(o, 'corrected-tables');
+    this.#apiLevel = o.apiLevel;
     this.#name = o.name;
     this.#rows = o.rows as Rows;
     this.#columns = o.columns;
@@ -356,7 +358,14 @@ export class MergedTable {
     }
     const { value } = this.#field(id, name) as LWWRegister | PNCounter;
     if (value === undefined) return column['~column'].initial ?? null;
-    return isScalar(column) ? value : JSON.parse(String(value));
+    const isJson = !isScalar(column) || (typeof value === 'string' && this.#wasDecimal(column, value));
+    return isJson ? JSON.parse(String(value)) : value;
+  }
+
+  /** No publish checks these rows. So a `t.int` may still have the fraction of a former `t.decimal`. */
+  #wasDecimal({ '~column': { kept } }: AnyColumn, stored: string): boolean {
+    if (!supports({ apiLevel: this.#apiLevel }, 'decimals') || required(formOf(kept)).kind !== 'integer') return false;
+    return Number.isFinite(Number(stored)) && String(Number(stored)) === stored;
   }
 
   #inOrder(): Row[] {

@@ -295,11 +295,6 @@ export const t = {
     formerly: undefined,
     personal: undefined,
   }) as WholeColumn,
-  /**
-   * A number with 1 to 9 decimal places, stored exactly. `t.decimal(2)` allows 0 or more, and `t.decimal(2, 0, 1)` sets
-   * bounds. A rule's value is rounded to these places, and a player's must fit them. It needs API level 4.
-   */
-  decimal: decimal as DecimalColumn,
   /** A text. `t.text(max)` allows up to `max` characters, and `t.text(min, max)` also sets a minimum. */
   text: ((...bounds: readonly number[]) => column(text(bounds.at(-2) ?? 0, bounds.at(-1) ?? 0))) as TextColumn,
   /** An identifier in your rules, such as a quest's name. It has 1 to `max` characters: a to z, and hyphens. See also `t.identifier`. */
@@ -363,6 +358,11 @@ export const t = {
   /** An object with these fields. */
   object: <C extends Columns>(fields: C): Column<ObjectOf<C>> =>
     column(schemaOf(fields), { kept: keptSchema(fields), personal: markOfFields(personalMarks(fields)), fields }),
+  /**
+   * A number with 1 to 9 decimal places, stored exactly. `t.decimal(2)` allows 0 or more, and `t.decimal(2, 0, 1)` sets
+   * bounds. A rule's value is rounded to these places, and a player's must fit them. It needs API level 4.
+   */
+  decimal: decimal as DecimalColumn,
 };
 
 function listMark({ '~column': { personal } }: Pick<AnyColumn, '~column'>): PersonalMark | undefined {

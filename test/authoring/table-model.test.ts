@@ -145,7 +145,8 @@ function onLog(features: readonly Feature[], random: Random): () => void {
 }
 
 function onCopies(features: readonly Feature[], random: Random): () => void {
-  const copies = new AskedCopies(features.filter(({ name }) => name === 'it') as readonly ConvergentFeature[]);
+  const own: readonly Feature[] = features.filter(({ name }) => name === 'it');
+  const copies = new AskedCopies(own as readonly ConvergentFeature[]);
   let player = 0;
   return () => {
     copies.join();
