@@ -67,7 +67,8 @@ function targetOf(words) {
   const rest = words.slice(1);
   const main = 'src/cli/main.ts';
   if (words[0] === 'start') return { file: main, words: ['up', '--default-world', DEMO].concat(rest), isBuilt: true };
-  if (words[0] === 'command') return { file: main, words: rest, isBuilt: DRILLS.indexOf(rest[0]) === -1 };
+  const name = rest[rest[0] === 'fault' ? 1 : 0];
+  if (words[0] === 'command') return { file: main, words: rest, isBuilt: DRILLS.indexOf(name) === -1 };
   if (words[0] === 'test') return { file: 'tools/test.ts', words: rest, isBuilt: false };
   if (words[0] === 'prepare') {
     return { file: 'tools/build.ts', words: CLONE_OF_NPM.test(ROOT) ? ['--as-published'] : [], isBuilt: false };

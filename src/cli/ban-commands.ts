@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { parseLongSpan } from '../host/duration.ts';
+import { spellingOf } from './command-tree.ts';
 import { type AskOptions, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 
 const WHO = 'the number, the log-in name, or the name in the game';
@@ -43,7 +44,6 @@ const IMPOSED = [
 export function banCommands(program: Command): void {
   imposingCommands(program);
   signOutCommand(program);
-  closingCommands(program);
   sanctionsCommand(program);
 }
 
@@ -64,7 +64,7 @@ function imposingCommands(program: Command): void {
       )
       .addHelpText(
         'after',
-        `\nExample:\n  bluemarble ${kind} ada --for 7d --reason "sold gold for money"\n${EXIT_HELP}`,
+        `\nExample:\n  bluemarble player ${kind} ada --for 7d --reason "sold gold for money"\n${EXIT_HELP}`,
       );
     impose.action(
       async (player: string, { data: folder, json: isJson, for: spanMs, reason, note, report, shorten }: Imposing) => {
@@ -89,7 +89,7 @@ function imposingCommands(program: Command): void {
         .summary(`end a ${kind} before its time`)
         .description(`Ends a player's ${kind} at once.`)
         .argument('<player>', WHO),
-      `${lift} ada`,
+      'ada',
       '"appeal 5"',
     ).action(async (player: string, { data: folder, json: isJson, why }: Reasoned) => {
       const { liftFrom } = await import('../host/staff/sanctions.ts');
@@ -103,7 +103,7 @@ function signOutCommand(program: Command): void {
     .summary('end all sessions of a player')
     .description('Logs a player out on all devices. The player can log in again.')
     .argument('<player>', WHO);
-  reasoned(signOut, 'sign-out ada', '"stolen phone"').action(
+  reasoned(signOut, 'ada', '"stolen phone"').action(
     async (player: string, { data: folder, json: isJson, why }: Reasoned) => {
       const { signOut: end } = await import('../host/staff/sanctions.ts');
       process.exitCode = await end({ player, why }, { folder, isJson }, { terminal: openTerminal(), clock });
@@ -111,7 +111,7 @@ function signOutCommand(program: Command): void {
   );
 }
 
-function closingCommands(program: Command): void {
+export function closingCommands(program: Command): void {
   const CALLS = 'a call such as trade.give, or a feature such as trade';
   const close = reading(program, 'close')
     .summary('close calls for all players')
@@ -122,8 +122,8 @@ function closingCommands(program: Command): void {
     .description('Lets players make calls again that you have closed.')
     .argument('<calls...>', CALLS);
   for (const [command, isClosed] of [
-    [reasoned(close, 'close trade mail.send', '"gold out of nothing"'), true],
-    [reasoned(open, 'open trade mail.send', '"fixed"'), false],
+    [reasoned(close, 'trade mail.send', '"gold out of nothing"'), true],
+    [reasoned(open, 'trade mail.send', '"fixed"'), false],
   ] as const) {
     command.action(async (calls: readonly string[], { data: folder, json: isJson, why }: Reasoned) => {
       const { closeCalls } = await import('../host/staff/sanctions.ts');
@@ -156,7 +156,7 @@ function reading(program: Command, name: string): Command {
 function reasoned(command: Command, example: string, why: string): Command {
   return command
     .requiredOption('--why <reason>', 'the reason, for the audit log')
-    .addHelpText('after', `\nExample:\n  bluemarble ${example} --why ${why}\n${EXIT_HELP}`);
+    .addHelpText('after', `\nExample:\n  bluemarble ${spellingOf(command)} ${example} --why ${why}\n${EXIT_HELP}`);
 }
 
 /** Milliseconds. An option can't be `null`. */

@@ -218,10 +218,10 @@ interface ShardOptions extends ChangeCommandOptions {
   readonly acceptMissingSpends?: true;
 }
 
-export function shardCommand(program: Command): void {
+export function shardCommand(program: Command): Command {
   const shard = program
     .command('shard')
-    .summary("add, drain or switch the economy's shards")
+    .summary("list, add or drain the economy's shards, and move players")
     .description('Changes the shards of the economy while players play. `bluemarble shards` lists them.')
     .addHelpText('after', `\nExample:\n  bluemarble shard add economy-2\n${CHANGE_HELP}`);
   withChangeOptions(
@@ -271,6 +271,7 @@ ${CHANGE_HELP}`,
     });
   drainShardCommand(shard);
   switchShardsCommand(shard);
+  return shard;
 }
 
 function drainShardCommand(shard: Command): void {

@@ -3,24 +3,19 @@
 // Exit codes: 0 done, 1 not done, 2 wrong usage or something must be changed first, 70 an error of BlueMarble itself.
 import { CommanderError } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
-import { makeProgram } from './commands.ts';
+import { wordsToParse } from './command-words.ts';
+import { makeNodeProgram, makeProgram } from './commands.ts';
 
 const EXIT_USAGE = 2;
 /** `EX_SOFTWARE` of sysexits. */
 const EXIT_FAULT = 70;
 const LEFT_OPEN_MS_MAX = 2_000;
 
-/** `up` is what is meant by no command, also when its options follow. */
-function withDefaultCommand(words: readonly string[]): readonly string[] {
-  const [first] = words;
-  const isOurs = first !== undefined && ['-h', '--help', '-V', '--version'].includes(first);
-  const isBare = first === undefined || first.startsWith('-');
-  return isBare && !isOurs ? ['up', ...words] : words;
-}
-
 try {
-  const words = withDefaultCommand(process.argv.slice(2));
-  await makeProgram(import.meta.filename, words[0]).parseAsync(words, { from: 'user' });
+  const typed = process.argv.slice(2);
+  const runsNode = typed[0] === 'node' && typed.includes('--name');
+  const program = runsNode ? makeNodeProgram() : makeProgram(import.meta.filename);
+  await program.parseAsync(wordsToParse(program, typed), { from: 'user' });
 } catch (cause) {
   if (cause instanceof CommanderError) {
     process.exitCode = cause.exitCode === 0 ? 0 : EXIT_USAGE;

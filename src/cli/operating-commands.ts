@@ -128,7 +128,7 @@ ${EXIT_HELP}`,
 }
 
 export function shardCommands(program: Command): void {
-  withJson(withData(program.command('shards')), 'print one line of JSON')
+  withJson(withData(program.command('list')), 'print one line of JSON')
     .summary('list the shards of the economy')
     .description('Lists the shards of the economy with their players, gold and items. To add shards, use `shard add`.')
     .addHelpText('after', `\nExample:\n  bluemarble shards\n${EXIT_HELP}`)
@@ -178,10 +178,10 @@ function requireOptions(command: Command, required: readonly string[]): void {
 }
 
 /** Started by the supervisor, or by a service manager that does its work. */
-export function nodeCommand(program: Command): void {
+export function nodeCommand(program: Command): Command {
   const node = program
     .command('node')
-    .summary('add or drain nodes, or run one without a supervisor')
+    .summary('add, drain, restart, replace or promote nodes, or run one')
     .description('Runs one node of a world, for a service manager that looks after each node by itself.')
     .usage('[options]')
     .enablePositionalOptions()
@@ -218,4 +218,5 @@ message says; 70 a failed disk or a bug: restart it.`,
         await runNode({ ...rest, topologyFile, worldFile, isApart, letsOpenLinks: openLinks || allowPlaintext });
       },
     );
+  return node;
 }

@@ -36,7 +36,7 @@ export interface AskOptions {
 export function withData(command: Command, description: string = "the world's folder"): Command {
   return command
     .option('--data <folder>', description, folder, worldFolder())
-    .hook('preAction', (first, action) => findRunningDev(action, first.name()));
+    .hook('preAction', (hooked, action) => findRunningDev(action, hooked));
 }
 
 export function withJson(command: Command, description: string = 'print the result as one line of JSON'): Command {

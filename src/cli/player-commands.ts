@@ -5,7 +5,6 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { AuditRequest } from '../host/staff/audit.ts';
 import { type AskOptions, askWorld, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
-import { declineCommand } from './staff-commands.ts';
 
 const KEY_DAYS_MAX = 3_650;
 const A_YEAR = 365;
@@ -23,7 +22,7 @@ interface KeyOptions extends AskOptions {
 }
 
 /** Calls that players may not make. */
-export function callCommands(program: Command): void {
+export function callCommand(program: Command): void {
   const call = withData(program.command('call'))
     .summary('call one of your features as an operator')
     .description('Calls one of your features as an operator, and prints the result as JSON.')
@@ -59,12 +58,9 @@ ${EXIT_HELP}`,
         );
       },
     );
-  confirmCommand(program);
-  declineCommand(program);
-  keyCommand(program);
 }
 
-function confirmCommand(program: Command): void {
+export function confirmCommand(program: Command): void {
   withJson(withData(program.command('confirm')), 'print the whole outcome as one line of JSON')
     .summary("confirm another person's call")
     .description(
@@ -93,8 +89,8 @@ function confirmCommand(program: Command): void {
     );
 }
 
-function keyCommand(program: Command): void {
-  const key = withData(program.command('key'))
+export function serviceKeyCommand(program: Command): void {
+  const key = withData(program.command('service-key'))
     .summary('create a key for a service, such as a web shop')
     .description('Prints a key that lets a service of yours make the calls that you name.')
     .argument('<name>', 'the name of the service')

@@ -16,15 +16,16 @@ NODE is one of
   all                 every node
 `;
 
-const NODE_ACTIONS = [
-  ['kill', 'kill nodes', 'Kills nodes (SIGKILL). They stay down until you restart them.'],
-  ['pause', 'freeze nodes', 'Freezes nodes (SIGSTOP), as a long pause of their machine would.'],
-  ['resume', 'continue paused nodes', 'Continues paused nodes (SIGCONT).'],
-  ['restart', 'restart nodes', 'Stops nodes in order, also paused ones, and starts them again.'],
-] as const;
+const NODE_ACTIONS = {
+  kill: ['kill nodes', 'Kills nodes (SIGKILL). They stay down until you restart them.'],
+  pause: ['freeze nodes', 'Freezes nodes (SIGSTOP), as a long pause of their machine would.'],
+  resume: ['continue paused nodes', 'Continues paused nodes (SIGCONT).'],
+  restart: ['restart nodes', 'Stops nodes in order, also paused ones, and starts them again.'],
+} as const;
 
-export function nodeActions(program: Command): void {
-  for (const [action, summary, description] of NODE_ACTIONS) {
+export function nodeActions(program: Command, actions: readonly (keyof typeof NODE_ACTIONS)[]): void {
+  for (const action of actions) {
+    const [summary, description] = NODE_ACTIONS[action];
     withJson(withData(program.command(action)))
       .summary(summary)
       .description(description)
@@ -33,8 +34,8 @@ export function nodeActions(program: Command): void {
         'after',
         `${NODES_HELP}
 Examples:
-  bluemarble ${action} leader:economy
-  bluemarble ${action} global-2 eu
+  bluemarble ${program.name()} ${action} leader:economy
+  bluemarble ${program.name()} ${action} global-2 eu
 ${EXIT_HELP}`,
       )
       .action((nodes: readonly string[], options: AskOptions) => askWorld({ kind: action, nodes }, options));

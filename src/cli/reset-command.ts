@@ -5,7 +5,7 @@ import { openTerminal } from '../adapters/node/terminal.ts';
 import { type AskOptions, EXIT_HELP, withData, withJson } from './options.ts';
 
 export function resetCommand(program: Command): void {
-  const command = withData(program.command('reset'))
+  const command = withData(program.command('reset-password'))
     .summary('print a code for a player who has lost their password')
     .description('Prints a code with which a player sets a new password. Give it to nobody else.')
     .argument('<player>', 'the number, log-in name or name in the game')

@@ -7,6 +7,7 @@ import { dirname, join, relative } from 'node:path';
 import type { Command } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
+import { spellingOf } from './command-tree.ts';
 
 /** The default folder of `up`. */
 export const DATA_FOLDER = '.bluemarble';
@@ -28,10 +29,11 @@ const NOT_FOR_DEV: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Changes the command's `data` option. `name` is the first word of the command line. Throws `StartError` if the command
+ * Changes the command's `data` option. `hooked` is the command, or its parent, that has `--data`. Throws `StartError` if the command
  * is meant for a `dev` that can't serve it.
  */
-export async function findRunningDev(command: Command, name: string): Promise<void> {
+export async function findRunningDev(command: Command, hooked: Command): Promise<void> {
+  const name = hooked.name();
   const { data, check, list } = command.opts<{
     readonly data: string;
     readonly check?: boolean;
@@ -54,7 +56,7 @@ export async function findRunningDev(command: Command, name: string): Promise<vo
     return;
   }
   if (cure !== undefined) {
-    throw new StartError(`\`${name}\` doesn't work with \`bluemarble dev\`, so nothing was done. ${cure}`);
+    throw new StartError(`\`${spellingOf(hooked)}\` doesn't work with \`bluemarble dev\`, so nothing was done. ${cure}`);
   }
   if (other === 'stopped') {
     const stopped = relative(process.cwd(), upFolder);

@@ -10,7 +10,6 @@ import type { PastTime } from '../host/past-time.ts';
 import type { AddNodes } from '../services/changes/added-nodes.ts';
 import { besidePage, type PageOptions } from './beside-page.ts';
 import { enginesOf } from './engines.ts';
-import { replayCommand } from './replay-command.ts';
 import {
   type AskOptions,
   askWorld,
@@ -36,6 +35,8 @@ export const SEED_MAX = 1_000_000;
 export const BASE_PORT_MAX = 65_435;
 export const PORT_MAX = 65_535;
 const PORT_MIN = 1_024;
+/** Reads the value of `--port`. */
+export const portNumber: (text: string) => number = wholeNumber(PORT_MIN, PORT_MAX);
 
 interface UpOptions extends AskOptions, PageOptions {
   readonly players: number;
@@ -303,7 +304,7 @@ ${EXIT_HELP}`,
     });
 }
 
-export function pageCommands(program: Command): void {
+export function dashboardCommand(program: Command): void {
   withJson(withData(program.command('dashboard')), 'print one line of JSON')
     .summary('print the URL of the dashboard')
     .description("Prints the URL of the dashboard. It contains the operator's key, so don't share it.")
@@ -321,5 +322,4 @@ ${EXIT_HELP}`,
     .action((options: AskOptions & { game: boolean }) =>
       askWorld({ kind: options.game ? 'game-page' : 'page' }, options),
     );
-  replayCommand(program, wholeNumber(PORT_MIN, PORT_MAX));
 }

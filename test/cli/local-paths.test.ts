@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Argument, Command, Option } from 'commander';
 import { isRemotePath } from '../../src/base/remote-path.ts';
-import { makeProgram } from '../../src/cli/commands.ts';
+import { makeNodeProgram, makeProgram } from '../../src/cli/commands.ts';
 import { enginesOf } from '../../src/cli/engines.ts';
 
 function pathsOf(command: Command): readonly (Argument | Option)[] {
@@ -15,7 +15,7 @@ function pathsOf(command: Command): readonly (Argument | Option)[] {
 }
 
 test('every argument and option that names a local path refuses a URL', () => {
-  const inputs = [makeProgram(''), makeProgram('', 'node')].flatMap(pathsOf);
+  const inputs = [makeProgram(''), makeNodeProgram()].flatMap(pathsOf);
   assert.ok(inputs.length > 50);
   for (const input of inputs.filter((each) => each.name() !== 'backup')) {
     for (const url of ['s3://bucket.invalid/x.cs', 'file:///x.cs', 'me@host.invalid:x.cs'])

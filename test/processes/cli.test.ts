@@ -17,7 +17,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import type { Command } from 'commander';
+import { commandAt, spellingOf } from '../../src/cli/command-tree.ts';
 import { makeProgram } from '../../src/cli/commands.ts';
+import { inCurrentSpelling, RELEASED_SPELLINGS } from '../../src/cli/released-spellings.ts';
 import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { validateTopology } from '../../src/services/topology/topology-rules.ts';
@@ -72,24 +75,23 @@ function summaries(): readonly { readonly command: string; readonly summary: str
 }
 
 test('every command has a help with examples', () => {
-  const listed = summaries().map(({ command }) => command);
-  assert.ok(listed.includes('checkpoint') && listed.includes('heal'), listed.join());
-  const { commands } = makeProgram(MAIN);
-  for (const command of listed.filter((each) => each !== 'help')) {
+  const program = makeProgram(MAIN);
+  const helpOf = (command: Command): string => {
     let out = '';
-    commands
-      .find((each) => each.name() === command)
-      ?.configureOutput({ writeOut: (text) => (out += text) })
-      .outputHelp();
-    assert.match(out, new RegExp(`Examples?:\\n(?:  bluemarble .*\\n)*  bluemarble ${command}`));
-    assert.match(out, /Exit codes: 0 /, command);
-    const gone = WORDS_OF_8791E2F[command]?.filter((words) => !out.includes(words)) ?? [];
-    assert.deepEqual(gone, [], `scripts of an earlier release use this of ${command}`);
+    command.configureOutput({ writeOut: (text) => (out += text) }).outputHelp();
+    return out;
+  };
+  const named = (word: string): Command => commandAt(program, inCurrentSpelling([word])).command;
+  for (const command of [...program.commands, ...[...RELEASED_SPELLINGS.keys()].map(named)]) {
+    const out = helpOf(command);
+    assert.match(out, new RegExp(`Examples?:\\n(?:  bluemarble .*\\n)*  bluemarble ${spellingOf(command)}`));
+    assert.match(out, /Exit codes: 0 /, spellingOf(command));
   }
-  assert.deepEqual(
-    Object.keys(WORDS_OF_8791E2F).filter((command) => !listed.includes(command)),
-    [],
-  );
+  for (const [word, used] of Object.entries(WORDS_OF_8791E2F)) {
+    const out = helpOf(named(word));
+    assert.notEqual(named(word), program, word);
+    assert.deepEqual(used.filter((words) => !out.includes(words)), [], `scripts of an earlier release use this of ${word}`);
+  }
 });
 
 test('a program of a studio runs as if Node had started it, with its own words and exit code', (t) => {
@@ -121,7 +123,7 @@ test('the overview has one line for each command, all in one style', () => {
 test('the overview lists what people and service managers use', () => {
   const { code, out } = run('--help');
   assert.equal(code, 0);
-  assert.match(out, /\n {2}restart /);
+  assert.match(out, /\n {2}status /);
   assert.match(out, /\n {2}node /);
   assert.doesNotMatch(run('node', '--help').out, /--tap/);
 });

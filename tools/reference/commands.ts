@@ -1,6 +1,7 @@
 // The page of all commands, from the same descriptions as `--help`.
 import { tmpdir } from 'node:os';
 import type { Command } from 'commander';
+import { commandsBelow, spellingOf } from '../../src/cli/command-tree.ts';
 import { makeProgram } from '../../src/cli/commands.ts';
 
 const HEAD = `# Commands
@@ -9,14 +10,15 @@ Every command with its options, as \`--help\` prints it. Commands work in the fo
 `;
 
 export function commandsPage(): string {
-  const program = makeProgram('');
-  const commands = program.commands.filter((command) => command.name() !== 'help');
-  const list = commands.map((command) => `| [\`${command.name()}\`](#${command.name()}) | ${command.summary()} |`);
-  const partOf = (title: string, command: Command): string => `${title}\n\n\`\`\`\n${helpOf(command)}\n\`\`\`\n`;
-  const parts = commands.flatMap((command) => [
-    partOf(`## ${command.name()}`, command),
-    ...command.commands.map((inner) => partOf(`### ${command.name()} ${inner.name()}`, inner)),
-  ]);
+  const commands = commandsBelow(makeProgram(''));
+  const list = commands.map((command) => {
+    const spelling = spellingOf(command);
+    return `| [\`${spelling}\`](#${spelling.replaceAll(' ', '-')}) | ${command.createHelp().subcommandDescription(command)} |`;
+  });
+  const parts = commands.map((command) => {
+    const spelling = spellingOf(command);
+    return `#${'#'.repeat(spelling.split(' ').length)} ${spelling}\n\n\`\`\`\n${helpOf(command)}\n\`\`\`\n`;
+  });
   return [HEAD, '| Command | What it does |', '|---|---|', ...list, '', parts.join('\n')].join('\n');
 }
 
