@@ -1,7 +1,7 @@
 # The default world, each node in a container that is a machine of its own. Made and started in this folder:
 #
 #   docker build -t bluemarble:0.3.0 -f Dockerfile ..
-#   bluemarble certs --topology topology.json
+#   bluemarble world certs --topology topology.json
 #   KEYS_OWNER=$(id -u) docker compose up --detach
 #
 # Stop it with `docker compose stop`. After `bluemarble down`, Docker starts the containers again.

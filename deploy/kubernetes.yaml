@@ -3,7 +3,7 @@
 #
 #   docker build -t registry.example/bluemarble:0.3.0 -f Dockerfile ..
 #   docker push registry.example/bluemarble:0.3.0
-#   npx bluemarble certs --topology topology.json \
+#   npx bluemarble world certs --topology topology.json \
 #     --add $(seq 0 31 | sed 's/.*/gateway-&@gateway-&.bluemarble/' | paste -s -d , -)
 #   kubectl create secret generic bluemarble-keys --from-file=keys/world.key --from-file=keys/authority.crt \
 #     --from-file=keys/gateway.key $(printf -- '--from-file=%s ' keys/*.bluemarble/certs/*-[0-9]*) \

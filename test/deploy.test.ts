@@ -111,7 +111,7 @@ test('a gateway of Kubernetes has a certificate, joins nodes of the world, and g
   assert.equal(spec.replicas, 0, 'the first gateway changes the topology, so the operator must ask for it');
   const [{ args, ports }] = spec.template.spec.containers;
   const option = (flag: string): string => args[args.indexOf(flag) + 1];
-  const added = wordsAfter('npx bluemarble certs').at(-1)?.split(',') ?? [];
+  const added = wordsAfter('npx bluemarble world certs').at(-1)?.split(',') ?? [];
   const pods = Array.from({ length: 32 }, (_, at) => `gateway-${at}`);
   assert.deepEqual(
     added,
@@ -174,7 +174,7 @@ test("Kubernetes serves players at port 443, and copies their certificate into e
   assert.ok(read('kubernetes.yaml').includes(`create secret tls ${pod.volumes.find(isPlayers).secret.secretName} `));
 });
 
-test("the manifest and the manual's nginx block are those of `bluemarble deploy`", () => {
+test("the manifest and the manual's nginx block are those of `bluemarble world deploy`", () => {
   assert.equal(read('kubernetes.yaml'), kubernetesManifest({ topology, image: `registry.example/${IMAGE}` }));
   assert.ok(read('../docs/operate/security.md').includes(nginxLocations('127.0.0.1:7408')));
 });

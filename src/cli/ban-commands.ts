@@ -1,4 +1,4 @@
-// `bluemarble ban`, `mute` and `hold` with what lifts them, `sign-out`, `close`, `open`, and `sanctions`, which lists all of it.
+// `bluemarble player ban`, `mute` and `hold` with what lifts them, `sign-out`, `close`, `open`, and `sanctions`, which lists all of it.
 import { type Command, InvalidArgumentError } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -142,7 +142,7 @@ function sanctionsCommand(program: Command): void {
     .description(
       'Lists everything that is in force, the newest first, and each group, region or gateway that may not know all of it yet.',
     )
-    .addHelpText('after', `\nExample:\n  bluemarble sanctions\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExample:\n  bluemarble player sanctions\n${EXIT_HELP}`)
     .action(async ({ data: folder, json: isJson }: AskOptions) => {
       const { listSanctions } = await import('../host/staff/sanctions.ts');
       process.exitCode = await listSanctions({ folder, isJson }, { terminal: openTerminal(), clock });

@@ -1,4 +1,4 @@
-// `bluemarble chaos`: a world of real processes under load and faults, judged by what its clients saw.
+// `bluemarble fault chaos`: a world of real processes under load and faults, judged by what its clients saw.
 //
 // `main` registers it. Exit codes as of `verify`: a script must tell a broken promise from a check that
 // could not be brought to an end.
@@ -18,14 +18,14 @@ const FOR_MS = 60_000;
 
 const HELP = `
 Examples:
-  bluemarble chaos --for 60s --seed 7
-  bluemarble chaos --for 5m --nemesis kill,isolate,one-way --json
-  bluemarble chaos --for 5m --each
-  bluemarble chaos --for 60s --fight
-  bluemarble chaos --for 3m --grow
-  bluemarble chaos --for 62s --shards 3 --stop-hub
-  bluemarble chaos --for 60s --world ./my-world.ts
-  bluemarble chaos --for 60s --world ./my-world.ts --publish ./changed.ts,./my-world.ts --times 20
+  bluemarble fault chaos --for 60s --seed 7
+  bluemarble fault chaos --for 5m --nemesis kill,isolate,one-way --json
+  bluemarble fault chaos --for 5m --each
+  bluemarble fault chaos --for 60s --fight
+  bluemarble fault chaos --for 3m --grow
+  bluemarble fault chaos --for 62s --shards 3 --stop-hub
+  bluemarble fault chaos --for 60s --world ./my-world.ts
+  bluemarble fault chaos --for 60s --world ./my-world.ts --publish ./changed.ts,./my-world.ts --times 20
 
 The same seed, time and kinds of faults give the same schedule, which is printed first.
 Exit codes: 0 every guarantee was kept; 1 one was broken, or the world didn't recover by itself; 2 wrong usage,

@@ -1,4 +1,4 @@
-// `bluemarble deploy` writes the files that run a project on servers.
+// `bluemarble world deploy` writes the files that run a project on servers.
 import { relative, sep } from 'node:path';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -39,9 +39,9 @@ export function deployCommand(program: Command): void {
 It starts and uploads nothing. It refuses a project that lacks a package which its servers need.
 
 Examples:
-  bluemarble deploy systemd nginx --domain play.example.com
-  bluemarble deploy docker
-  bluemarble deploy kubernetes --image registry.example/my-game:1
+  bluemarble world deploy systemd nginx --domain play.example.com
+  bluemarble world deploy docker
+  bluemarble world deploy kubernetes --image registry.example/my-game:1
 ${EXIT_HELP}`,
     )
     .action(async (targets: readonly DeployTarget[], words: DeployWords) => {

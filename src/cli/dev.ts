@@ -51,7 +51,7 @@ export function devCommand(program: Command, script: string): void {
       `
 If a file has an error, the world keeps the last version that worked.
 Data is kept for the next start.
-While it runs, commands such as \`status\`, \`call\` and \`who\` find it from the same folder.
+While it runs, commands such as \`status\`, \`feature call\` and \`player who\` find it from the same folder.
 
 With --at, --data names the real world (default: ${DATA_FOLDER}). The copy runs the code of that time in
 ${PAST_FOLDER}, on free ports, and calls nothing outside. To try other code in it, use \`publish\`.

@@ -1,4 +1,4 @@
-// `bluemarble engines up` and `bluemarble archive`: servers of somebody else's, and what a world keeps in them.
+// `bluemarble world engines up` and `bluemarble world archive`: servers of somebody else's, and what a world keeps in them.
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, type Command, Option } from 'commander';
@@ -44,7 +44,7 @@ Each server gets its own folder, a free port and no password. It keeps its data 
 a world finds it again. If a server stops by itself, the command ends with exit code 1.
 
 Examples:
-  bluemarble engines up                                  then run what it prints in another terminal:
+  bluemarble world engines up                                  then run what it prints in another terminal:
   bluemarble up --engine archive=postgres://...          the world remembers it
   bluemarble up --engine archive=none                    and forgets it
 ${EXIT_HELP}`,
@@ -78,10 +78,10 @@ A world that uses an archive (\`bluemarble up --engine archive=sqlite:\`) keeps 
 run or not. docs/reference/archive.md lists the tables.
 
 Examples:
-  bluemarble archive --in sqlite:/tmp/world.db
-  bluemarble archive --rebuild
-  bluemarble archive --trim            removes what the archive has had for a day
-  bluemarble archive --trim 20GB       also removes the oldest part above 20 GB a node, archived or not
+  bluemarble world archive --in sqlite:/tmp/world.db
+  bluemarble world archive --rebuild
+  bluemarble world archive --trim            removes what the archive has had for a day
+  bluemarble world archive --trim 20GB       also removes the oldest part above 20 GB a node, archived or not
 ${EXIT_HELP}`,
     )
     .action(async ({ data, in: address, rebuild, json, trim }: ArchiveOptions) => {
@@ -105,8 +105,8 @@ Calls wait for about a second, and nothing is lost. The world must know where et
 --engine log=etcd://HOST:PORT,HOST:PORT.
 
 Examples:
-  bluemarble move-log economy etcd
-  bluemarble move-log economy embedded
+  bluemarble world move-log economy etcd
+  bluemarble world move-log economy embedded
 ${EXIT_HELP}`,
     )
     .action((group: string, to: 'embedded' | 'etcd', options: AskOptions) =>

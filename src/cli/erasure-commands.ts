@@ -1,4 +1,4 @@
-// `bluemarble export`, `erase` and `erasures`: what a world has of a player, and how it forgets them.
+// `bluemarble player export`, `erase` and `erasures`: what a world has of a player, and how it forgets them.
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -25,7 +25,7 @@ It has rows of all features, what the player gave and got, and what staff did an
 and who reported the player. Read staff's reasons before you send them.
 
 Example:
-  bluemarble export ada > ada.json
+  bluemarble player export ada > ada.json
 ${EXIT_HELP}`,
     )
     .action(async (player: string, { data: folder, why }: AskOptions & { readonly why: string }) => {
@@ -50,8 +50,8 @@ Your own backups don't: delete them by a rule of yours. Kafka and etcd keep thei
 It's safe to run twice: it never postpones an erasure. A smaller --in brings one forward.
 
 Examples:
-  bluemarble erase ada --why "asked on 3 January"
-  bluemarble erase 12 --cancel --why "asked to stay"
+  bluemarble player erase ada --why "asked on 3 January"
+  bluemarble player erase 12 --cancel --why "asked to stay"
 ${EXIT_HELP}`,
     )
     .action(
@@ -81,9 +81,9 @@ function erasuresCommand(program: Command): void {
 A backup may have players who were erased later. So keep this list beside your backups.
 
 Examples:
-  bluemarble erasures
-  bluemarble erasures --json > erased.json
-  bluemarble erasures --repeat erased.json
+  bluemarble player erasures
+  bluemarble player erasures --json > erased.json
+  bluemarble player erasures --repeat erased.json
 ${EXIT_HELP}`,
     )
     .action(

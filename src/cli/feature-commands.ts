@@ -179,7 +179,7 @@ For world.ts, it writes world.calls.json beside it. Your project needs TypeScrip
 Run it before \`bluemarble up\` or \`bluemarble publish\`. Then servers return the same at /v1/calls.
 
 Example:
-  bluemarble describe
+  bluemarble feature describe
 ${EXIT_HELP}`,
     )
     .action(async (file: string) => {

@@ -1,4 +1,4 @@
-// `bluemarble gift`: gold, items and letters for many players at once.
+// `bluemarble player gift`: gold, items and letters for many players at once.
 import { type Command, InvalidArgumentError } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -55,12 +55,12 @@ Players see a gift once a second person has confirmed it. If the command is stop
 A file has one player a line, or a column "player". Write a name, or a number such as #12. Days are in UTC.
 
 Examples:
-  bluemarble gift --to "online yesterday" --gold 100 --text "Sorry for the restart." --why outage
-  bluemarble gift --to answers.csv --column Nickname --preview
-  bluemarble gift --to winners.csv --items crown --why "summer contest"
-  bluemarble gift --to all --stacks gems=50,flask=3 --why anniversary
-  bluemarble gift
-  bluemarble gift --withdraw 7 --why "wrong players"
+  bluemarble player gift --to "online yesterday" --gold 100 --text "Sorry for the restart." --why outage
+  bluemarble player gift --to answers.csv --column Nickname --preview
+  bluemarble player gift --to winners.csv --items crown --why "summer contest"
+  bluemarble player gift --to all --stacks gems=50,flask=3 --why anniversary
+  bluemarble player gift
+  bluemarble player gift --withdraw 7 --why "wrong players"
 ${EXIT_HELP}`,
     )
     .action(async (options: GiftOptions) => {

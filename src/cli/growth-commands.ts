@@ -188,10 +188,10 @@ export function membersCommand(program: Command): void {
       'after',
       `
 Examples:
-  bluemarble members auth global-1,global-2,global-3,global-4,global-5
-  bluemarble members eu eu,asia,na-west
-  bluemarble members eu --cancel
-  bluemarble members all --spread
+  bluemarble world members auth global-1,global-2,global-3,global-4,global-5
+  bluemarble world members eu eu,asia,na-west
+  bluemarble world members eu --cancel
+  bluemarble world members all --spread
 ${CHANGE_HELP}`,
     )
     .action(
@@ -203,7 +203,7 @@ ${CHANGE_HELP}`,
       ) => {
         if (options.spread && log === 'all' && !options.cancel)
           return sendChange({ kind: 'spread-logs' }, options, 'All copies are spread over the machines.');
-        if (options.spread) command.error('error: --spread moves all logs: write `bluemarble members all --spread`');
+        if (options.spread) command.error('error: --spread moves all logs: write `bluemarble world members all --spread`');
         if (options.cancel === (nodes !== undefined)) command.error('error: either name the nodes, or give --cancel');
         const finished =
           nodes === undefined ? `${log} has no unfinished change.` : `${log} runs on ${nodes.join(', ')}.`;
@@ -222,7 +222,7 @@ export function shardCommand(program: Command): Command {
   const shard = program
     .command('shard')
     .summary("list, add or drain the economy's shards, and move players")
-    .description('Changes the shards of the economy while players play. `bluemarble shards` lists them.')
+    .description('Changes the shards of the economy while players play. `bluemarble shard list` lists them.')
     .addHelpText('after', `\nExample:\n  bluemarble shard add economy-2\n${CHANGE_HELP}`);
   withChangeOptions(
     withTwinOptions(shard.command('add')).option(
@@ -237,7 +237,7 @@ export function shardCommand(program: Command): Command {
       new Option('--site <name>', "put it on this site's global nodes, for the site's players").conflicts('members'),
     )
     .summary('add a shard while players play')
-    .description('Adds a shard to the economy. It takes new players, and `bluemarble move` gives it others.')
+    .description('Adds a shard to the economy. It takes new players, and `bluemarble shard move` gives it others.')
     .argument('[name]', 'the name of the next shard: economy-2, economy-3 and so on')
     .addHelpText(
       'after',

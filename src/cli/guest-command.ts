@@ -1,4 +1,4 @@
-// `bluemarble remove-guests`: frees the room of guests who never played.
+// `bluemarble player remove-guests`: frees the room of guests who never played.
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -14,8 +14,8 @@ A guest stays if any feature has a row that names them, such as a name, a letter
 Without --why it only counts them. It's safe to run twice.
 
 Examples:
-  bluemarble remove-guests
-  bluemarble remove-guests --days 7 --why "a program made them"
+  bluemarble player remove-guests
+  bluemarble player remove-guests --days 7 --why "a program made them"
 ${EXIT_HELP}`;
 
 interface RemovalOptions extends AskOptions {

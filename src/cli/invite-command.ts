@@ -1,4 +1,4 @@
-// `bluemarble invite`: a running world gets further machines.
+// `bluemarble world invite`: a running world gets further machines.
 import { type Command, Option } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -34,8 +34,8 @@ Once three machines run, the copies spread by themselves, and \`bluemarble statu
 A second run prints new tokens, and ends the former ones.
 
 Examples:
-  bluemarble invite --host 10.0.0.1 10.0.0.2 10.0.0.3
-  bluemarble invite 10.0.0.4 --replace 10.0.0.1
+  bluemarble world invite --host 10.0.0.1 10.0.0.2 10.0.0.3
+  bluemarble world invite 10.0.0.4 --replace 10.0.0.1
 ${EXIT_HELP}`,
     )
     .action(async (machines: readonly string[], options: InviteOptions, command: Command) => {

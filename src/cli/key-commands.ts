@@ -1,4 +1,4 @@
-// `bluemarble keys`: what the studio's programs may do.
+// `bluemarble access keys`: what the studio's programs may do.
 import { Argument, type Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -41,11 +41,11 @@ The program sends its key by HTTPS, with an Idempotency-Key for each order:
 Gold and items are counted by the arguments \`gold\` and \`items\` of its calls. A day begins at midnight UTC.
 
 Examples:
-  bluemarble keys add shop --may holdings.give --items-a-day 500
-  bluemarble keys
-  bluemarble keys renew shop
-  bluemarble keys revoke shop
-  bluemarble keys keep shop,forum
+  bluemarble access keys add shop --may holdings.give --items-a-day 500
+  bluemarble access keys
+  bluemarble access keys renew shop
+  bluemarble access keys revoke shop
+  bluemarble access keys keep shop,forum
 ${EXIT_HELP}`,
     )
     .action(act);
@@ -63,7 +63,7 @@ async function act(
     { terminal: openTerminal(), clock },
   ];
   if (action === undefined) process.exitCode = await listKeys(options, ports);
-  else if (name === undefined) throw new StartError(`Name the program: \`bluemarble keys ${action} shop\`.`);
+  else if (name === undefined) throw new StartError(`Name the program: \`bluemarble access keys ${action} shop\`.`);
   else if (action === 'keep') process.exitCode = await keepKeys({ names: names(name), programs: true }, options, ports);
   else if (action === 'revoke') process.exitCode = await revokeKey(name, options, ports);
   else if (action === 'renew') process.exitCode = await renewKey({ name, days: request.days }, options, ports);

@@ -18,7 +18,7 @@ const EXIT_USAGE = 2;
 /** `missing` is the message for a file without `startBot`. */
 export function runBots(file: string, missing: string): void {
   const parent = openParentLink();
-  if (parent === undefined) throw new StartError('Only `bluemarble load` itself passes --as-bots. Leave it out.');
+  if (parent === undefined) throw new StartError('Only `bluemarble world load` itself passes --as-bots. Leave it out.');
   process.on('uncaughtException', (cause) => {
     process.stderr.write(`${cause instanceof StartError ? cause.message : inspect(cause)}\n`);
     process.exit(cause instanceof StartError ? EXIT_USAGE : EXIT_FAILED);

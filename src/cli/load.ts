@@ -1,4 +1,4 @@
-// `bluemarble load`: a studio's bots play in a temporary world, and the command prints what they cost.
+// `bluemarble world load`: a studio's bots play in a temporary world, and the command prints what they cost.
 import { readFileSync, statSync } from 'node:fs';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -63,9 +63,9 @@ ${EXAMPLE}
 See docs/scale/load.md.
 
 Examples:
-  bluemarble load
-  bluemarble load --players 100,200,400 --p99 100ms   stops at the first step that is too slow
-  bluemarble load --players 50 --for 1m --json
+  bluemarble world load
+  bluemarble world load --players 100,200,400 --p99 100ms   stops at the first step that is too slow
+  bluemarble world load --players 50 --for 1m --json
 
 Exit codes: 0 all steps passed; 1 a step, a bot or a check failed; 2 wrong usage, or the world can't start;
 130 stopped by Ctrl-C.`,
@@ -84,7 +84,7 @@ function risingPlayers(text: string): readonly number[] {
 }
 
 function lacksStartBot(file: string): string {
-  return `${file} doesn't export \`startBot\`, so \`load\` can't add bots one by one. Add it:\n\n${EXAMPLE}`;
+  return `${file} doesn't export \`startBot\`, so \`world load\` can't add bots one by one. Add it:\n\n${EXAMPLE}`;
 }
 
 function checkFiles({ world, bots }: LoadOptions): void {

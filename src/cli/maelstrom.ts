@@ -1,4 +1,4 @@
-// `bluemarble maelstrom`: one node of a Maelstrom run, over stdin and stdout, on the machine's ports.
+// `bluemarble fault maelstrom`: one node of a Maelstrom run, over stdin and stdout, on the machine's ports.
 //
 // Maelstrom starts it, or whoever speaks its protocol; docs/internals/maelstrom.md says how. Standard output
 // carries messages only, standard error the log. It ends in order when its input does, on SIGTERM and

@@ -1,4 +1,4 @@
-// `bluemarble maps`: draws what blocks on a world's maps, or on one map file.
+// `bluemarble feature maps`: draws what blocks on a world's maps, or on one map file.
 import { type Command, InvalidArgumentError } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { checkedBlocks } from '../base/blocks-option.ts';
@@ -28,9 +28,9 @@ No world has to run. The drawing leaves out the rows and tiles that rules write.
 Between tiles, | and = are thin walls, : and - are fences, and < > ^ v show the only way to cross.
 
 Examples:
-  bluemarble maps
-  bluemarble maps world.ts --only town,cave
-  bluemarble maps maps/town.tmx --blocks Collision
+  bluemarble feature maps
+  bluemarble feature maps world.ts --only town,cave
+  bluemarble feature maps maps/town.tmx --blocks Collision
 
 Exit codes: 0 drawn; 1 the world has no maps; 2 wrong usage, or a file can't be used, as when its walls are in doubt.
 The message says which.`,

@@ -1,4 +1,4 @@
-// `bluemarble topology`, `certs`, `shards`, `move` and `node`: how a world is laid out, and kept.
+// `bluemarble world topology`, `certs`, `shards`, `move` and `node`: how a world is laid out, and kept.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { nodeSubcommands } from './growth-commands.ts';
@@ -52,9 +52,9 @@ export function topologyCommand(program: Command): void {
       'after',
       `
 Example:
-  bluemarble topology > my.json
-  bluemarble topology --hosts 10.0.0.1,10.0.0.2,10.0.0.3 > my.json
-  bluemarble topology --check my.json
+  bluemarble world topology > my.json
+  bluemarble world topology --hosts 10.0.0.1,10.0.0.2,10.0.0.3 > my.json
+  bluemarble world topology --check my.json
   bluemarble up --topology my.json --data my-world
 ${EXIT_HELP}`,
     )
@@ -116,8 +116,8 @@ Copy the content of each folder into the world's folder on that machine. Running
 certificates for their next connections, without a restart.
 
 Examples:
-  bluemarble certs --topology my.json
-  bluemarble certs --topology my.json --add global-6@10.0.0.4,eu-2@10.0.0.4
+  bluemarble world certs --topology my.json
+  bluemarble world certs --topology my.json --add global-6@10.0.0.4,eu-2@10.0.0.4
   rsync -a keys/10.0.0.1/ 10.0.0.1:/var/lib/bluemarble/
 ${EXIT_HELP}`,
     )
@@ -131,14 +131,14 @@ export function shardCommands(program: Command): void {
   withJson(withData(program.command('list')), 'print one line of JSON')
     .summary('list the shards of the economy')
     .description('Lists the shards of the economy with their players, gold and items. To add shards, use `shard add`.')
-    .addHelpText('after', `\nExample:\n  bluemarble shards\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExample:\n  bluemarble shard list\n${EXIT_HELP}`)
     .action((options: AskOptions) => askWorld({ kind: 'shards' }, options));
   withJson(withData(program.command('move')), 'print one line of JSON')
     .summary('move players to another shard')
     .description('Moves players with everything that they own to another shard of the economy, while they play.')
     .argument('<players>', 'a player number, or a range: 12, 1-500', players)
-    .argument('<shard>', 'the name of the shard: see `bluemarble shards`')
-    .addHelpText('after', `\nExample:\n  bluemarble move 1-500 economy-2\n${EXIT_HELP}`)
+    .argument('<shard>', 'the name of the shard: see `bluemarble shard list`')
+    .addHelpText('after', `\nExample:\n  bluemarble shard move 1-500 economy-2\n${EXIT_HELP}`)
     .action((span: Span, shard: string, options: AskOptions) => askWorld({ kind: 'move', ...span, shard }, options));
 }
 

@@ -1,4 +1,4 @@
-// `bluemarble call`, `key`, `audit`, `sagas` and `locks`: how operators and a studio's services look after players.
+// `bluemarble feature call`, `key`, `audit`, `sagas` and `locks`: how operators and a studio's services look after players.
 import { Argument, type Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -38,10 +38,10 @@ export function callCommand(program: Command): void {
       'after',
       `
 Examples:
-  bluemarble call shop.grant '{"player":7,"gold":50}'
-  bluemarble call shop.grant '{"player":7,"gold":50}' --id order-4711 --json
-  bluemarble call holdings.give '{"player":7,"gold":50}' --why "ticket 812" --preview
-  bluemarble call holdings.mine --as 7 --why "ticket 812"
+  bluemarble feature call shop.grant '{"player":7,"gold":50}'
+  bluemarble feature call shop.grant '{"player":7,"gold":50}' --id order-4711 --json
+  bluemarble feature call holdings.give '{"player":7,"gold":50}' --why "ticket 812" --preview
+  bluemarble feature call holdings.mine --as 7 --why "ticket 812"
 ${EXIT_HELP}`,
     )
     .action(
@@ -66,11 +66,11 @@ export function confirmCommand(program: Command): void {
     .description(
       'Confirms a call that needs two people. It is then made at once. Without a number, it lists the calls that wait, with their totals of gold, items and players.',
     )
-    .argument('[staff-call]', 'its number, as `call` printed it', wholeNumber(1, Number.MAX_SAFE_INTEGER))
+    .argument('[staff-call]', 'its number, as `feature call` printed it', wholeNumber(1, Number.MAX_SAFE_INTEGER))
     .option('--preview', "show the call and a gift's receivers, and confirm nothing", false)
     .addHelpText(
       'after',
-      `\nExamples:\n  bluemarble confirm\n  bluemarble confirm 4711 --preview\n  bluemarble confirm 4711\n${EXIT_HELP}`,
+      `\nExamples:\n  bluemarble access confirm\n  bluemarble access confirm 4711 --preview\n  bluemarble access confirm 4711\n${EXIT_HELP}`,
     )
     .action(
       async (
@@ -105,10 +105,10 @@ The service sends the key with each call, to any region node:
   curl -X POST http://127.0.0.1:7408/v1/call/shop.grant -H "Authorization: Bearer $KEY" \\
     -H 'Idempotency-Key: order-4711' -d '{"player":7,"gold":50}'
 
-You can't revoke such a key. For a program that acts on players, use \`bluemarble keys add\` instead.
+You can't revoke such a key. For a program that acts on players, use \`bluemarble access keys add\` instead.
 
 Example:
-  bluemarble key web-shop shop.grant shop.refund --days 90
+  bluemarble access service-key web-shop shop.grant shop.refund --days 90
 ${EXIT_HELP}`,
     )
     .action(
@@ -141,19 +141,19 @@ It reads the audit logs of all machines. The world may run or not. If a part of 
 and exits with 1.
 
 Examples:
-  bluemarble audit item 77
-  bluemarble audit player ada
-  bluemarble audit staff --json
+  bluemarble world audit item 77
+  bluemarble world audit player ada
+  bluemarble world audit staff --json
 ${EXIT_HELP}`,
     )
     .action((kind: 'player' | 'item' | 'bag', of: string, options: AskOptions) => audit({ kind, of }, options));
   withJson(withData(command.command('staff')), 'print one line of JSON')
     .description('Lists every call that staff made, with its reason.')
-    .addHelpText('after', `\nExample:\n  bluemarble audit staff --json\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExample:\n  bluemarble world audit staff --json\n${EXIT_HELP}`)
     .action((options: AskOptions) => audit({ kind: 'staff', of: undefined }, options));
   withJson(withData(command.command('topology')), 'print one line of JSON')
     .description("Lists every change of the world's nodes, logs and addresses, with its author.")
-    .addHelpText('after', `\nExample:\n  bluemarble audit topology --json\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExample:\n  bluemarble world audit topology --json\n${EXIT_HELP}`)
     .action((options: AskOptions) => audit({ kind: 'topology', of: undefined }, options));
 }
 
@@ -177,9 +177,9 @@ For a stuck effect, such as effect:12, that option gives up at once.
 Your text is stored in its log.
 
 Examples:
-  bluemarble sagas
-  bluemarble sagas shop/74
-  bluemarble sagas shop/74 --skip-undo "refunded by hand, ticket 12"
+  bluemarble feature sagas
+  bluemarble feature sagas shop/74
+  bluemarble feature sagas shop/74 --skip-undo "refunded by hand, ticket 12"
 ${EXIT_HELP}`,
     )
     .action(async (saga: string | undefined, options: AskOptions & { readonly skipUndo?: string }) => {
@@ -197,7 +197,7 @@ export function locksCommand(program: Command): void {
     .summary('list locks, their holders, and who waits')
     .description('Lists the locks that players hold. Those with the longest queue come first.')
     .argument('[name]', 'show only this one')
-    .addHelpText('after', `\nExamples:\n  bluemarble locks\n  bluemarble locks boss\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExamples:\n  bluemarble feature locks\n  bluemarble feature locks boss\n${EXIT_HELP}`)
     .action((name: string | undefined, options: AskOptions) =>
       askWorld({ kind: 'locks', name: name ?? null }, options),
     );

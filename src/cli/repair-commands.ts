@@ -1,4 +1,4 @@
-// `bluemarble kill` and its like, `transfer`, `promote`, `replace`, and checkpoints of regions: how a world is repaired.
+// `bluemarble fault kill` and its like, `transfer`, `promote`, `replace`, and checkpoints of regions: how a world is repaired.
 //
 // A supervisor of the world does nearly all of it. Checkpoints are listed and restored in the world's folder.
 import { type Command, InvalidArgumentError } from 'commander';
@@ -49,7 +49,7 @@ export function memberCommands(program: Command): void {
     .description('Makes a member of a group its leader.')
     .argument('<group>', 'the group')
     .argument('<node>', 'the new leader')
-    .addHelpText('after', `\nExample:\n  bluemarble transfer economy global-3\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExample:\n  bluemarble node transfer economy global-3\n${EXIT_HELP}`)
     .action((group: string, node: string, options: AskOptions) => askWorld({ kind: 'transfer', group, node }, options));
   withJson(withData(program.command('promote')))
     .summary("choose a region's primary, or continue after most copies are lost")
@@ -65,10 +65,10 @@ would be lost. Begin with a group: regions need the groups. One command is enoug
 groups that lost the same nodes.
 
 Examples:
-  bluemarble promote eu asia
-  bluemarble promote eu asia --accept-loss
-  bluemarble promote economy global-2
-  bluemarble promote economy global-2 --accept-loss
+  bluemarble node promote eu asia
+  bluemarble node promote eu asia --accept-loss
+  bluemarble node promote economy global-2
+  bluemarble node promote economy global-2 --accept-loss
 ${EXIT_HELP}`,
     )
     .action((region: string, node: string, options: AskOptions & { readonly acceptLoss: boolean }) => {
@@ -87,8 +87,8 @@ ${EXIT_HELP}`,
 If the machine is gone, start the new node on another one with \`bluemarble up --only\`, before or after.
 
 Examples:
-  bluemarble replace global-3
-  bluemarble replace global-3 --host 10.0.0.9
+  bluemarble node replace global-3
+  bluemarble node replace global-3 --host 10.0.0.9
 ${EXIT_HELP}`,
     )
     .action((node: string, options: AskOptions & { readonly host?: string }) => {
@@ -119,7 +119,7 @@ export function checkpointCommands(program: Command): void {
     .summary('save checkpoints of regions now')
     .description('Saves a checkpoint in each copy of a region and its zones, or of all regions.')
     .argument('[region]', 'the region')
-    .addHelpText('after', `\nExamples:\n  bluemarble checkpoint\n  bluemarble checkpoint eu\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExamples:\n  bluemarble region checkpoint\n  bluemarble region checkpoint eu\n${EXIT_HELP}`)
     .action(async (region: string | undefined, { data, json: isJson }: AskOptions) => {
       const { saveCheckpoints } = await import('../host/repair/save-command.ts');
       const { systemClock: clock } = await import('../adapters/node/clock.ts');
@@ -133,8 +133,8 @@ export function checkpointCommands(program: Command): void {
       'after',
       `
 Examples:
-  bluemarble checkpoints eu
-  bluemarble checkpoints --json
+  bluemarble region checkpoints eu
+  bluemarble region checkpoints --json
 
 Exit codes: 0 all are intact; 1 one is damaged, or from another world or a newer version;
 2 wrong usage, or something on this machine needs a change first.`,
@@ -163,7 +163,7 @@ function restoreCommand(program: Command): void {
       `
 The region gets its newest state up to that position, from a checkpoint and the log entries after it.
 Its log then continues with new positions. A position or time after the end of the log is refused.
-Times without a zone are UTC, as in the output of \`checkpoints\`.
+Times without a zone are UTC, as in the output of \`region checkpoints\`.
 
 Other logs don't go back. So the command replays the later entries, and rows that record a request or
 an event keep their newest state. If it can't keep them all, it names the reasons and refuses.
@@ -173,9 +173,9 @@ regions pause for two to six seconds. To avoid that, stop the world first. A res
 continues after Ctrl-C, and after its terminal has closed.
 
 Examples:
-  bluemarble checkpoints eu
-  bluemarble restore eu --to 1234
-  bluemarble restore eu --to 2026-11-26T12:00:00Z --force
+  bluemarble region checkpoints eu
+  bluemarble region restore eu --to 1234
+  bluemarble region restore eu --to 2026-11-26T12:00:00Z --force
 ${EXIT_HELP}`,
     )
     .action(async (region: string, { data, json: isJson, to, force, acceptLoss, skipReplay }: RestoreOptions) => {

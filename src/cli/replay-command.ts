@@ -23,7 +23,7 @@ export function replayCommand(program: Command, readPort: (text: string) => numb
       'Runs one call again on the state before it, and changes nothing. With a file, shows a recording of a fault ' +
         'test or of the dashboard in the browser, until Ctrl-C.',
     )
-    .argument('<file>', 'a recording, *-story.jsonl; or a call, as `status` and `audit` name it: LOG:ENTRY')
+    .argument('<file>', 'a recording, *-story.jsonl; or a call, as `status` and `world audit` name it: LOG:ENTRY')
     .option('--world <file>', 'run the call with the code of this world file', folder)
     .option('--inspect', 'wait for a debugger on this machine, and stop at the start of the rule', false)
     .option(

@@ -1,4 +1,4 @@
-// `bluemarble reports` and `appeals`: what players have reported, and what banned players say about it.
+// `bluemarble player reports` and `appeals`: what players have reported, and what banned players say about it.
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -27,9 +27,9 @@ All reports about one message, or about one player, are one report here. The pla
 somebody has looked at it, and nothing else.
 
 Examples:
-  bluemarble reports
-  bluemarble reports 17
-  bluemarble reports 17 --close "no rule broken"
+  bluemarble player reports
+  bluemarble player reports 17
+  bluemarble player reports 17 --close "no rule broken"
 ${EXIT_HELP}`,
     )
     .action(
@@ -44,10 +44,10 @@ ${EXIT_HELP}`,
         ];
         if (isActedOn && note === undefined)
           throw new StartError(
-            'Say what you found, and the report is closed: `bluemarble reports 17 --acted --close "banned for a week"`.',
+            'Say what you found, and the report is closed: `bluemarble player reports 17 --acted --close "banned for a week"`.',
           );
         if (number === undefined && note !== undefined)
-          throw new StartError('Name the report that you close: `bluemarble reports 17 --close "no rule broken"`.');
+          throw new StartError('Name the report that you close: `bluemarble player reports 17 --close "no rule broken"`.');
         if (number === undefined) process.exitCode = await listCases(options, ports);
         else if (note === undefined) process.exitCode = await showCase(number, options, ports);
         else process.exitCode = await closeCase({ case: number, note, isActedOn }, options, ports);
@@ -74,9 +74,9 @@ export function appealsCommand(program: Command): void {
 A player can appeal once against each ban or mute. A lead decides, and never about their own ban.
 
 Examples:
-  bluemarble appeals
-  bluemarble appeals 5 --accept "We were wrong. Sorry!"
-  bluemarble appeals 5 --reject "The chat shows the threat."
+  bluemarble player appeals
+  bluemarble player appeals 5 --accept "We were wrong. Sorry!"
+  bluemarble player appeals 5 --reject "The chat shows the threat."
 ${EXIT_HELP}`,
     )
     .action(async (appeal: number | undefined, { data: folder, json: isJson, accept, reject }: AppealsOptions) => {
@@ -89,7 +89,7 @@ ${EXIT_HELP}`,
       if (appeal === undefined && answer === undefined) process.exitCode = await listAppeals(options, ports);
       else if (appeal === undefined || answer === undefined || (accept !== undefined && reject !== undefined)) {
         throw new StartError(
-          'Name one appeal, and accept or reject it: `bluemarble appeals 5 --accept "We were wrong."`.',
+          'Name one appeal, and accept or reject it: `bluemarble player appeals 5 --accept "We were wrong."`.',
         );
       } else
         process.exitCode = await decideAppeal({ appeal, isAccepted: accept !== undefined, answer }, options, ports);

@@ -1,4 +1,4 @@
-// `bluemarble reset`: lets a player in who has lost their password or device.
+// `bluemarble player reset-password`: lets a player in who has lost their password or device.
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -20,7 +20,7 @@ It also unlinks Steam, Google and all other accounts, since one may be a thief's
 Thieves ask support for codes, too. So for a day the player can't give gold or items away.
 
 Example:
-  bluemarble reset ann --why "ticket 812"
+  bluemarble player reset-password ann --why "ticket 812"
 ${EXIT_HELP}`,
     )
     .action(async (name: string, { data: folder, json: isJson, why }: AskOptions & { readonly why: string }) => {

@@ -244,7 +244,7 @@ function again(seed: number, { worldFile, beforeFile, shards, topologyName, chao
   const split = shards === undefined ? '' : ` --shards ${shards}`;
   const nodes = topologyName === undefined ? '' : ` --topology ${topologyName}`;
   const span = chaosMs === undefined ? '' : ` --chaos ${spanOf(chaosMs)}`;
-  return `${isClone() ? 'npm run sim --' : 'npx bluemarble sim'} --seed ${seed}${own}${before}${split}${nodes}${span}`;
+  return `${isClone() ? 'npm run sim --' : 'npx bluemarble fault sim'} --seed ${seed}${own}${before}${split}${nodes}${span}`;
 }
 
 /** Marks that come nearer to each other share a look. */

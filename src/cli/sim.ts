@@ -1,4 +1,4 @@
-// `bluemarble sim`: simulated worlds under faults, one after the other, each out of its seed.
+// `bluemarble fault sim`: simulated worlds under faults, one after the other, each out of its seed.
 //
 // `main` registers it. Exit codes tell a broken promise from a world that did not recover.
 import { type Command, InvalidArgumentError, Option } from 'commander';
@@ -77,12 +77,12 @@ export function simCommand(program: Command): void {
       'after',
       `
 Examples:
-  bluemarble sim --seeds 5000
-  bluemarble sim --seed 4711                    one seed, with every event
-  bluemarble sim --world ./my-world.ts --seeds 200
-  bluemarble sim --world ./my-world.ts --before ./my-world-of-last-week.ts
-  bluemarble sim --planted
-  bluemarble sim --planted vote-not-synced always-truncate
+  bluemarble fault sim --seeds 5000
+  bluemarble fault sim --seed 4711                    one seed, with every event
+  bluemarble fault sim --world ./my-world.ts --seeds 200
+  bluemarble fault sim --world ./my-world.ts --before ./my-world-of-last-week.ts
+  bluemarble fault sim --planted
+  bluemarble fault sim --planted vote-not-synced always-truncate
 
 docs/build/test.md shows how to test your own features and read the output.
 The same seed gives the same run on every machine. Exit codes: 0 every guarantee was kept (with --planted: every

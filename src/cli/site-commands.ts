@@ -1,4 +1,4 @@
-// `bluemarble site add`: a site appoints the primaries of its own regions.
+// `bluemarble world site add`: a site appoints the primaries of its own regions.
 import type { Command } from 'commander';
 import { sendChange, CHANGE_HELP, type ChangeCommandOptions, withChangeOptions } from './growth-commands.ts';
 import { names } from './options.ts';
@@ -14,7 +14,7 @@ export function siteCommand(program: Command): void {
     .description('A site is a few data centres within 2 ms of each other.')
     .addHelpText(
       'after',
-      `\nExample:\n  bluemarble site add europe global-6,global-7,global-8,eu,eu-2,eu-3\n${CHANGE_HELP}`,
+      `\nExample:\n  bluemarble world site add europe global-6,global-7,global-8,eu,eu-2,eu-3\n${CHANGE_HELP}`,
     );
   withChangeOptions(site.command('add'))
     .summary('give a site its own witnesses while players play')
@@ -31,7 +31,7 @@ export function siteCommand(program: Command): void {
 The site needs three running global nodes. A region can't leave its site again.
 
 Example:
-  bluemarble site add europe global-6,global-7,global-8,eu,eu-2,eu-3
+  bluemarble world site add europe global-6,global-7,global-8,eu,eu-2,eu-3
 ${CHANGE_HELP}`,
     )
     .action((name: string, nodes: readonly string[] | undefined, options: SiteOptions) => {

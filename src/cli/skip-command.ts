@@ -1,4 +1,4 @@
-// `bluemarble skip`: lets a world go on whose nodes hang in a rule.
+// `bluemarble feature skip`: lets a world go on whose nodes hang in a rule.
 import type { Command } from 'commander';
 import { systemClock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -23,7 +23,7 @@ The command refuses if a copy has finished the call, because players may have it
 Publish the corrected file afterwards.
 
 Example:
-  bluemarble skip smith.melt
+  bluemarble feature skip smith.melt
 ${EXIT_HELP}`,
     )
     .action(async (rule: string, { data: folder, json: isJson, untilPublish, acceptLoss }: SkipOptions) => {

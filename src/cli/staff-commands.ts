@@ -1,4 +1,4 @@
-// `bluemarble staff`: the people who look after players, and what each may do.
+// `bluemarble access staff`: the people who look after players, and what each may do.
 import { Argument, type Command, Option } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -50,10 +50,10 @@ docs/reference/staff-roles.md lists every call.
 Everybody who can read the world's folder is an operator.
 
 Examples:
-  bluemarble staff add mara --role support --player Ada
-  bluemarble staff
-  bluemarble staff remove mara
-  bluemarble staff keep ole,lena
+  bluemarble access staff add mara --role support --player Ada
+  bluemarble access staff
+  bluemarble access staff remove mara
+  bluemarble access staff keep ole,lena
 ${EXIT_HELP}`,
     )
     .action(act);
@@ -63,9 +63,9 @@ export function declineCommand(program: Command): void {
   withJson(withData(program.command('decline')), 'print one line of JSON')
     .summary("refuse another person's call")
     .description('Ends a call that waits for a second person. Nobody can confirm it afterwards.')
-    .argument('<staff-call>', 'its number, as `confirm` lists it', wholeNumber(1, Number.MAX_SAFE_INTEGER))
+    .argument('<staff-call>', 'its number, as `access confirm` lists it', wholeNumber(1, Number.MAX_SAFE_INTEGER))
     .requiredOption('--why <reason>', 'the reason, for the audit log')
-    .addHelpText('after', `\nExample:\n  bluemarble decline 4711 --why "no ticket asks for this"\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExample:\n  bluemarble access decline 4711 --why "no ticket asks for this"\n${EXIT_HELP}`)
     .action(async (staffCall: number, { data: folder, json: isJson, why }: AskOptions & { readonly why: string }) => {
       const { declineCall } = await import('../host/staff/confirm.ts');
       process.exitCode = await declineCall({ staffCall, why }, { folder, isJson }, { terminal: openTerminal(), clock });
@@ -84,7 +84,7 @@ async function act(
     { terminal: openTerminal(), clock },
   ];
   if (action === undefined) process.exitCode = await listPeople(options, ports);
-  else if (name === undefined) throw new StartError(`Name the person: \`bluemarble staff ${action} mara\`.`);
+  else if (name === undefined) throw new StartError(`Name the person: \`bluemarble access staff ${action} mara\`.`);
   else if (action === 'keep')
     process.exitCode = await keepKeys({ names: names(name), programs: false }, options, ports);
   else if (action === 'remove') process.exitCode = await removePerson(name, options, ports);

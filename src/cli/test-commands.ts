@@ -1,4 +1,4 @@
-// `bluemarble players`, `partition`, `heal` and `maelstrom`: simulated players, and faults on the links of a running world.
+// `bluemarble world players`, `partition`, `heal` and `maelstrom`: simulated players, and faults on the links of a running world.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { DELAY_MS_MAX, type LinkFault } from '../wire/peers/link-faults.ts';
@@ -19,7 +19,7 @@ export function playersCommand(program: Command): void {
     .option('--for <span>', 'stop after this time: 30s, 5m', duration)
     .option('--json', 'print the report as JSON in the last line', false)
     .option('--seed <n>', 'different seeds make different test players', wholeNumber(0, SEED_MAX), 1)
-    .addHelpText('after', `\nExamples:\n  bluemarble players --players 50 --for 20s --seed 2\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExamples:\n  bluemarble world players --players 50 --for 20s --seed 2\n${EXIT_HELP}`)
     .action(async ({ data, for: forMs, json: isJson, players, seed }: PlayersOptions) => {
       const { runPlayers } = await import('../host/players.ts');
       const { openParentLink } = await import('../adapters/node/processes/children.ts');
@@ -54,14 +54,14 @@ export function partitionCommands(program: Command): void {
       `
 Name nodes, or use leader:GROUP, follower:GROUP, primary:REGION, replica:REGION (one) or replicas:REGION (all).
 \`rest\` is every node that you didn't name. Without \`rest\`, other nodes still reach everybody.
-Faults add up until \`bluemarble heal\` removes them.
+Faults add up until \`bluemarble fault heal\` removes them.
 
 Examples:
-  bluemarble partition global-1,global-2 / rest
-  bluemarble partition global-1,global-2 / global-4,global-5     global-3 is the bridge
-  bluemarble partition 'leader:economy > rest'                   in quotes because of the >
-  bluemarble partition primary:eu / replicas:eu                  its copies no longer hear it
-  bluemarble partition eu / rest --delay 120ms --loss 5
+  bluemarble fault partition global-1,global-2 / rest
+  bluemarble fault partition global-1,global-2 / global-4,global-5     global-3 is the bridge
+  bluemarble fault partition 'leader:economy > rest'                   in quotes because of the >
+  bluemarble fault partition primary:eu / replicas:eu                  its copies no longer hear it
+  bluemarble fault partition eu / rest --delay 120ms --loss 5
 ${EXIT_HELP}`,
     )
     .action((words: readonly string[], options: PartitionOptions, command: Command) => {
@@ -74,7 +74,7 @@ ${EXIT_HELP}`,
   withJson(withData(program.command('heal')))
     .summary('remove all link faults')
     .description('Removes all faults from the links between nodes.')
-    .addHelpText('after', `\nExample:\n  bluemarble heal\n${EXIT_HELP}`)
+    .addHelpText('after', `\nExample:\n  bluemarble fault heal\n${EXIT_HELP}`)
     .action((options: AskOptions) => askWorld({ kind: 'heal' }, options));
 }
 
@@ -111,8 +111,8 @@ export function maelstromCommand(program: Command): void {
       'after',
       `
 Examples:
-  bluemarble maelstrom lin-kv
-  bluemarble maelstrom lin-kv --data /tmp/lin-kv
+  bluemarble fault maelstrom lin-kv
+  bluemarble fault maelstrom lin-kv --data /tmp/lin-kv
 
 Exit codes: 0 the input ended, or it was stopped; 1 it didn't stop in order within 3 s; 2 wrong usage, or
 something on this machine needs a change first; 70 a bug, or a failed disk.`,

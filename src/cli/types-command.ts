@@ -1,4 +1,4 @@
-// `bluemarble types`: writes a world's calls, pushes and rows as types for a client in another language.
+// `bluemarble feature types`: writes a world's calls, pushes and rows as types for a client in another language.
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Command, InvalidArgumentError } from 'commander';
@@ -34,14 +34,14 @@ export function typesCommand(program: Command): void {
       'after',
       `
 Run it again after you change a feature. For a world file, your project needs TypeScript, and no world has to run.
-A running world knows what your own calls return only if you ran \`bluemarble describe\` before you started or published it.
+A running world knows what your own calls return only if you ran \`bluemarble feature describe\` before you started or published it.
 In a project, the C# client is in node_modules/bluemarble/clients/csharp/bluemarble.
 
 Examples:
-  bluemarble types --csharp
-  bluemarble types --csharp world.ts --out Assets/Scripts/World.cs
-  bluemarble types --csharp wss://play.example.com --only trade,holdings
-  bluemarble types --csharp world.ts --out Assets/Scripts/World.cs --check
+  bluemarble feature types --csharp
+  bluemarble feature types --csharp world.ts --out Assets/Scripts/World.cs
+  bluemarble feature types --csharp wss://play.example.com --only trade,holdings
+  bluemarble feature types --csharp world.ts --out Assets/Scripts/World.cs --check
 
 Exit codes: 0 the file is up to date now; 1 no world answers, or --check found the file out of date; 2 wrong usage,
 or the source or the file can't be used. The message says which.`,
@@ -50,7 +50,7 @@ or the source or the file can't be used. The message says which.`,
       async (given: string | undefined, { csharp, data, only, check: isCheck, json: isJson, ...words }: TypesWords) => {
         if (!csharp)
           throw new StartError(
-            'Name the language: `bluemarble types --csharp`. TypeScript clients take their types from the world file.',
+            'Name the language: `bluemarble feature types --csharp`. TypeScript clients take their types from the world file.',
           );
         const { writeTypes } = await import('../host/code/write-types.ts');
         const source = given === undefined ? undefined : { given, path: folder(given) };

@@ -1,4 +1,4 @@
-// `bluemarble undo`: follows an exploit, and takes back what it has made.
+// `bluemarble world undo`: follows an exploit, and takes back what it has made.
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -52,12 +52,12 @@ The first form only reads the audit logs and saves a plan. Judge possible helper
 Nothing is taken before a second person has confirmed it. If the command is stopped, run it again.
 
 Examples:
-  bluemarble undo quests.claim --from 10:00 --to 11:30 --rightful 50
-  bluemarble undo 3 --hold 12h
-  bluemarble undo 3 --judge 17=guilty,others=innocent
-  bluemarble undo 3 --preview
-  bluemarble undo 3 --do --why "quest paid too much on 3 January"
-  bluemarble undo 3 --give-back ada --why "ticket 915"
+  bluemarble world undo quests.claim --from 10:00 --to 11:30 --rightful 50
+  bluemarble world undo 3 --hold 12h
+  bluemarble world undo 3 --judge 17=guilty,others=innocent
+  bluemarble world undo 3 --preview
+  bluemarble world undo 3 --do --why "quest paid too much on 3 January"
+  bluemarble world undo 3 --give-back ada --why "ticket 915"
 ${EXIT_HELP}`,
     )
     .action(async (subject: string | undefined, { data: folder, json: isJson, ...request }: UndoOptions) => {

@@ -1,4 +1,4 @@
-// `bluemarble unlink`: removes an account at another service from a player, for example a thief's.
+// `bluemarble player unlink`: removes an account at another service from a player, for example a thief's.
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -16,8 +16,8 @@ export function unlinkCommand(program: Command): void {
       'after',
       `
 Examples:
-  bluemarble unlink ada
-  bluemarble unlink ada 76561198000000001 --why "linked by a thief"
+  bluemarble player unlink ada
+  bluemarble player unlink ada 76561198000000001 --why "linked by a thief"
 ${EXIT_HELP}`,
     )
     .action(async (name: string, identity: string | undefined, options: AskOptions & { readonly why?: string }) => {

@@ -1,4 +1,4 @@
-// `bluemarble verify`: judges a recorded history, with progress on a terminal.
+// `bluemarble fault verify`: judges a recorded history, with progress on a terminal.
 //
 // `main` registers it. Exit codes of its own: a script must tell a broken promise from a check that
 // could not be brought to an end.
@@ -35,8 +35,8 @@ export function verifyCommand(program: Command): void {
       'after',
       `
 Examples:
-  bluemarble verify history.jsonl
-  bluemarble verify history.jsonl --model bank --json
+  bluemarble fault verify history.jsonl
+  bluemarble fault verify history.jsonl --model bank --json
 
 Exit codes: 0 everything holds; 1 violated; 2 wrong usage, or a file that can't be used; 3 unknown, because
 the search reached --states, or there was nothing to check.`,

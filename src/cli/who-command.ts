@@ -1,4 +1,4 @@
-// `bluemarble who`: what there is to know of a player.
+// `bluemarble player who`: what there is to know of a player.
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -14,7 +14,7 @@ export function whoCommand(program: Command): void {
     .option('--why <reason>', 'the reason, such as a ticket', 'looked up')
     .addHelpText(
       'after',
-      `\nExamples:\n  bluemarble who ada\n  bluemarble who 12 --why "ticket 812" --json\n${EXIT_HELP}`,
+      `\nExamples:\n  bluemarble player who ada\n  bluemarble player who 12 --why "ticket 812" --json\n${EXIT_HELP}`,
     )
     .action(async (player: string, { data, json: isJson, why }: AskOptions & { readonly why: string }) => {
       const { showPlayer } = await import('../host/staff/who.ts');

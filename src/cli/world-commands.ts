@@ -113,7 +113,7 @@ export function upCommand(program: Command, script: string): void {
     .addOption(new Option('--default-world <file>').argParser(folder).hideHelp())
     .option(
       '--engine <door=address>',
-      'use your own PostgreSQL, Redis, Kafka or etcd: see `bluemarble engines`; also --service',
+      'use your own PostgreSQL, Redis, Kafka or etcd: see `bluemarble world engines`; also --service',
       collected,
       [],
     )
@@ -239,7 +239,7 @@ function checkBackupOptions({ backup, at, trial, dryRun }: UpOptions): void {
 function withJoinOptions(up: Command): Command {
   return up
     .option('--join <machines>', 'join a running world: ask these machines which nodes run here', names)
-    .option('--token <token>', 'with --join: the token that `bluemarble invite` has printed for this machine')
+    .option('--token <token>', 'with --join: the token that `bluemarble world invite` has printed for this machine')
     .option('--gateway <name@host>', 'with --join: add this gateway at the start, and drain it at the end', nodeAtHost)
     .option('--site <name>', 'with --gateway: its site')
     .option('--url <address>', 'with --gateway: the address at which players reach it')
@@ -263,7 +263,7 @@ function joinOptionsOf(options: UpOptions): Omit<JoinOptions, 'folder'> {
     );
   const { token } = options;
   if (token !== undefined && (join === undefined || gateway !== undefined))
-    throw new StartError('--token needs --join, and no --gateway. Copy the line that `bluemarble invite` has printed.');
+    throw new StartError('--token needs --join, and no --gateway. Copy the line that `bluemarble world invite` has printed.');
   return { join, token, gateway: gatewayOf(options) };
 }
 
@@ -315,8 +315,8 @@ export function dashboardCommand(program: Command): void {
 Without the part after the #, the dashboard shows the world and can't change it.
 
 Examples:
-  bluemarble dashboard
-  xdg-open "$(bluemarble dashboard)"
+  bluemarble world dashboard
+  xdg-open "$(bluemarble world dashboard)"
 ${EXIT_HELP}`,
     )
     .action((options: AskOptions & { game: boolean }) =>

@@ -1,4 +1,4 @@
-// `bluemarble zone split` and `zone merge`: a region hands cells to another core, or takes them back.
+// `bluemarble region zone split` and `zone merge`: a region hands cells to another core, or takes them back.
 import { randomInt } from 'node:crypto';
 import { type Command, InvalidArgumentError } from 'commander';
 import { SPLIT_SERIALS, splitNonce } from '../services/changes/split-nonce.ts';
@@ -27,7 +27,7 @@ export function zoneCommands(program: Command): void {
     .command('zone')
     .summary('split a busy region into zones, or merge a zone back')
     .description("A zone runs some of a region's cells on another node.")
-    .addHelpText('after', `\nExamples:\n  bluemarble zone split eu\n  bluemarble zone merge eu-105\n${CHANGE_HELP}`);
+    .addHelpText('after', `\nExamples:\n  bluemarble region zone split eu\n  bluemarble region zone merge eu-105\n${CHANGE_HELP}`);
   withChangeOptions(withTwinOptions(zone.command('split')))
     .summary('hand a busy area to another node')
     .description('Moves cells, with their players, creatures and things, into a new zone while players play.')
@@ -45,9 +45,9 @@ Without them, a run after the first has finished makes another zone. If all play
 that cell moves.
 
 Examples:
-  bluemarble zone split eu
-  bluemarble zone split eu --at 48.857,2.352 --km 15 --on eu-2
-  bluemarble zone split eu --map town
+  bluemarble region zone split eu
+  bluemarble region zone split eu --at 48.857,2.352 --km 15 --on eu-2
+  bluemarble region zone split eu --map town
 ${CHANGE_HELP}`,
     )
     .action((from: string, options: SplitOptions, command: Command) => {

@@ -37,7 +37,7 @@ export function readDescription(json: unknown): ReadDescription {
     !Object.values(features).every((feature) => isObject(fieldsOf(feature)['calls']))
   ) {
     throw new InvalidInputError(
-      "isn't the description of a world. Name a gateway, or the file that `bluemarble describe` writes",
+      "isn't the description of a world. Name a gateway, or the file that `bluemarble feature describe` writes",
     );
   }
   const unknown: string[] = [];

@@ -102,7 +102,7 @@ function Key({ onKey }: Pick<DrillProps, 'onKey'>): JSX.Element {
     <form onSubmit={use}>
       <label>
         <p>
-          To change the world, this page needs the operator's key. <code>npx bluemarble dashboard</code> prints an
+          To change the world, this page needs the operator's key. <code>npx bluemarble world dashboard</code> prints an
           address that has it. Paste that here:
         </p>
         <input name="key" type="password" autocomplete="off" required />

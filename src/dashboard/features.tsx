@@ -51,7 +51,7 @@ export function Features(props: FeaturesProps): JSX.Element {
     return (
       <p class="soft">
         Rows are shown to operators. Open the address that <code>bluemarble dev</code> or{' '}
-        <code>bluemarble dashboard</code> prints.
+        <code>bluemarble world dashboard</code> prints.
       </p>
     );
   }

@@ -150,7 +150,7 @@ function Vitals({ model: { look }, maps }: Pick<PageProps, 'model' | 'maps'>): J
       </dl>
       {players === 0 && (
         <p class="soft">
-          Nobody is here yet. Come in under Play, or send test players: <code>bluemarble players</code>
+          Nobody is here yet. Come in under Play, or send test players: <code>bluemarble world players</code>
         </p>
       )}
       {open >= 0.5 && <p class="bad">{whole(open)} calls a second wait or are in doubt</p>}

@@ -59,7 +59,7 @@ export function History({ of, id, ask }: HistoryProps): JSX.Element {
       ))}
       {count > lines.length && (
         <p class="soft">
-          <code>{`bluemarble audit ${of} ${id}`}</code> shows the older lines too.
+          <code>{`bluemarble world audit ${of} ${id}`}</code> shows the older lines too.
         </p>
       )}
     </div>

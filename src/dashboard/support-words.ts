@@ -18,7 +18,7 @@ export function wordsOf({ outcome }: Tried): string {
     case 'done':
       return `Done${outcome.staffCall === undefined ? '' : `, staff call ${outcome.staffCall}`}.`;
     case 'waiting':
-      return `Nothing is done before somebody else runs bluemarble confirm ${outcome.staffCall}.`;
+      return `Nothing is done before somebody else runs bluemarble access confirm ${outcome.staffCall}.`;
     case 'rejected':
       return `Refused: ${outcome.reason.replaceAll('-', ' ')}${outcome.detail === undefined ? '' : `. ${outcome.detail}`}`;
     case 'unavailable':

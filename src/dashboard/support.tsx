@@ -59,7 +59,7 @@ export function Support({ mayLook, whom, hasReports, ask, onFind }: SupportProps
   if (!mayLook)
     return (
       <p class="soft">
-        Players are shown to operators. Open the address that <code>bluemarble dashboard</code> prints.
+        Players are shown to operators. Open the address that <code>bluemarble world dashboard</code> prints.
       </p>
     );
   if (whom === '') return <Reports ask={ask} onFind={onFind} />;

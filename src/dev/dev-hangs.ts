@@ -10,7 +10,7 @@ import { findWorld } from '../host/world-folder.ts';
 export function watchDevHangs(folder: string, pid: number): void {
   const advice =
     `Look for a slow regular expression. End this process with \`kill -9 ${pid}\`, and correct the rule. ` +
-    `Then run \`bluemarble skip '${HANGING_RULE}' --data ${shellWord(folder)}\`, and start again. Your data stays.`;
+    `Then run \`bluemarble feature skip '${HANGING_RULE}' --data ${shellWord(folder)}\`, and start again. Your data stays.`;
   announceHangs(folder, advice, (entry) => {
     // All copies share this thread, so any of them may be the one that finished.
     const topology = findWorld(folder)?.topology;

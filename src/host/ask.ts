@@ -154,7 +154,7 @@ export async function showSagas(saga: string | undefined, options: AskOptions, t
   // A supervisor that was started by an earlier version returns all.
   const sagas = answer.sagas.filter((each) => saga === undefined || idOf(each) === saga);
   if (saga !== undefined && sagas.length === 0) {
-    terminal.note(`There is no saga ${saga}: \`bluemarble sagas\` lists those of the last days.\n`);
+    terminal.note(`There is no saga ${saga}: \`bluemarble feature sagas\` lists those of the last days.\n`);
     return EXIT_NOT_DONE;
   }
   const lines = sagas.flatMap((each) => [sagaLine(each), ...(saga === undefined ? [] : storyLines(each))]);

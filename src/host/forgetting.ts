@@ -14,7 +14,7 @@ import { waitFor } from './waits.ts';
 const LOOK_MS = 3_600_000;
 /** Disks and processors are left to the game in between. */
 const REST_MS = 500;
-const CURE = 'The archive lacks entries that this node has. Run `bluemarble archive --rebuild` on this machine.';
+const CURE = 'The archive lacks entries that this node has. Run `bluemarble world archive --rebuild` on this machine.';
 
 interface ForgettingPorts {
   readonly clock: Clock;

@@ -198,7 +198,7 @@ async function act(nodeControl: NodeControl, action: NodeAction): Promise<Deed> 
   switch (action) {
     case 'kill':
       return (await nodeControl.kill())
-        ? reported(true, `(process ${pid}) is killed. To start it again, run \`bluemarble restart ${name}\``)
+        ? reported(true, `(process ${pid}) is killed. To start it again, run \`bluemarble node restart ${name}\``)
         : reported(false, 'was not running');
     case 'pause':
       if (!canPauseProcesses()) return reported(false, "can't be paused on Windows: use WSL 2");
@@ -258,7 +258,7 @@ async function skip(world: Operated, { saga, why }: Asked): Promise<Answer> {
   if (typeof saga !== 'string' || typeof why !== 'string') return refused('Name a saga, and say why.');
   const find = (): Promise<NamedSaga | undefined> => findSaga(world, saga);
   const found = await find();
-  if (found === undefined) return misused(`There is no saga ${saga}: \`bluemarble sagas\` lists those that there are.`);
+  if (found === undefined) return misused(`There is no saga ${saga}: \`bluemarble feature sagas\` lists those that there are.`);
   if (found.state !== 'stuck') return refused(`${saga} is ${found.state}, not stuck, so there is nothing to skip.`);
   await notifyNodes(world, { kind: 'skip-undo', feature: found.feature, saga: found.saga, why });
   await pauseUntil(world.clock, SKIP_MS_MAX, async () => (await find())?.state !== 'stuck');
@@ -376,7 +376,7 @@ async function replace(world: ChangeableWorld, { node, host, by }: Asked): Promi
   const keys =
     from === host
       ? ''
-      : `. The world.key on ${from} can still make tokens and keys. If others may get it, run \`bluemarble replace-key --certs keys\``;
+      : `. The world.key on ${from} can still make tokens and keys. If others may get it, run \`bluemarble access replace-key --certs keys\``;
   const hindrance = await beginReplacement(world, node, host, typeof by === 'string' ? by : undefined);
   if (hindrance !== undefined) return acted(node, hinderedBy(hindrance));
   const next =
@@ -396,7 +396,7 @@ async function partition({ network, view, machines }: Operated, { sides, fault }
     const name = `${describeFault(befalls)}: ${cut.name}`;
     if (!network.lay(name, cut.links)) return refused(`There are ${FAULTS_MAX} faults already: heal them first.`);
     const silent = (await machines?.notifyAll({ kind: 'lay', name, links: cut.links })) ?? [];
-    return { kind: 'network', text: `${name}, until \`bluemarble heal\`${unheard(silent)}`, faults: network.faults };
+    return { kind: 'network', text: `${name}, until \`bluemarble fault heal\`${unheard(silent)}`, faults: network.faults };
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     return misused(`${cause.message}.`);

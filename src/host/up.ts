@@ -170,7 +170,7 @@ function refuseLoss({ here, topology }: World, names: readonly string[] = []): v
   if (names.length === 0 || here === undefined) return;
   throw new StartError(
     'A world on several machines starts without its lost members: leave --accept-loss out, and then give them up with ' +
-      '`bluemarble promote GROUP NODE --accept-loss`.',
+      '`bluemarble node promote GROUP NODE --accept-loss`.',
   );
 }
 

@@ -308,7 +308,7 @@ export function startingPoint(
     if (found.snapshot.index === 0) return { recovered: found, snapshot };
     throw new CorruptionError(
       `group ${group.name} has no undamaged checkpoint at or after entry ${found.snapshot.index}: ` +
-        'this copy must not vote; give its node a new identity with `bluemarble replace NODE`',
+        'this copy must not vote; give its node a new identity with `bluemarble node replace NODE`',
     );
   }
   const { state: _, ...mark } = snapshot;

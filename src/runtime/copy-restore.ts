@@ -239,7 +239,7 @@ function nothing({ name }: RegionName, { checkpoints, end }: StoredLog, restored
   if (restoredAt === undefined) return sentence;
   return (
     `An earlier restore ended all points before entry ${restoredAt}. ${sentence} ` +
-    `Choose a point from \`bluemarble checkpoints ${name}\`, or restore an older backup of the whole world.`
+    `Choose a point from \`bluemarble region checkpoints ${name}\`, or restore an older backup of the whole world.`
   );
 }
 

@@ -308,6 +308,6 @@ function damaged(at: SegmentPosition, why: string): CorruptionError {
 
 function corruption(fault: string): CorruptionError {
   return new CorruptionError(
-    `${fault}: this copy must not vote; give its node a new identity with \`bluemarble replace NODE\``,
+    `${fault}: this copy must not vote; give its node a new identity with \`bluemarble node replace NODE\``,
   );
 }

@@ -395,7 +395,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
 }
 
 function lostCommits(group: string, upTo: number): CorruptionError {
-  const stops = 'This node stops, because it has applied them. Copy its folder, then run `bluemarble replace NODE`';
+  const stops = 'This node stops, because it has applied them. Copy its folder, then run `bluemarble node replace NODE`';
   return new CorruptionError(`${lostCommitsText(group, upTo)}. ${stops}`);
 }
 
@@ -403,6 +403,6 @@ function diverged(group: string, index: number): CorruptionError {
   return new CorruptionError(
     `group ${group} has become something else here by entry ${index} than on a majority of its ` +
       'members: this copy must not serve. If the other nodes run another release, install theirs here first. ' +
-      'Then give its node a new identity with `bluemarble replace NODE`',
+      'Then give its node a new identity with `bluemarble node replace NODE`',
   );
 }

@@ -65,7 +65,7 @@ export class AuditRoom {
     const soon = days === Infinity ? '' : `: it is full in about ${Math.floor(days)} days`;
     return (
       `the audit log takes ${gigabytes(auditLogBytes)}, and the disk has ${gigabytes(freeBytes)} left${soon}. ` +
-      'Make room with bluemarble archive --trim, or give this node a larger disk'
+      'Make room with bluemarble world archive --trim, or give this node a larger disk'
     );
   }
 

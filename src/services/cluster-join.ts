@@ -119,6 +119,6 @@ export function hearRefusal(
 function strangerSentence(name: string): string {
   return (
     `${name} has lost the data of its folder, so the other nodes refuse it. Put the folder back, or run ` +
-    `\`bluemarble replace ${name}\` for a new start with the data of the others.`
+    `\`bluemarble node replace ${name}\` for a new start with the data of the others.`
   );
 }

@@ -52,7 +52,7 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'carried-items':
     'A command under way between shards came to need over 16 items, and got only 16. Name fewer in spends',
   'refund-kinds':
-    'Before an upgrade had ended, an undo gave back a loss with over 16 kinds of refunds. A player in another shard keeps the rest: see `bluemarble who`',
+    'Before an upgrade had ended, an undo gave back a loss with over 16 kinds of refunds. A player in another shard keeps the rest: see `bluemarble player who`',
   'staff-players': 'A staff call named over 100 players, so its record lists only 100. Split the call',
   'rate-limits':
     'A gateway tracked 100,000 rate limits, so the oldest ended early. Look for a flood of log-ins, or add gateways',
@@ -66,9 +66,9 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'zone-erasures':
     'A zone or shard remembers 100,000 erased players, and now forgets the oldest. Finish moves that `bluemarble status` lists',
   'doubled-items':
-    'After an accepted loss, two items had this number, so this one was removed. See `bluemarble audit item`, and replace it if they differ',
+    'After an accepted loss, two items had this number, so this one was removed. See `bluemarble world audit item`, and replace it if they differ',
   'lost-guilds':
-    'An accepted loss took a guild while this gold was on its way. See `bluemarble audit player`, and correct their gold',
+    'An accepted loss took a guild while this gold was on its way. See `bluemarble world audit player`, and correct their gold',
   'slot-repairs': 'A shard names 10,000 repaired players, and now forgets the oldest. Save `bluemarble status --json`',
   'staff-name': 'The by= of a call was cut to 64 characters, also in the audit log. Send a shorter name',
   'item-kind':
@@ -83,23 +83,23 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     'Players took very many rows to another zone at once, so a staff edit may not find some. Nothing is lost. Look the row up again, and repeat the edit',
   'stored-reason': "The reason of a saga's step or of a refused staff call was cut to 256 characters. Shorten it",
   'chat-history': 'A chat channel keeps its newest 100 messages, and now forgets older ones',
-  'open-effects': 'The effect has 10,000 open starts, so further ones are rejected. See `bluemarble sagas`',
+  'open-effects': 'The effect has 10,000 open starts, so further ones are rejected. See `bluemarble feature sagas`',
   'effect-tries': "The effect was given up, and its rule got `uncertain`. Search the nodes' logs for effect-failed",
   'ended-sagas': 'A feature keeps its last 1,000 ended sagas, and now forgets older ones. Store results that you need',
   appointments: "A region keeps its last 8 changes of primary, and now forgets older ones. The nodes' logs have them",
   'staff-calls': 'The world keeps 300,000 staff calls, and now forgets older ones. The audit log has them',
-  'case-reports': 'A case has 100 reports, so a further one was counted without its text. See `bluemarble reports`',
+  'case-reports': 'A case has 100 reports, so a further one was counted without its text. See `bluemarble player reports`',
   'undo-refunds':
-    'An undo moved only a part of a refund, because the player had spent it or holds the most of its kind. See `bluemarble audit player`',
+    'An undo moved only a part of a refund, because the player had spent it or holds the most of its kind. See `bluemarble world audit player`',
   'undo-drafts':
     'A new undo plan replaced the oldest plan that nobody had approved. Draft that one again if you need it',
   'renewed-keys': 'A key was renewed over 8 times in a day, so the replaced key ended at once. Use the newest key',
   'earlier-names': 'A ninth rename made the world forget the oldest name. To go back to that name, use .was',
   devices: "A player's 17th device replaced the least recently used one, which must log in again",
   cases:
-    'The world has 100,000 cases, so a new report deleted the oldest. Look for false reports with `bluemarble reports`',
+    'The world has 100,000 cases, so a new report deleted the oldest. Look for false reports with `bluemarble player reports`',
   evidence:
-    'A region has chat evidence for 10,000 reports, so a new report deleted the oldest. Decide open cases soon: see `bluemarble reports`',
+    'A region has chat evidence for 10,000 reports, so a new report deleted the oldest. Decide open cases soon: see `bluemarble player reports`',
   'staff-looks':
     "Staff have looked at players' data 100,000 times, so the oldest record was deleted early. Check which key reads so much",
 };

@@ -4,7 +4,7 @@ import { againLine, describeStop, exitCodeOf } from '../../src/chaos/leave-trace
 import { NEMESES } from '../../src/chaos/schedule.ts';
 
 const OPTIONS = {
-  command: 'npm run bluemarble -- chaos',
+  command: 'npm run bluemarble -- fault chaos',
   forMs: 60_000,
   seed: 7,
   nemeses: NEMESES,
@@ -35,13 +35,13 @@ test('a drill that was ended says how much of it was drilled', () => {
 });
 
 test('the line to have a drill again holds all that shapes it, as a shell takes it', () => {
-  assert.equal(againLine(OPTIONS), 'again: npm run bluemarble -- chaos --for 60s --seed 7 --clients 12 --out /tmp/out');
+  assert.equal(againLine(OPTIONS), 'again: npm run bluemarble -- fault chaos --for 60s --seed 7 --clients 12 --out /tmp/out');
   const nemeses = ['kill', 'stop'] as const;
   const faults = { nemeses, isFight: true, isWan: true, isKernel: true };
   const own = { ...faults, world: { file: '/my world.ts' }, basePort: 31_000, out: "/tmp/it's mine" };
   assert.equal(
     againLine({ ...OPTIONS, ...own }),
-    'again: npm run bluemarble -- chaos --for 60s --seed 7 --fight --nemesis kill,stop --wan --kernel ' +
+    'again: npm run bluemarble -- fault chaos --for 60s --seed 7 --fight --nemesis kill,stop --wan --kernel ' +
       "--world '/my world.ts' --clients 12 --port 31000 --out '/tmp/it'\\''s mine'",
   );
 });

@@ -155,7 +155,7 @@ test('with the loss accepted the topology says who is lost, and whoever has most
   assert.deepEqual(topology.lost, [2, 3, 4].map(nodeId));
   assert.equal(topology.rewind?.cause, 'loss');
   assert.match(text, /^global-5 leads economy:/m);
-  assert.match(text, /`bluemarble replace global-2`, `bluemarble replace global-3`/);
+  assert.match(text, /`bluemarble node replace global-2`, `bluemarble node replace global-3`/);
 });
 
 test('the last copies of the accounts are never given up, and the preview says so', async () => {
@@ -186,7 +186,7 @@ test('nothing is given up while a majority answers, or while a silent node can b
   const logs = { 'global-1': { last: 9 }, 'global-4': { last: 9 }, 'global-5': { last: 9 } };
   assert.match((await rescue({ acceptLoss: true }, { logs })).text, /^A majority of economy answers/);
   const led = { ...TWO_LEFT, conditions: { 'global-2': 'paused' } } as const;
-  assert.match((await rescue({ acceptLoss: true }, led)).text, /global-2 is paused, and `bluemarble resume global-2`/);
+  assert.match((await rescue({ acceptLoss: true }, led)).text, /global-2 is paused, and `bluemarble fault resume global-2`/);
   assert.match(
     (await rescue({ acceptLoss: true }, { logs: {} })).text,
     /^No member of economy answers.*only a backup helps/,
@@ -274,7 +274,7 @@ test('every supervisor chooses the same survivor, and nobody while another one i
   assert.deepEqual(takeOversIn(topology, unaware), [], 'a node would still let in the lost ones');
   assert.match(
     lostTroubles({ ...founded, lost: [1, 2, 4].map(nodeId) })[0]?.text ?? '',
-    /^auth, economy, world continue without it, .*`bluemarble replace global-1`/,
+    /^auth, economy, world continue without it, .*`bluemarble node replace global-1`/,
   );
 });
 

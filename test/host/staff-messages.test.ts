@@ -55,6 +55,6 @@ test('keeping an unknown key names the command for the other kind of key', async
   for (const programs of [true, false]) {
     const keep: Command = (ports) => keepKeys({ names: ['lea'], programs }, OPTIONS, ports);
     const notes = await notesOf(t, keep, 200, { kind: 'done', value: [] });
-    assert.match(notes, programs ? /bluemarble staff keep lea/ : /bluemarble keys keep lea/);
+    assert.match(notes, programs ? /bluemarble access staff keep lea/ : /bluemarble access keys keep lea/);
   }
 });

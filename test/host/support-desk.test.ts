@@ -85,7 +85,7 @@ test('a long history leaves the process free for other work, and says where it s
   };
   const [story, , , , refused] = await Promise.all([ask(), ask(), ask(), ask(), ask()]);
   assert.deepEqual(story.lines[0]?.changes, ['6000 gold comes to player 77']);
-  assert.match(story.notes.join(), /Older lines weren't read. Run `bluemarble audit player 77`/);
+  assert.match(story.notes.join(), /Older lines weren't read. Run `bluemarble world audit player 77`/);
   assert.match(refused.notes.join(), /4 other histories/);
   writeFileSync(fileOf(6_001), new Uint8Array([1, 0, 0, 0, 7]));
   assert.match((await ask()).notes.join(), /damaged/);

@@ -110,7 +110,7 @@ test('a certificate of another authority is refused, and both sides say why', as
   const first = await start(t, { by: await authority(), name: 'first' });
   const second = await start(t, { by: await authority(), name: 'second', port: first.peers.port });
   const [why] = await waitUntil('it is told', () => second.reported.length > 0 && second.reported);
-  assert.match(why ?? '', /another authority: copy the certificates of both from one run of `bluemarble certs`/);
+  assert.match(why ?? '', /another authority: copy the certificates of both from one run of `bluemarble world certs`/);
   await until(() => first.refusals.length > 0);
 });
 
@@ -173,9 +173,9 @@ test('what is wrong with certificates is said in a sentence', async (t) => {
       (cause) => cause instanceof StartError && pattern.test(cause.message),
     );
   };
-  says(/authority.crt is missing: `bluemarble certs` makes a folder for each machine/);
+  says(/authority.crt is missing: `bluemarble world certs` makes a folder for each machine/);
   await certify(by, of, 0);
-  says(/global-1.crt ended on 20.*: run `bluemarble certs` again, and copy what it renews\.$/);
+  says(/global-1.crt ended on 20.*: run `bluemarble world certs` again, and copy what it renews\.$/);
   await certify(by, of);
   assert.match(new Certificates(of).trouble() ?? '', /the certificate of global-1 ends on 20/);
   says(/global-1.crt is not that of global-1 in the world mars/, { ...of, world: 'mars' });

@@ -113,7 +113,7 @@ test(
 
     const running = await bluemarble(folder, '--data', world.folder, '--only', 'trade,auction', '--json');
     assert.deepEqual([running.code, JSON.parse(running.out).features], [0, ['auction', 'trade']]);
-    assert.match(running.err, /^Calls of auction return plain JSON.*\n.*`bluemarble describe`/);
+    assert.match(running.err, /^Calls of auction return plain JSON.*\n.*`bluemarble feature describe`/);
     const checked = await bluemarble(folder, urlOf(basePort + 5), '--only', 'auction,trade', '--check');
     assert.deepEqual([checked.code, checked.out.endsWith('World.cs is up to date.\n')], [0, true]);
   },
@@ -214,7 +214,7 @@ test("a source that can't be used is refused with its cause and what helps", asy
     refusal(/isn't the address of a gateway/),
   );
   const texts = new Map([
-    ['{"format":1,', /can't be read as JSON .*`bluemarble describe`/],
+    ['{"format":1,', /can't be read as JSON .*`bluemarble feature describe`/],
     ['{"name":"game"}', /isn't the description of a world/],
     ['{"format":2,"features":[]}', /has format 2, but this release reads only format 1/],
   ]);
@@ -229,7 +229,7 @@ test('without a world that answers, the command fails and says where it asked', 
   const { path, types } = studio(t);
   const none = await types({ source: undefined });
   assert.deepEqual([none.code, none.out], [1, '']);
-  assert.match(none.err, /^No world runs in .*\n.*`bluemarble types --csharp world.ts`/);
+  assert.match(none.err, /^No world runs in .*\n.*`bluemarble feature types --csharp world.ts`/);
 
   const server = createServer(({ url }, response) =>
     response.writeHead(url === '/v1/calls' ? 200 : 404).end('<html>'),

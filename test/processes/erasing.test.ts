@@ -81,7 +81,7 @@ test('a player gets all data, and is forgotten in every log, whoever dies meanwh
   writeFileSync(list, (await bluemarble('erasures', '--json')).out);
   assert.match(
     (await bluemarble('erasures', '--repeat', list)).err,
-    /^This needs a second person.* `bluemarble confirm \d+`\.$/,
+    /^This needs a second person.* `bluemarble access confirm \d+`\.$/,
   );
   const left = await exported(String(all.player));
   for (const said of SAID)

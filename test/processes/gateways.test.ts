@@ -126,7 +126,7 @@ test(
     write({ ...grown, regions: regions.map((region) => ({ ...region, copies: region.copies.toReversed() })) });
     assert.match(
       await refusal('--topology', own.file),
-      /has another topology than .*`bluemarble members west [\w,-]+`.*Leave --topology out/,
+      /has another topology than .*`bluemarble world members west [\w,-]+`.*Leave --topology out/,
     );
     const written = join(own.folder, 'topology.json');
     const asWritten = readFileSync(written);

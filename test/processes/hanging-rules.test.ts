@@ -62,7 +62,7 @@ test('a command that hangs is named and skipped, also after a restart, and the c
   assert.equal(await ann('shared.say'), 1);
   assert.match(await run(first, ['skip', 'shared.say'], 1), /No node hangs in shared\.say/);
   const poisoned = ann('shared.say', POISON);
-  const trouble = /shared\.say \(entry \d+ of \w+, player \d+\) doesn't return.*`bluemarble skip shared\.say`/;
+  const trouble = /shared\.say \(entry \d+ of \w+, player \d+\) doesn't return.*`bluemarble feature skip shared\.say`/;
   await named(first, trouble);
   assert.match(await run(first, ['publish', file], 2), trouble);
   await end(first, 'SIGTERM');
@@ -169,7 +169,7 @@ test(
       nodes.every(({ name }) => holderOf(join(first.folder, name)) === undefined),
     );
     writeFileSync(file, hangingWorld(CORRECTED));
-    assert.match(await run(first, ['up', '--trial-limit', '15s'], 2), /`bluemarble skip shared\.say`/);
+    assert.match(await run(first, ['up', '--trial-limit', '15s'], 2), /`bluemarble feature skip shared\.say`/);
     await run(first, ['skip', 'shared.say']);
     const world = up(t, first.folder);
     assert.equal(await poisoned, 'faulty-call');
@@ -230,7 +230,7 @@ test(
     const poisoned = ann('shared.say', POISON);
     await named(world, /shared\.say \(entry/);
     await end(world, 'SIGTERM');
-    assert.match(await run(world, ['up', '--for', '1s'], 2), /can't start: .*`bluemarble skip shared\.say`/);
+    assert.match(await run(world, ['up', '--for', '1s'], 2), /can't start: .*`bluemarble feature skip shared\.say`/);
     await run(world, ['skip', 'shared.say']);
     const again = up(t, world.folder);
     assert.equal(await poisoned, 'faulty-call');
@@ -252,7 +252,7 @@ test('dev keeps its data after a hung entry is skipped', async (t) => {
   const ann = await speaker(t, await waitUntil('dev runs', () => /ws:\S+\d/.exec(text)?.[0]));
   assert.equal(await ann('shared.say'), 1);
   const poisoned = ann('shared.say', POISON);
-  await waitUntil('dev names the command', () => text.includes("bluemarble skip 'shared.say' --data"));
+  await waitUntil('dev names the command', () => text.includes("bluemarble feature skip 'shared.say' --data"));
   await kill();
   const { out, err } = await runCommand(['skip', 'shared.say', '--data', folder]);
   assert.match(out + err, /Skipped shared\.say.*`bluemarble dev /s);
@@ -290,7 +290,7 @@ test(
     assert.equal(await ann('shared.say'), 1);
 
     start(three);
-    await named(one.world, /global-3 has finished shared\.say.*`bluemarble replace global-3`/);
+    await named(one.world, /global-3 has finished shared\.say.*`bluemarble node replace global-3`/);
     await run(one.world, ['replace', 'global-3']);
     await until(one.world, isWhole);
     assert.equal(await ann('shared.say'), 2);

@@ -55,7 +55,7 @@ test('a call gets a status, and a body that says what to do next', async (t) => 
     { call: 'mail.mine', args: null, key: 'bm_key', id: 'order-9931', isPreview: true, as: 12, region: 'eu' },
   ]);
   const answers: readonly (readonly [StaffAnswer, number, RegExp])[] = [
-    [{ kind: 'waiting', staffCall: 7 }, 202, /until another person runs `bluemarble confirm 7`/],
+    [{ kind: 'waiting', staffCall: 7 }, 202, /until another person runs `bluemarble access confirm 7`/],
     [{ kind: 'rejected', reason: 'too-many-items', staffCall: 7 }, 409, /use a new one to try again/],
     [{ kind: 'rejected', reason: 'key-reused' }, 422, /used for other arguments/],
     [

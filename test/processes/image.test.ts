@@ -34,7 +34,7 @@ test("an image has the game's packages and no secret, and plays and publishes wi
   const made = await runCommand(['new', project]);
   assert.equal(made.code, 0, made.err);
   writeFileSync(join(project, '.env'), 'SECRET=hush');
-  shell(project, 'npm install --prefer-offline jose && npx bluemarble deploy docker');
+  shell(project, 'npm install --prefer-offline jose && npx bluemarble world deploy docker');
 
   const linesOf = (name: string) => readFileSync(join(project, 'deploy', name), 'utf8').split('\n');
   const ignored = linesOf('Dockerfile.dockerignore');

@@ -50,7 +50,7 @@ async function printed(world: ExploitedWorld, command: string, ...words: string[
 /** Runs a command that waits for a second person, and confirms it. */
 async function confirmed(world: ExploitedWorld, command: string, ...words: string[]): Promise<void> {
   const { out, err } = await world.run(command, ...words, '--why', 'ticket 9').ran;
-  const [, staffCall] = /bluemarble confirm (\d+)/.exec(out + err) ?? assert.fail(out + err);
+  const [, staffCall] = /bluemarble access confirm (\d+)/.exec(out + err) ?? assert.fail(out + err);
   await world.confirm(Number(staffCall));
 }
 

@@ -204,7 +204,7 @@ test(
     await ask(first, { kind: 'restart', nodes: ['global-3'] });
     await until(first, isWithout);
     const words = readFileSync(join(first.folder, 'global-3.stderr'), 'utf8');
-    assert.match(words, /has lost the data of its folder.*bluemarble replace global-3/);
+    assert.match(words, /has lost the data of its folder.*bluemarble node replace global-3/);
     await end(first, 'SIGTERM');
     const { invariants, gold } = await reportOf(first);
     const broken = invariants.filter(({ held }) => !held).map((invariant) => invariant.name);

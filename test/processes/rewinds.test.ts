@@ -140,7 +140,7 @@ test('a lone primary and a lone member go on, and the loss ends all tokens', { s
   const ada = await player(t, { name: 'ada', ports: [port] });
   await order(world, { kind: 'kill', nodes: ['east', 'spare'] });
   await until(world, ({ troubles }) => troubles.some(({ about }) => about === 'copies of west'));
-  assert.match(await succeeds(world, 'promote', 'west', 'west', '--accept-loss'), /`bluemarble replace east`/);
+  assert.match(await succeeds(world, 'promote', 'west', 'west', '--accept-loss'), /`bluemarble node replace east`/);
   await succeeds(world, 'promote', 'east', 'west', '--accept-loss');
   await succeeds(world, 'replace', 'east');
   await until(world, ({ inHand, troubles }) => !inHand && troubles.every(({ about }) => about !== 'copies of west'));

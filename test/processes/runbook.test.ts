@@ -69,23 +69,23 @@ async function lose(machine: Computer): Promise<void> {
 async function lookAfterPlayers(operator: Operator, bob: Client): Promise<void> {
   const { runbook } = operator;
   assert.match(await operator.run(['who', 'bob']), new RegExp(`^player ${bob.player} `));
-  assert.match(await operator.run(runbook.words('audit player NUMBER', { NUMBER: `${bob.player}` })), /tips\.give/);
+  assert.match(await operator.run(runbook.words('world audit player NUMBER', { NUMBER: `${bob.player}` })), /tips\.give/);
   await operator.run(['ban', 'cid', '--for', '1d', '--reason', 'insults']);
   await operator.run(['close', 'tips.give', '--why', 'pays too much']);
-  assert.match(await operator.run(runbook.words('sanctions')), /closed +tips\.give/);
+  assert.match(await operator.run(runbook.words('player sanctions')), /closed +tips\.give/);
   await operator.run(['hold', 'bob', '--for', '1d', '--reason', 'goods in doubt']);
-  await operator.run([...runbook.words('release'), 'bob', '--why', 'checked']);
+  await operator.run([...runbook.words('player release'), 'bob', '--why', 'checked']);
   await operator.run(['open', 'tips.give', '--why', 'fixed']);
   await operator.run(['staff', 'add', 'mara', '--role', 'support']);
   assert.match(await operator.run(['staff']), /^mara +support/);
   assert.match(await operator.run(['key', 'shop', 'holdings.give']), /^\S{20,}\n$/);
   assert.match(await operator.run(['erasures']), /No player is erased/);
-  await operator.run(runbook.words('reset ann'));
-  await operator.run(runbook.words('confirm'));
+  await operator.run(runbook.words('player reset-password ann'));
+  await operator.run(runbook.words('access confirm'));
   // No saga is stuck here, because that takes 15 minutes.
-  assert.match(await operator.run(runbook.words('sagas shop/74'), 1), /There is no saga shop\/74/);
-  assert.match(await operator.run(runbook.words('sagas effect:12'), 1), /There is no/);
-  const skipUndo = runbook.words('sagas shop/74 --skip-undo "refunded by hand, ticket 12"');
+  assert.match(await operator.run(runbook.words('feature sagas shop/74'), 1), /There is no saga shop\/74/);
+  assert.match(await operator.run(runbook.words('feature sagas effect:12'), 1), /There is no/);
+  const skipUndo = runbook.words('feature sagas shop/74 --skip-undo "refunded by hand, ticket 12"');
   assert.match(await operator.run(skipUndo, 2), /There is no saga shop\/74/);
 }
 
@@ -111,9 +111,9 @@ async function replaceMachine(operator: Operator, { machines, another }: Loopbac
   const [first, second] = machines;
   const names = { '10.0.0.9': NEW_HOST, eu: 'east' };
   await lose(second);
-  await operator.repeat(runbook.words('replace global-2 --host 10.0.0.9', names));
-  await operator.repeat(runbook.words('replace eu --host 10.0.0.9', names));
-  assert.equal((await computer.run(...runbook.words('certs --topology my.json'))).code, 0);
+  await operator.repeat(runbook.words('node replace global-2 --host 10.0.0.9', names));
+  await operator.repeat(runbook.words('node replace eu --host 10.0.0.9', names));
+  assert.equal((await computer.run(...runbook.words('world certs --topology my.json'))).code, 0);
   const fourth = another();
   await startAsNew(operator, fourth);
   await until(first.world, isWhole);
@@ -130,12 +130,12 @@ async function loseMost(operator: Operator, { machines, start }: LoopbackWorld, 
   const { runbook } = operator;
   const [first, , third] = machines;
   await Promise.all([lose(third), lose(fourth)]);
-  await operator.repeat(runbook.words('promote economy global-1'), /^1 .*--accept-loss/s);
-  await operator.repeat(runbook.words('promote economy global-1 --accept-loss'));
+  await operator.repeat(runbook.words('node promote economy global-1'), /^1 .*--accept-loss/s);
+  await operator.repeat(runbook.words('node promote economy global-1 --accept-loss'));
   await until(first.world, ({ groups }) => groups.every(({ leader }) => leader === 'global-1'));
-  const promote = runbook.words('promote eu eu --accept-loss', { eu: 'west' });
+  const promote = runbook.words('node promote eu eu --accept-loss', { eu: 'west' });
   for (const region of ['west', 'east']) await operator.repeat(promote.with(1, region), /^0 |already/);
-  await operator.repeat(runbook.words('replace global-2'));
+  await operator.repeat(runbook.words('node replace global-2'));
   await operator.repeat(['replace', 'east']);
   await startAsNew(operator, fourth);
   for (const node of ['global-3', 'spare']) await operator.repeat(['replace', node]);
@@ -156,10 +156,10 @@ test('every command of the runbook works on three machines with features of thei
   assert.equal(valueOf(await bob.ask('tips.give', { to: ann.player })), 1);
 
   await operator.repeat(runbook.words('status'), /^0 All is well/);
-  await operator.run(runbook.words('restart global-2'));
+  await operator.run(runbook.words('node restart global-2'));
   await until(first.world, allUp);
   // Nobody walks in this world, so the split asks for an area.
-  assert.match(await operator.run(runbook.words('zone split NAME', { NAME: 'west' }), 1), /with --at/);
+  assert.match(await operator.run(runbook.words('region zone split NAME', { NAME: 'west' }), 1), /with --at/);
   await lookAfterPlayers(operator, bob);
   await publish(operator, ann);
   await backUp(operator, first);
@@ -170,11 +170,11 @@ test('every command of the runbook works on three machines with features of thei
   const back = await world.player('bob', TIPS_CALLS);
   assert.equal(valueOf(await back.ask('tips.give', { to: ann.player })), 3);
 
-  assert.match(await operator.run(runbook.words('skip smith.melt'), 1), /No node hangs/);
+  assert.match(await operator.run(runbook.words('feature skip smith.melt'), 1), /No node hangs/);
   await operator.run(runbook.words('down --all'));
   await waitUntil('the first machine has stopped', () => first.world.process.exitCode !== null);
   const refused = await first.run(...runbook.words('up --accept-loss global-2,global-3'));
-  assert.match(refused.err, /several machines starts without its lost members.*bluemarble promote/);
+  assert.match(refused.err, /several machines starts without its lost members.*bluemarble node promote/);
   await until(first.up(...runbook.words('up').slice(1)), ({ nodes }) => nodes.length > 0);
   await first.stop();
   assert.deepEqual(runbook.unused, TESTED_ELSEWHERE);

@@ -94,7 +94,7 @@ test('players of all shards buy by sagas, also those who are moved meanwhile', {
   assert.equal(await end(world, 'SIGTERM'), 0);
   for (const { item } of bought) {
     const last = (await storyIn(world.folder, { kind: 'item', id: item })).lines.at(-1);
-    assert.deepEqual([last?.group, last?.call], ['economy', 'stall.melt'], 'what bluemarble audit tells');
+    assert.deepEqual([last?.group, last?.call], ['economy', 'stall.melt'], 'what bluemarble world audit tells');
   }
 });
 

@@ -32,7 +32,7 @@ test('an operator is warned two weeks before the disk under an audit log is full
   hours(6 * 24);
   assert.deepEqual(said(), [
     'the audit log takes 5.0 GB, and the disk has 66.4 GB left: it is full in about 13 days. ' +
-      'Make room with bluemarble archive --trim, or give this node a larger disk',
+      'Make room with bluemarble world archive --trim, or give this node a larger disk',
   ]);
 });
 

@@ -201,7 +201,7 @@ test('a node whose folder was wiped must not go on, and says which command helps
   world.start(wiped);
   for (const other of world.nodes.keys()) if (other !== wiped) world.network.mend(wiped, other);
   await world.clock.live(2_000);
-  assert.match(String(world.failures[0]), /bluemarble replace global-4/);
+  assert.match(String(world.failures[0]), /bluemarble node replace global-4/);
   assert.equal(
     world
       .node(wiped)

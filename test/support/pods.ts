@@ -59,7 +59,7 @@ export class Pods {
     const { folder } = this.machines;
     const [topology, keys] = [join(folder, 'topology/topology.json'), join(folder, 'keys')];
     cpSync(join(this.#deploy, 'topology.json'), topology);
-    const words = wordsAfter('npx bluemarble certs', folder, this.#deploy).map((word) =>
+    const words = wordsAfter('npx bluemarble world certs', folder, this.#deploy).map((word) =>
       word === 'topology.json' ? topology : word,
     );
     const made = await this.machines.run(1, 'certs', ...words, ...more, '--out', keys);

@@ -35,7 +35,7 @@ test('what follows from a node that does not run comes after it', () => {
   const node = { name: 'global-1', condition: 'down', cause: undefined };
   const texts = problemsOf({ nodes: [node], groups: [group], troubles: [] } as never).map(({ text }) => text);
   assert.deepEqual(texts, [
-    'global-1: stopped. To start it, run `bluemarble restart global-1`',
+    'global-1: stopped. To start it, run `bluemarble node restart global-1`',
     "auth: no leader, so players can't change anything there",
   ]);
   const starting = { nodes: [{ ...node, condition: 'starting' }], groups: [group], troubles: [] } as never;

@@ -67,7 +67,7 @@ function seedSteps(seed: number, scale: number): readonly Step[] {
 
 function drillSteps(seed: number, scale: number): readonly Step[] {
   const chaos = (name: string, seconds: number, words: string): Step =>
-    npm(`chaos-${name}`, `run bluemarble -- chaos --seed ${seed} --for ${seconds * scale}s ${words}`);
+    npm(`chaos-${name}`, `run bluemarble -- fault chaos --seed ${seed} --for ${seconds * scale}s ${words}`);
   const drills = [
     ...inGroups(NEMESES, NEMESES_IN_STEP, (some) => chaos('each', 20, `--each --nemesis ${some.join()}`)),
     chaos('all', 60, ''),

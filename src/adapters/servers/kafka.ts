@@ -98,7 +98,7 @@ function run({ folder, port }: Node, classpath: string): Promise<Server> {
 /** It answers once it has joined the others and was let in as a broker. */
 async function isBroker(port: number): Promise<boolean> {
   const { Admin } = await import('@platformatic/kafka').catch(
-    missingDriver('@platformatic/kafka', '`engines up kafka`'),
+    missingDriver('@platformatic/kafka', '`world engines up kafka`'),
   );
   const admin = new Admin({
     clientId: 'bluemarble',

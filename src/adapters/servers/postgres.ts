@@ -68,7 +68,7 @@ function parametersOf({ ca, cert, key }: ProofFiles): string {
 
 /** It takes connections before it takes questions: this asks one. */
 async function answers(port: number): Promise<boolean> {
-  const { default: driver } = await import('pg').catch(missingDriver('pg', '`engines up postgres`'));
+  const { default: driver } = await import('pg').catch(missingDriver('pg', '`world engines up postgres`'));
   const client = new driver.Client({ host: '127.0.0.1', port, user: 'bluemarble', database: 'postgres' });
   client.on('error', () => {});
   try {

@@ -102,7 +102,7 @@ function tlsSettings({ ca, cert, key }: ProofFiles, port: number): Readonly<Reco
 }
 
 async function ask(port: number, question: 'ping' | 'cluster' | 'replication', wanted: string): Promise<boolean> {
-  const { Redis } = await import('ioredis').catch(missingDriver('ioredis', '`engines up redis`'));
+  const { Redis } = await import('ioredis').catch(missingDriver('ioredis', '`world engines up redis`'));
   const client = new Redis({ host: HOST, port, lazyConnect: true, retryStrategy: () => null, commandTimeout: 2_000 });
   client.on('error', () => {});
   try {

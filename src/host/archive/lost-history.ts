@@ -45,7 +45,7 @@ export class LostHistory {
     this.#found.set(log, standing);
     return (
       `it has entries of ${log} that this world has lost, and takes no more. Copy it if you need those entries, ` +
-      'then run `bluemarble archive --rebuild`, or name an empty database'
+      'then run `bluemarble world archive --rebuild`, or name an empty database'
     );
   }
 }

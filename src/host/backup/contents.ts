@@ -142,12 +142,12 @@ const UNNAMED =
   "If you have restored this backup before, this world can't tell those folders from its own. " +
   'Delete them, or start over with the same new `--again NAME` on every machine.';
 const SESSIONS_GO_ON =
-  'This copy lacks later bans, sign-outs and changed passwords. To end all its sessions, run `bluemarble end-sessions --why restored`.';
+  'This copy lacks later bans, sign-outs and changed passwords. To end all its sessions, run `bluemarble access end-sessions --why restored`.';
 const NO_BACKUP =
   'This world has NO continuous backup. If it replaces the old one, run `bluemarble backup --to ADDRESS` with a new folder or prefix.';
 const KEYS_GO_ON =
   'A release before 0.2.0 made this backup, so keys that were revoked since then work again. ' +
-  'Look at `bluemarble keys` and `bluemarble staff`, and revoke them again.';
+  'Look at `bluemarble access keys` and `bluemarble access staff`, and revoke them again.';
 
 export interface BeginOptions {
   readonly backup: string;

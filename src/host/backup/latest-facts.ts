@@ -107,5 +107,5 @@ async function readableEnd(
 
 function warningFor(moment: number): string {
   const which = moment === 0 ? 'Some erasures' : `Erasures after ${timeText(timeOfMoment(moment))}`;
-  return `${which} may be unknown, because the backup is damaged. After a restore, check \`bluemarble erasures\`.`;
+  return `${which} may be unknown, because the backup is damaged. After a restore, check \`bluemarble player erasures\`.`;
 }

@@ -28,7 +28,7 @@ interface WaitingNode {
 /** Throws `StartError` if the note is damaged. */
 export async function awaitOwedErasures(worldFolder: string, o: WaitingNode): Promise<void> {
   const { node, clock, logger } = o;
-  const wayOut = `To open the world anyway, delete ${worldFolder}/${FILE}. Players may then see erased data until \`bluemarble erasures\` shows all done.`;
+  const wayOut = `To open the world anyway, delete ${worldFolder}/${FILE}. Players may then see erased data until \`bluemarble player erasures\` shows all done.`;
   for (let reportAtMs = clock.monotonicMs() + REPORT_MS; ; await waitFor(clock, LOOK_MS).over) {
     const note = readJson(worldFolder, FILE);
     if (note.kind === 'absent') return;

@@ -267,7 +267,7 @@ function findIn(world: World, region: string, wanted: RestoreOptions, markStep =
   const plan = regionIn({ topology }, region);
   const change = changeOf(topology, plan);
   if (change !== undefined) {
-    const cure = `Let that finish in the running world, or cancel it with \`bluemarble members ${plan.name} --cancel\`.`;
+    const cure = `Let that finish in the running world, or cancel it with \`bluemarble world members ${plan.name} --cancel\`.`;
     return { kind: 'refused', sentence: `Nothing was restored, because ${change}. ${cure}` };
   }
   const name = { number: plan.number, name: plan.name, world: topology.world };

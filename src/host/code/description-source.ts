@@ -68,10 +68,10 @@ export async function describedIn(file: string, given: string): Promise<unknown>
   if (found.kind === 'json') return found.value;
   if (found.kind === 'unreadable')
     throw new StartError(
-      `${file} can't be read as JSON (${found.cause}). Write it again with \`bluemarble describe\`.`,
+      `${file} can't be read as JSON (${found.cause}). Write it again with \`bluemarble feature describe\`.`,
     );
   const cure = given.endsWith('.json')
-    ? 'Write it with `bluemarble describe`.'
+    ? 'Write it with `bluemarble feature describe`.'
     : `If you mean a gateway, write its address as ${EXAMPLE}.`;
   throw new StartError(`There is no file ${file}. ${cure}`);
 }

@@ -60,7 +60,7 @@ export async function writeTypes(o: TypesOptions, terminal: Terminal): Promise<n
   if (untyped.length > 0) {
     terminal.note(
       `Calls of ${listed(untyped)} return plain JSON and have no typed refusals, because nobody has described their code.\n` +
-        'Run `bluemarble types --csharp world.ts`, or run `bluemarble describe` before you start or publish the world.\n',
+        'Run `bluemarble feature types --csharp world.ts`, or run `bluemarble feature describe` before you start or publish the world.\n',
     );
   }
   if (unknown.length > 0)
@@ -86,7 +86,7 @@ async function descriptionFor({ source, folder }: TypesOptions, terminal: Termin
     return { from: source.path, json: await describedIn(source.path, source.given) };
   // If this world has stopped, another world may be using its ports.
   if (source === undefined && (await ask({ folder, isJson: false }, { kind: 'status' }, terminal)) === undefined) {
-    terminal.note('To get types without a running world, name its file: `bluemarble types --csharp world.ts`.\n');
+    terminal.note('To get types without a running world, name its file: `bluemarble feature types --csharp world.ts`.\n');
     return undefined;
   }
   const addresses = source === undefined ? gatewaysIn(folder) : [source.given];
@@ -99,7 +99,7 @@ async function descriptionFor({ source, folder }: TypesOptions, terminal: Termin
   const cure =
     source === undefined
       ? `${toType('status', folder)} shows why`
-      : 'Check the address, or name your world file: `bluemarble types --csharp world.ts`';
+      : 'Check the address, or name your world file: `bluemarble feature types --csharp world.ts`';
   terminal.note(`${faults.join('')}No gateway described the world, so nothing was written. ${cure}.\n`);
   return undefined;
 }

@@ -13,12 +13,12 @@ export function dockerfile(project: Project): string {
 #     --network host --volume ${name}:/data ${name}
 #   docker exec ${name} bluemarble status --data /data
 #
-# The world listens on 127.0.0.1:${PLAYERS_PORT} of the host, for a proxy: run \`bluemarble deploy nginx\`.
+# The world listens on 127.0.0.1:${PLAYERS_PORT} of the host, for a proxy: run \`bluemarble world deploy nginx\`.
 # Pass secrets with --env-file. To publish changed features, build again, and run:
 #
 #   docker run --rm --network host --pid container:${name} --volume ${name}:/data ${name} publish ${worldFile} --data /data
 #
-# On a further machine, end \`docker run\` with the line that \`bluemarble invite\` has printed, from \`up\` on.
+# On a further machine, end \`docker run\` with the line that \`bluemarble world invite\` has printed, from \`up\` on.
 FROM node:26${needsGit ? '' : '-slim'} AS packages
 WORKDIR /game
 COPY . .

@@ -46,7 +46,7 @@ function head({ topology, image }: ManifestFacts, machines: number): string {
 #
 #   docker build -t ${image} -f Dockerfile ..
 #   docker push ${image}
-#   npx bluemarble certs --topology topology.json \\
+#   npx bluemarble world certs --topology topology.json \\
 #     --add $(seq 0 ${GATEWAYS_MAX - 1} | sed 's/.*/gateway-&@gateway-&.bluemarble/' | paste -s -d , -)
 #   kubectl create secret generic bluemarble-keys --from-file=keys/world.key --from-file=keys/authority.crt \\
 #     --from-file=keys/gateway.key $(printf -- '--from-file=%s ' keys/*.bluemarble/certs/*-[0-9]*) \\
@@ -57,7 +57,7 @@ function head({ topology, image }: ManifestFacts, machines: number): string {
 #   kubectl exec ${topology.nodes[0]?.name} -c node -- bluemarble status --data /data
 #
 # - bluemarble-players has the certificate for the name that players call: wss://NAME/v1/ws.
-# - To renew the nodes' certificates, repeat \`certs\` and the command after it. Running pods follow both secrets.
+# - To renew the nodes' certificates, repeat \`world certs\` and the command after it. Running pods follow both secrets.
 # - Put your own secrets, such as AWS_SECRET_ACCESS_KEY, into the secret bluemarble-env.
 # - Give each build its own tag, so that a pod that restarts keeps its version.
 # - For more players, raise \`replicas\` of the StatefulSet \`gateway\`, up to ${GATEWAYS_MAX}.

@@ -14,9 +14,9 @@ export function systemdUnit(project: Project): string {
 #
 #   sudo -u ${name} npx bluemarble publish ${worldFile} --data /var/lib/${name}
 #
-# The world listens on 127.0.0.1:${PLAYERS_PORT}, for a proxy: run \`bluemarble deploy nginx\`.
+# The world listens on 127.0.0.1:${PLAYERS_PORT}, for a proxy: run \`bluemarble world deploy nginx\`.
 # A further machine gets the same project and unit. Before its first start, copy the end of the line that
-# \`bluemarble invite\` has printed into /etc/${name}.env:
+# \`bluemarble world invite\` has printed into /etc/${name}.env:
 #
 #   UP_OPTIONS=--join 10.0.0.1 --token bm1...
 [Unit]

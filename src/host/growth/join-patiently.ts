@@ -30,5 +30,5 @@ export function askPatiently(ask: AskOthers, hasWorldFile: boolean, ports: Comma
 function lackOf({ folder, topology, own }: KnownWorld, here: readonly string[], hasCode: boolean): string | undefined {
   if (!hasCode && own !== undefined && !isCodeKept(folder, own.digest)) return CODE_UNSENT;
   if (!lacksWholeKey(loadWorldKey(`${folder}/${KEY_FILE}`), topology, here)) return undefined;
-  return `No machine has sent the whole ${KEY_FILE} yet. If that lasts, run \`bluemarble certs\` again, and copy this machine's folder here.`;
+  return `No machine has sent the whole ${KEY_FILE} yet. If that lasts, run \`bluemarble world certs\` again, and copy this machine's folder here.`;
 }

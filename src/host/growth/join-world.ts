@@ -86,7 +86,7 @@ async function askAs(
   const world = name && certifiedWorld(folder, name);
   if (name === undefined || world === undefined) {
     throw new StartError(
-      `${folder} has no certificate of a node. Make this machine's folder with \`bluemarble certs --add\`, and copy it here.`,
+      `${folder} has no certificate of a node. Make this machine's folder with \`bluemarble world certs --add\`, and copy it here.`,
     );
   }
   const caller = new MachineCaller(new Certificates({ folder, name, world }));

@@ -94,7 +94,7 @@ export class NodeSkips {
     const cause = `${name} has finished ${describeRun(topology, skip)}, which the other copies have skipped`;
     const region = topology.regions.find(({ number }) => number === skip.log)?.name;
     if (region === undefined)
-      throw new StartError(`${cause}. Its copy differs, and must not serve. Run \`bluemarble replace ${name}\`.`);
+      throw new StartError(`${cause}. Its copy differs, and must not serve. Run \`bluemarble node replace ${name}\`.`);
     logger.log('error', 'copy-damaged-and-set-aside', { region, cause });
     // A crash between the next steps must not lose the reason for them.
     noteFinished(data, skip);

@@ -13,7 +13,7 @@ import { printResult } from '../lines.ts';
 import { type InviteAnswer, type InviteQuestion, VALID_MS_MAX } from './invite-desk.ts';
 import { SECRET_BYTES, tokenText } from './use-token.ts';
 
-const AS_SERVICE = 'For the unit of `bluemarble deploy`, put the words from --join on into its UP_OPTIONS instead.';
+const AS_SERVICE = 'For the unit of `bluemarble world deploy`, put the words from --join on into its UP_OPTIONS instead.';
 
 export interface InviteOptions extends AskOptions, Pick<InviteQuestion, 'host' | 'replaces' | 'validMs'> {
   /** Says that the operator has named the data folder. The printed lines then name it too. */
@@ -83,7 +83,7 @@ export async function invite(
 }
 
 function lostKeyWarning(host: string): string {
-  return `The lost world.key of ${host} can still make tokens and keys. If others may get it, run \`bluemarble replace-key\`.\n`;
+  return `The lost world.key of ${host} can still make tokens and keys. If others may get it, run \`bluemarble access replace-key\`.\n`;
 }
 
 /** Each node serves its status and audit pages at its machine's address, and asks for no key. */

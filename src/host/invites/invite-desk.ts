@@ -180,7 +180,7 @@ function ownMachine({ folder, topology }: World, { host }: InviteQuestion): Netw
   const own = trustedMachines(topology).find(({ authority }) => authority === certificate);
   if (own === undefined)
     throw new StartError(
-      "This machine has its certificates from `bluemarble certs`, so it can't invite. Use one that was invited.",
+      "This machine has its certificates from `bluemarble world certs`, so it can't invite. Use one that was invited.",
     );
   if (host !== null && host !== own.host)
     throw new StartError(`This machine has the address ${own.host}. Leave --host out.`);

@@ -65,7 +65,7 @@ export async function useToken({ folder, join = [] }: JoinOptions, text: string,
 function parseToken(text: string): Token {
   const [, secret, pin, host = ''] = TOKEN.exec(text) ?? [];
   if (secret !== undefined && pin !== undefined && hostFault(host) === undefined) return { secret, pin, host };
-  throw new StartError('The token is damaged. Copy the whole line that `bluemarble invite` has printed.');
+  throw new StartError('The token is damaged. Copy the whole line that `bluemarble world invite` has printed.');
 }
 
 /** Returns a sentence if a later attempt may succeed. */
@@ -88,5 +88,5 @@ async function askInviter(
     throw new StartError(
       `${join.join(', ')} didn't make this token, so it wasn't sent there. Check --join and the token.`,
     );
-  return `Nobody takes tokens at ${tried.join(', ')}. If yours is used or has expired, run \`bluemarble invite\` again.`;
+  return `Nobody takes tokens at ${tried.join(', ')}. If yours is used or has expired, run \`bluemarble world invite\` again.`;
 }

@@ -62,7 +62,7 @@ export async function requireHosts(nodes: readonly Pick<NodePlan, 'name' | 'host
 
 const TLS_MS_MAX = 2_000;
 const OPEN_LINKS =
-  'traffic to other machines is NOT encrypted. Create certificates with `bluemarble certs`. ' +
+  'traffic to other machines is NOT encrypted. Create certificates with `bluemarble world certs`. ' +
   'To switch without downtime, see "Encrypt a running world" in docs/operate/security.md';
 
 export interface NodeCredentials {
@@ -100,7 +100,7 @@ export function loadNodeCredentials(o: {
   const key = isFar ? loadWorldKey(file) : loadOrCreateWorldKey(file);
   if (lacksWholeKey(key, topology, [name])) {
     throw new StartError(
-      `${name} stores data, but ${file} is a gateway's key. Run \`bluemarble certs\` again, and copy this machine's folder here.`,
+      `${name} stores data, but ${file} is a gateway's key. Run \`bluemarble world certs\` again, and copy this machine's folder here.`,
       { mayPass: true },
     );
   }

@@ -144,7 +144,7 @@ function reportRestored(
     ...(rows === '' ? [] : [`These tables kept rows in their newest state, because other logs rely on them: ${rows}.`]),
     ...(risks.length === 0
       ? []
-      : ['Goods may be doubled or lost. Check players with `bluemarble audit player NUMBER`.']),
+      : ['Goods may be doubled or lost. Check players with `bluemarble world audit player NUMBER`.']),
     ...(oneSided === '' ? [] : [`Other logs keep these later events of stock features: ${oneSided}.`]),
     STAFF_CALLS_IN_DOUBT,
     ...jobLines(jobs),

@@ -87,6 +87,6 @@ export function leaderless(view: WorldView, name: string): Hindrance | undefined
     );
   return passing(
     `${name} has no leader. Start most of its members. If they are gone for good, ` +
-      `\`bluemarble promote ${name} NODE\` first says what you would lose without them.`,
+      `\`bluemarble node promote ${name} NODE\` first says what you would lose without them.`,
   );
 }

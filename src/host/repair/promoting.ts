@@ -43,7 +43,7 @@ const NOT_FAILED_YET = "The other copies don't count as failed yet.";
 const ONE_SIDED =
   'Other logs keep the requests and events of lost entries, so their goods may be doubled or lost. ' +
   'Regions log each request that has lost its reply as `request-unanswered`. ' +
-  'Check a player with `bluemarble audit player NUMBER`';
+  'Check a player with `bluemarble world audit player NUMBER`';
 
 /** The economy can't tell a lost job from one that its player hasn't collected yet. */
 const OF_A_REGION =
@@ -190,7 +190,7 @@ function copiesHindrance(view: WorldView, { region, node, acceptLoss }: Promotio
   const coming = silent.find((name) => isStarting(conditionOf(view, name)));
   if (coming !== undefined)
     return passing(
-      `Nothing needs to be lost yet: ${coming} is starting. If it can't, run \`bluemarble kill ${coming}\` first.`,
+      `Nothing needs to be lost yet: ${coming} is starting. If it can't, run \`bluemarble fault kill ${coming}\` first.`,
     );
   if (living.length + undecided.length >= copiesNeeded) {
     const heard = `Nothing needs to be lost yet: the global nodes still hear ${undecided.join(' and ')}.`;
@@ -206,7 +206,7 @@ function copiesHindrance(view: WorldView, { region, node, acceptLoss }: Promotio
 
 /** Advises replacing the failed copies, because a single copy can't confirm writes. */
 function nextSteps({ nodes }: WorldView, placed: RegionView): string {
-  const commands = failedCopies(placed, nodes).map((name) => `\`bluemarble replace ${name}\``);
+  const commands = failedCopies(placed, nodes).map((name) => `\`bluemarble node replace ${name}\``);
   return commands.length === 0 ? '' : `. Writes that need a quorum wait for a second copy: run ${commands.join(', ')}`;
 }
 
@@ -267,7 +267,7 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   const leader = groups.find((each) => each.group === group)?.leader;
   if (leader !== undefined)
     return refused(
-      `${group} has a leader, ${leader}, so you don't need to lose anything. To change the leader, use \`bluemarble transfer\`.`,
+      `${group} has a leader, ${leader}, so you don't need to lose anything. To change the leader, use \`bluemarble node transfer\`.`,
     );
   if (wanted === undefined)
     return refused(`A majority of ${group} answers: it elects a leader in a moment, and nothing needs to be lost.`);
@@ -351,7 +351,7 @@ async function goOnWithout(
   });
   const names = gone.map(({ name }) => name);
   const next = isDone
-    ? `Put new nodes in their places: ${names.map((name) => `\`bluemarble replace ${name}\``).join(', ')}.`
+    ? `Put new nodes in their places: ${names.map((name) => `\`bluemarble node replace ${name}\``).join(', ')}.`
     : 'The group continues as soon as all survivors answer: see `bluemarble status`.';
   return { done: isDone, text: `${lines.join('\n')}\n${lossWarning(topology, concerned)}.\n${next}` };
 }
@@ -398,10 +398,10 @@ function rescueHindrance(
 
 /** Returns advice for a node that can still come back, or `undefined`. */
 function cureOf(name: string, condition: NodeView['condition'] | undefined): string | undefined {
-  if (condition === 'paused') return `${name} is paused, and \`bluemarble resume ${name}\` continues it`;
+  if (condition === 'paused') return `${name} is paused, and \`bluemarble fault resume ${name}\` continues it`;
   if (condition === 'starting' || condition === 'restarting') return `${name} is starting`;
   if (condition === 'silent' || condition === 'up')
-    return `${name} runs but didn't answer in time. Repeat this command, or run \`bluemarble restart ${name}\``;
+    return `${name} runs but didn't answer in time. Repeat this command, or run \`bluemarble node restart ${name}\``;
   return undefined;
 }
 

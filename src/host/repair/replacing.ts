@@ -207,7 +207,7 @@ function signOfLife(world: ChangeableWorld, { id, name, host }: NodePlan): Hindr
   if (condition !== 'down' && condition !== 'failed' && condition !== 'away') {
     // A node with a damaged folder restarts a few times before its supervisor gives up.
     const mayPass = isStarting(condition) || (condition === 'up' && !isAnswering);
-    return { sentence: `${name} is ${condition}. ${stop} with \`bluemarble kill ${name}\`.`, mayPass };
+    return { sentence: `${name} is ${condition}. ${stop} with \`bluemarble fault kill ${name}\`.`, mayPass };
   }
   if (isAnswering) return passing(`${name} is up, although no supervisor reports it. ${stop} on ${host}.`);
   const [hearer] = statuses.find(([, { peersConnected }]) => peersConnected.includes(id)) ?? [];
@@ -244,7 +244,7 @@ function copyHindrance(
       : `Start ${away.join(' and ')}. If they are`;
   return passing(
     `Can't replace this node yet, because region ${region} has no primary to copy data from. ${cure} ` +
-      `gone for good, \`bluemarble promote ${region} NODE\` first says what you would lose.`,
+      `gone for good, \`bluemarble node promote ${region} NODE\` first says what you would lose.`,
   );
 }
 

@@ -159,7 +159,7 @@ async function subjectOf(
     return typeof found === 'number' ? found : { kind, id: found.player };
   }
   ports.terminal.note(
-    `Name the ${kind} by its number, such as \`bluemarble audit ${kind} ${kind === 'bag' ? 4514095720392704 : 12}\`.\n`,
+    `Name the ${kind} by its number, such as \`bluemarble world audit ${kind} ${kind === 'bag' ? 4514095720392704 : 12}\`.\n`,
   );
   return EXIT_USAGE;
 }

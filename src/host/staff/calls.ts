@@ -500,14 +500,14 @@ export function gatewayHint(): string {
 export function sentenceOf(call: string, id: string, outcome: Exclude<StaffAnswer, { kind: 'done' }>): string {
   switch (outcome.kind) {
     case 'waiting':
-      return `${call} waits for a second person. Nothing is done before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.`;
+      return `${call} waits for a second person. Nothing is done before somebody else runs \`bluemarble access confirm ${outcome.staffCall}\`.`;
     case 'rejected':
       return refusedWith(call, id, outcome);
     case 'unavailable':
       return `${call} has not happened in this try: no node of the world could decide it. An earlier try may have succeeded. \`bluemarble status\` says what is wrong.${gatewayHint()}`;
     case 'uncertain':
       if (outcome.mayBeLost)
-        return `${call} was done, but a restore or an accepted loss may have undone it. Check with \`bluemarble who\`, \`rows find\`, \`gift\` or \`undo\`. If the change is missing, ask again with a new ID.`;
+        return `${call} was done, but a restore or an accepted loss may have undone it. Check with \`bluemarble player who\`, \`rows find\`, \`player gift\` or \`world undo\`. If the change is missing, ask again with a new ID.`;
       return `${call} may have happened. Repeat it with --id ${id} to learn the answer: it is done once at most.`;
   }
 }

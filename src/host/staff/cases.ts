@@ -112,9 +112,9 @@ function withoutCases(reason: string): string | undefined {
 function explained(number: number): (reason: string) => string | undefined {
   return (reason) => {
     if (reason === 'no-such-case')
-      return `There is no report ${number}. \`bluemarble reports\` lists those that are open.`;
+      return `There is no report ${number}. \`bluemarble player reports\` lists those that are open.`;
     return reason === 'already-closed'
-      ? `Report ${number} is closed already. \`bluemarble reports ${number}\` says by whom.`
+      ? `Report ${number} is closed already. \`bluemarble player reports ${number}\` says by whom.`
       : withoutCases(reason);
   };
 }
@@ -172,8 +172,8 @@ function linesOf(
   const next = about.isOpen
     ? [
         '',
-        `Ban or mute the player: bluemarble ban ${player} --for 7d --reason "…" --report ${own}`,
-        `Or close it:            bluemarble reports ${own} --close "no rule broken"`,
+        `Ban or mute the player: bluemarble player ban ${player} --for 7d --reason "…" --report ${own}`,
+        `Or close it:            bluemarble player reports ${own} --close "no rule broken"`,
       ]
     : [];
   return [

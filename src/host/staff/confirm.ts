@@ -21,7 +21,7 @@ import { plainText, printResult } from '../lines.ts';
 import { NotDone, SavedPlans } from './undo/saved-plans.ts';
 import type { World } from '../world-folder.ts';
 
-const SEEN = '`bluemarble audit staff` shows what came of it.';
+const SEEN = '`bluemarble world audit staff` shows what came of it.';
 
 /** `totals` is `null` if the arguments, or the plan that they name, can't be read. */
 type Reviewed = WaitingCall & {
@@ -41,7 +41,7 @@ export async function listWaiting({ folder, isJson }: AskOptions, ports: Command
     if (page.length === 0) break;
     for (const each of page) list.push(await reviewed(each, world, ports));
   }
-  const next = 'Decide with `bluemarble confirm NUMBER` or `bluemarble decline NUMBER --why "…"`.';
+  const next = 'Decide with `bluemarble access confirm NUMBER` or `bluemarble access decline NUMBER --why "…"`.';
   const lines = list.length === 0 ? ['No call waits for a second person.'] : [...list.flatMap(linesOf), next];
   printResult(ports.terminal, isJson, list, lines);
   return 0;
@@ -58,7 +58,7 @@ export async function previewWaiting(
   if (world === undefined || page === undefined) return EXIT_NOT_DONE;
   const waiting = numbered(staffCall, page.value);
   if (waiting === undefined) {
-    ports.terminal.note(`Staff call ${staffCall} doesn't wait. \`bluemarble confirm\` lists the calls that do.\n`);
+    ports.terminal.note(`Staff call ${staffCall} doesn't wait. \`bluemarble access confirm\` lists the calls that do.\n`);
     return EXIT_NOT_DONE;
   }
   const shown = await reviewed(waiting, world, ports, PREVIEWED_MAX);
@@ -98,7 +98,7 @@ function giftLines({ staffCall, receivers }: Reviewed): readonly string[] {
   if (receivers === null) return ["The gift's receivers can't be read now. Look again before you confirm it."];
   const { players, first } = receivers;
   if (players === 0) return ['The gift has no receivers: it was withdrawn, has ended, or never had any. Decline it.'];
-  const hint = `\`bluemarble confirm ${staffCall} --preview\` lists more of them before you confirm.`;
+  const hint = `\`bluemarble access confirm ${staffCall} --preview\` lists more of them before you confirm.`;
   const hasMore = first.length === SHOWN_MAX && players > SHOWN_MAX;
   return [...receiverLines({ players, words: 'as the world has saved them' }, first), ...(hasMore ? [hint] : [])];
 }
@@ -162,7 +162,7 @@ function whyNotDeclined(staffCall: number, reason: string): string | undefined {
 }
 
 function noSuchCall(staffCall: number): string {
-  return `There is no staff call ${staffCall}. \`bluemarble audit staff\` lists them.`;
+  return `There is no staff call ${staffCall}. \`bluemarble world audit staff\` lists them.`;
 }
 
 function whyNot(staffCall: number, outcome: Parameters<typeof sentenceOf>[2]): string {
@@ -178,7 +178,7 @@ function whyNot(staffCall: number, outcome: Parameters<typeof sentenceOf>[2]): s
     case 'author-paused':
       return `A restore has paused the key that asked for staff call ${staffCall}, so the call still waits. \`bluemarble status\` says what to do.`;
     case 'changed-since':
-      return `Nothing was taken (changed-since): after staff call ${staffCall}, somebody changed its plan or asked for another plan of the same exploit. \`bluemarble confirm\` lists the calls that still wait. For this plan, its author must ask again.`;
+      return `Nothing was taken (changed-since): after staff call ${staffCall}, somebody changed its plan or asked for another plan of the same exploit. \`bluemarble access confirm\` lists the calls that still wait. For this plan, its author must ask again.`;
     case 'plans-overlap':
       return `Nothing was taken (plans-overlap): ${outcome.kind === 'rejected' ? outcome.detail : ''}.`;
     case 'no-such-call':

@@ -67,7 +67,7 @@ export async function whyNotToErase(world: World, staffCall: number, clock: Cloc
   if (earlier.value.dueAtMs <= clock.wallMs()) return undefined;
   return (
     `The erasure of player ${asked.player} is already scheduled for ${dateOf(earlier.value.dueAtMs)}. ` +
-    `Staff call ${staffCall} would postpone it, so nothing was confirmed. End the call with \`bluemarble decline ${staffCall} --why …\`.`
+    `Staff call ${staffCall} would postpone it, so nothing was confirmed. End the call with \`bluemarble access decline ${staffCall} --why …\`.`
   );
 }
 

@@ -5,7 +5,7 @@ import { readGivenJson } from '../../adapters/node/files/process-files.ts';
 
 /** This holds about a million erasures in UTF-16. */
 const LIST_BYTES_MAX: number = 256 * 1024 * 1024;
-const CURE = 'Name a file that holds the output of `bluemarble erasures --json`.';
+const CURE = 'Name a file that holds the output of `bluemarble player erasures --json`.';
 
 interface Listed {
   readonly player?: number;

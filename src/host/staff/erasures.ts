@@ -22,7 +22,7 @@ import { mostAdvancedCopies, readFact } from '../status/audits.ts';
 import type { World } from '../world-folder.ts';
 
 const UNDECIDED =
-  'No answer came, so the erasure may or may not be recorded. `bluemarble confirm` lists it if it is. Otherwise, repeat the command.';
+  'No answer came, so the erasure may or may not be recorded. `bluemarble access confirm` lists it if it is. Otherwise, repeat the command.';
 
 const DAY_MS = 86_400_000;
 const ANSWER_MS_MAX = 2_000;
@@ -74,19 +74,19 @@ export async function erasePlayer(
 
 function repeatSentenceOf(earlier: EarlierErasure, who: string, nowMs: number): string {
   if (earlier.kind === 'waiting')
-    return `The erasure of player ${who} already waits for a second person, who runs \`bluemarble confirm ${earlier.staffCall}\`.`;
+    return `The erasure of player ${who} already waits for a second person, who runs \`bluemarble access confirm ${earlier.staffCall}\`.`;
   if (earlier.kind === 'rejected') return refusalOf(earlier);
   if (earlier.kind !== 'done') return "The world doesn't answer, so nothing was done: `bluemarble status` says why.";
   return earlier.value.dueAtMs <= nowMs
-    ? `Player ${who} is erased already: \`bluemarble erasures\` shows how far that is.`
+    ? `Player ${who} is erased already: \`bluemarble player erasures\` shows how far that is.`
     : `The erasure of player ${who} is already scheduled for ${dateOf(earlier.value.dueAtMs)}. Nothing was changed.`;
 }
 
 function sentenceOf(outcome: StaffAnswer, player: number, who: string): string {
   if (outcome.kind === 'waiting')
-    return `The erasure of player ${who} needs a second person. Nothing happens before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.`;
+    return `The erasure of player ${who} needs a second person. Nothing happens before somebody else runs \`bluemarble access confirm ${outcome.staffCall}\`.`;
   if (outcome.kind === 'done')
-    return `Player ${who} will be erased. Until then, \`bluemarble erase ${player} --cancel --why …\` calls it off.`;
+    return `Player ${who} will be erased. Until then, \`bluemarble player erase ${player} --cancel --why …\` calls it off.`;
   if (outcome.kind !== 'rejected') return UNDECIDED;
   return reasonFor(player)(outcome.reason) ?? refusalOf(outcome);
 }
@@ -98,9 +98,9 @@ function refusalOf(outcome: Extract<StaffAnswer, { kind: 'rejected' }>): string 
 function reasonFor(player: number): (reason: string) => string | undefined {
   return (reason) => {
     if (reason === 'already-erased')
-      return `Player ${player} is erased already: \`bluemarble erasures\` shows how far that is.`;
+      return `Player ${player} is erased already: \`bluemarble player erasures\` shows how far that is.`;
     return reason === 'no-erasure'
-      ? `No erasure of player ${player} waits for its day. If one still needs a second person, end it with \`bluemarble decline\`.`
+      ? `No erasure of player ${player} waits for its day. If one still needs a second person, end it with \`bluemarble access decline\`.`
       : undefined;
   };
 }
@@ -126,7 +126,7 @@ export async function repeatErasures(
       return EXIT_NOT_DONE;
     }
     terminal.note(
-      `This needs a second person. Nothing happens before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.\n`,
+      `This needs a second person. Nothing happens before somebody else runs \`bluemarble access confirm ${outcome.staffCall}\`.\n`,
     );
   }
   return 0;
@@ -170,13 +170,13 @@ export async function listErasures({ folder, isJson }: AskOptions, ports: Comman
     isJson,
     shown,
     shown.length === 0
-      ? ['No player is erased or due to be. `bluemarble confirm` lists requests that wait for a second person.']
+      ? ['No player is erased or due to be. `bluemarble access confirm` lists requests that wait for a second person.']
       : shown.map(lineFor),
   );
   if (shown.some(({ state }) => state === 'erasing')) terminal.note(hindrancesIn(statuses));
   if (shown.some(({ state }) => state === 'in old files')) terminal.note(setAsideIn(statuses));
   if (erasures.filter(({ number }) => number === 0).length >= LISTED_MAX)
-    terminal.note(`This lists only ${LISTED_MAX} waiting erasures. \`bluemarble who\` shows that of any player.\n`);
+    terminal.note(`This lists only ${LISTED_MAX} waiting erasures. \`bluemarble player who\` shows that of any player.\n`);
   if (!isJson && erasures.length >= LISTED_MAX) terminal.note('To list all erasures that have begun, add --json.\n');
   return 0;
 }

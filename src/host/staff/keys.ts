@@ -40,7 +40,7 @@ export async function addKey(
     caller,
     folder,
     ports,
-    `"${name}" has a key already. Revoke that first with \`bluemarble keys revoke ${name}\`, or choose another name.`,
+    `"${name}" has a key already. Revoke that first with \`bluemarble access keys revoke ${name}\`, or choose another name.`,
   );
   if (key === undefined) return EXIT_NOT_DONE;
   printResult(terminal, isJson, { ...request, endsAtMs, key }, [key]);
@@ -86,7 +86,7 @@ export async function renewKey(
     why: `another key for ${name}`,
   } as const;
   const isRenewed = await callOrReport(world, order, ports, (reason) =>
-    reason === 'no-such-caller' ? `"${name}" has no key that works. \`bluemarble keys\` lists them.` : undefined,
+    reason === 'no-such-caller' ? `"${name}" has no key that works. \`bluemarble access keys\` lists them.` : undefined,
   );
   if (isRenewed === undefined) return EXIT_NOT_DONE;
   printResult(terminal, isJson, { name, endsAtMs, key }, [key]);
@@ -119,7 +119,7 @@ export async function revokeKey(name: string, { folder, isJson }: AskOptions, po
   const isRevoked =
     world &&
     (await callOrReport(world, order, ports, (reason) =>
-      reason === 'no-such-caller' ? `There is no key for "${name}". \`bluemarble keys\` lists them.` : undefined,
+      reason === 'no-such-caller' ? `There is no key for "${name}". \`bluemarble access keys\` lists them.` : undefined,
     ));
   if (isRevoked === undefined) return EXIT_NOT_DONE;
   printResult(ports.terminal, isJson, { name, isRevoked: true }, [`The key of ${name} opens nothing any more.`]);
@@ -131,7 +131,7 @@ export async function listKeys({ folder, isJson }: AskOptions, ports: CommandPor
   const keys = world && (await callersIn(world, true, ports));
   if (keys === undefined) return EXIT_NOT_DONE;
   const nowMs = ports.clock.wallMs();
-  const none = 'There are no keys. Make one with `bluemarble keys add NAME --may CALL`.';
+  const none = 'There are no keys. Make one with `bluemarble access keys add NAME --may CALL`.';
   const lines = keys.length === 0 ? [none] : keys.map((key) => lineOf(key, nowMs));
   printResult(
     ports.terminal,

@@ -58,10 +58,10 @@ export async function keepKeys(
   );
   const unknown = names.find((name) => kept.every((caller) => caller.name !== name));
   if (unknown !== undefined) {
-    const list = programs ? 'bluemarble keys' : 'bluemarble staff';
+    const list = programs ? 'bluemarble access keys' : 'bluemarble access staff';
     const other = programs
-      ? `For a person, run \`bluemarble staff keep ${unknown}\`.`
-      : `For a program, run \`bluemarble keys keep ${unknown}\`.`;
+      ? `For a person, run \`bluemarble access staff keep ${unknown}\`.`
+      : `For a program, run \`bluemarble access keys keep ${unknown}\`.`;
     const hint = callers.some(({ name }) => name === unknown) ? '' : ` ${other}`;
     terminal.note(
       `"${unknown}" has no key that can go on, so nothing was changed. \`${list}\` lists the keys.${hint}\n`,

@@ -60,7 +60,7 @@ export async function removeGuests(
     overtaken: (guests) =>
       ports.terminal.note(
         `These removed guests have goods or a row: ${guests.join(', ')}. The world knows no device of theirs, ` +
-          'so they stay removed. `bluemarble export PLAYER` shows their data.\n',
+          'so they stay removed. `bluemarble player export PLAYER` shows their data.\n',
       ),
   });
   if (count === undefined) return EXIT_NOT_DONE;

@@ -16,7 +16,7 @@ import { GATEWAY_KEY_FILE, wholeKeyFiles } from '../machines/certs.ts';
 
 const AFTERWARDS = [
   'When the world starts, all tokens and all keys of programs, people and services are refused. Players log in again.',
-  'Make new keys with `bluemarble keys renew`, `bluemarble staff` and `bluemarble key`.',
+  'Make new keys with `bluemarble access keys renew`, `bluemarble access staff` and `bluemarble access service-key`.',
 ];
 
 /** Returns the exit code. */
@@ -54,8 +54,8 @@ async function keyOfStoppedWorld(folder: string): Promise<string> {
   if (world === undefined) throw new StartError(noWorld(folder));
   if (world.here !== undefined && !hasMachineAuthority(folder)) {
     throw new StartError(
-      'This world runs on several machines, and all need the same key. Name the folder that `bluemarble certs` made: ' +
-        '`bluemarble replace-key --certs keys`.',
+      'This world runs on several machines, and all need the same key. Name the folder that `bluemarble world certs` made: ' +
+        '`bluemarble access replace-key --certs keys`.',
     );
   }
   if ((await supervisorOf(folder)) !== undefined || livingNodes(world).length > 0) {
@@ -66,7 +66,7 @@ async function keyOfStoppedWorld(folder: string): Promise<string> {
 
 function keysOfMachines(certs: string): readonly string[] {
   if (!namesIn(certs).includes('authority.key')) {
-    throw new StartError(`${certs} has no authority.key. Name the folder that you gave \`bluemarble certs\` as --out.`);
+    throw new StartError(`${certs} has no authority.key. Name the folder that you gave \`bluemarble world certs\` as --out.`);
   }
   return [`${certs}/${KEY_FILE}`, ...worldKeysBelow(certs, KEY_FILE)];
 }

@@ -136,7 +136,7 @@ export async function signOut(
       done && {
         result: { player, staffCall: done.staffCall },
         lines: [
-          `${named(found)} is signed out on all devices, and needs a password, a linked account or a code of \`bluemarble reset\` to come back.`,
+          `${named(found)} is signed out on all devices, and needs a password, a linked account or a code of \`bluemarble player reset-password\` to come back.`,
         ],
       }
     );
@@ -177,7 +177,7 @@ export async function closeCalls(
       if (reason === 'always-open')
         return `${call} can't be closed, since players could not log in, or read why they can't play.`;
       return reason === 'not-closed'
-        ? `${call} isn't closed. \`bluemarble sanctions\` lists closed calls by the names that closed them.`
+        ? `${call} isn't closed. \`bluemarble player sanctions\` lists closed calls by the names that closed them.`
         : undefined;
     };
   for (const call of calls) {
@@ -225,7 +225,7 @@ export async function listSanctions(options: AskOptions, ports: CommandPorts): P
   const more =
     lines.length < LISTED_MAX
       ? []
-      : [`These are the newest ${LISTED_MAX}. \`bluemarble who\` shows what is in force against a player.`];
+      : [`These are the newest ${LISTED_MAX}. \`bluemarble player who\` shows what is in force against a player.`];
   printResult(terminal, options.isJson, { list, behind }, [...none, ...lines, ...more, ...behind]);
   return 0;
 }
@@ -248,7 +248,7 @@ function needsRole(detail = ''): boolean {
 
 /** Explains a refusal to a moderator. `former` is the long ban that is in their way, if there is one. */
 function onlyLeads(found: FoundPlayer, former: Listed | undefined): string {
-  const ask = '`bluemarble staff` shows who is a lead.';
+  const ask = '`bluemarble access staff` shows who is a lead.';
   return former === undefined
     ? `Nothing was done, because only a lead may ban for more than 30 days. Ban with --for 30d, or ask a lead. ${ask}`
     : `${named(found)} is already banned, ${untilWhen(former.untilMs)}. Nothing was done, because only a lead may change or end a ban of more than 30 days. ${ask}`;

@@ -61,14 +61,14 @@ export async function addPerson(
     { ...person, may: [] },
     folder,
     ports,
-    `${name} has a key already. End that first with \`bluemarble staff remove ${name}\`.`,
+    `${name} has a key already. End that first with \`bluemarble access staff remove ${name}\`.`,
   );
   if (key === undefined) return EXIT_NOT_DONE;
   printResult(terminal, isJson, { ...person, key }, [key]);
   if (!isJson) {
     terminal.note(
       `Give this key to ${name}, because it isn't shown again. It ends on ${dayOf(person.endsAtMs)}.\n` +
-        'On any computer with BLUEMARBLE_STAFF_KEY set to it, and BLUEMARBLE_STAFF_URL to a gateway, commands such as `bluemarble reports` work.\n' +
+        'On any computer with BLUEMARBLE_STAFF_KEY set to it, and BLUEMARBLE_STAFF_URL to a gateway, commands such as `bluemarble player reports` work.\n' +
         `Keep no copy: the world takes anybody with this key for ${name}, also as a second person.\n`,
     );
   }
@@ -82,7 +82,7 @@ export async function removePerson(name: string, { folder, isJson }: AskOptions,
     world &&
     (await callOrReport(world, order, ports, (reason) =>
       reason === 'no-such-caller'
-        ? `Nobody of the staff is called "${name}". \`bluemarble staff\` lists them.`
+        ? `Nobody of the staff is called "${name}". \`bluemarble access staff\` lists them.`
         : undefined,
     ));
   if (isRemoved === undefined) return EXIT_NOT_DONE;
@@ -95,7 +95,7 @@ export async function listPeople({ folder, isJson }: AskOptions, ports: CommandP
   const people = world && (await callersIn(world, false, ports));
   if (people === undefined) return EXIT_NOT_DONE;
   const nowMs = ports.clock.wallMs();
-  const none = 'Nobody has a key of their own. Add somebody with `bluemarble staff add NAME --role support`.';
+  const none = 'Nobody has a key of their own. Add somebody with `bluemarble access staff add NAME --role support`.';
   printResult(
     ports.terminal,
     isJson,

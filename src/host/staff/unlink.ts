@@ -46,7 +46,7 @@ export async function unlinkIdentity(
   }
   const done = await callOrReport(world, { call: 'proofs.removeIdentity', args: { player, ...meant }, why }, ports);
   if (done === undefined) return EXIT_NOT_DONE;
-  const reset = `\`bluemarble reset "#${player}"\``;
+  const reset = `\`bluemarble player reset-password "#${player}"\``;
   printResult(terminal, isJson, { player, ...meant, staffCall: done.staffCall }, [
     `${lineOf(meant)} is unlinked, and player ${player} is signed out on all devices.`,
     hasPassword || identities.length > 1

@@ -207,7 +207,7 @@ export function stuckSagas(audits: readonly GroupAudit[]): readonly TroubleView[
   return Array.from(kinds, ([about, ofKind]) => {
     const stuck = ofKind.map(idOf);
     const fault = about === 'sagas' ? "can't be undone" : "can't finish";
-    const text = `${listed(stuck, NAMED_MAX)} ${fault}: see \`bluemarble sagas ${stuck[0] ?? ''}\``;
+    const text = `${listed(stuck, NAMED_MAX)} ${fault}: see \`bluemarble feature sagas ${stuck[0] ?? ''}\``;
     return { node: about, about, text, times: 1, lastsMs: 0 };
   });
 }

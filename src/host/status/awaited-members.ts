@@ -93,7 +93,7 @@ function troubleOf(node: string, text: string): TroubleView {
 function cureOf({ host, name }: NodePlan, condition: NodeFacts['condition'] | undefined): string {
   const risk = 'Until then, one more loss can stop players';
   if (condition === 'away') return `. Start it on ${host} with \`bluemarble up --only ${name}\`. ${risk}`;
-  if (condition === 'down' || condition === 'failed') return `. Start it with \`bluemarble restart ${name}\`. ${risk}`;
+  if (condition === 'down' || condition === 'failed') return `. Start it with \`bluemarble node restart ${name}\`. ${risk}`;
   return ' until it has caught up';
 }
 
@@ -223,7 +223,7 @@ export function lostTroubles(topology: Topology): readonly TroubleView[] {
     const groups = held.map(({ name: group }) => group);
     const text =
       emptied === undefined
-        ? `${groups.join(', ')} ${groups.length === 1 ? 'continues' : 'continue'} without it, and can't lose many more nodes: run \`bluemarble replace ${name}\``
+        ? `${groups.join(', ')} ${groups.length === 1 ? 'continues' : 'continue'} without it, and can't lose many more nodes: run \`bluemarble node replace ${name}\``
         : `${emptied.name} has lost all its members, so its calls fail. Only \`bluemarble up --backup FOLDER\` brings it back`;
     return { node: name, about: 'lost', text, times: 1, lastsMs: 0 };
   });

@@ -29,14 +29,14 @@ export function skippedQueries(topology: Topology, skips: readonly Skip[], code:
 }
 
 function unfinishedText(rule: string): string {
-  return `The skip of ${rule} isn't finished. If its command has ended, run \`bluemarble skip ${shellWord(rule)}\` again`;
+  return `The skip of ${rule} isn't finished. If its command has ended, run \`bluemarble feature skip ${shellWord(rule)}\` again`;
 }
 
 export function hangText(topology: Topology, hang: Hang): string {
   const what = hang.hasEnded ? 'was running when the process ended, and may have filled its memory' : "doesn't return";
   return (
     `${describeRun(topology, hang)} ${what}. ` +
-    `To go on without it, run \`bluemarble skip ${shellWord(hang.rule)}\`. Then publish the corrected file`
+    `To go on without it, run \`bluemarble feature skip ${shellWord(hang.rule)}\`. Then publish the corrected file`
   );
 }
 

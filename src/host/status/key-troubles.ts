@@ -10,8 +10,8 @@ import { count } from '../lines.ts';
 
 const PAUSED = 'staff.pausedCount';
 const KINDS = [
-  { of: 'programs', list: 'bluemarble keys', end: 'bluemarble keys revoke' },
-  { of: 'people', list: 'bluemarble staff', end: 'bluemarble staff remove' },
+  { of: 'programs', list: 'bluemarble access keys', end: 'bluemarble access keys revoke' },
+  { of: 'people', list: 'bluemarble access staff', end: 'bluemarble access staff remove' },
 ] as const;
 
 export function pausedKeys(audits: readonly GroupAudit[]): readonly TroubleView[] {

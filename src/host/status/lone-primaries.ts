@@ -20,7 +20,7 @@ export function lonePrimaries(regions: readonly Placed[], nodes: readonly NodeVi
     if (primary === undefined || isSought || failed.includes(primary) || living >= majority(copies.length)) return [];
     const text =
       `only ${living} of ${copies.length} copies of ${region} run, so its writes that need a quorum fail. ` +
-      `Start ${failed.join(' or ')}. If they are gone for good, run \`bluemarble replace ${failed[0]}\``;
+      `Start ${failed.join(' or ')}. If they are gone for good, run \`bluemarble node replace ${failed[0]}\``;
     return [{ node: primary, about: `copies of ${region}`, text, times: 1, lastsMs: 0 }];
   });
 }

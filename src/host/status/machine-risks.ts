@@ -9,7 +9,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import type { MachineView, WorldView } from '../../wire/status/world-view.ts';
 import { listed } from '../../base/listed.ts';
 
-const SPREAD = 'run `bluemarble members all --spread`';
+const SPREAD = 'run `bluemarble world members all --spread`';
 const WAIT = 'wait for the changes that `bluemarble status` lists';
 
 /** Returns the risks of a running world. Nodes that are down add to them. */

@@ -51,7 +51,7 @@ function splitAdvice(topology: Topology, plan: RegionPlan, space: SpaceStatus, r
     return `This world's features can't be zoned: ${space.zoneFault}. Give the node a faster core`;
   if (space.isOneTile === true)
     return "The crowd stands in one smallest cell, which can't be split. Give the node a faster core";
-  const split = `\`bluemarble zone split ${plan.name}\``;
+  const split = `\`bluemarble region zone split ${plan.name}\``;
   if (freeNodes(topology, plan, running).length > 0) return `Run ${split}`;
   const site = plan.site === undefined ? '' : ` --site ${plan.site}`;
   return `No node is free. Run \`bluemarble node add NAME${site} --kind region\`, then ${split}`;

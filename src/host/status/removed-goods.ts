@@ -57,5 +57,5 @@ function goodsText({ gold, items }: GoodsCount): string {
 }
 
 function releaseCommand(feature: string, log: string): string {
-  return `bluemarble call '${RELEASE_GOODS}' '${JSON.stringify({ feature })}' --region ${log} --why removed`;
+  return `bluemarble feature call '${RELEASE_GOODS}' '${JSON.stringify({ feature })}' --region ${log} --why removed`;
 }

@@ -11,7 +11,7 @@ export function keptEvents(audits: readonly GroupAudit[]): readonly TroubleView[
   return mostAdvancedCopies(audits).flatMap(({ group, facts }) =>
     (readFact(skippedEvents.value, facts[SKIPPED_EVENTS]) ?? []).map(({ event, count: kept }) => {
       const command = (call: string, args: object): string =>
-        `\`bluemarble call ${call} '${JSON.stringify(args)}' --region ${group} --why skipped\``;
+        `\`bluemarble feature call ${call} '${JSON.stringify(args)}' --region ${group} --why skipped\``;
       const text =
         `the log keeps ${count(kept, 'skipped event')} "${event}", so players may be missing gold or items. ` +
         `Correct the rules, then run ${command(RETRY_EVENTS, { after: 0 })}. ` +

@@ -22,7 +22,7 @@ export function emptySites(
     if (!members.every(isGone)) return [];
     const text =
       `no member runs, so site ${plan.site} can't take over its regions. Start ${members.join(', ')}. If they are ` +
-      `gone for good, name three other global nodes in \`bluemarble site add ${plan.site} NODES --accept-loss\``;
+      `gone for good, name three other global nodes in \`bluemarble world site add ${plan.site} NODES --accept-loss\``;
     return [{ node: plan.name, about: 'lost', text, times: 1, lastsMs: 0 }];
   });
 }
@@ -69,7 +69,7 @@ function longestFirst(copies: RegionView['copies']): RegionView['copies'] {
 
 function promotionAdvice(region: string, node: string): string {
   return (
-    `Bring back another copy with its data. If none is left, run \`bluemarble promote ${region} ${node}\`. ` +
+    `Bring back another copy with its data. If none is left, run \`bluemarble node promote ${region} ${node}\`. ` +
     'It says what you may lose, and goes on with --accept-loss'
   );
 }

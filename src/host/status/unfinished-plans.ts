@@ -18,7 +18,7 @@ export function unfinishedPlans(audits: readonly GroupAudit[]): readonly Trouble
       readonly left: number;
     }[];
     return plans.map(({ plan, left }) => {
-      const text = `the undoing of an exploit isn't finished, ${count(left, 'player')} left: run \`bluemarble undo ${plan} --do\``;
+      const text = `the undoing of an exploit isn't finished, ${count(left, 'player')} left: run \`bluemarble world undo ${plan} --do\``;
       return { node: `undo ${plan}`, about: 'undo', text, times: 1, lastsMs: 0 };
     });
   });

@@ -21,7 +21,7 @@ export function waitingGifts(audits: readonly GroupAudit[]): readonly TroubleVie
   return sent
     .filter(({ isOpen, waitsMs }) => !isOpen && waitsMs >= SOON_MS)
     .map(({ gift, players, waitsMs }) => {
-      const text = `the gift to ${count(players, 'player')} isn't open yet: a second person confirms it, or end it with \`bluemarble gift --withdraw ${gift} --why …\``;
+      const text = `the gift to ${count(players, 'player')} isn't open yet: a second person confirms it, or end it with \`bluemarble player gift --withdraw ${gift} --why …\``;
       return { node: `gift ${gift}`, about: 'gifts', text, times: 1, lastsMs: waitsMs };
     });
 }

@@ -38,7 +38,7 @@ export const addShard: ChangeKind<AddShard> = {
     const unknown = nodes?.find((name) => now.nodes.every((node) => node.name !== name));
     if (unknown !== undefined) return noSuchNode(now, unknown);
     const ofSite = site ? groupOfSite(now, site) : undefined;
-    if (site && ofSite === undefined) return `There is no site ${site}. Add it with \`bluemarble site add\`.`;
+    if (site && ofSite === undefined) return `There is no site ${site}. Add it with \`bluemarble world site add\`.`;
     const members =
       nodes === null ? ofSite && goalOf(ofSite) : now.nodes.flatMap(({ id, name }) => (nodes.includes(name) ? id : []));
     const shards = shardsOf(now);
@@ -49,7 +49,7 @@ export const addShard: ChangeKind<AddShard> = {
       const goal = goalOf(known);
       const isSame =
         members === undefined || (members.length === goal.length && members.every((id) => goal.includes(id)));
-      return isSame ? now : `There is already a shard ${shard}, on ${namesOf(now, goal)}. See \`bluemarble members\`.`;
+      return isSame ? now : `There is already a shard ${shard}, on ${namesOf(now, goal)}. See \`bluemarble world members\`.`;
     }
     const forbidden = code && shardsForbidden(featuresNow(code));
     if (forbidden !== undefined) return forbidden;

@@ -119,9 +119,9 @@ export function drainWarnings(now: Topology, names: readonly string[], isApart: 
     early.length > 0 &&
       `A drain revokes no certificate during an upgrade. Run \`bluemarble node drain ${named(early, ' ')}\` again afterwards.`,
     storing.length > 0 &&
-      `The audit history of ${named(storing)} isn't handed over. Keep that data until \`bluemarble audit player 1\` reports no gap.`,
+      `The audit history of ${named(storing)} isn't handed over. Keep that data until \`bluemarble world audit player 1\` reports no gap.`,
     keyed.length > 0 &&
-      `This drain ends no tokens or keys. The world.key of ${named(keyed)} can still make players' tokens, and staff keys unless it's a gateway's half. Delete it there after the drain. If somebody may have a copy, run \`bluemarble replace-key --certs keys\`.`,
+      `This drain ends no tokens or keys. The world.key of ${named(keyed)} can still make players' tokens, and staff keys unless it's a gateway's half. Delete it there after the drain. If somebody may have a copy, run \`bluemarble access replace-key --certs keys\`.`,
     ...ending,
     ending.length > 0 &&
       `To keep those keys, run \`bluemarble node drain ${named(leaving, ' ')} --keep-keys\` before this drain finishes.`,
@@ -222,7 +222,7 @@ function noHeir(now: Topology, vacancy: Vacancy, facts: ChangeFacts): string {
   const outside = heirOf(allInSite, vacancy, facts);
   return outside === undefined
     ? `${needs} on a suitable machine in site ${site}. Add one with \`bluemarble node add\` and \`--site ${site}\`, and drain again.`
-    : `${needs} in site ${site}. Put one there with \`bluemarble site add ${site} ${outside.name}\`, and drain again.`;
+    : `${needs} in site ${site}. Put one there with \`bluemarble world site add ${site} ${outside.name}\`, and drain again.`;
 }
 
 function isOfSite(log: LogPlan): boolean {

@@ -8,9 +8,9 @@ import type { ChangeFacts } from './change-kind.ts';
 
 const WARNINGS = {
   'service-keys':
-    'Service keys that the world has not recorded end, such as those from before 0.3.0. Make new ones with `bluemarble key`.',
+    'Service keys that the world has not recorded end, such as those from before 0.3.0. Make new ones with `bluemarble access service-key`.',
   'older-keys':
-    'Keys of people and programs from before 0.3.0 end too. Make new ones with `bluemarble keys renew NAME`. Newer keys keep working.',
+    'Keys of people and programs from before 0.3.0 end too. Make new ones with `bluemarble access keys renew NAME`. Newer keys keep working.',
 } as const;
 
 /** Marks a node that begins to drain. The latest command counts, so a repeat with `--keep-keys` removes the mark. */

@@ -45,9 +45,9 @@ export interface SettleMachines {
 }
 
 export const INVALID_TOKEN =
-  'This token is wrong, used or expired. Run `bluemarble invite` again on a machine of the world, and use its new line.';
+  'This token is wrong, used or expired. Run `bluemarble world invite` again on a machine of the world, and use its new line.';
 export const HAS_OWN_CERTIFICATES =
-  'This world has its certificates from `bluemarble certs`. See "Add a machine" in docs/operate/grow.md.';
+  'This world has its certificates from `bluemarble world certs`. See "Add a machine" in docs/operate/grow.md.';
 export const NO_HOST = 'Say with --host at which address the others reach this machine.';
 const LOCAL_SERVER = /[/@,](?:localhost|127\.[\d.]+|\[::1\])(?:[:/?,&]|$)/;
 
@@ -145,7 +145,7 @@ function opened(now: Topology, network: Network | null): Topology | string {
   if (network === null || host === undefined) return NO_HOST;
   const outside = now.groups.find(({ log }) => log === 'etcd')?.name;
   if (outside !== undefined)
-    return `The log of ${outside} is in etcd, so its members can't change. First run \`bluemarble move-log ${outside} embedded\`.`;
+    return `The log of ${outside} is in etcd, so its members can't change. First run \`bluemarble world move-log ${outside} embedded\`.`;
   const [slot] = Object.entries(now.engines ?? {}).find(([, address]) => LOCAL_SERVER.test(address)) ?? [];
   if (slot !== undefined)
     return `Other machines can't reach this world's ${slot} at a loopback address. First change it with \`bluemarble up --service ${slot}=ADDRESS\`.`;

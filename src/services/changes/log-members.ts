@@ -75,7 +75,7 @@ export function withMembers(now: Topology, log: LogPlan, wanted: readonly NodeId
 /** Refuses a second change of a log. Returns `undefined` if the log has no unfinished change. */
 export function busySentence(now: Topology, log: LogPlan): string | undefined {
   const change = changeOf(now, log);
-  const cancel = log.wanted === undefined ? '' : `, or cancel it with \`bluemarble members ${log.name} --cancel\``;
+  const cancel = log.wanted === undefined ? '' : `, or cancel it with \`bluemarble world members ${log.name} --cancel\``;
   const cure = `Wait until that is finished${cancel}.`;
   return change && `Nothing was changed, because ${change}. ${cure}`;
 }
@@ -89,7 +89,7 @@ export function membersFault(now: Topology, log: LogPlan, wanted: readonly NodeI
     return `${name} needs ${COPIES_MIN} to ${most} nodes, and would have ${wanted.length}.`;
   if (isInEtcd(log)) return `The log of ${name} is in etcd, so its members can't change.`;
   const lost = now.nodes.find(({ id }) => now.lost?.includes(id) === true && [...wanted, ...goalOf(log)].includes(id));
-  if (lost !== undefined) return `${lost.name} was given up. First run \`bluemarble replace ${lost.name}\`.`;
+  if (lost !== undefined) return `${lost.name} was given up. First run \`bluemarble node replace ${lost.name}\`.`;
   for (const node of now.nodes.filter(({ id }) => wanted.includes(id))) {
     if (kind === 'region' && node.isGateway === true)
       return `${node.name} is a gateway, which stores nothing. Add a node of kind region.`;

@@ -109,7 +109,7 @@ function isRepeat(now: Topology, zone: RegionPlan, change: ZoneSplit): boolean {
 function runsOtherZone({ on }: ZoneSplit, { name }: RegionPlan): string {
   return (
     `Nothing has moved, because ${on} already runs ${name} for another split. ` +
-    `Name a free node, or run \`bluemarble zone merge ${name}\` first.`
+    `Name a free node, or run \`bluemarble region zone merge ${name}\` first.`
   );
 }
 
@@ -283,7 +283,7 @@ function mapSplitFault(
   if (!within(source, MAPS_ORIGIN.lon))
     return `${source.name} has none of the world's maps. Split the region that has them.`;
   if (source.zoneOf !== undefined)
-    return `A zone with maps can't be split. Split its region, after \`bluemarble zone merge ${source.name}\` if you need its maps.`;
+    return `A zone with maps can't be split. Split its region, after \`bluemarble region zone merge ${source.name}\` if you need its maps.`;
   if (around !== null) return 'A world with maps moves whole maps. Name one with --map.';
   if (map === null) return undefined;
   if (!atlas.blueprints.has(map))

@@ -133,7 +133,7 @@ export class GroupChanges implements TaskSource {
       return `${group} can't finish its change, because a group that it needs doesn't answer. Find it with \`bluemarble status\``;
     return (
       `${group} can't change its members until ${names.join(', ')} has started and caught up. Players are not affected. ` +
-      `If it's down, start it with \`bluemarble restart ${names[0]}\``
+      `If it's down, start it with \`bluemarble node restart ${names[0]}\``
     );
   }
 }

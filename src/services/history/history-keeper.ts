@@ -176,7 +176,7 @@ export class HistoryKeeper {
       if (lacking.length === 0) await this.#release(node);
       else
         problems.push(
-          `the drain waits for ${node.name}, which may have the only audit history of ${lacking.join(', ')}. Start it. If its disk is lost, run \`bluemarble replace ${node.name}\``,
+          `the drain waits for ${node.name}, which may have the only audit history of ${lacking.join(', ')}. Start it. If its disk is lost, run \`bluemarble node replace ${node.name}\``,
         );
     }
     return leaving.length === 0;

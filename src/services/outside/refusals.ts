@@ -10,7 +10,7 @@ import type { ServiceKey } from './service-key.ts';
 const TOO_FAST_MS = 1_000;
 const PAUSED_RETRY_MS = 30_000;
 const CROWDED_RETRY_MS = 10_000;
-const CROWDED = 'too many staff calls are open. `bluemarble confirm` lists those that wait for a second person';
+const CROWDED = 'too many staff calls are open. `bluemarble access confirm` lists those that wait for a second person';
 
 export function refused(reason: OutsideRefusal, detail: string): Outcome<never, OutsideRefusal> {
   return rejected(reason, detail);
@@ -42,16 +42,16 @@ export function explained(outcome: StaffAnswer, by: string, call = 'it'): StaffA
       if (outcome.detail === PAUSED_KEY.person) return refused('wrong-key', pausedKey(by, 'staff'));
       return refused(
         'wrong-key',
-        `the key of ${by} was revoked or has ended: \`bluemarble keys\` and \`bluemarble staff\` list those that work`,
+        `the key of ${by} was revoked or has ended: \`bluemarble access keys\` and \`bluemarble access staff\` list those that work`,
       );
     case 'not-in-key':
       if (call === RENEW_CALLER)
         return refused('not-allowed', "a staff key can only keep a program's key: run this with the world's folder");
       if (call === ADD_CALLER)
-        return refused('not-allowed', "a staff key can't add keys: run `bluemarble staff add` with the world's folder");
-      return refused('not-allowed', `the key of ${by} doesn't name ${call}: \`bluemarble keys\` shows what it may do`);
+        return refused('not-allowed', "a staff key can't add keys: run `bluemarble access staff add` with the world's folder");
+      return refused('not-allowed', `the key of ${by} doesn't name ${call}: \`bluemarble access keys\` shows what it may do`);
     case 'role-too-low':
-      return refused('not-allowed', `${call} needs the role ${outcome.detail}: \`bluemarble staff\` shows who has it`);
+      return refused('not-allowed', `${call} needs the role ${outcome.detail}: \`bluemarble access staff\` shows who has it`);
     case 'own-player':
       return refused('not-allowed', `this is a player of ${by}, so somebody else has to do it`);
     // The log has room again when it has worked off its backlog. A shop would give up an order that is refused.

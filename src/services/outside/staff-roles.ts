@@ -69,7 +69,7 @@ export const staffRights: readonly StaffRight[] = [
   { role: 'lead', does: 'let guests give goods away', calls: 'proofs.letGuestsGive' },
   { role: 'lead', does: 'prepare or withdraw a gift', calls: 'gifts.address gifts.withdraw' },
   { role: 'lead', does: 'send a gift', calls: 'gifts.open', needsSecond: true },
-  { role: 'lead', does: 'read the plans of `undo`', calls: 'undo.plans undo.losses' },
+  { role: 'lead', does: 'read the plans of `world undo`', calls: 'undo.plans undo.losses' },
   { role: 'lead', does: 'approve a plan', calls: 'undo.approve', needsSecond: true },
   { role: 'lead', does: 'carry out a plan, or give back what it took', calls: 'undo.take undo.giveBack' },
   { role: 'lead', does: "export a player's data", calls: '$personal' },
@@ -94,7 +94,7 @@ export const staffRights: readonly StaffRight[] = [
   { role: 'operator', does: "bring a table's rows back from the backup", calls: '*.$restore' },
   { role: 'operator', does: 'free the goods of a removed feature', calls: '$release-goods' },
   { role: 'operator', does: 'retry or drop skipped events', calls: 'events.retry events.drop' },
-  { role: 'operator', does: 'make a plan of `undo`', calls: 'undo.open undo.add undo.judge', needsNoReason: true },
+  { role: 'operator', does: 'make a plan of `world undo`', calls: 'undo.open undo.add undo.judge', needsNoReason: true },
   { role: 'operator', does: "move a region's primary", calls: 'placement.move', needsNoReason: true },
   {
     role: 'operator',

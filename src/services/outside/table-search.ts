@@ -105,8 +105,8 @@ function whyNoTable(of: string, feature: Feature | undefined): string {
   const tables = [...searchedPlans(feature).keys()];
   if (tables.length > 0) return `this world has no table ${of}. Its feature has ${tables.join(', ')}`;
   const help = isOwnFeature(feature)
-    ? 'Ask its queries with `bluemarble call`'
-    : 'Use `bluemarble who` or `export` for a player, and `audit item` for an item';
+    ? 'Ask its queries with `bluemarble feature call`'
+    : 'Use `bluemarble player who` or `player export` for a player, and `world audit item` for an item';
   return `${feature.name} has no tables that staff can search. ${help}`;
 }
 

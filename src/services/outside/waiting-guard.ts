@@ -50,7 +50,7 @@ export class WaitingGuard {
     if (!sending.some((each) => each.args?.gift === gift)) return undefined;
     return refused(
       'not-allowed',
-      `gift ${gift} waits for a second person, so it keeps its receivers. Withdraw it with \`bluemarble gift --withdraw ${gift} --why …\`, and send another`,
+      `gift ${gift} waits for a second person, so it keeps its receivers. Withdraw it with \`bluemarble player gift --withdraw ${gift} --why …\`, and send another`,
     );
   }
 
@@ -121,7 +121,7 @@ function overlapOf(
   if (approved.length > deductedFrom(draft)) {
     return rejected(
       'plans-overlap',
-      `plan ${draft.plan} is out of date, because another plan for the same exploit was approved (approved: ${approved.join(', ')}). Run \`bluemarble decline ${staffCall} --why …\`, and follow the exploit again`,
+      `plan ${draft.plan} is out of date, because another plan for the same exploit was approved (approved: ${approved.join(', ')}). Run \`bluemarble access decline ${staffCall} --why …\`, and follow the exploit again`,
     );
   }
   // Two people could confirm two drafts at the same moment, so neither goes ahead while the other can.
@@ -130,6 +130,6 @@ function overlapOf(
   if (other.staffCall === undefined) return UNANSWERED;
   return rejected(
     'plans-overlap',
-    `staff call ${other.staffCall} asks for another plan for the same exploit. End one of the two with \`bluemarble decline\``,
+    `staff call ${other.staffCall} asks for another plan for the same exploit. End one of the two with \`bluemarble access decline\``,
   );
 }

@@ -193,11 +193,11 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
     ),
     ...say(
       world.groups.filter((group) => group.log !== 'etcd' && sameLog(file.groups, group)?.log === 'etcd'),
-      (group) => `${name} can't move the log of ${group}. Run \`bluemarble move-log ${group} etcd\`.`,
+      (group) => `${name} can't move the log of ${group}. Run \`bluemarble world move-log ${group} etcd\`.`,
     ),
     ...say(
       world.regions.filter((region) => differs(region, sameLog(file.regions, region), ['westLon', 'eastLon'])),
-      (region) => `${name} can't move the borders of ${region}. To divide it, run \`bluemarble zone split ${region}\`.`,
+      (region) => `${name} can't move the borders of ${region}. To divide it, run \`bluemarble region zone split ${region}\`.`,
     ),
   ];
 }

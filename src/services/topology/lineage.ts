@@ -231,7 +231,7 @@ function withNewsOf(file: Topology, now: Topology): Topology {
 
 /** Why a member must not go on that the others have given up. */
 export function lostSentence(name: string): string {
-  return `The world goes on without ${name}, which was given up: \`bluemarble replace ${name}\` puts a new node in its place.`;
+  return `The world goes on without ${name}, which was given up: \`bluemarble node replace ${name}\` puts a new node in its place.`;
 }
 
 function parsed(reported: unknown): Topology | undefined {

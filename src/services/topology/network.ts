@@ -105,6 +105,6 @@ export function invitationClauses(topology: Placed): readonly string[] {
   return invitations.map(({ host, isAccepted }) => {
     if (!isAccepted) return `${host} is invited, and hasn't joined yet`;
     if (hosts.size >= MACHINES_MIN) return `${host} has joined, and waits until all new nodes run and no log changes`;
-    return `${host} has joined, and waits for a third machine${isThirdInvited ? '' : '. Run `bluemarble invite HOST`'}`;
+    return `${host} has joined, and waits for a third machine${isThirdInvited ? '' : '. Run `bluemarble world invite HOST`'}`;
   });
 }

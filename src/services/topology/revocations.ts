@@ -37,5 +37,5 @@ export function withMovedRevoked(before: Topology, after: Topology, name: string
 }
 
 export function revokedSentence(name: string): string {
-  return `The certificate of ${name} was revoked when that node left. To use the name again, run \`bluemarble certs --topology FILE --add ${name}@HOST\` while the world runs, and copy the new folder.`;
+  return `The certificate of ${name} was revoked when that node left. To use the name again, run \`bluemarble world certs --topology FILE --add ${name}@HOST\` while the world runs, and copy the new folder.`;
 }

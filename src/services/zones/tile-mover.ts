@@ -155,7 +155,7 @@ export class TileMover implements TaskSource {
   async #join({ name }: RegionPlan, set: MovingLog): Promise<Waiting> {
     const outcome = await propose(set, JOIN, ZONES);
     if (outcome.kind !== 'rejected') return undefined;
-    return `${name} can't have zones: ${outcome.detail}. Publish code without that, or stop with \`bluemarble zone merge\``;
+    return `${name} can't have zones: ${outcome.detail}. Publish code without that, or stop with \`bluemarble region zone merge\``;
   }
 
   async #publish({ set, region }: Turn, opened: readonly TileOwner[]): Promise<Waiting> {
@@ -312,7 +312,7 @@ export class TileMover implements TaskSource {
 
   #startSentence(log: number): string {
     const name = this.#setting.topology.regions.find(({ number }) => number === log)?.name ?? `log ${log}`;
-    return `${name} hasn't answered. Start its nodes with \`bluemarble restart\``;
+    return `${name} hasn't answered. Start its nodes with \`bluemarble node restart\``;
   }
 
   #reportKept({ number, name }: RegionPlan, why: string | undefined): void {
@@ -326,7 +326,7 @@ export class TileMover implements TaskSource {
 const TOO_LARGE = 'too-many-rows';
 
 function tooManyRows(tile: ZoneTile): string {
-  return `tile ${tileName(tile)} has more rows than one move can carry. Remove some, or stop with \`bluemarble zone merge\``;
+  return `tile ${tileName(tile)} has more rows than one move can carry. Remove some, or stop with \`bluemarble region zone merge\``;
 }
 
 /** Returns the news in `owners` that `known` lacks. */

@@ -5,8 +5,8 @@
 
 const TEST_WORDS: readonly (readonly [RegExp, string])[] = [
   [/`bluemarble node add[^`]*`/g, '`game.addNode()`'],
-  [/`bluemarble site add[^`]*`/g, '`game.addSite()`'],
-  [/`bluemarble zone merge[^`]*`/g, '`game.merge()`'],
+  [/`bluemarble world site add[^`]*`/g, '`game.addSite()`'],
+  [/`bluemarble region zone merge[^`]*`/g, '`game.merge()`'],
   [/`bluemarble (?:status|members)`/g, '`game.topology`'],
   [/`export const retired = (\[[^`]*\])`/g, '`game.publish(world, { retired: $1 })`'],
   [/`?--accept-missing-spends`?/g, '`acceptMissingSpends: true`'],

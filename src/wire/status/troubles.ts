@@ -65,9 +65,9 @@ export const runbookEntries: readonly string[] = [
 /** What each state of a node's process means and what helps, where the supervisor has no cause to name. */
 const CONDITIONS: Partial<Record<NodeCondition, (name: string) => string>> = {
   restarting: () => 'restarting',
-  down: (name) => `stopped. To start it, run \`bluemarble restart ${name}\``,
+  down: (name) => `stopped. To start it, run \`bluemarble node restart ${name}\``,
   failed: (name) => `fails at every start. Read ${name}.stderr in the world's folder`,
-  paused: (name) => `paused. To let it go on, run \`bluemarble resume ${name}\``,
+  paused: (name) => `paused. To let it go on, run \`bluemarble fault resume ${name}\``,
   silent: () => "runs but doesn't answer",
   away: () => "unreachable, because its machine doesn't answer",
 };

@@ -135,7 +135,7 @@ test('status names the groups that still count on a replaced node, and the comma
     said('away') ?? '',
     /^auth, economy, guild still count on .*Start it on 127\.0\.0\.1 with `bluemarble up --only global-3`/,
   );
-  assert.match(said('down') ?? '', /`bluemarble restart global-3`/);
+  assert.match(said('down') ?? '', /`bluemarble node restart global-3`/);
   assert.match(said('up') ?? '', /until it has caught up$/);
   const learning = { ...known, membersOf: () => [1, 2, 3, 7].map(nodeId) };
   assert.match(

@@ -106,14 +106,14 @@ test('a primary that is the last copy of its region is a trouble, and goes on wh
   const standingOf = (name: string) => (name === 'eu' ? ('trusted' as const) : ('failed' as const));
   const alone = { ...view, nodes: view.nodes.map((node) => ({ ...node, standing: standingOf(node.name) })) };
   const [trouble] = lonePrimaries(alone.regions, alone.nodes).filter(({ about }) => about === 'copies of eu');
-  assert.match(trouble?.text ?? '', /^only 1 of 3 copies of eu run.*`bluemarble replace /);
+  assert.match(trouble?.text ?? '', /^only 1 of 3 copies of eu run.*`bluemarble node replace /);
   const two = worldView({ eu: 450, asia: 450 });
   assert.deepEqual(lonePrimaries(two.regions, two.nodes), []);
   const asked = await promote(alone, { region: 'eu', node: 'eu', acceptLoss: false });
   assert.match(asked.text, /^Refused: only 1 of 3 copies of eu run/);
   const { done, text } = await promote(alone, { region: 'eu', node: 'eu', acceptLoss: true });
   assert.ok(done);
-  assert.match(text, /^eu is primary of eu.*`bluemarble replace asia`/);
+  assert.match(text, /^eu is primary of eu.*`bluemarble node replace asia`/);
 });
 
 function withCondition(view: WorldView, name: string, condition: 'down' | 'starting'): WorldView {
@@ -135,7 +135,7 @@ test('no loss is accepted while a copy is coming back', async () => {
 
 test('a refused promotion names a stopped node, an empty copy or a group without a leader', async () => {
   const view = worldView({ eu: 450, 'na-east': 450 });
-  assert.match((await promote(withCondition(view, 'asia', 'down'), TO_ASIA)).text, /`bluemarble restart asia`/);
+  assert.match((await promote(withCondition(view, 'asia', 'down'), TO_ASIA)).text, /`bluemarble node restart asia`/);
   assert.match((await promote(view, TO_ASIA)).text, /at asia is still empty/);
   const groups = view.groups.map((group) => ({ ...group, leader: undefined }));
   assert.match((await promote({ ...view, groups }, TO_ASIA)).text, /because world has no leader/);

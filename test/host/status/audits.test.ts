@@ -34,7 +34,7 @@ test('what needs an eye comes first, whichever feature it is of, as the farthest
 test('a saga that nobody can take back is a trouble of the world, and a studio may have a call of that name', () => {
   assert.deepEqual(
     stuckSagas(AUDITS).map(({ text }) => text),
-    ["estate/5 can't be undone: see `bluemarble sagas estate/5`"],
+    ["estate/5 can't be undone: see `bluemarble feature sagas estate/5`"],
   );
   const own = copy(9, { 'norse.sagas': { reported: 9 } });
   assert.deepEqual([stuckSagas([own]), sagasIn([own])], [[], []]);

@@ -24,7 +24,7 @@ test('a gift that waits for more than ten minutes is named, with the command tha
   assert.equal(others.length, 0);
   assert.match(
     trouble?.text ?? '',
-    /gift to 1,000,000 players isn't open yet: .*`bluemarble gift --withdraw 7 --why …`/,
+    /gift to 1,000,000 players isn't open yet: .*`bluemarble player gift --withdraw 7 --why …`/,
   );
   // Nodes of an earlier release know no gifts.
   assert.deepEqual(

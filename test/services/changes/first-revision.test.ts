@@ -66,7 +66,7 @@ test("a file changes a group's settings, but not its members, and the node says 
   await restart(world, nodeId(1), { ...world.topology, groups });
   await untilAll(world, 'all agree', ({ groups: [auth] }) => auth?.reads === 'any' && auth.members.join() === '1,2,3');
   const line = world.lines.find(({ event }) => event === 'topology-file-differs');
-  assert.match(JSON.stringify(line), /run `bluemarble members auth global-1,global-2,global-4`/);
+  assert.match(JSON.stringify(line), /run `bluemarble world members auth global-1,global-2,global-4`/);
   assert.deepEqual(world.failures, []);
 });
 

@@ -84,7 +84,7 @@ test('no copy moves until the nodes of a third machine run, and status says what
   const two = changed(SMALL, invite('b'), admit('b'), SETTLE);
   assert.match(plannedRisks(two).join(), /add a third machine, and wait/);
   assert.deepEqual(unfinishedChanges(two), [
-    'b has joined, and waits for a third machine. Run `bluemarble invite HOST`',
+    'b has joined, and waits for a third machine. Run `bluemarble world invite HOST`',
   ]);
   assert.deepEqual(memberChanges(accepted(tried(changed(two, invite('c'), admit('c')), SETTLE, 'c'))), []);
 });
@@ -167,5 +167,5 @@ test("an invitation that couldn't work is refused", () => {
   );
   for (const to of ['/backups', 's3://b/w?endpoint=http://127.0.0.1:8333'])
     assert.match(refusal(tried({ ...SMALL, backup: { to, keepMs: 60_000 } }, invite('b'))), /this machine's backup/);
-  assert.match(refusal(tried(seedTopology({ world: 'far', host: 'a' }), invite('b'))), /bluemarble certs/);
+  assert.match(refusal(tried(seedTopology({ world: 'far', host: 'a' }), invite('b'))), /bluemarble world certs/);
 });

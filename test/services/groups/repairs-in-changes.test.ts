@@ -219,7 +219,7 @@ for (const gone of [[], [11, 12]]) {
       const { troubles } = viewOf(world.latestTopology, sample, undefined, around);
       assert.match(
         troubles.map(({ text }) => text).join(),
-        /only 3 of 5 copies .* needs 4.*`bluemarble promote eu eu`/,
+        /only 3 of 5 copies .* needs 4.*`bluemarble node promote eu eu`/,
       );
       world.node(nodeId(1)).operate({ kind: 'force', group: 'eu', nodes: [REGION] });
     }

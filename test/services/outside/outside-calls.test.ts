@@ -102,7 +102,7 @@ test('staff see what a player sees, and nobody acts as the player', async () => 
   assert.equal(seen.kind === 'done' && (seen.value as { readonly gold: number }).gold, 1_000);
   assert.partialDeepStrictEqual(await ask('holdings.mine', null, { as: player + 1 }), {
     reason: 'bad-arguments',
-    detail: `there is no player ${player + 1}. Find the number with \`bluemarble who NAME\``,
+    detail: `there is no player ${player + 1}. Find the number with \`bluemarble player who NAME\``,
   });
   const { player: newcomer } = await world.loggedIn('bob');
   assert.equal(reasonOf(await ask('holdings.mine', null, { as: newcomer })), 'not-open');
@@ -387,8 +387,8 @@ test('after a loss, programs wait and people are refused until an operator keeps
   const look = () => ask('shop.total', null, { key: mara.key });
   // The gateway hasn't asked for the jump yet when the first call comes.
   Object.assign(world.topology, { rewind: rewindByLoss(undefined, world.clock.wallMs()) });
-  assert.match(JSON.stringify(await order()), /"unavailable".*bluemarble keys keep web-shop/);
-  assert.match(JSON.stringify(await look()), /wrong-key.*bluemarble staff keep mara/);
+  assert.match(JSON.stringify(await order()), /"unavailable".*bluemarble access keys keep web-shop/);
+  assert.match(JSON.stringify(await look()), /wrong-key.*bluemarble access staff keep mara/);
   await shop.keep();
   assert.deepEqual([reasonOf(await order()), reasonOf(await look())], ['done', 'wrong-key']);
   await mara.keep();

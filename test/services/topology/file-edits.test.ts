@@ -14,7 +14,7 @@ test("a file never moves a group's log, because its entries would stay behind", 
   const inEtcd = { ...FIRST, groups: FIRST.groups.map((group) => ({ ...group, log: 'etcd' as const })) };
   assert.deepEqual(withEditsAt(nodeId(1), FIRST, { ...inEtcd, revision: 1_001 }).groups, inEtcd.groups);
   assert.deepEqual(withEditsAt(nodeId(1), inEtcd, { ...FIRST, revision: 1_001 }).groups, FIRST.groups);
-  assert.match(contradictionsOf('my.json', inEtcd, FIRST).join(), /bluemarble move-log auth etcd/);
+  assert.match(contradictionsOf('my.json', inEtcd, FIRST).join(), /bluemarble world move-log auth etcd/);
 });
 
 test('advice has whole commands, names every node, and drains none because of an old file', () => {

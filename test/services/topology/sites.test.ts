@@ -45,7 +45,7 @@ test('`site add` refuses too few witnesses, unknown nodes, and nodes of another 
 test("a drain doesn't take a site's copy elsewhere", () => {
   const result = withChange({ ...withSite(), revision: 1 }, { kind: 'drain-nodes', nodes: ['eu-13'] }, RUNNING);
   assert.match(String(result), /Nothing was changed, because eu needs eu-13/);
-  assert.match(String(result), /no free region node runs in site europe.*`bluemarble site add europe [a-z-]+`/);
+  assert.match(String(result), /no free region node runs in site europe.*`bluemarble world site add europe [a-z-]+`/);
 });
 
 test('in the largest world, each command of a witness stays below 64 KiB', () => {

@@ -1,6 +1,6 @@
 // Describes one call of a world to the client: how to repeat it, and how to read its answer.
 //
-// `bluemarble types --csharp` writes one for each call. `Client.CallAsync` and `Client.Watch` take them.
+// `bluemarble feature types --csharp` writes one for each call. `Client.CallAsync` and `Client.Watch` take them.
 using System;
 
 namespace BlueMarble

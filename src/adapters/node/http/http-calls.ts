@@ -83,7 +83,7 @@ async function readCall({ request, proxies }: HttpExchange, call: string): Promi
     return {
       code: 403,
       error:
-        'this key came without encryption, so others may have read it: revoke it with `bluemarble keys revoke`, and call by https. If a proxy ends TLS, name it with --trust-proxy',
+        'this key came without encryption, so others may have read it: revoke it with `bluemarble access keys revoke`, and call by https. If a proxy ends TLS, name it with --trust-proxy',
     };
   }
   const body = await jsonOf(request, ARGS_BYTES_MAX + AROUND_ARGS_MAX);
@@ -276,7 +276,7 @@ function helpFor(outcome: StaffAnswer): string | undefined {
     case 'done':
       return undefined;
     case 'waiting':
-      return `Nothing is done until another person runs \`bluemarble confirm ${outcome.staffCall}\`. Repeat this request later to learn the outcome.`;
+      return `Nothing is done until another person runs \`bluemarble access confirm ${outcome.staffCall}\`. Repeat this request later to learn the outcome.`;
     case 'rejected':
       if (outcome.reason === 'key-reused')
         return 'This Idempotency-Key was used for other arguments. Nothing was done now. Give each order a key of its own.';

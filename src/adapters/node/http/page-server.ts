@@ -143,7 +143,7 @@ interface Reply {
 }
 
 async function answer(request: IncomingMessage, options: PageServerOptions): Promise<Reply> {
-  if (!isFromHere(request)) return refusal(403, 'open the page by the address that `bluemarble dashboard` prints');
+  if (!isFromHere(request)) return refusal(403, 'open the page by the address that `bluemarble world dashboard` prints');
   const [path = '/', query = ''] = (request.url ?? '/').split('?', 2);
   if (path === OPERATE_PATH) return operate(request, options);
   if (path === WATCH_PATH) return refusal(426, 'the page connects here by WebSocket', { Upgrade: 'websocket' });
@@ -195,7 +195,7 @@ async function operate(request: IncomingMessage, { operatorKey, operate: ask }: 
   if (operatorKey === '' || !isSameToken(request.headers.authorization, operatorKey)) {
     return refusal(
       401,
-      "this needs the operator's key: `bluemarble dashboard` prints an address that has it",
+      "this needs the operator's key: `bluemarble world dashboard` prints an address that has it",
       challengeFor(request.headers.authorization),
     );
   }

@@ -23,8 +23,8 @@ export const OPERATOR = 'operator';
 export const AUTHORITY_FILE = 'authority.crt';
 /** Whose certificate has nothing to do with other machines. */
 const PLAYERS = 'players';
-const COPY = '`bluemarble certs` makes a folder for each machine, whose files belong there';
-const RENEW = 'run `bluemarble certs` again, and copy what it renews';
+const COPY = '`bluemarble world certs` makes a folder for each machine, whose files belong there';
+const RENEW = 'run `bluemarble world certs` again, and copy what it renews';
 
 /** In PEM, as Node's TLS takes them. */
 export interface Credentials {
@@ -140,7 +140,7 @@ export class Certificates {
       [certificate.checkHost(certifiedName(name, world)) !== undefined, `is not that of ${name} in the world ${world}`],
       [
         issuer !== undefined,
-        `was not issued by ${AUTHORITY_FILE} beside it: copy the whole folder from one run of \`bluemarble certs\``,
+        `was not issued by ${AUTHORITY_FILE} beside it: copy the whole folder from one run of \`bluemarble world certs\``,
       ],
       [endsAtMs > Date.now(), `ended on ${dayOf(endsAtMs)}: ${RENEW}`],
     ];

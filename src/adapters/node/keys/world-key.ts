@@ -64,7 +64,7 @@ export function loadWorldKey(file: string): Uint8Array {
   if (key !== undefined) return key;
   throw new StartError(
     `There is no ${file}: all machines of a world have the same one, so copy it from another, or make it for all with ` +
-      '`bluemarble certs`.',
+      '`bluemarble world certs`.',
   );
 }
 

@@ -23,14 +23,14 @@ const REFUSALS: Readonly<Record<HandshakeRefusal, string>> = {
   'too-old': TOO_OLD,
   'other-world': 'belongs to another world',
   'wrong-node': 'is another node: the topology here is not the one there, or the address leads elsewhere',
-  'wrong-key': 'skips other entries since a `bluemarble skip`, is from another restore, or has another world.key',
+  'wrong-key': 'skips other entries since a `bluemarble feature skip`, is from another restore, or has another world.key',
 };
 const HANGS_UP = 'hangs up: it is just starting, does not know this node, or only one of both has certificates';
 const WRONG_AUTHORITY =
-  'has a certificate of another authority: copy the certificates of both from one run of `bluemarble certs`';
+  'has a certificate of another authority: copy the certificates of both from one run of `bluemarble world certs`';
 /** What TLS says of a certificate, by its codes. */
 const UNPROVED: Readonly<Record<string, string>> = {
-  CERT_HAS_EXPIRED: 'has a certificate that has ended: run `bluemarble certs` again, and copy what it renews',
+  CERT_HAS_EXPIRED: 'has a certificate that has ended: run `bluemarble world certs` again, and copy what it renews',
   CERT_NOT_YET_VALID: 'has a certificate that has not begun by the clock of this machine: set the clocks',
   CERT_SIGNATURE_FAILURE: WRONG_AUTHORITY,
   DEPTH_ZERO_SELF_SIGNED_CERT: WRONG_AUTHORITY,

@@ -13,7 +13,7 @@ import type { World } from '../../world-folder.ts';
 import type { Receivers } from './receivers.ts';
 
 const OPEN: CallName = 'gifts.open';
-const TOO_MANY = 'There are too many gifts at a time. `bluemarble gift` lists them, and `--withdraw` ends one.';
+const TOO_MANY = 'There are too many gifts at a time. `bluemarble player gift` lists them, and `--withdraw` ends one.';
 
 export interface Addressed extends AnswerOf<'gifts.address'> {
   /** An earlier run has asked a second person with this staff call, so the gift keeps the receivers of that run. */

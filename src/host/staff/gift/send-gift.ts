@@ -108,7 +108,7 @@ async function openGift(
       ? `The economy has lost the opening of gift ${gift}, so players don't see it.`
       : `The request for gift ${gift} was declined or dropped, so nobody got it.`;
     terminal.note(
-      `${cause} To ask again, run \`bluemarble gift --withdraw ${gift} --why …\`, and then repeat this command.\n`,
+      `${cause} To ask again, run \`bluemarble player gift --withdraw ${gift} --why …\`, and then repeat this command.\n`,
     );
     return EXIT_NOT_DONE;
   }
@@ -116,7 +116,7 @@ async function openGift(
     const cause =
       outcome.kind === 'uncertain' ? 'The world did not answer in time.' : sentenceOf(order.call, order.id, outcome);
     terminal.note(
-      `${cause}\nPlayers don't see the gift unless somebody has confirmed it. Run the same command again, or take it back with \`bluemarble gift --withdraw ${gift} --why …\`.\n`,
+      `${cause}\nPlayers don't see the gift unless somebody has confirmed it. Run the same command again, or take it back with \`bluemarble player gift --withdraw ${gift} --why …\`.\n`,
     );
     return EXIT_NOT_DONE;
   }
@@ -124,7 +124,7 @@ async function openGift(
   const next =
     outcome.kind === 'done'
       ? 'Players can take it now.'
-      : `Players don't see it before another person runs \`bluemarble confirm ${outcome.staffCall}\`.`;
+      : `Players don't see it before another person runs \`bluemarble access confirm ${outcome.staffCall}\`.`;
   printResult(terminal, isJson, { gift, players, staffCall: outcome.staffCall, isOpen: outcome.kind === 'done' }, [
     words,
     ...(waiting ? ['An earlier run began this gift. It keeps the players of that run.'] : []),
@@ -158,7 +158,7 @@ export async function withdrawGift(
   const isDone =
     world &&
     (await callOrReport(world, { call: 'gifts.withdraw', args: { gift }, why }, ports, (reason) =>
-      reason === 'no-such-gift' ? `There is no gift ${gift}. \`bluemarble gift\` lists them.` : undefined,
+      reason === 'no-such-gift' ? `There is no gift ${gift}. \`bluemarble player gift\` lists them.` : undefined,
     ));
   if (isDone === undefined) return EXIT_NOT_DONE;
   printResult(ports.terminal, isJson, { gift, isWithdrawn: true }, [
@@ -177,7 +177,7 @@ export async function listGifts({ folder, isJson }: AskOptions, ports: CommandPo
     isJson,
     gifts,
     gifts.length === 0
-      ? ['There are no gifts. Send one with `bluemarble gift --to all --gold 100 --why …`.']
+      ? ['There are no gifts. Send one with `bluemarble player gift --to all --gold 100 --why …`.']
       : gifts.map(lineOf),
   );
   return 0;

@@ -177,17 +177,17 @@ function nextSteps(plan: number, stopping: readonly AdvisedStep[], losses: reado
   const [helper] = losses.filter(({ verdict }) => verdict === 'perhaps');
   const steps: readonly AdvisedStep[] = [
     ...stopping,
-    [`bluemarble undo ${plan} --hold 12h`, 'keeps these players from giving anything away'],
+    [`bluemarble world undo ${plan} --hold 12h`, 'keeps these players from giving anything away'],
     ...(helper === undefined
       ? []
       : [
           [
-            `bluemarble undo ${plan} --judge ${helper.player}=innocent,others=guilty`,
+            `bluemarble world undo ${plan} --judge ${helper.player}=innocent,others=guilty`,
             'decides about possible helpers',
           ] as const,
         ]),
-    [`bluemarble undo ${plan} --preview`, 'shows what each player would lose now'],
-    [`bluemarble undo ${plan} --do --why "..."`, 'takes it, once a second person has confirmed'],
+    [`bluemarble world undo ${plan} --preview`, 'shows what each player would lose now'],
+    [`bluemarble world undo ${plan} --do --why "..."`, 'takes it, once a second person has confirmed'],
   ];
   const width = Math.max(...steps.map(([command]) => command.length));
   return [

@@ -49,7 +49,7 @@ export async function claimApproval(plans: Plans, draft: Plan): Promise<string |
   return [
     `Plan ${draft.plan} is out of date, so nothing was taken.`,
     `Another plan for the same exploit was approved after it was saved (approved: ${approved.join(', ')}).`,
-    'Follow the exploit again with `bluemarble undo`, and use the new plan: it takes only the rest.',
+    'Follow the exploit again with `bluemarble world undo`, and use the new plan: it takes only the rest.',
   ].join(' ');
 }
 

@@ -47,7 +47,7 @@ interface PlanContext {
 export function listPlans(options: AskOptions, ports: CommandPorts): Promise<number> {
   return atDesk(options, ports, async ({ plans }) => {
     const all = await plans.all();
-    const none = 'No exploit is being undone. To begin: bluemarble undo FEATURE.CALL --from 10:00 --rightful 50';
+    const none = 'No exploit is being undone. To begin: bluemarble world undo FEATURE.CALL --from 10:00 --rightful 50';
     printResult(ports.terminal, options.isJson, all, all.length === 0 ? [none] : all.map(planLine));
     return 0;
   });
@@ -62,7 +62,7 @@ export function workOnPlan(
   return atDesk(options, ports, async (desk) => {
     const plan = await desk.plans.find(number);
     if (plan === undefined)
-      return complain(desk, `There is no plan ${number}: \`bluemarble undo\` lists those that there are.`);
+      return complain(desk, `There is no plan ${number}: \`bluemarble world undo\` lists those that there are.`);
     switch (request.kind) {
       case 'show':
         return show(desk, plan);
@@ -116,7 +116,7 @@ async function judge(desk: PlanContext, plan: Plan, verdicts: string): Promise<n
   if (strange !== undefined)
     return complain(
       desk,
-      `Player ${strange} is not in plan ${plan.plan}, so nobody was judged. \`bluemarble undo ${plan.plan}\` shows the numbers of its players.`,
+      `Player ${strange} is not in plan ${plan.plan}, so nobody was judged. \`bluemarble world undo ${plan.plan}\` shows the numbers of its players.`,
     );
   const others = said.get(0);
   for (const { player, verdict } of losses) {
@@ -210,7 +210,7 @@ async function hold(
   }
   const held = losses.length - refused.length;
   const lines = [
-    `${count(held, 'player')} can't give anything away for ${formatDuration(forMs)}. \`bluemarble release\` ends that for one of them.`,
+    `${count(held, 'player')} can't give anything away for ${formatDuration(forMs)}. \`bluemarble player release\` ends that for one of them.`,
     ...(refused.length === 0 ? [] : [`These have no account, or you may not hold them: ${refused.join(', ')}.`]),
   ];
   printResult(desk.ports.terminal, desk.options.isJson, { plan, held, refused }, lines);
@@ -232,7 +232,7 @@ async function perform(
     const id = `undo-${plan.plan}-approve-${plan.revision}-${crc32c(new TextEncoder().encode(`${why}\n${text}`))}`;
     const answer = await desk.plans.try('undo.approve', args, { id, why });
     if (answer.kind === 'waiting') {
-      const then = `Nothing is taken before somebody else runs \`bluemarble confirm ${answer.staffCall}\`. Then run \`bluemarble undo ${plan.plan} --do\` again.`;
+      const then = `Nothing is taken before somebody else runs \`bluemarble access confirm ${answer.staffCall}\`. Then run \`bluemarble world undo ${plan.plan} --do\` again.`;
       printResult(desk.ports.terminal, desk.options.isJson, { plan: plan.plan, waitsFor: answer.staffCall }, [then]);
       return 0;
     }
@@ -252,13 +252,13 @@ async function judgeFirst({ plans }: PlanContext, { plan, unjudged }: Plan): Pro
     ...(helper && unjudged === 1 ? [] : ['others=innocent']),
   ];
   return [
-    `${count(unjudged, 'possible helper')} must be judged first, so nothing was taken. \`bluemarble undo ${plan}\` shows them.`,
-    `Write guilty or innocent after each player's number: bluemarble undo ${plan} --judge ${verdicts.join(',')}`,
+    `${count(unjudged, 'possible helper')} must be judged first, so nothing was taken. \`bluemarble world undo ${plan}\` shows them.`,
+    `Write guilty or innocent after each player's number: bluemarble world undo ${plan} --judge ${verdicts.join(',')}`,
   ].join('\n');
 }
 
 function linesOf(plan: number, { gold, items, stacks, players, waiting, failed }: Taken): readonly string[] {
-  const again = `run \`bluemarble undo ${plan} --do\` again`;
+  const again = `run \`bluemarble world undo ${plan} --do\` again`;
   return [
     players + waiting.length + failed.length === 0
       ? `Plan ${plan} is done. Nothing more was taken.`

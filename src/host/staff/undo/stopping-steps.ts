@@ -13,12 +13,12 @@ export function stoppingSteps(
 ): readonly AdvisedStep[] {
   if (cause === undefined || described === undefined) return [];
   const closable = closableIn(described);
-  if (closable.has(cause)) return [[`bluemarble close ${cause} --why "..."`, 'stops it for all players']];
+  if (closable.has(cause)) return [[`bluemarble feature close ${cause} --why "..."`, 'stops it for all players']];
   const [feature = ''] = cause.split('.');
   if (!closable.has(feature) || described.own?.includes(feature) !== true) return [];
   return [
     [
-      `bluemarble close ${feature} --why "..."`,
+      `bluemarble feature close ${feature} --why "..."`,
       `stops all its calls for players. If timers or staff cause ${cause}, publish a fix`,
     ],
   ];
