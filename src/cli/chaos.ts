@@ -130,7 +130,7 @@ async function drill(options: ChaosOptions, script: string): Promise<void> {
   const run = options.each ? runEach : runChaos;
   process.exitCode = await run(
     {
-      command: `${isClone() ? 'npm run bluemarble --' : 'npx bluemarble'} chaos`,
+      command: `${isClone() ? 'npm run bluemarble --' : 'npx bluemarble'} fault chaos`,
       forMs: options.for,
       seed: options.seed ?? Math.floor(Math.random() * 1_000_000),
       nemeses: options.nemesis ?? (options.fight || options.stopHub ? [] : NEMESES),

@@ -4,8 +4,10 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import type { Command } from 'commander';
+import { commandAt } from '../../src/cli/command-tree.ts';
 import { makeProgram } from '../../src/cli/commands.ts';
-import { type Advice, adviceIn, HOLE, messagesIn } from '../support/advised-commands.ts';
+import { inCurrentSpelling } from '../../src/cli/released-spellings.ts';
+import { type Advice, adviceIn, HOLE, keepsReleasedSpelling, messagesIn } from '../support/advised-commands.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 /** These files use the program's name in hashes. */
@@ -41,10 +43,12 @@ disarm(program);
 
 function faultOf({ words, isOrder }: Advice): string | undefined {
   // Only a world can check a command whose name is computed.
-  if (words[0]?.startsWith(HOLE) === true || words.includes('[options]')) return undefined;
+  const { command, rest } = commandAt(program, words);
+  const isGroup = command.commands.length > 0 && command.registeredArguments.length === 0;
+  if ((isGroup && rest[0]?.startsWith(HOLE) === true) || words.includes('[options]')) return undefined;
   // A hole may stand for options, also at the end of a word.
   const trimmed = words.map((word) => word.replace(new RegExp(`(?<=[a-z])${HOLE}+$`), ''));
-  const isOnlyNamed = !isOrder && words.length <= 2 && words.every((word) => /^[a-z-]+$/.test(word));
+  const isOnlyNamed = !isOrder && rest.length <= 1 && words.every((word) => /^[a-z-]+$/.test(word));
   const faults = [trimmed, trimmed.at(-1) === HOLE ? trimmed.slice(0, -1) : trimmed].map((each) => {
     try {
       return void program.parse(each, { from: 'user' });
@@ -56,12 +60,12 @@ function faultOf({ words, isOrder }: Advice): string | undefined {
   return faults.includes(undefined) ? undefined : faults[0];
 }
 
-test("the program's parser takes each command in a message, a help text or a generated file", () => {
+test("the program's parser takes each command in a message, a help text or a generated file, so none has a hidden spelling", () => {
   const advised = messagesWith(/bluemarble |toType/, 'src/**/*.{ts,tsx}').flatMap(([path, message]) =>
     (STORED_REPLY.test(message) ? [] : adviceIn(message)).map((advice) => ({
       path,
       command: advice.words.join(' '),
-      fault: faultOf(advice),
+      fault: faultOf(keepsReleasedSpelling(path, message) ? { ...advice, words: inCurrentSpelling(advice.words) } : advice),
     })),
   );
   assert.ok(advised.length > 400, `${advised.length} commands`);
@@ -73,10 +77,11 @@ test("the program's parser takes each command in a message, a help text or a gen
 
 test('wrong advice is found in any form', () => {
   for (const source of [
-    "'Run `bluemarble zone merge` first'",
-    "'See `bluemarble zone divide eu`'",
-    '`Next: bluemarble close ${call}`',
-    "'Use `bluemarble ban 7 --reason x ' + '--for ever`'",
+    "'Run `bluemarble region zone merge` first'",
+    "'See `bluemarble region zone divide eu`'",
+    '`Next: bluemarble feature close ${call}`',
+    "'Use `bluemarble player ban 7 --reason x ' + '--for ever`'",
+    "'See `bluemarble sanctions`'",
     "toType('down --now', folder)",
   ])
     assert.equal(messagesIn(`say(${source})`).flatMap(adviceIn).filter(faultOf).length, 1, source);

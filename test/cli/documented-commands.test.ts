@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { type Command, CommanderError } from 'commander';
 import { makeProgram } from '../../src/cli/commands.ts';
+import { inCurrentSpelling, RELEASED_SPELLINGS } from '../../src/cli/released-spellings.ts';
 import { readTree } from '../../tools/tree.ts';
 import { wordsOf } from '../support/advised-commands.ts';
 
@@ -19,7 +20,14 @@ const IN_TEXT = /(?<!\/)\\?`(?:npx |npm run )?bluemarble(?: --)? ([a-z-]+[^`\\&]
 /** A page may leave out the program's name. `node` is also the command of Node.js. */
 const BARE = /`((?!node (?:--|bin))[a-z-]+ (?:[^`\n]* )?--[a-z][^`\n]*)`/g;
 const LONE_OPTION = /`(--[a-z-]+)` is (?:the|an) option of `(?:bluemarble )?([a-z -]+)`/g;
-const COMMANDS = makeProgram('').commands.map((each) => each.name());
+const COMMANDS = [...makeProgram('').commands.map((each) => each.name()), ...RELEASED_SPELLINGS.keys()];
+/** These pages describe released versions, with the spellings of then. */
+const OF_RELEASES = /^CHANGELOG\.md$|^docs\/upgrade\/0\.[23]\.0\.md$/;
+/** A released word with arguments, or one that can only mean a command. */
+const HIDDEN_SPELLING = new RegExp(
+  `(?<=^|[ (\\[])\`(?!export const|kill -9)(?:(?:${[...RELEASED_SPELLINGS.keys()].join('|')}) [^\`]+|sim|chaos|certs|move-log|replace-key|end-sessions|remove-guests|sign-out)\``,
+  'gm',
+);
 
 interface Named {
   readonly where: string;
@@ -33,7 +41,7 @@ function namedIn(path: string, text: string): readonly Named[] {
   );
   const typed = blocks.flatMap((block) =>
     [...block.replace(/^ +/gm, '').matchAll(IN_SHELL)].map(([whole, words = '']) =>
-      /npm start/.test(whole) ? `up${words}` : /npm run sim/.test(whole) ? words.trim() : words,
+      /npm start/.test(whole) ? `up${words}` : /npm run sim/.test(whole) ? `fault${words}` : words,
     ),
   );
   const mentioned = [...text.replace(/^ *```[^]*?^ *```$/gm, '').matchAll(IN_TEXT)].map(([, words = '']) => words);
@@ -90,17 +98,28 @@ test('each command of the manual and of messages is one that the program takes',
   });
   assert.ok(named.length > 200, `${named.length} commands are named`);
   const faults = named.flatMap(({ where, words, isMessage }) => {
-    const fault = faultOf(makeProgram(''), words, isMessage);
+    // `advice.test.ts` checks the spelling of messages.
+    const mayBeReleased = where.startsWith('src/') || OF_RELEASES.test(where);
+    const fault = faultOf(makeProgram(''), mayBeReleased ? inCurrentSpelling(words) : words, isMessage);
     return fault === undefined ? [] : [`${where}: bluemarble ${words.join(' ')}: ${fault}`];
   });
   assert.deepEqual(faults, []);
 });
 
+test('the manual names no hidden spelling, also without the name of the program', () => {
+  assert.equal('Run `ban ada`, `sim` or `player ban ada`.'.match(HIDDEN_SPELLING)?.length, 2);
+  const pages = [...readTree(ROOT)].filter(([path]) => MANUAL.test(path) && !OF_RELEASES.test(path));
+  assert.deepEqual(
+    pages.flatMap(([path, text]) => text.match(HIDDEN_SPELLING)?.map((found) => `${path}: ${found}`) ?? []),
+    [],
+  );
+});
+
 test('an unknown option is found also without the name of the program, and so is a missing one', () => {
-  const named = namedIn('page.md', 'Run `call --like 7`. `--for` is the option of `bluemarble who`.');
+  const named = namedIn('page.md', 'Run `feature call --like 7`. `--for` is the option of `bluemarble player who`.');
   const faults = named.flatMap(({ words }) => faultOf(makeProgram(''), words) ?? []);
   assert.deepEqual(faults, ['call has no option --like', 'who has no option --for']);
-  assert.equal(faultOf(makeProgram(''), ['decline', '7'], true), 'decline needs --why');
+  assert.equal(faultOf(makeProgram(''), ['access', 'decline', '7'], true), 'decline needs --why');
 });
 
 test('messages that the runbook quotes are what the program says', () => {
@@ -117,7 +136,7 @@ test('messages that the runbook quotes are what the program says', () => {
   ].map(([, text = '']) => text);
   // Names and numbers are examples.
   const phrases = quoted.filter(
-    (text) => / \w+ /.test(text) && !/^(?:npx )?(?:bluemarble|promote|rate|sum|max|delta|changes|up|--)\b/.test(text),
+    (text) => / \w+ /.test(text) && !/^(?:npx )?(?:bluemarble|node promote|rate|sum|max|delta|changes|up|--)\b/.test(text),
   );
   const parts = phrases
     .flatMap((text) => text.split(/\.{3}|\b\d[\d.:]*\b(?: s ahead)?|global-\d|\beu\b|nodes\.\S+|[\w./]+\.(?:key|crt)/))

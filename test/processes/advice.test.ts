@@ -38,7 +38,7 @@ test('the advice of commands works', async (t) => {
     return `${out}\n${err}`;
   };
   const follow = async (message: string, only?: string): Promise<void> => {
-    const advised = adviceIn(message).filter(({ words }) => words[0] === (only ?? words[0]));
+    const advised = adviceIn(message).filter(({ words }) => only === undefined || words[1] === only);
     assert.ok(advised.length > 0, message);
     for (const { words } of advised) await run(words);
   };

@@ -270,7 +270,7 @@ test(
 
     const types = scratch(t, 'World.cs');
     const command =
-      /^npx bluemarble (types .*) --out \S+$/m.exec(page)?.[1] ?? assert.fail('the page generates no types');
+      /^npx bluemarble (feature types .*) --out \S+$/m.exec(page)?.[1] ?? assert.fail('the page generates no types');
     // The page's last step adds `wilds` to the example.
     const withWilds = command.replace('examples/auction.ts', 'test/support/auction-world.ts');
     await bluemarble(...withWilds.split(' '), '--out', types);

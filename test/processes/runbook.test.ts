@@ -23,7 +23,7 @@ const skip = whyNoLoopbackMachines || untilNight;
 const NEW_HOST = '127.0.0.4';
 const NEW_MACHINE = 'up --data /var/lib/bluemarble --world world.ts --topology my.json --only global-2,eu';
 /** `invited-machines.test.ts` and `replay-live.test.ts` run these, because they need other worlds. */
-const TESTED_ELSEWHERE = ['invite NEW --replace LOST', 'replay'];
+const TESTED_ELSEWHERE = ['world invite NEW --replace LOST', 'replay'];
 
 /** Runs commands with `--data keys/operator`. */
 class Operator {

@@ -64,7 +64,7 @@ export class Show {
     const [address, key] = this.#isLive ? [this.#gameAddress] : this.#gameAddress.split('#');
     this.progress(`The page of your game: ${address}`);
     if (key !== undefined)
-      this.progress(`${toType('dashboard --game', folder)} prints the address with the kill button.`);
+      this.progress(`${toType('world dashboard --game', folder)} prints the address with the kill button.`);
   }
 
   /** Shows an event to the operator immediately. */

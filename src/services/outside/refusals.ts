@@ -65,7 +65,7 @@ export function explained(outcome: StaffAnswer, by: string, call = 'it'): StaffA
 }
 
 function pausedKey(by: string, command: 'keys' | 'staff'): string {
-  return `a restore or a loss has paused the key of ${by}. Ask an operator to run \`bluemarble ${command} keep ${by}\``;
+  return `a restore or a loss has paused the key of ${by}. Ask an operator to run \`bluemarble access ${command} keep ${by}\``;
 }
 
 export function whyNot({ name, calls }: Pick<ServiceKey, 'name' | 'calls'>, { name: call, by }: GroupCall): string {

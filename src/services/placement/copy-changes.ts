@@ -88,7 +88,7 @@ export class CopyChanges implements TaskSource {
     // Placement has no timer, so only a command ends its wait for a promise that never comes.
     const step = placed.fence === null ? this.#stepOf(plan) : ({ kind: 'change', copies: placed.copies } as const);
     const awaited = step?.kind === 'wait' ? step.nodes : [];
-    const task = copiesTask(this.#setting.topology, plan.name, awaited, () => `members ${plan.name} --cancel`);
+    const task = copiesTask(this.#setting.topology, plan.name, awaited, () => `world members ${plan.name} --cancel`);
     if (step === undefined || step.kind === 'wait') return task;
     return { ...task, step: () => this.#take(step, plan.number, placed.epoch) };
   }

@@ -43,7 +43,7 @@ export class StoreChanges implements TaskSource {
     const { store = [], storeWanted, storeChange } = topology;
     if ((storeWanted ?? storeChange) === undefined) return [];
     const awaited = store.includes(self) ? this.#awaited() : [];
-    const task = copiesTask(topology, STORE_NAME, awaited, (node) => `replace ${node}`);
+    const task = copiesTask(topology, STORE_NAME, awaited, (node) => `node replace ${node}`);
     const step = stepOf(topology, self);
     return [{ ...task, progress: store.join(), step: step && (() => this.#take(step)) }];
   }

@@ -185,7 +185,7 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
       ofFile
         .filter((own) => logs.some((log) => own.name === log.name && namesIn(file, own) !== namesIn(world, log)))
         .filter((own) => !namesDrained(own)),
-      (log, own) => `${log} runs on other nodes than ${name} says. ${toApply(`members ${log} ${namesIn(file, own)}`)}`,
+      (log, own) => `${log} runs on other nodes than ${name} says. ${toApply(`world members ${log} ${namesIn(file, own)}`)}`,
     ),
     ...say(
       ofFile.filter((log) => sameLog(logs, log) === undefined),

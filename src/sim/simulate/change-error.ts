@@ -6,8 +6,8 @@
 const TEST_WORDS: readonly (readonly [RegExp, string])[] = [
   [/`bluemarble node add[^`]*`/g, '`game.addNode()`'],
   [/`bluemarble world site add[^`]*`/g, '`game.addSite()`'],
-  [/`bluemarble region zone merge[^`]*`/g, '`game.merge()`'],
-  [/`bluemarble (?:status|members)`/g, '`game.topology`'],
+  [/`bluemarble (?:region )?zone merge[^`]*`/g, '`game.merge()`'],
+  [/`bluemarble (?:status|world members)`/g, '`game.topology`'],
   [/`export const retired = (\[[^`]*\])`/g, '`game.publish(world, { retired: $1 })`'],
   [/`?--accept-missing-spends`?/g, '`acceptMissingSpends: true`'],
   [/`?--(at|map|members|site)\b(?: [\w-]+`|`)?/g, 'the option `$1`'],

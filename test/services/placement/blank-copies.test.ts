@@ -27,7 +27,7 @@ function adviceOf(world: SiteWorld): readonly string[] {
   const statuses = new Map([...world.nodes.values()].map((node) => [node.status().name, node.status()]));
   const around = { upMs: 0, nodes: [], leaderChanges: 0, linkFaults: [], crowd: undefined };
   const view = viewOf(world.latestTopology, { atMs: 0, statuses, audits: new Map() }, undefined, around);
-  return problemsOf(view).flatMap(({ text }) => /`bluemarble (promote .*?)`/.exec(text)?.[1] ?? []);
+  return problemsOf(view).flatMap(({ text }) => /`bluemarble node (promote .*?)`/.exec(text)?.[1] ?? []);
 }
 
 // The blank copy looks like one that confirmed a write and then lost its disk, too.
