@@ -14,7 +14,7 @@
 #   kubectl exec global-0 -c node -- bluemarble status --data /data
 #
 # - bluemarble-players has the certificate for the name that players call: wss://NAME/v1/ws.
-# - To renew the nodes' certificates, repeat `certs` and the command after it. Running pods follow both secrets.
+# - To renew the nodes' certificates, repeat `world certs` and the command after it. Running pods follow both secrets.
 # - Put your own secrets, such as AWS_SECRET_ACCESS_KEY, into the secret bluemarble-env.
 # - Give each build its own tag, so that a pod that restarts keeps its version.
 # - For more players, raise `replicas` of the StatefulSet `gateway`, up to 32.

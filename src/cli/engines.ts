@@ -44,7 +44,7 @@ Each server gets its own folder, a free port and no password. It keeps its data 
 a world finds it again. If a server stops by itself, the command ends with exit code 1.
 
 Examples:
-  bluemarble world engines up                                  then run what it prints in another terminal:
+  bluemarble world engines up                            then run what it prints in another terminal:
   bluemarble up --engine archive=postgres://...          the world remembers it
   bluemarble up --engine archive=none                    and forgets it
 ${EXIT_HELP}`,

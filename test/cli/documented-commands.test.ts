@@ -91,6 +91,7 @@ test('each command of the manual and of messages is one that the program takes',
       words: wordsOf(
         words
           .replace('${option}', '')
+          .replace('access ${command}', 'access keys')
           .replace('--kind ${kind} --host ${where}', '--kind region --host 127.0.0.1')
           .replaceAll(/\$\{[^}]*\}/g, '1'),
       ),
@@ -136,7 +137,7 @@ test('messages that the runbook quotes are what the program says', () => {
   ].map(([, text = '']) => text);
   // Names and numbers are examples.
   const phrases = quoted.filter(
-    (text) => / \w+ /.test(text) && !/^(?:npx )?(?:bluemarble|node promote|rate|sum|max|delta|changes|up|--)\b/.test(text),
+    (text) => / \w+ /.test(text) && !/^(?:npx )?(?:bluemarble|node promote|region restore|rate|sum|max|delta|changes|up|--)\b/.test(text),
   );
   const parts = phrases
     .flatMap((text) => text.split(/\.{3}|\b\d[\d.:]*\b(?: s ahead)?|global-\d|\beu\b|nodes\.\S+|[\w./]+\.(?:key|crt)/))
