@@ -13,7 +13,8 @@ const EDITS_MAX = 3;
 export function wordsToParse(program: Command, typed: readonly string[]): readonly string[] {
   const [first, ...others] = typed;
   // Without a command, `up` runs, also when its options follow.
-  if (first === undefined || first.startsWith('-')) return PROGRAM_OPTIONS.includes(first ?? '') ? typed : ['up', ...typed];
+  if (first === undefined || first.startsWith('-'))
+    return PROGRAM_OPTIONS.includes(first ?? '') ? typed : ['up', ...typed];
   const isHelp = first === 'help';
   const words = inCurrentSpelling(isHelp ? others : typed);
   const { command, rest } = commandAt(program, words);
@@ -32,7 +33,8 @@ function refuseMistyped(program: Command, command: Command, word: string | undef
   const nearest = nearestSpellings(word, own, isGroup ? allSpellings(program) : []);
   // The parser deals with a free argument, and lists the choices for a word that is near none of them.
   if (nearest.length === 0 && !isGroup) return;
-  const hint = nearest.length === 0 ? '' : `\n(Did you mean ${nearest.length > 1 ? 'one of ' : ''}${nearest.join(', ')}?)`;
+  const hint =
+    nearest.length === 0 ? '' : `\n(Did you mean ${nearest.length > 1 ? 'one of ' : ''}${nearest.join(', ')}?)`;
   const unknown = `${spellingOf(command)} ${word}`.trimStart();
   command.error(`error: unknown command '${unknown}'${hint}`, { code: 'commander.unknownCommand' });
 }

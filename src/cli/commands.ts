@@ -27,7 +27,14 @@ import { inviteCommand } from './invite-command.ts';
 import { backupCommand } from './backup-command.ts';
 import { certsCommand, nodeCommand, shardCommands, topologyCommand } from './operating-commands.ts';
 import { EXIT_HELP } from './options.ts';
-import { auditCommand, callCommand, confirmCommand, locksCommand, sagasCommand, serviceKeyCommand } from './player-commands.ts';
+import {
+  auditCommand,
+  callCommand,
+  confirmCommand,
+  locksCommand,
+  sagasCommand,
+  serviceKeyCommand,
+} from './player-commands.ts';
 import { checkpointCommands, memberCommands, nodeActions } from './repair-commands.ts';
 import { replayCommand } from './replay-command.ts';
 import { appealsCommand, reportsCommand } from './report-commands.ts';
@@ -89,7 +96,10 @@ function emptyProgram(): Command {
     .enablePositionalOptions()
     .configureHelp({ subcommandTerm, visibleCommands: (command) => [...command.commands] })
     .showHelpAfterError('Run it with --help to see how to use it.')
-    .addHelpText('after', `\nWithout a command, \`bluemarble up\` runs. Each command and group has a --help.\n${EXIT_HELP}`)
+    .addHelpText(
+      'after',
+      `\nWithout a command, \`bluemarble up\` runs. Each command and group has a --help.\n${EXIT_HELP}`,
+    )
     .configureOutput({ writeOut, writeErr })
     .exitOverride();
 }

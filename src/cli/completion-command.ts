@@ -73,7 +73,9 @@ ${EXIT_HELP}`,
 
 export function completionScript(program: Command, shell: Shell): string {
   const commands = [program, ...commandsBelow(program)];
-  const released = [...RELEASED_SPELLINGS].map(([word, now]) => `    ${word}) _bluemarble_command '${now.join(' ')}' ;;`);
+  const released = [...RELEASED_SPELLINGS].map(
+    ([word, now]) => `    ${word}) _bluemarble_command '${now.join(' ')}' ;;`,
+  );
   return `# Tab completion for ${shell}, written by \`bluemarble completion ${shell}\`.
 _bluemarble_command() {
   case "$1" in

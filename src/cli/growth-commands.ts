@@ -203,7 +203,8 @@ ${CHANGE_HELP}`,
       ) => {
         if (options.spread && log === 'all' && !options.cancel)
           return sendChange({ kind: 'spread-logs' }, options, 'All copies are spread over the machines.');
-        if (options.spread) command.error('error: --spread moves all logs: write `bluemarble world members all --spread`');
+        if (options.spread)
+          command.error('error: --spread moves all logs: write `bluemarble world members all --spread`');
         if (options.cancel === (nodes !== undefined)) command.error('error: either name the nodes, or give --cancel');
         const finished =
           nodes === undefined ? `${log} has no unfinished change.` : `${log} runs on ${nodes.join(', ')}.`;

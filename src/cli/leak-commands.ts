@@ -10,7 +10,10 @@ export function leakCommands(program: Command): void {
     .summary('end the sessions of all players')
     .description('Ends the sessions of all players at once, while the world runs. Passwords and devices stay valid.')
     .requiredOption('--why <reason>', 'the reason, for the audit log')
-    .addHelpText('after', `\nExample:\n  bluemarble access end-sessions --why "a proxy has logged tokens"\n${EXIT_HELP}`)
+    .addHelpText(
+      'after',
+      `\nExample:\n  bluemarble access end-sessions --why "a proxy has logged tokens"\n${EXIT_HELP}`,
+    )
     .action(async ({ data: folder, json: isJson, why }: AskOptions & { readonly why: string }) => {
       const { endSessions } = await import('../host/staff/replace-key.ts');
       process.exitCode = await endSessions(why, { folder, isJson }, { terminal: openTerminal(), clock });
@@ -21,7 +24,10 @@ export function leakCommands(program: Command): void {
       'Gives a stopped world a new world.key. All tokens end, and all keys of programs, people and services.',
     )
     .option('--certs <folder>', 'on several machines: replace it in the folder that `world certs` made')
-    .addHelpText('after', `\nExamples:\n  bluemarble access replace-key\n  bluemarble access replace-key --certs keys\n${EXIT_HELP}`)
+    .addHelpText(
+      'after',
+      `\nExamples:\n  bluemarble access replace-key\n  bluemarble access replace-key --certs keys\n${EXIT_HELP}`,
+    )
     .action(async ({ data: folder, json: isJson, certs }: AskOptions & { readonly certs?: string }) => {
       const { replaceKey } = await import('../host/staff/replace-key.ts');
       await replaceKey({ folder, isJson, certs: certs === undefined ? undefined : resolve(certs) }, openTerminal());

@@ -119,7 +119,10 @@ export function checkpointCommands(program: Command): void {
     .summary('save checkpoints of regions now')
     .description('Saves a checkpoint in each copy of a region and its zones, or of all regions.')
     .argument('[region]', 'the region')
-    .addHelpText('after', `\nExamples:\n  bluemarble region checkpoint\n  bluemarble region checkpoint eu\n${EXIT_HELP}`)
+    .addHelpText(
+      'after',
+      `\nExamples:\n  bluemarble region checkpoint\n  bluemarble region checkpoint eu\n${EXIT_HELP}`,
+    )
     .action(async (region: string | undefined, { data, json: isJson }: AskOptions) => {
       const { saveCheckpoints } = await import('../host/repair/save-command.ts');
       const { systemClock: clock } = await import('../adapters/node/clock.ts');

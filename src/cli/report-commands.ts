@@ -47,7 +47,9 @@ ${EXIT_HELP}`,
             'Say what you found, and the report is closed: `bluemarble player reports 17 --acted --close "banned for a week"`.',
           );
         if (number === undefined && note !== undefined)
-          throw new StartError('Name the report that you close: `bluemarble player reports 17 --close "no rule broken"`.');
+          throw new StartError(
+            'Name the report that you close: `bluemarble player reports 17 --close "no rule broken"`.',
+          );
         if (number === undefined) process.exitCode = await listCases(options, ports);
         else if (note === undefined) process.exitCode = await showCase(number, options, ports);
         else process.exitCode = await closeCase({ case: number, note, isActedOn }, options, ports);

@@ -56,7 +56,9 @@ export async function findRunningDev(command: Command, hooked: Command): Promise
     return;
   }
   if (cure !== undefined) {
-    throw new StartError(`\`${spellingOf(hooked)}\` doesn't work with \`bluemarble dev\`, so nothing was done. ${cure}`);
+    throw new StartError(
+      `\`${spellingOf(hooked)}\` doesn't work with \`bluemarble dev\`, so nothing was done. ${cure}`,
+    );
   }
   if (other === 'stopped') {
     const stopped = relative(process.cwd(), upFolder);

@@ -263,7 +263,9 @@ function joinOptionsOf(options: UpOptions): Omit<JoinOptions, 'folder'> {
     );
   const { token } = options;
   if (token !== undefined && (join === undefined || gateway !== undefined))
-    throw new StartError('--token needs --join, and no --gateway. Copy the line that `bluemarble world invite` has printed.');
+    throw new StartError(
+      '--token needs --join, and no --gateway. Copy the line that `bluemarble world invite` has printed.',
+    );
   return { join, token, gateway: gatewayOf(options) };
 }
 

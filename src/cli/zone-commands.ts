@@ -27,7 +27,10 @@ export function zoneCommands(program: Command): void {
     .command('zone')
     .summary('split a busy region into zones, or merge a zone back')
     .description("A zone runs some of a region's cells on another node.")
-    .addHelpText('after', `\nExamples:\n  bluemarble region zone split eu\n  bluemarble region zone merge eu-105\n${CHANGE_HELP}`);
+    .addHelpText(
+      'after',
+      `\nExamples:\n  bluemarble region zone split eu\n  bluemarble region zone merge eu-105\n${CHANGE_HELP}`,
+    );
   withChangeOptions(withTwinOptions(zone.command('split')))
     .summary('hand a busy area to another node')
     .description('Moves cells, with their players, creatures and things, into a new zone while players play.')

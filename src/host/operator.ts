@@ -258,7 +258,8 @@ async function skip(world: Operated, { saga, why }: Asked): Promise<Answer> {
   if (typeof saga !== 'string' || typeof why !== 'string') return refused('Name a saga, and say why.');
   const find = (): Promise<NamedSaga | undefined> => findSaga(world, saga);
   const found = await find();
-  if (found === undefined) return misused(`There is no saga ${saga}: \`bluemarble feature sagas\` lists those that there are.`);
+  if (found === undefined)
+    return misused(`There is no saga ${saga}: \`bluemarble feature sagas\` lists those that there are.`);
   if (found.state !== 'stuck') return refused(`${saga} is ${found.state}, not stuck, so there is nothing to skip.`);
   await notifyNodes(world, { kind: 'skip-undo', feature: found.feature, saga: found.saga, why });
   await pauseUntil(world.clock, SKIP_MS_MAX, async () => (await find())?.state !== 'stuck');
@@ -396,7 +397,11 @@ async function partition({ network, view, machines }: Operated, { sides, fault }
     const name = `${describeFault(befalls)}: ${cut.name}`;
     if (!network.lay(name, cut.links)) return refused(`There are ${FAULTS_MAX} faults already: heal them first.`);
     const silent = (await machines?.notifyAll({ kind: 'lay', name, links: cut.links })) ?? [];
-    return { kind: 'network', text: `${name}, until \`bluemarble fault heal\`${unheard(silent)}`, faults: network.faults };
+    return {
+      kind: 'network',
+      text: `${name}, until \`bluemarble fault heal\`${unheard(silent)}`,
+      faults: network.faults,
+    };
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     return misused(`${cause.message}.`);

@@ -60,7 +60,9 @@ function selectPart(view: WorldView, role: string, name: string): Selection {
   if (role === 'replicas') return { kind: 'nodes', names: others };
   const first = others.find((other) => view.nodes.some((node) => node.name === other && node.condition === 'up'));
   if (first !== undefined) return { kind: 'nodes', names: [first] };
-  return nobody(`No ${isGroup ? 'follower' : 'other copy'} of ${name} runs: start one with \`bluemarble node restart\`.`);
+  return nobody(
+    `No ${isGroup ? 'follower' : 'other copy'} of ${name} runs: start one with \`bluemarble node restart\`.`,
+  );
 }
 
 function unknown(sentence: string): Selection {

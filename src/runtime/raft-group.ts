@@ -395,7 +395,8 @@ export class RaftGroup implements OperatedGroup, RuledLog {
 }
 
 function lostCommits(group: string, upTo: number): CorruptionError {
-  const stops = 'This node stops, because it has applied them. Copy its folder, then run `bluemarble node replace NODE`';
+  const stops =
+    'This node stops, because it has applied them. Copy its folder, then run `bluemarble node replace NODE`';
   return new CorruptionError(`${lostCommitsText(group, upTo)}. ${stops}`);
 }
 

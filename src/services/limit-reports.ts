@@ -88,7 +88,8 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'ended-sagas': 'A feature keeps its last 1,000 ended sagas, and now forgets older ones. Store results that you need',
   appointments: "A region keeps its last 8 changes of primary, and now forgets older ones. The nodes' logs have them",
   'staff-calls': 'The world keeps 300,000 staff calls, and now forgets older ones. The audit log has them',
-  'case-reports': 'A case has 100 reports, so a further one was counted without its text. See `bluemarble player reports`',
+  'case-reports':
+    'A case has 100 reports, so a further one was counted without its text. See `bluemarble player reports`',
   'undo-refunds':
     'An undo moved only a part of a refund, because the player had spent it or holds the most of its kind. See `bluemarble world audit player`',
   'undo-drafts':

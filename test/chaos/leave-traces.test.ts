@@ -35,7 +35,10 @@ test('a drill that was ended says how much of it was drilled', () => {
 });
 
 test('the line to have a drill again holds all that shapes it, as a shell takes it', () => {
-  assert.equal(againLine(OPTIONS), 'again: npm run bluemarble -- fault chaos --for 60s --seed 7 --clients 12 --out /tmp/out');
+  assert.equal(
+    againLine(OPTIONS),
+    'again: npm run bluemarble -- fault chaos --for 60s --seed 7 --clients 12 --out /tmp/out',
+  );
   const nemeses = ['kill', 'stop'] as const;
   const faults = { nemeses, isFight: true, isWan: true, isKernel: true };
   const own = { ...faults, world: { file: '/my world.ts' }, basePort: 31_000, out: "/tmp/it's mine" };

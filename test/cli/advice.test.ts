@@ -65,7 +65,9 @@ test("the program's parser takes each command in a message, a help text or a gen
     (STORED_REPLY.test(message) ? [] : adviceIn(message)).map((advice) => ({
       path,
       command: advice.words.join(' '),
-      fault: faultOf(keepsReleasedSpelling(path, message) ? { ...advice, words: inCurrentSpelling(advice.words) } : advice),
+      fault: faultOf(
+        keepsReleasedSpelling(path, message) ? { ...advice, words: inCurrentSpelling(advice.words) } : advice,
+      ),
     })),
   );
   assert.ok(advised.length > 400, `${advised.length} commands`);

@@ -137,7 +137,9 @@ test('messages that the runbook quotes are what the program says', () => {
   ].map(([, text = '']) => text);
   // Names and numbers are examples.
   const phrases = quoted.filter(
-    (text) => / \w+ /.test(text) && !/^(?:npx )?(?:bluemarble|node promote|region restore|rate|sum|max|delta|changes|up|--)\b/.test(text),
+    (text) =>
+      / \w+ /.test(text) &&
+      !/^(?:npx )?(?:bluemarble|node promote|region restore|rate|sum|max|delta|changes|up|--)\b/.test(text),
   );
   const parts = phrases
     .flatMap((text) => text.split(/\.{3}|\b\d[\d.:]*\b(?: s ahead)?|global-\d|\beu\b|nodes\.\S+|[\w./]+\.(?:key|crt)/))

@@ -186,7 +186,10 @@ test('nothing is given up while a majority answers, or while a silent node can b
   const logs = { 'global-1': { last: 9 }, 'global-4': { last: 9 }, 'global-5': { last: 9 } };
   assert.match((await rescue({ acceptLoss: true }, { logs })).text, /^A majority of economy answers/);
   const led = { ...TWO_LEFT, conditions: { 'global-2': 'paused' } } as const;
-  assert.match((await rescue({ acceptLoss: true }, led)).text, /global-2 is paused, and `bluemarble fault resume global-2`/);
+  assert.match(
+    (await rescue({ acceptLoss: true }, led)).text,
+    /global-2 is paused, and `bluemarble fault resume global-2`/,
+  );
   assert.match(
     (await rescue({ acceptLoss: true }, { logs: {} })).text,
     /^No member of economy answers.*only a backup helps/,

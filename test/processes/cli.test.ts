@@ -90,7 +90,11 @@ test('every command has a help with examples', () => {
   for (const [word, used] of Object.entries(WORDS_OF_8791E2F)) {
     const out = helpOf(named(word));
     assert.notEqual(named(word), program, word);
-    assert.deepEqual(used.filter((words) => !out.includes(words)), [], `scripts of an earlier release use this of ${word}`);
+    assert.deepEqual(
+      used.filter((words) => !out.includes(words)),
+      [],
+      `scripts of an earlier release use this of ${word}`,
+    );
   }
 });
 

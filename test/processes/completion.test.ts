@@ -29,7 +29,11 @@ function assertOffers(shell: 'bash' | 'zsh', before: string, press: (line: strin
 }
 
 test('bash completes commands, options and choices', () => {
-  assertOffers('bash', '', (line) => `COMP_LINE='${line}' COMP_POINT=${line.length} _bluemarble; echo "\${COMPREPLY[*]}"`);
+  assertOffers(
+    'bash',
+    '',
+    (line) => `COMP_LINE='${line}' COMP_POINT=${line.length} _bluemarble; echo "\${COMPREPLY[*]}"`,
+  );
 });
 
 test('zsh completes the same', { skip: spawnSync('zsh', ['--version']).status !== 0 && 'zsh is not installed' }, () => {

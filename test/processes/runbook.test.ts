@@ -69,7 +69,10 @@ async function lose(machine: Computer): Promise<void> {
 async function lookAfterPlayers(operator: Operator, bob: Client): Promise<void> {
   const { runbook } = operator;
   assert.match(await operator.run(['who', 'bob']), new RegExp(`^player ${bob.player} `));
-  assert.match(await operator.run(runbook.words('world audit player NUMBER', { NUMBER: `${bob.player}` })), /tips\.give/);
+  assert.match(
+    await operator.run(runbook.words('world audit player NUMBER', { NUMBER: `${bob.player}` })),
+    /tips\.give/,
+  );
   await operator.run(['ban', 'cid', '--for', '1d', '--reason', 'insults']);
   await operator.run(['close', 'tips.give', '--why', 'pays too much']);
   assert.match(await operator.run(runbook.words('player sanctions')), /closed +tips\.give/);

@@ -14,7 +14,10 @@ function diskThatFills(gigabytesAnHour: number, auditLogBytes = 5e9) {
   const room = new AuditRoom({
     clock,
     troubles,
-    look: () => ({ auditLogBytes, freeBytes: 100e9 - ((clock.monotonicMs() - beganMs) / HOUR_MS) * gigabytesAnHour * 1e9 }),
+    look: () => ({
+      auditLogBytes,
+      freeBytes: 100e9 - ((clock.monotonicMs() - beganMs) / HOUR_MS) * gigabytesAnHour * 1e9,
+    }),
   });
   room.start();
   return {

@@ -27,7 +27,8 @@ export function commandsPage(): string {
 
 function earlierSpellings(): string {
   const rows = [...RELEASED_SPELLINGS].map(([word, words]) => `| ${word} | \`${words.join(' ')}\` |\n`);
-  const text = "Scripts and some messages use these words. They take the same arguments and options, but the help doesn't list them.";
+  const text =
+    "Scripts and some messages use these words. They take the same arguments and options, but the help doesn't list them.";
   return `## Earlier spellings\n\n${text}\n\n| Word | Command |\n|---|---|\n${rows.toSorted().join('')}`;
 }
 

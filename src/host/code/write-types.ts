@@ -86,7 +86,9 @@ async function descriptionFor({ source, folder }: TypesOptions, terminal: Termin
     return { from: source.path, json: await describedIn(source.path, source.given) };
   // If this world has stopped, another world may be using its ports.
   if (source === undefined && (await ask({ folder, isJson: false }, { kind: 'status' }, terminal)) === undefined) {
-    terminal.note('To get types without a running world, name its file: `bluemarble feature types --csharp world.ts`.\n');
+    terminal.note(
+      'To get types without a running world, name its file: `bluemarble feature types --csharp world.ts`.\n',
+    );
     return undefined;
   }
   const addresses = source === undefined ? gatewaysIn(folder) : [source.given];

@@ -13,7 +13,8 @@ import { printResult } from '../lines.ts';
 import { type InviteAnswer, type InviteQuestion, VALID_MS_MAX } from './invite-desk.ts';
 import { SECRET_BYTES, tokenText } from './use-token.ts';
 
-const AS_SERVICE = 'For the unit of `bluemarble world deploy`, put the words from --join on into its UP_OPTIONS instead.';
+const AS_SERVICE =
+  'For the unit of `bluemarble world deploy`, put the words from --join on into its UP_OPTIONS instead.';
 
 export interface InviteOptions extends AskOptions, Pick<InviteQuestion, 'host' | 'replaces' | 'validMs'> {
   /** Says that the operator has named the data folder. The printed lines then name it too. */

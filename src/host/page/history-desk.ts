@@ -46,7 +46,8 @@ async function readHistory(subject: Subject, { folder, topology }: World, clock:
   );
   if (silent.length > 0) note(`Lines may be missing, because these machines don't answer: ${silent.join(', ')}.`);
   for (const sentence of [...expected, ...missing]) note(sentence);
-  if (isCut) note(`Older lines weren't read. Run \`bluemarble world audit ${subject.kind} ${subject.id}\` to see them all.`);
+  if (isCut)
+    note(`Older lines weren't read. Run \`bluemarble world audit ${subject.kind} ${subject.id}\` to see them all.`);
   return { kind: 'history', lines: told.slice(-LINES_MAX).map(lineOf).toReversed(), count: told.length, notes };
 }
 

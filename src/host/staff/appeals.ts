@@ -21,7 +21,9 @@ export async function listAppeals({ folder, isJson }: AskOptions, ports: Command
     `    ${formatDuration(nowMs - atMs)} ago: "${plainText(text)}"`,
   ]);
   const more = open > appeals.length ? [`and ${open - appeals.length} newer ones`] : [];
-  const next = ['Decide with `bluemarble player appeals NUMBER --accept "…"` or `--reject "…"`. The player reads your words.'];
+  const next = [
+    'Decide with `bluemarble player appeals NUMBER --accept "…"` or `--reject "…"`. The player reads your words.',
+  ];
   printResult(
     ports.terminal,
     isJson,
@@ -49,7 +51,9 @@ export async function decideAppeal(
   if (world === undefined || listed === undefined) return EXIT_NOT_DONE;
   const found = listed.value.appeals.find((each) => each.appeal === appeal);
   if (found === undefined) {
-    ports.terminal.note(`There is no open appeal ${appeal}. \`bluemarble player appeals\` lists the oldest that are.\n`);
+    ports.terminal.note(
+      `There is no open appeal ${appeal}. \`bluemarble player appeals\` lists the oldest that are.\n`,
+    );
     return EXIT_NOT_DONE;
   }
   const isDecided = await callOrReport(

@@ -58,7 +58,9 @@ export async function previewWaiting(
   if (world === undefined || page === undefined) return EXIT_NOT_DONE;
   const waiting = numbered(staffCall, page.value);
   if (waiting === undefined) {
-    ports.terminal.note(`Staff call ${staffCall} doesn't wait. \`bluemarble access confirm\` lists the calls that do.\n`);
+    ports.terminal.note(
+      `Staff call ${staffCall} doesn't wait. \`bluemarble access confirm\` lists the calls that do.\n`,
+    );
     return EXIT_NOT_DONE;
   }
   const shown = await reviewed(waiting, world, ports, PREVIEWED_MAX);

@@ -176,7 +176,9 @@ export async function listErasures({ folder, isJson }: AskOptions, ports: Comman
   if (shown.some(({ state }) => state === 'erasing')) terminal.note(hindrancesIn(statuses));
   if (shown.some(({ state }) => state === 'in old files')) terminal.note(setAsideIn(statuses));
   if (erasures.filter(({ number }) => number === 0).length >= LISTED_MAX)
-    terminal.note(`This lists only ${LISTED_MAX} waiting erasures. \`bluemarble player who\` shows that of any player.\n`);
+    terminal.note(
+      `This lists only ${LISTED_MAX} waiting erasures. \`bluemarble player who\` shows that of any player.\n`,
+    );
   if (!isJson && erasures.length >= LISTED_MAX) terminal.note('To list all erasures that have begun, add --json.\n');
   return 0;
 }

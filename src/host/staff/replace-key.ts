@@ -66,7 +66,9 @@ async function keyOfStoppedWorld(folder: string): Promise<string> {
 
 function keysOfMachines(certs: string): readonly string[] {
   if (!namesIn(certs).includes('authority.key')) {
-    throw new StartError(`${certs} has no authority.key. Name the folder that you gave \`bluemarble world certs\` as --out.`);
+    throw new StartError(
+      `${certs} has no authority.key. Name the folder that you gave \`bluemarble world certs\` as --out.`,
+    );
   }
   return [`${certs}/${KEY_FILE}`, ...worldKeysBelow(certs, KEY_FILE)];
 }

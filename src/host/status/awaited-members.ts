@@ -93,7 +93,8 @@ function troubleOf(node: string, text: string): TroubleView {
 function cureOf({ host, name }: NodePlan, condition: NodeFacts['condition'] | undefined): string {
   const risk = 'Until then, one more loss can stop players';
   if (condition === 'away') return `. Start it on ${host} with \`bluemarble up --only ${name}\`. ${risk}`;
-  if (condition === 'down' || condition === 'failed') return `. Start it with \`bluemarble node restart ${name}\`. ${risk}`;
+  if (condition === 'down' || condition === 'failed')
+    return `. Start it with \`bluemarble node restart ${name}\`. ${risk}`;
   return ' until it has caught up';
 }
 

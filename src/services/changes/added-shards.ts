@@ -49,7 +49,9 @@ export const addShard: ChangeKind<AddShard> = {
       const goal = goalOf(known);
       const isSame =
         members === undefined || (members.length === goal.length && members.every((id) => goal.includes(id)));
-      return isSame ? now : `There is already a shard ${shard}, on ${namesOf(now, goal)}. See \`bluemarble world members\`.`;
+      return isSame
+        ? now
+        : `There is already a shard ${shard}, on ${namesOf(now, goal)}. See \`bluemarble world members\`.`;
     }
     const forbidden = code && shardsForbidden(featuresNow(code));
     if (forbidden !== undefined) return forbidden;

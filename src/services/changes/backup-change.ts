@@ -39,5 +39,7 @@ function refusalOf(now: Topology, { isRevised }: ChangeFacts): string | undefine
   if (now.backup === undefined && isRevised === false)
     return "Some nodes may run an older release, so the backup wasn't started. `bluemarble status` names them.";
   const outside = now.groups.find(({ log }) => log === 'etcd')?.name;
-  return outside && `A backup can't read the log of ${outside} in etcd. Move it with \`bluemarble world move-log\` first.`;
+  return (
+    outside && `A backup can't read the log of ${outside} in etcd. Move it with \`bluemarble world move-log\` first.`
+  );
 }

@@ -75,7 +75,8 @@ export function withMembers(now: Topology, log: LogPlan, wanted: readonly NodeId
 /** Refuses a second change of a log. Returns `undefined` if the log has no unfinished change. */
 export function busySentence(now: Topology, log: LogPlan): string | undefined {
   const change = changeOf(now, log);
-  const cancel = log.wanted === undefined ? '' : `, or cancel it with \`bluemarble world members ${log.name} --cancel\``;
+  const cancel =
+    log.wanted === undefined ? '' : `, or cancel it with \`bluemarble world members ${log.name} --cancel\``;
   const cure = `Wait until that is finished${cancel}.`;
   return change && `Nothing was changed, because ${change}. ${cure}`;
 }

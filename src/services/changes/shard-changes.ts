@@ -41,7 +41,8 @@ export const drainShard: ChangeKind<DrainShard> = {
     const shards = shardsOf(now);
     const plan = shards.find((each) => each.name === name);
     if (plan === undefined) return `There is no shard ${name}. \`bluemarble shard list\` lists them.`;
-    if (plan === shards[0]) return `${name} is the hub, which can't be drained. \`bluemarble shard move\` moves its players.`;
+    if (plan === shards[0])
+      return `${name} is the hub, which can't be drained. \`bluemarble shard move\` moves its players.`;
     if (plan.isOpening === true) return `${name} is opening. Wait with \`bluemarble shard add ${name}\`.`;
     if (!hasHomes(now)) return "Shards of the older protocol can't be drained. Run `bluemarble shard switch` first.";
     const { drainedPercent = 0, ...undrained } = plan;

@@ -148,7 +148,10 @@ export class OutsideCalls {
     const orEnded = salts?.staff ? ', or a drain has ended it' : '';
     if (key === undefined) return refused('wrong-key', `this world did not make this key${orEnded}`);
     if (key.endsAtMs <= clock.wallMs())
-      return refused('wrong-key', `the key of ${key.name} has ended: make another with \`bluemarble access service-key\``);
+      return refused(
+        'wrong-key',
+        `the key of ${key.name} has ended: make another with \`bluemarble access service-key\``,
+      );
     if (key.calls !== undefined) return this.#askedByService(key, asked);
     if (asked.call === NOTE_KEY && issued !== undefined) return issued.note(asked.args);
     return this.#askedByStaff(asked, { by: asked.by || key.name, scope: key.name, keyNumber: 0 });
@@ -354,7 +357,10 @@ export class OutsideCalls {
     const found = await this.#stockQuery('accounts.ranges', { from: 1 });
     // During an upgrade, the log of accounts may lack this query. And staff must see players while that log is down.
     if (found.kind !== 'done' || isInRanges(player, found.value as readonly PlayerRange[])) return undefined;
-    return refused('bad-arguments', `there is no player ${player}. Find the number with \`bluemarble player who NAME\``);
+    return refused(
+      'bad-arguments',
+      `there is no player ${player}. Find the number with \`bluemarble player who NAME\``,
+    );
   }
 
   /** What the player would be shown. Nobody acts as a player: commands are refused. */

@@ -48,10 +48,19 @@ export function explained(outcome: StaffAnswer, by: string, call = 'it'): StaffA
       if (call === RENEW_CALLER)
         return refused('not-allowed', "a staff key can only keep a program's key: run this with the world's folder");
       if (call === ADD_CALLER)
-        return refused('not-allowed', "a staff key can't add keys: run `bluemarble access staff add` with the world's folder");
-      return refused('not-allowed', `the key of ${by} doesn't name ${call}: \`bluemarble access keys\` shows what it may do`);
+        return refused(
+          'not-allowed',
+          "a staff key can't add keys: run `bluemarble access staff add` with the world's folder",
+        );
+      return refused(
+        'not-allowed',
+        `the key of ${by} doesn't name ${call}: \`bluemarble access keys\` shows what it may do`,
+      );
     case 'role-too-low':
-      return refused('not-allowed', `${call} needs the role ${outcome.detail}: \`bluemarble access staff\` shows who has it`);
+      return refused(
+        'not-allowed',
+        `${call} needs the role ${outcome.detail}: \`bluemarble access staff\` shows who has it`,
+      );
     case 'own-player':
       return refused('not-allowed', `this is a player of ${by}, so somebody else has to do it`);
     // The log has room again when it has worked off its backlog. A shop would give up an order that is refused.

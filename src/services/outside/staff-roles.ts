@@ -94,7 +94,12 @@ export const staffRights: readonly StaffRight[] = [
   { role: 'operator', does: "bring a table's rows back from the backup", calls: '*.$restore' },
   { role: 'operator', does: 'free the goods of a removed feature', calls: '$release-goods' },
   { role: 'operator', does: 'retry or drop skipped events', calls: 'events.retry events.drop' },
-  { role: 'operator', does: 'make a plan of `world undo`', calls: 'undo.open undo.add undo.judge', needsNoReason: true },
+  {
+    role: 'operator',
+    does: 'make a plan of `world undo`',
+    calls: 'undo.open undo.add undo.judge',
+    needsNoReason: true,
+  },
   { role: 'operator', does: "move a region's primary", calls: 'placement.move', needsNoReason: true },
   {
     role: 'operator',

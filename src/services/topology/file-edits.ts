@@ -185,7 +185,8 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
       ofFile
         .filter((own) => logs.some((log) => own.name === log.name && namesIn(file, own) !== namesIn(world, log)))
         .filter((own) => !namesDrained(own)),
-      (log, own) => `${log} runs on other nodes than ${name} says. ${toApply(`world members ${log} ${namesIn(file, own)}`)}`,
+      (log, own) =>
+        `${log} runs on other nodes than ${name} says. ${toApply(`world members ${log} ${namesIn(file, own)}`)}`,
     ),
     ...say(
       ofFile.filter((log) => sameLog(logs, log) === undefined),
@@ -197,7 +198,8 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
     ),
     ...say(
       world.regions.filter((region) => differs(region, sameLog(file.regions, region), ['westLon', 'eastLon'])),
-      (region) => `${name} can't move the borders of ${region}. To divide it, run \`bluemarble region zone split ${region}\`.`,
+      (region) =>
+        `${name} can't move the borders of ${region}. To divide it, run \`bluemarble region zone split ${region}\`.`,
     ),
   ];
 }

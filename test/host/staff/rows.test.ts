@@ -157,7 +157,10 @@ test('searches and corrections keep to what staff may see and do', async (t) => 
       'chat',
       'chat.messages',
     ])
-      assert.match((await find(table, [], { hidden: true })).err, /no tables that staff can search.*bluemarble player who/);
+      assert.match(
+        (await find(table, [], { hidden: true })).err,
+        /no tables that staff can search.*bluemarble player who/,
+      );
   });
 
   await t.test('a sanction is listed once, although every log has a copy', async () => {

@@ -48,7 +48,10 @@ test('status shows the load of each region, and a trouble only for one that is o
 test('status suggests the command that helps, or says why none does', () => {
   assert.equal(adviceOf(viewWith(HOT, 'running')), 'Run `bluemarble region zone split eu`');
   for (const spare of ['down', undefined] as const)
-    assert.match(adviceOf(viewWith(HOT, spare)), /`bluemarble node add NAME .*`, then `bluemarble region zone split eu`$/);
+    assert.match(
+      adviceOf(viewWith(HOT, spare)),
+      /`bluemarble node add NAME .*`, then `bluemarble region zone split eu`$/,
+    );
   assert.match(adviceOf(viewWith({ ...HOT, isOneTile: true })), /one smallest cell, which can't be split/);
   assert.match(adviceOf(viewWith({ ...HOT, zoneFault: 'raid has no key' })), /can't be zoned: raid has no key/);
   assert.match(adviceOf(viewWith({ ...HOT, players: 3 })), /Look for a slow rule/);

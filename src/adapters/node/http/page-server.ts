@@ -143,7 +143,8 @@ interface Reply {
 }
 
 async function answer(request: IncomingMessage, options: PageServerOptions): Promise<Reply> {
-  if (!isFromHere(request)) return refusal(403, 'open the page by the address that `bluemarble world dashboard` prints');
+  if (!isFromHere(request))
+    return refusal(403, 'open the page by the address that `bluemarble world dashboard` prints');
   const [path = '/', query = ''] = (request.url ?? '/').split('?', 2);
   if (path === OPERATE_PATH) return operate(request, options);
   if (path === WATCH_PATH) return refusal(426, 'the page connects here by WebSocket', { Upgrade: 'websocket' });

@@ -23,7 +23,8 @@ const REFUSALS: Readonly<Record<HandshakeRefusal, string>> = {
   'too-old': TOO_OLD,
   'other-world': 'belongs to another world',
   'wrong-node': 'is another node: the topology here is not the one there, or the address leads elsewhere',
-  'wrong-key': 'skips other entries since a `bluemarble feature skip`, is from another restore, or has another world.key',
+  'wrong-key':
+    'skips other entries since a `bluemarble feature skip`, is from another restore, or has another world.key',
 };
 const HANGS_UP = 'hangs up: it is just starting, does not know this node, or only one of both has certificates';
 const WRONG_AUTHORITY =
