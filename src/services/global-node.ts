@@ -14,7 +14,7 @@ import { NewsSender } from './news-sender.ts';
 import { GroupRequestServer, type GroupRequestServerOptions } from './group-request-server.ts';
 import { ClusterJoin } from './cluster-join.ts';
 import { ExternalLogGroups } from './external-log-groups.ts';
-import type { GlobalProbe } from './node-probe.ts';
+import type { GlobalProbe } from './groups/global-probe.ts';
 import type { NodeRole, NodeSetting, Storage } from './node-role.ts';
 import { operate } from './calls/operation.ts';
 import { Forwarding } from './calls/forwarding.ts';
@@ -30,6 +30,7 @@ import { readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { Witnesses } from './placement/witnesses.ts';
 import { handOverGroups } from './groups/hand-over-groups.ts';
 import { DoubtHolds } from './groups/doubt-holds.ts';
+import type { LinkedSetting } from './links/node-links.ts';
 
 const SEED_BYTES = 16;
 /** What a node says of players and regions that has neither. */
@@ -42,7 +43,7 @@ const NO_REGIONS = {
   outcomes: () => ({ done: 0, rejected: 0, unavailable: 0, uncertain: 0 }),
 } as const;
 
-export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): NodeRole {
+export function openGlobalNode(setting: LinkedSetting, probe: GlobalProbe = {}): NodeRole {
   const storage = setting.ports.openStorage();
   const parts = openParts(setting, storage, probe);
   const { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness } = parts;
@@ -107,7 +108,7 @@ interface GlobalParts {
   readonly outboxes: GroupOutboxes;
 }
 
-function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): GlobalParts {
+function openParts(setting: LinkedSetting, storage: Storage, probe: GlobalProbe): GlobalParts {
   const { clock, peers } = setting.ports;
   const groupLoop = openGroupLoop(setting, storage, {
     requestServer: () => requestServer,

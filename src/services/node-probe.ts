@@ -3,9 +3,6 @@
 // The hosts in `sim/cluster` pass one to `startWorldNode`. A real process passes none. Ports such as the clock, the disks
 // and the links aren't here: `NodePorts` has them.
 import type { NodeId, PlayerId } from '../base/id.ts';
-import type { StateMachine } from '../protocols/state-machine.ts';
-import type { GroupLoop, GroupLoopOptions } from '../runtime/group-loop.ts';
-import type { OperatedGroup } from '../runtime/group.ts';
 import type { Clock, Peers } from '../runtime/ports.ts';
 import type { PeerMessage } from '../wire/peers/peer.ts';
 import type { Fault } from '../world/entry-work.ts';
@@ -14,11 +11,10 @@ import type { Route, RouteAnswer } from './calls/route.ts';
 import type { Gateway } from './gateway/gateway.ts';
 import type { Appointments } from './placement/appointments.ts';
 import type { CopiedSpace, CopyTuning, RegionCopies } from './region-copies.ts';
-import type { AskOutside } from './sagas/outside.ts';
 import type { Spaces, SpacesOptions } from './space/spaces.ts';
 import type { Store, StoreTuning } from './store/store.ts';
-import type { GroupPlan } from './topology/topology.ts';
 import type { Whereabouts } from './zones/open-zones.ts';
+import type { GlobalProbe } from './groups/global-probe.ts';
 
 export interface NodeProbe {
   /** Makes the node trust its own clock. A test that moves all clocks at once needs that. */
@@ -35,16 +31,6 @@ export interface NodeProbe {
   readonly printed?: ((line: string) => void) | undefined;
   readonly global?: GlobalProbe;
   readonly region?: RegionProbe;
-}
-
-export interface GlobalProbe {
-  readonly tuning?: Pick<GroupLoopOptions, 'limits' | 'raft'>;
-  /** Answers in place of the external functions of sagas. */
-  readonly outside?: AskOutside;
-  /** Returns a machine that stands between a group and its state. */
-  watched?(group: GroupPlan, machine: StateMachine): StateMachine;
-  /** Gets the node's parts before they start. */
-  opened?(parts: { readonly groups: ReadonlyMap<number, OperatedGroup>; readonly groupLoop: GroupLoop }): void;
 }
 
 export interface RegionProbe {

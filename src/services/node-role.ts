@@ -52,23 +52,21 @@ import type {
   StoreStatus,
 } from '../wire/status/status.ts';
 import type { Fault } from '../world/entry-work.ts';
-import type { ReceiptFile } from './backup/shelf-guard.ts';
+import type { ReceiptFile } from './backup-receipt.ts';
 import type { AskingRoute } from './calls/group-calls.ts';
-import type { NodeLinks } from './links/node-links.ts';
 import type { Reconciler } from './changes/reconciler.ts';
-import type { TopologyLog } from './changes/topology-log.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
 import type { PlayerRoom } from './player-room.ts';
 import type { RunningFeature } from '../world/running-features.ts';
 import type { Preparations } from './preparations.ts';
 import type { Releases } from './releases.ts';
-import type { WorkTimes } from './space/overload.ts';
 import type { Incarnations } from './topology/incarnations.ts';
 import type { CodedFeatures } from './topology/live-features.ts';
 import type { WorldCode } from './topology/log-rules.ts';
 import type { LastFile } from './topology/start-file.ts';
 import type { Topology } from './topology/topology.ts';
+import type { TopologyEditor } from './topology-edits.ts';
 
 /** The opened storage of a global node. */
 export interface Storage {
@@ -226,11 +224,9 @@ export interface NodeSetting extends GivenSetting {
   /** Says when the world has no room for new players. It's absent only in tests of single parts. */
   readonly playerRoom?: PlayerRoom | undefined;
   /** Changes the topology, and says when it has changed. It's absent only in tests of single parts. */
-  readonly topologyLog?: Pick<TopologyLog, 'change' | 'watch'> | undefined;
+  readonly topologyLog?: TopologyEditor | undefined;
   /** Finishes changes of the topology. It's absent only in tests of single parts. */
   readonly reconciler?: Pick<Reconciler, 'add' | 'wake' | 'isStopped'> | undefined;
-  /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */
-  readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search'> | undefined;
   /** The node's logs append it as markers. It's absent only in tests of single parts. */
   readonly moment?: NodeMoment | undefined;
   /** Ships the node's logs. It's absent if the node can't open a bucket. */
@@ -298,4 +294,12 @@ export interface NodeRole {
   worldEnds?(): void;
   /** Leaves in order: nobody is left waiting for this node. */
   stop(): Promise<void>;
+}
+
+/** How long a process has worked since it started. */
+export interface WorkTimes {
+  /** The time in which its event loop wasn't waiting. It also grows while another process has the core. */
+  readonly loopMs: number;
+  /** The processor time of all its threads. It also grows while the event loop waits. */
+  readonly processorMs: number;
 }

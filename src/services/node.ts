@@ -14,7 +14,8 @@ import { CommonClock } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
 import { Reconciler } from './changes/reconciler.ts';
 import { DrainFinisher } from './changes/drain-finisher.ts';
-import { type ChangeAuthor, type TopologyEdit, type EditResult, TopologyLog } from './changes/topology-log.ts';
+import { TopologyLog } from './changes/topology-log.ts';
+import type { ChangeAuthor, TopologyEdit, EditResult } from './topology-edits.ts';
 import { metricsText } from './metrics.ts';
 import { missingSecrets } from './sagas/missing-secrets.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
@@ -30,7 +31,7 @@ import { networkOf } from './topology/network.ts';
 import { isWorldRevised, Releases, type ReleasesOptions, worldRevision } from './releases.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { GivenSetting, NodeRole, NodeSetting, SettingWithDoors } from './node-role.ts';
-import { NodeLinks, type NodeLinksOptions } from './links/node-links.ts';
+import { NodeLinks, type NodeLinksOptions, type LinkedSetting } from './links/node-links.ts';
 import { watchUse } from './links/node-use.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
@@ -211,7 +212,7 @@ function endWorld({ backup }: SharedParts, role: NodeRole): void {
   role.worldEnds?.();
 }
 
-function openRole(setting: NodeSetting, probe: NodeProbe): NodeRole {
+function openRole(setting: LinkedSetting, probe: NodeProbe): NodeRole {
   const plan = nodePlan(setting.topology, setting.node);
   if (!canHoldGroups(plan)) return openRegionNode(setting, probe.region);
   const global = openGlobalNode(setting, probe.global);
@@ -259,7 +260,7 @@ interface SharedParts {
   readonly topologyLog: TopologyLog;
   readonly reconciler: Reconciler;
   readonly links: NodeLinks;
-  readonly setting: NodeSetting;
+  readonly setting: LinkedSetting;
   readonly known: KnownTopology;
   readonly common: CommonClock;
   readonly moment: MomentClock;
@@ -432,7 +433,7 @@ function linksAndClocks(
   return { links, common, moment };
 }
 
-function settingOf(setting: NodeSetting, known: KnownTopology): NodeSetting {
+function settingOf(setting: LinkedSetting, known: KnownTopology): LinkedSetting {
   return {
     ...setting,
     get topology() {

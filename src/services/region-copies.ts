@@ -6,11 +6,10 @@
 // whole and of another program ends the node: it is all that the program that wrote it has.
 import type { Standing } from '../world/region-visits.ts';
 import { ByteReader } from '../base/bytes.ts';
-import { CorruptionError } from '../base/errors.ts';
 import { type NodeId, type PlayerId, playerId } from '../base/id.ts';
 import type { Notice, StateMachine } from '../protocols/state-machine.ts';
 import type { StateLimits } from '../runtime/applied-state.ts';
-import type { Clock, Events, Logger } from '../runtime/ports.ts';
+import type { Clock, Events } from '../runtime/ports.ts';
 import { ReplicaSet, type ReplicaSetOptions } from '../runtime/replica-set.ts';
 import { type AuditLine, type AuditLogWriter, RESUMED } from '../wire/staff/audit-log.ts';
 import type { Place } from '../wire/calls/calls.ts';
@@ -45,7 +44,7 @@ import type { NodeSetting } from './node-role.ts';
 import { readCheckpointRequest } from './calls/operation.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openRules } from './open-rules.ts';
-import { Opening } from './opening.ts';
+import { Opening, openWhole } from './opening.ts';
 import { Arrivals } from './space/arrivals.ts';
 import { withPlaces } from './space/find-players.ts';
 import { mapLogOf } from './space/map-log.ts';
@@ -62,6 +61,7 @@ import { RouteLessons } from './events/route-lessons.ts';
 import { isWorldRevised } from './releases.ts';
 import { needsPlace } from '../world/query-place.ts';
 import { placedQuery } from './space/placed-query.ts';
+import type { LinkedSetting } from './links/node-links.ts';
 
 const appearsAt = callOf<{ readonly place: Place }, Place | null>(spawns, 'appearsAt');
 
@@ -116,7 +116,7 @@ export class RegionCopies {
   readonly #forwarding: Forwarding;
 
   /** The port `peers` must lead to this node too (`withOwnLink`). `events` carries what is emitted. */
-  constructor(setting: NodeSetting, events: Events, tuning: CopyTuning = {}, space?: CopiedSpace) {
+  constructor(setting: LinkedSetting, events: Events, tuning: CopyTuning = {}, space?: CopiedSpace) {
     this.#setting = setting;
     this.#tuning = tuning;
     this.#space = space;
@@ -486,25 +486,6 @@ export class RegionCopies {
   #isSeenIn(plan: RegionPlan, player: number): boolean {
     const place = this.#space?.seenAt(plan.number, playerId(player));
     return place !== undefined && !('inMs' in place) && within(plan, place.lon);
-  }
-}
-
-/** Opens a copy. If its folder is damaged, that is set aside, and the copy begins with an empty one. */
-export function openWhole<Copy>(
-  {
-    logger,
-    name: region,
-    setAside,
-  }: { readonly logger: Logger; readonly name: string; readonly setAside: (() => void) | undefined },
-  open: () => Copy,
-): Copy {
-  try {
-    return open();
-  } catch (cause) {
-    if (!(cause instanceof CorruptionError) || setAside === undefined) throw cause;
-    logger.log('error', 'copy-damaged-and-set-aside', { region, cause: cause.message });
-    setAside();
-    return open();
   }
 }
 

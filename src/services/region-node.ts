@@ -60,10 +60,11 @@ import { isSealed } from './topology/rewind.ts';
 import { logInSecrets } from './topology/salts.ts';
 import { IssuedKeys } from './outside/issued-keys.ts';
 import { isWorldRevised } from './releases.ts';
+import type { LinkedSetting } from './links/node-links.ts';
 
 type IsLand = ReturnType<NodeSetting['ports']['loadLand']>;
 
-export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): NodeRole {
+export function openRegionNode(setting: LinkedSetting, probe: RegionProbe = {}): NodeRole {
   const { clock } = setting.ports;
   const parts = openParts(setting, probe);
   const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = parts;
@@ -126,7 +127,7 @@ interface RegionParts extends ReturnType<typeof openGateway>, ProbedRegionParts 
   readonly events: ReturnType<typeof openEvents>;
 }
 
-function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
+function openParts(setting: LinkedSetting, probe: RegionProbe): RegionParts {
   const { topology, features, ports } = setting;
   const { clock, logger, peers } = ports;
   const sender = new BatchedSender(clock, peers, setting.links?.pushes);
@@ -229,7 +230,7 @@ function playedAt(
 }
 
 function openSpaces(
-  setting: NodeSetting,
+  setting: LinkedSetting,
   {
     sender,
     isLand,
@@ -281,7 +282,7 @@ function openSpaces(
 }
 
 function openGateway(
-  setting: NodeSetting,
+  setting: LinkedSetting,
   o: { asked: AskingRoute; calls: GroupCalls; spaces: Spaces; store: Store; isLand: IsLand },
   probe: RegionProbe,
 ): {

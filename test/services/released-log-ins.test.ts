@@ -11,15 +11,16 @@ import { sourcesOf } from '../released/archive.ts';
 const FILES = [
   'presets/registry',
   'presets/world-topology',
-  'services/releases',
   'services/topology/topology',
   'services/topology/own-features',
 ];
+const RELEASES_OF_0_3_0 = 'services/releases';
 
 const TODAY = join(import.meta.dirname, '../..');
 
 async function gateway(root: string, self: number) {
-  const code = Object.assign({}, ...(await Promise.all(FILES.map((file) => import(join(root, 'src', `${file}.ts`))))));
+  const files = [...FILES, root === TODAY ? 'services/releases' : RELEASES_OF_0_3_0];
+  const code = Object.assign({}, ...(await Promise.all(files.map((file) => import(join(root, 'src', `${file}.ts`))))));
   const topology = code.withAllFeatures(code.seedTopology({ world: 'seed' }), []);
   const sent: Uint8Array[] = [];
   const peers = { send: (_to: number, frame: Uint8Array) => sent.push(frame), flush() {}, connected: () => true };

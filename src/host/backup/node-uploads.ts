@@ -11,7 +11,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { AuditHistory, Bucket, Clock, EngineAnswer } from '../../runtime/ports.ts';
 import { unusable } from '../../services/backup/backup-error.ts';
-import { receipt, type ReceiptFile } from '../../services/backup/shelf-guard.ts';
+import { receipt, type ReceiptFile } from '../../services/backup-receipt.ts';
 import { timelineOf } from '../../services/backup/timeline.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import type { NodePorts } from '../../services/node-role.ts';

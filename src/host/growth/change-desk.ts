@@ -7,7 +7,7 @@ import { drainWarnings } from '../../services/changes/drained-nodes.ts';
 import { isOfRules } from '../../services/open-rules.ts';
 import type { ChangeFacts } from '../../services/changes/change-kind.ts';
 import { awaitedBy, type TopologyChange, parseChange } from '../../services/changes/changes.ts';
-import type { EditResult } from '../../services/changes/topology-log.ts';
+import type { EditResult } from '../../services/topology-edits.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import { RETURN_MS_MAX, zoneOfSplit } from '../../services/changes/zone-edits.ts';
 import type { Finding } from '../../wire/status/findings.ts';

@@ -6,7 +6,7 @@ import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Operation } from '../../services/calls/operation.ts';
 import type { TopologyChange } from '../../services/changes/changes.ts';
-import type { EditResult } from '../../services/changes/topology-log.ts';
+import type { EditResult } from '../../services/topology-edits.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { WorkPurpose } from '../machines/machine-questions.ts';

@@ -5,30 +5,16 @@
 // Invariant: a shelf is ahead of this receipt only if a node with another disk has written to it.
 import { MOMENT_EVERY_MS } from '../../base/moment.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { boolean, type Infer, integer, list, object, text } from '../../wire/schema.ts';
 import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
 import { findEither, FOLDER_BUNDLES, INDEX_FOLDER, indexKey, nodeIndex, type Shelf } from './format.ts';
 import { endOfShelf } from './node-index.ts';
+import type { Receipt, ReceiptFile } from '../backup-receipt.ts';
 
 /** A running original stores another bundle within this time. */
 const WATCH_MS = MOMENT_EVERY_MS;
 export const NEW_TIMELINE_HELP = 'Run `bluemarble backup --stop`, and then `backup --to`.';
 const OVERTAKEN =
   "This node's disk was copied or rolled back. It ships again once most members of `world` vouch for it.";
-
-/** Each writer has stored only bundles before `next`. `hasIndex` means that the bucket has confirmed an index. */
-export const receipt = object({
-  timeline: text(1, 64),
-  hasIndex: boolean(),
-  writers: list(object({ name: text(1, 16), next: integer(0, Number.MAX_SAFE_INTEGER) }), 3),
-});
-export type Receipt = Infer<typeof receipt>;
-
-/** Keeps the receipt in the node's folder. A write is durable when it resolves. */
-export interface ReceiptFile {
-  read(): Promise<Receipt | undefined>;
-  write(receipt: Receipt): Promise<void>;
-}
 
 export interface ShelfGuardOptions {
   readonly shelf: Shelf;

@@ -31,6 +31,7 @@ import { highestOf, spreadPollMs } from '../topology/growth.ts';
 import { worldGroupOf, placementGroups } from '../topology/sites.ts';
 import { findNode, parseTopology, type Topology } from '../topology/topology.ts';
 import { changedParts, withOthersRemoved, withParts } from './topology-parts.ts';
+import type { TopologyEdit, ChangeAuthor, EditResult, TopologyEditor } from '../topology-edits.ts';
 
 /** Hints bring a change at once. The poll only makes up for a lost hint. */
 const POLL_MS = 5_000;
@@ -47,29 +48,6 @@ const TOO_LARGE = 'This change is too large for one step. Make it in smaller ste
 const NOT_RECORDED = "The log rejects the edits of this node's topology file. Make the change with a command.";
 export const WRITE = { name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology };
 export const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
-
-/**
- * Returns the next topology, or a sentence that says why there is none. It may run several times, also after its own
- * change has been made. It must then return a topology without differences.
- */
-export type TopologyEdit = (now: Topology) => Topology | string;
-
-/** Names a change's author and kind for the audit log. A step that the nodes take by themselves has no author. */
-export interface ChangeAuthor {
-  readonly by: string;
-  readonly change: string;
-}
-
-export type EditResult =
-  | {
-      readonly kind: 'done';
-      readonly topology: Topology;
-      readonly isChanged: boolean;
-      readonly warnings?: readonly string[];
-    }
-  | { readonly kind: 'refused'; readonly sentence: string }
-  /** The group `world` didn't answer, so the change may have been made or not. Asking again is safe. */
-  | { readonly kind: 'unavailable' };
 
 export interface TopologyLogOptions {
   readonly self: NodeId;
@@ -92,7 +70,7 @@ export interface TopologyLogOptions {
   leads(): boolean;
 }
 
-export class TopologyLog {
+export class TopologyLog implements TopologyEditor {
   readonly #o: TopologyLogOptions;
   readonly #file: StartFile;
   readonly #watchers: (() => void)[] = [];
@@ -128,7 +106,6 @@ export class TopologyLog {
     this.#cancelPoll?.();
   }
 
-  /** Calls `changed` after all parts of the node have adopted a later topology. */
   watch(changed: () => void): void {
     this.#watchers.push(changed);
   }
@@ -167,9 +144,6 @@ export class TopologyLog {
     if (revision > (this.#o.topology().revision ?? 0)) this.#follow();
   }
 
-  /**
-   * Changes the topology. This node has the new topology when it resolves.
-   */
   change(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult> {
     if (this.#changesWaiting >= CHANGES_WAITING_MAX) return Promise.resolve({ kind: 'unavailable' });
     this.#changesWaiting += 1;

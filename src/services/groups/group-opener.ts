@@ -10,7 +10,7 @@ import { createVersionedMachine, type VersionedMachine } from '../../world/group
 import type { LogHome } from '../calls/operation.ts';
 import type { ExternalLogGroups } from '../external-log-groups.ts';
 import { CallReports } from '../call-reports.ts';
-import type { GlobalProbe } from '../node-probe.ts';
+import type { GlobalProbe } from './global-probe.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { openRules } from '../open-rules.ts';
 import { Opening } from '../opening.ts';

@@ -10,7 +10,7 @@ import type { GroupLoop } from '../../runtime/group-loop.ts';
 import type { Auditor } from '../auditor.ts';
 import type { ExternalLogGroups } from '../external-log-groups.ts';
 import { MovingLogs } from '../moving-logs.ts';
-import type { GlobalProbe } from '../node-probe.ts';
+import type { GlobalProbe } from './global-probe.ts';
 import type { NodeSetting, Storage } from '../node-role.ts';
 import { Timers } from '../timers.ts';
 import { holdersOf } from '../topology/growth.ts';

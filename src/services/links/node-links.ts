@@ -20,6 +20,7 @@ import { Pushes } from './pushes.ts';
 import { Relay } from './relay.ts';
 import { Subscriptions } from './subscriptions.ts';
 import { NodeRequests } from './node-requests.ts';
+import type { NodeSetting } from '../node-role.ts';
 
 export interface NodeLinksOptions {
   readonly self: NodeId;
@@ -32,6 +33,12 @@ export interface NodeLinksOptions {
   adopt(later: Topology): void;
   /** Called when an unused link has closed. That is no failure. */
   closed(node: NodeId): void;
+}
+
+/** The setting of the parts that use a node's links. */
+export interface LinkedSetting extends NodeSetting {
+  /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */
+  readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search'> | undefined;
 }
 
 export class NodeLinks {

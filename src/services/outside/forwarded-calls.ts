@@ -9,6 +9,7 @@ import { isLimitedGateway, OUTSIDE_CALL } from '../gateway-rights.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { type OutsideCalls, WHEREABOUTS } from './outside-calls.ts';
 import { readKey } from './service-key.ts';
+import type { LinkedSetting } from '../links/node-links.ts';
 
 /** A region node gives up on its logs before this. */
 const ANSWER_MS_MAX = 30_000;
@@ -17,7 +18,7 @@ const UNAVAILABLE: StaffAnswer = { kind: 'unavailable', retryAfterMs: 250 };
 type Ask = OutsideCalls['ask'];
 
 /** Returns the function that answers calls from outside at this node. */
-export function withForwardedCalls(setting: NodeSetting, askHere: Ask): Ask {
+export function withForwardedCalls(setting: LinkedSetting, askHere: Ask): Ask {
   const requests = setting.links?.requests;
   if (!isLimitedGateway(setting, setting.node)) {
     requests?.serve(OUTSIDE_CALL, async (body) => encode(await askHere(decode(body) as OutsideCall)));

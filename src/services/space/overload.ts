@@ -11,6 +11,7 @@ import { NewcomerLine } from '../../world/space/newcomer-line.ts';
 import { REMEMBERED_MS } from '../../world/space/region.ts';
 import type { Residents } from '../../world/space/residents.ts';
 import { Census } from './census.ts';
+import type { WorkTimes } from '../node-role.ts';
 
 /** The tick of a primary that has slowed down, unless its usual tick is longer. */
 export const SLOW_TICK_MS = 250;
@@ -21,14 +22,6 @@ const FULL_LOAD = 0.8;
 const ROOM_SHARE = 0.25;
 /** While there is any room, at least this many newcomers enter in a second. */
 const ROOM_MIN = 5;
-
-/** How long a process has worked since it started. */
-export interface WorkTimes {
-  /** The time in which its event loop wasn't waiting. It also grows while another process has the core. */
-  readonly loopMs: number;
-  /** The processor time of all its threads. It also grows while the event loop waits. */
-  readonly processorMs: number;
-}
 
 export interface OverloadOptions {
   /** The name of the region or zone. */

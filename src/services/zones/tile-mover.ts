@@ -35,7 +35,7 @@ import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
 import { askService } from '../calls/ask-service.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
-import type { TopologyEdit } from '../changes/topology-log.ts';
+import type { TopologyEdit } from '../topology-edits.ts';
 import type { Task, TaskSource } from '../changes/reconciler.ts';
 import { completeSanctions } from '../groups/shard-sanctions.ts';
 import type { NodeSetting } from '../node-role.ts';

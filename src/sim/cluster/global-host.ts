@@ -7,7 +7,7 @@ import { Checkpoints } from '../../runtime/checkpoints.ts';
 import type { GroupLoop } from '../../runtime/group-loop.ts';
 import { Journal } from '../../runtime/journal.ts';
 import type { RaftGroup } from '../../runtime/raft-group.ts';
-import type { GlobalProbe } from '../../services/node-probe.ts';
+import type { GlobalProbe } from '../../services/groups/global-probe.ts';
 import type { Storage } from '../../services/node-role.ts';
 import type { WorldNode } from '../../services/node.ts';
 import type { GroupPlan } from '../../services/topology/topology.ts';
