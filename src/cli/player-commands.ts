@@ -185,7 +185,7 @@ ${EXIT_HELP}`,
     .action(async (saga: string | undefined, options: AskOptions & { readonly skipUndo?: string }) => {
       const { data, json: isJson, skipUndo: why } = options;
       if (why === undefined) {
-        const { showSagas } = await import('../host/ask.ts');
+        const { showSagas } = await import('../host/operator-commands.ts');
         process.exitCode = await showSagas(saga, { folder: data, isJson }, openTerminal());
       } else if (saga === undefined) throw new StartError('Name the saga whose undo is to be skipped.');
       else await askWorld({ kind: 'skip-undo', saga, why }, options);

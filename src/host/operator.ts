@@ -1,4 +1,4 @@
-// What an operator may ask of a running world, and how it is answered.
+// Answers what an operator asks of a running world. `questions.ts` lists the questions.
 //
 // `run.ts` answers the control socket with it, the CLI's commands ask. Questions come from outside: a
 // malformed one gets a sentence, never an exception.
@@ -11,14 +11,14 @@ import { type LinkFault, linkFault } from '../wire/peers/link-faults.ts';
 import { type LockedName, locks as lockKeeper } from '../stock/locks.ts';
 import { callOf } from '../world/named-calls.ts';
 import { findSaga, type NamedSaga, type SagaSources, sagasIn, type ShardView, shardsIn } from './status/audits.ts';
-import { type ChangeableWorld, type ChangeResult } from './repair/changeable-world.ts';
+import type { ChangeableWorld } from './repair/changeable-world.ts';
 import type { Machines } from './machines/machines.ts';
 import { beginLogMove } from './repair/move-log.ts';
 import { FAULTS_MAX, type Network } from './faults/network.ts';
 import { NODE_ACTIONS, type NodeAction, type NodeControl } from './node-process.ts';
 import { parsePartition } from './faults/partition.ts';
-import { promoteCopy, type Promotion, rescueGroup } from './repair/promoting.ts';
-import { loadAhead, type Published, publishCode } from './publish/publishing.ts';
+import { promoteCopy, rescueGroup } from './repair/promoting.ts';
+import { loadAhead, publishCode } from './publish/publishing.ts';
 import { type Named, notThere, unknownName } from './refusals.ts';
 import { beginReplacement } from './repair/replacing.ts';
 import { askUntilClear, hinderedBy, passing } from './repair/hindrances.ts';
@@ -29,69 +29,14 @@ import type { WorldView } from './status/view.ts';
 import type { LookOptions } from './status/watch.ts';
 import { missingStock } from './stock-in-world.ts';
 import { pauseUntil } from './waits.ts';
-import type { SkipAnswer, SkipQuestion } from './hangs/skipping.ts';
 import { EFFECTS } from '../world/sagas/effects.ts';
+import type { Answer, Deed, ChangeResult } from './questions.ts';
 
 /** For a leader to decide it. */
 const SKIP_MS_MAX = 5_000;
 /** For a leader to begin to move players, and for these to have their answers. */
 const BEGIN_MS_MAX = 5_000;
 const MOVE_MS_MAX = 60_000;
-
-export type Question =
-  | { readonly kind: 'status' }
-  /** Where the world is seen in a browser. */
-  | { readonly kind: 'page' | 'game-page' }
-  | { readonly kind: NodeAction; readonly nodes: readonly string[] }
-  /** `sides` as `partition.ts` reads them. */
-  | { readonly kind: 'partition'; readonly sides: string; readonly fault: LinkFault }
-  | { readonly kind: 'heal' }
-  | SkipQuestion
-  /** Of all regions, unless one is named. */
-  | { readonly kind: 'checkpoint'; readonly region?: string }
-  | { readonly kind: 'transfer'; readonly group: string; readonly node: string }
-  /** `region`: or a group, which needs no node. */
-  | ({ readonly kind: 'promote'; readonly node?: string } & Omit<Promotion, 'node'>)
-  /** `host`: where the new one runs, if not where the old one did. */
-  | { readonly kind: 'replace'; readonly node: string; readonly host?: string; readonly by?: string }
-  /** `digest`: of the code of that file, which lies in the world's folder. `over`: of the code on which it was tried, empty for none. */
-  | { readonly kind: 'publish'; readonly file: string; readonly digest: string; readonly over?: string }
-  /** Makes the supervisor load slow code before its publish. */
-  | { readonly kind: 'load-code'; readonly digest: string }
-  | { readonly kind: 'move-log'; readonly group: string; readonly to: 'embedded' | 'etcd' }
-  /** One with its history, as `feature/number`; else all that are listed. */
-  | { readonly kind: 'sagas'; readonly saga?: string | undefined }
-  | { readonly kind: 'locks'; readonly name: string | null }
-  | { readonly kind: 'shards' }
-  | { readonly kind: 'move'; readonly from: number; readonly upTo: number; readonly shard: string }
-  /** `saga` as `feature/number`. */
-  | { readonly kind: 'skip-undo'; readonly saga: string; readonly why: string };
-
-export type Answer =
-  /** `apiLevel`: the highest that all nodes can run; absent before 0.2.0. */
-  | { readonly kind: 'status'; readonly view: WorldView; readonly apiLevel?: number }
-  /** With the operator's key in it. */
-  | { readonly kind: 'page'; readonly address: string }
-  | { readonly kind: 'sagas'; readonly sagas: readonly NamedSaga[] }
-  | { readonly kind: 'locks'; readonly locks: readonly LockedName[] }
-  | { readonly kind: 'shards'; readonly shards: readonly ShardView[] }
-  | Extract<SkipAnswer, { readonly kind: 'skipped' }>
-  | { readonly kind: 'published'; readonly published: Published }
-  /** What was done, in the order of the nodes. */
-  | { readonly kind: 'acted'; readonly deeds: readonly Deed[] }
-  /** What was done to the links, and the faults that lie on them now. */
-  | { readonly kind: 'network'; readonly text: string; readonly faults: readonly string[] }
-  /** `isUsage`: the question itself is wrong; else the world is in no state for it, now or ever. `endsByItself`: see `patience.ts`. */
-  | {
-      readonly kind: 'refused';
-      readonly sentence: string;
-      readonly isUsage?: boolean;
-      readonly endsByItself?: boolean;
-    };
-
-export interface Deed extends ChangeResult {
-  readonly node: string;
-}
 
 export interface Operated extends SagaSources {
   readonly clock: Clock;

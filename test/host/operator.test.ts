@@ -1,7 +1,8 @@
 // What the control socket answers, also to questions that make no sense.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type Answer, answerOperator, type Question } from '../../src/host/operator.ts';
+import { answerOperator } from '../../src/host/operator.ts';
+import type { Answer, Question } from '../../src/host/questions.ts';
 import { Network } from '../../src/host/faults/network.ts';
 import { NodeProcess } from '../../src/host/node-process.ts';
 import type { ChangeableWorld } from '../../src/host/repair/changeable-world.ts';

@@ -10,7 +10,8 @@ import { isCodeKept, keepCode, studioCode } from '../../src/host/code/kept-code.
 import { type AskedMachine, answerMachine } from '../../src/host/machines/machine-questions.ts';
 import type { MachineReport } from '../../src/host/machines/machine-questions.ts';
 import { Machines } from '../../src/host/machines/machines.ts';
-import { publishCode, type Published } from '../../src/host/publish/publishing.ts';
+import { publishCode } from '../../src/host/publish/publishing.ts';
+import type { Published } from '../../src/host/questions.ts';
 import { takePublished, type PublishStep } from '../../src/host/code/kept-code.ts';
 import { keepUp, takeOver } from '../../src/host/joining/catching-up.ts';
 import type { NodeFacts, WorldView } from '../../src/host/status/view.ts';

@@ -9,7 +9,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { noWorld } from '../ask.ts';
 import { askRemoteSupervisor, openOthers, type Others } from '../machines/far-world.ts';
-import type { Answer } from '../operator.ts';
+import type { Answer } from '../questions.ts';
 import { basePortOf } from '../topology-file.ts';
 import { toType } from '../refusals.ts';
 import type { WorldView } from '../status/view.ts';

@@ -1,6 +1,6 @@
 // Finds out whether another world has taken the place of a stopped one.
 //
-// `ask.ts` calls it, so that `status` doesn't advise starting such a folder.
+// `ask-supervisor.ts` calls it, so that `status` doesn't advise starting such a folder.
 import { openBucket } from '../../adapters/buckets/open.ts';
 import { BackupError } from '../../services/backup/backup-error.ts';
 import { isSuperseded } from '../../services/backup/backup-id.ts';

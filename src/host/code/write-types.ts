@@ -11,7 +11,7 @@ import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { playersAddress } from '../../crowd/gateways.ts';
 import type { ShownFeature } from '../../wire/calls/world-description.ts';
-import { ask } from '../ask.ts';
+import { ask } from '../ask-supervisor.ts';
 import { count, plainText, printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';
 import { findWorld } from '../world-folder.ts';

@@ -6,7 +6,8 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { readHang, removeHang } from '../../adapters/node/processes/watchdog.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
 import type { WorldView } from '../../wire/status/world-view.ts';
-import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { ask, refuse } from '../ask-supervisor.ts';
 import { printResult } from '../lines.ts';
 import { withKeptTopologies } from '../logged-topology.ts';
 import { toType } from '../refusals.ts';
@@ -14,7 +15,8 @@ import { waitFor } from '../waits.ts';
 import { DEV_WORLD, findWorld, livingNodes, type World } from '../world-folder.ts';
 import { HANG_MS } from './hang-watch.ts';
 import { MachineSkips } from './machine-skips.ts';
-import { type SkipAnswer, type SkipQuestion, skipRule } from './skipping.ts';
+import { skipRule } from './skipping.ts';
+import type { SkipAnswer, SkipQuestion } from '../questions.ts';
 
 /** Each round restarts nodes. After so many rounds, the next one turns the rule off. */
 const SINGLE_ROUNDS_MAX = 3;

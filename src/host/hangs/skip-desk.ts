@@ -7,7 +7,8 @@ import type { WorldView } from '../../wire/status/world-view.ts';
 import { OperationLock } from '../repair/changeable-world.ts';
 import { isHere, type World } from '../world-folder.ts';
 import { type MachineSkips, skipStep, type SkipStepAnswer } from './machine-skips.ts';
-import { type HangingWorld, type SkipAnswer, skipOf, skippedText, skipQuestion, skipRule } from './skipping.ts';
+import { type HangingWorld, skipOf, skippedText, skipQuestion, skipRule } from './skipping.ts';
+import type { SkipAnswer } from '../questions.ts';
 import type { Hang } from '../../wire/status/hangs.ts';
 import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
 

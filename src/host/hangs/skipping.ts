@@ -12,6 +12,7 @@ import type { Machines } from '../machines/machines.ts';
 import { describeRun } from '../status/hanging-rules.ts';
 import { areMostCopies, holderNames } from './finished-entries.ts';
 import type { MachineSkips, SkipStep, SkipStepAnswer } from './machine-skips.ts';
+import type { SkipQuestion, SkipAnswer } from '../questions.ts';
 
 /** A step stops nodes and reads their checkpoints. */
 const STEP_MS_MAX = 60_000;
@@ -20,23 +21,12 @@ const GONE_MS_MAX = 1_000;
 const STORED_BY_FEW =
   'A machine that has stored this skip stays cut off from the others. See "A rule hangs" in docs/operate/runbook.md.';
 
-export interface SkipQuestion {
-  readonly kind: 'skip';
-  readonly rule: string;
-  readonly untilPublish: boolean;
-  readonly acceptLoss: boolean;
-}
-
 export const skipQuestion: Schema<SkipQuestion> = object({
   kind: oneOf(['skip']),
   rule: text(1, 512),
   untilPublish: boolean(),
   acceptLoss: boolean(),
 });
-
-export type SkipAnswer =
-  | { readonly kind: 'skipped'; readonly skips: readonly Skip[]; readonly lines: readonly string[] }
-  | { readonly kind: 'refused'; readonly sentence: string };
 
 export interface HangingWorld {
   readonly topology: Topology;

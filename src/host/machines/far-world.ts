@@ -1,6 +1,6 @@
 // Sends requests to a world that has no supervisor on this machine. The caller needs a certificate of that world.
 //
-// `ask.ts` uses it when nothing answers in the folder itself. That is an operator's folder from `bluemarble certs`, or
+// `ask-supervisor.ts` uses it when nothing answers in the folder itself. That is an operator's folder from `bluemarble certs`, or
 // the folder of a machine whose supervisor is down. Every supervisor answers for the whole world.
 import { Certificates, certifiedIn } from '../../adapters/node/keys/certificates.ts';
 import type { ControlAnswer } from '../../adapters/node/processes/control.ts';

@@ -4,7 +4,7 @@
 // is down, so repeated clicks never take a second copy of a log.
 import type { KillAnswer } from '../../adapters/node/http/game-page.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { Answer, Question } from '../operator.ts';
+import type { Answer, Question } from '../questions.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
 

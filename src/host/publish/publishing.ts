@@ -43,6 +43,7 @@ import {
 import { type HeldCode, zonedChangeFault } from './zoned-change.ts';
 import type { TakeOverStep } from '../machines/machine-questions.ts';
 import { loadInTurns, QUICK_LOAD_MS_MAX } from './load-turns.ts';
+import type { Published } from '../questions.ts';
 
 /** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;
@@ -52,14 +53,6 @@ const KEPT_MS_MAX = 2_000;
 const DECIDED_MS_MAX = 2_000;
 /** Machines measure different times. A node hands over outside its turn only if all will have found the code slow. */
 const SURELY_SLOW_MS: number = 4 * QUICK_LOAD_MS_MAX;
-
-export interface Published {
-  /** `later` means that some log or node hasn't switched to the code yet. */
-  readonly kind: 'in-force' | 'later' | 'refused';
-  readonly text: string;
-  /** How many nodes have yet to load slow code. */
-  readonly nodesLeft?: number;
-}
 
 /**
  * Plans how a changed file affects a running world. A file that was in force before rolls the world back. That removes

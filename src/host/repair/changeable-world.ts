@@ -17,15 +17,6 @@ import type { LookOptions } from '../status/watch.ts';
 import { pauseUntil } from '../waits.ts';
 import type { World } from '../world-folder.ts';
 
-/** The result of a change that an operator requested. */
-export interface ChangeResult {
-  readonly done: boolean;
-  /** Describes the result, or says why the operation failed. */
-  readonly text: string;
-  /** The reason for the failure needs no operator, so the command asks again. */
-  readonly endsByItself?: boolean | undefined;
-}
-
 export interface WorldHome {
   readonly folder: string;
   /** Returns the process of a node on this machine. */

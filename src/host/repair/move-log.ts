@@ -9,7 +9,8 @@ import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts'
 import { isInLog } from '../../services/topology/topology-mode.ts';
 import { type GroupPlan, nodePlan } from '../../services/topology/topology.ts';
 import { editedOffline, withKeptTopologies } from '../logged-topology.ts';
-import { type ChangeableWorld, type ChangeResult, leaderOf, type WorldHome } from './changeable-world.ts';
+import { type ChangeableWorld, leaderOf, type WorldHome } from './changeable-world.ts';
+import type { ChangeResult } from '../questions.ts';
 import { absenceOf, askUntilClear, busyWith, hinderedBy } from './hindrances.ts';
 import { formatDuration } from '../duration.ts';
 import type { NodeProcess } from '../node-process.ts';

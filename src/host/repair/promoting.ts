@@ -11,7 +11,7 @@ import { lostIn, type NodePlan, type Topology } from '../../services/topology/to
 import { isStatusTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
 import { STAFF_CALLS_IN_DOUBT } from '../checkpoints/restore-risks.ts';
 import { type StrandedGroup, groupsWithoutMajority, withoutLostIn } from '../status/awaited-members.ts';
-import { type ChangeableWorld, type ChangeResult, pollUntil } from './changeable-world.ts';
+import { type ChangeableWorld, pollUntil } from './changeable-world.ts';
 import { forgottenMoves } from './forgotten-moves.ts';
 import {
   absenceOf,
@@ -31,6 +31,7 @@ import type { NodeView, RegionView, WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import { shardsOf, wantsHomes } from '../../services/topology/homes.ts';
+import type { Promotion, ChangeResult } from '../questions.ts';
 
 const PROMOTE_MS_MAX = 6_000;
 /** A busy primary may have entries that it hasn't sent when it's fenced. Placement then appoints it again. */
@@ -60,14 +61,6 @@ function lossWarning(topology: Topology, concerned: readonly StrandedGroup[]): s
     ? "The world then holds their players' goods for your staff"
     : "These shards haven't switched, so they can't name the players. They report each doubled item that they remove";
   return `${warning}. Trades between shards may stay half done. ${sequel}: see docs/operate/runbook.md`;
-}
-
-export interface Promotion {
-  readonly region: string;
-  readonly node: string;
-  readonly acceptLoss: boolean;
-  /** The same command has asked before, so a node that is primary by now is a success. */
-  readonly isRepeat?: boolean;
 }
 
 /** `promotion` must name an existing region, and a node that holds a copy of it. */

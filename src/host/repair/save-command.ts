@@ -1,9 +1,10 @@
 // `bluemarble checkpoint`: asks the supervisor to save the copies of regions, and shows how far they are.
 //
 // The CLI calls it. `save-copies.ts` does the work in the supervisor.
-import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { ask, refuse } from '../ask-supervisor.ts';
 import { printResult } from '../lines.ts';
-import type { Answer } from '../operator.ts';
+import type { Answer } from '../questions.ts';
 import { askPatiently } from '../patience.ts';
 import type { WorldView } from '../status/view.ts';
 import { repeat } from '../waits.ts';

@@ -4,9 +4,10 @@ import test from 'node:test';
 import { NodeProcess } from '../../../src/host/node-process.ts';
 import type { PlacedView } from '../../../src/wire/status/world-view.ts';
 import { lonePrimaries } from '../../../src/host/status/lone-primaries.ts';
-import { promoteCopy, type Promotion } from '../../../src/host/repair/promoting.ts';
+import { promoteCopy } from '../../../src/host/repair/promoting.ts';
+import type { Promotion, ChangeResult } from '../../../src/host/questions.ts';
 import { viewOf, type WorldView } from '../../../src/host/status/view.ts';
-import { type ChangeResult, OperationLock } from '../../../src/host/repair/changeable-world.ts';
+import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { skippingClock } from '../../support/skipping-clock.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
 
