@@ -1,6 +1,6 @@
 // Has the audit logs of a node forget erased players, and the oldest history of its regions.
 //
-// `cli/node` starts it. Threads change the files, one after the other, so the node's loop never waits for them.
+// `run-node.ts` starts it. Threads change the files, one after the other, so the node's loop never waits for them.
 import type { AuditHistoryFiles } from '../adapters/node/audit/audit-history.ts';
 import { forgetErased, hasErasures } from '../adapters/node/audit/audit-log-erasures.ts';
 import type { FullAuditFile } from '../adapters/node/audit/audit-log-file.ts';

@@ -1,6 +1,6 @@
 // Works out the topology with which a node starts, from its file and from its folder.
 //
-// `cli/node.ts` calls it. The node's kept topology wins, except where an operator has edited the file since the last start.
+// `run-node.ts` calls it. The node's kept topology wins, except where an operator has edited the file since the last start.
 import {
   keepLastFile,
   keepTopology,

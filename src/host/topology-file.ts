@@ -1,6 +1,6 @@
 // Topology files: read for a node or for a world, checked, and written so that a person can edit them.
 //
-// `cli/node` reads the one that it is given, `up.ts` one for `bluemarble up --topology`, and `bluemarble topology` prints that of
+// `node-code.ts` reads the one that it is given, `up.ts` one for `bluemarble up --topology`, and `bluemarble topology` prints that of
 // the default world to start from.
 import { keptTopologyIn } from '../adapters/node/files/data-folder.ts';
 import { StartError } from '../adapters/node/start-error.ts';

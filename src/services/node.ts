@@ -1,6 +1,6 @@
 // One process of the world: everything a node is made of, put together out of the topology.
 //
-// `cli/node` opens the ports and calls `startWorldNode`; tests hand in ports of their own. What is
+// `host/run-node.ts` opens the ports and calls `startWorldNode`; tests hand in ports of their own. What is
 // peculiar to a kind of node is in its role; links, readiness, status and the end are here.
 import { authoredWith } from '../base/api-level.ts';
 import { CorruptionError } from '../base/errors.ts';

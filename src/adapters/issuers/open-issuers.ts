@@ -1,6 +1,6 @@
 // Issuers of ID tokens (OpenID Connect), such as Google or a studio's own, behind the `Issuers` port.
 //
-// Nodes hand it to their gateways (`cli/node.ts`, `dev/dev-world.ts`). `id-tokens.ts` checks tokens, and `code-flow.ts` sends players
+// Nodes hand it to their gateways (`host/run-node.ts`, `dev/dev-world.ts`). `id-tokens.ts` checks tokens, and `code-flow.ts` sends players
 // through a browser.
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { Issuers } from '../../runtime/ports.ts';

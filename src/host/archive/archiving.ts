@@ -1,6 +1,6 @@
 // The archiving of one node: a thread that enters the node's audit log, so that its loop never waits for a database.
 //
-// `cli/node` starts it where the topology names an archive. The thread enters what the node leads; what another one
+// `node-engines.ts` starts it where the topology names an archive. The thread enters what the node leads; what another one
 // leads and does not enter (its machine may be gone) it takes up after a while.
 import { openArchive } from '../../adapters/archive/open.ts';
 import type { ArchivedWorld } from '../../adapters/archive/tables.ts';

@@ -1,6 +1,6 @@
 // Says how far a node has passed each log's lines to its audit files, and watches that after a crash.
 //
-// `write-request.ts` reports the positions to readers. `cli/node.ts` watches, because a crash loses lines in memory.
+// `write-request.ts` reports the positions to readers. `run-node.ts` watches, because a crash loses lines in memory.
 import { pauseFor } from '../../runtime/in-pieces.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { auditedUpTo } from '../../services/history/history-keeper.ts';

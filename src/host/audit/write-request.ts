@@ -1,6 +1,6 @@
 // Asks this machine's nodes to write the audit lines that they hold in memory, and answers that request in a node.
 //
-// `newest-lines.ts` asks, also through the supervisors of other machines. `cli/node.ts` serves the route.
+// `newest-lines.ts` asks, also through the supervisors of other machines. `node-http.ts` serves the route.
 import type { AuditHistoryFiles } from '../../adapters/node/audit/audit-history.ts';
 import { hasEndedInOrder, holderOf } from '../../adapters/node/files/data-folder.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';

@@ -1,6 +1,6 @@
 // Opens the bucket for a node's uploads, and sees that it also gets the world's files and audit logs.
 //
-// `cli/node.ts` has one, with or without a supervisor.
+// `run-node.ts` has one, with or without a supervisor.
 // 1. A node uses only a bucket that `backup --to` has claimed for its world. So an unmounted share gets nothing.
 // 2. No entry reaches the bucket before the key and the code that it needs.
 // 3. A failing audit log never stops the backup of the logs. `status` reports it.

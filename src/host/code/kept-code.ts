@@ -238,7 +238,7 @@ export function markOfDescription(worldFolder: string, digest: string): string |
 }
 
 // The code below switches a running node to published code. `publishing.ts` sends the steps to every node, one at a
-// time, and `cli/node.ts` answers.
+// time, and `supervisor-messages.ts` answers.
 
 /**
  * Each step finishes on all nodes before the next one starts.

@@ -1,6 +1,6 @@
 // A node's side of hanging rules: it starts the watchdog, and accepts the skips in the world's folder.
 //
-// `cli/node.ts` creates it before any log opens.
+// `run-node.ts` creates it before any log opens.
 // Invariant: a node accepts a skip only if its copy hasn't finished that entry. Nodes connect only if they have accepted
 // the same skips. So a copy that finished an entry never works with one that skipped it.
 import { openFolder, setAside } from '../../adapters/node/files/disk.ts';

@@ -1,6 +1,6 @@
 // Keeps a node listening wherever its topology says, so that `bluemarble invite` restarts no node.
 //
-// `cli/node.ts` has one. On every machine, the loopback addresses of the first machine go on serving players. If their
+// `node-http.ts` has one. On every machine, the loopback addresses of the first machine go on serving players. If their
 // node drains, the machine's first region node takes them over. So no proxy needs a change.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { atHost, isLoopback } from '../../base/host.ts';

@@ -1,7 +1,7 @@
 // Gets what a process needs before it opens a port.
 //
 // That is its machine's address, DNS names and the right time, which are missing for some seconds after boot. It also
-// loads the credentials that prove that a node belongs to its world. `up.ts` and `cli/node` wait here, because a
+// loads the credentials that prove that a node belongs to its world. `up.ts` and `node-peers.ts` wait here, because a
 // service manager starts them as early as it can.
 import { loadCoasts } from '../../adapters/earth/land.ts';
 import { Certificates, hasCertificates } from '../../adapters/node/keys/certificates.ts';

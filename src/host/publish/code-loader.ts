@@ -1,6 +1,6 @@
 // Loads slow code in a running node, after the node has handed over everything that others would wait for.
 //
-// `cli/node.ts` calls it when the node has its turn (`load-turns.ts`), and before each step of a slow publish.
+// `supervisor-messages.ts` calls it when the node has its turn (`load-turns.ts`), and before each step of a slow publish.
 import type { OpenedPeers } from '../../adapters/node/peers/peers.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';

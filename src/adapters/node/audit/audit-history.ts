@@ -1,6 +1,6 @@
 // The audit logs in a node's folder, as other nodes read them and fill their gaps.
 //
-// `cli/node` opens it. Copied lines become ordinary files, so readers, trimming, erasures and backups treat them alike.
+// `host/run-node.ts` opens it. Copied lines become ordinary files, so readers, trimming, erasures and backups treat them alike.
 // Invariant: a gap fills from its start, and its mark goes last. So after any crash the files say what they lack.
 import { rmSync } from 'node:fs';
 import { rename, utimes, writeFile } from 'node:fs/promises';

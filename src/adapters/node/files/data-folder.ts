@@ -1,6 +1,6 @@
 // Reserves a data folder for one node of one world, and for one running process at a time.
 //
-// `cli/node.ts` claims the folder before it opens anything in it. A marker file names the node, because a member with
+// `host/run-node.ts` claims the folder before it opens anything in it. A marker file names the node, because a member with
 // another node's data could vote twice. The lock is an empty file whose name identifies its holder, so it appears
 // atomically. Each process creates its lock, and then looks for others. If two start at once, at most one gets in.
 // Limit: it can't detect a process that it can't see, such as one in another container.

@@ -1,6 +1,6 @@
 // Cuts, delays or drops this node's outgoing frames when an operator injects a fault.
 //
-// `cli/node` makes one for a supervised node, and only the supervisor controls it. `peers` asks it before each frame,
+// `host/run-node.ts` makes one for a supervised node, and only the supervisor controls it. `peers` asks it before each frame,
 // which costs one comparison without a fault. Each direction of a link has its own fault.
 // Invariants: delayed frames keep their order. Each link holds at most `HELD_BYTES_MAX`, and drops the rest.
 import type { NodeId } from '../../../base/id.ts';

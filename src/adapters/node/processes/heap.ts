@@ -1,6 +1,6 @@
 // How much of this process's heap is in use, without the garbage.
 //
-// `cli/node.ts` hands it to the node, which warns and refuses new players before the heap is full.
+// `host/run-node.ts` hands it to the node, which warns and refuses new players before the heap is full.
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
 import type { HeapUse } from '../../../runtime/ports.ts';
