@@ -7,7 +7,7 @@ import { systemClock as clock } from '../src/adapters/node/clock.ts';
 import type { Client } from '../src/client/index.ts';
 import { callAsOperator } from '../src/host/staff/calls.ts';
 import { HEALTHY } from '../src/host/faults/network.ts';
-import { findWorld, type World } from '../src/host/world-folder.ts';
+import { findWorld, type World } from '../src/host/core/world-folder.ts';
 import { FIRST_GOLD } from '../src/system/holdings.ts';
 import { freeBasePort } from '../test/support/free-base-port.ts';
 import { GATEWAYS, player, valueOf } from '../test/support/players.ts';

@@ -15,7 +15,7 @@ import type { Outcome } from '../src/base/errors.ts';
 import { nodeId } from '../src/base/id.ts';
 import { buildShims, type Shims } from '../src/chaos/native-faults.ts';
 import { Network } from '../src/host/faults/network.ts';
-import { pauseUntil } from '../src/host/waits.ts';
+import { pauseUntil } from '../src/host/core/waits.ts';
 import type { Logger, Peers } from '../src/runtime/ports.ts';
 import { BatchedSender } from '../src/services/calls/batched-sender.ts';
 import { outcomeOf } from '../src/services/calls/group-calls.ts';

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { askControl } from '../src/adapters/node/processes/control.ts';
-import type { Answer } from '../src/host/questions.ts';
+import type { Answer } from '../src/host/supervisor/questions.ts';
 import type { WorldView } from '../src/wire/status/world-view.ts';
 import { processorMsOf } from './processes.ts';
 import { prove } from './proof.ts';

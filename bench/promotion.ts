@@ -17,7 +17,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { askControl } from '../src/adapters/node/processes/control.ts';
 import { type Client, connect } from '../src/client/index.ts';
 import { HEALTHY } from '../src/host/faults/network.ts';
-import type { Answer, Question } from '../src/host/questions.ts';
+import type { Answer, Question } from '../src/host/supervisor/questions.ts';
 import type { NodeView, RegionView, WorldView } from '../src/host/status/view.ts';
 import { seedTopology, type Topology } from '../src/services/topology/topology.ts';
 import { SAY_PACE } from '../src/stock/chat.ts';

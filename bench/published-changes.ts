@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../src/client/index.ts';
 import { TRIED } from '../src/dev/rehearsal.ts';
-import { readWorldFile } from '../src/host/code/world-file.ts';
+import { readWorldFile } from '../src/host/core/world-file.ts';
 import { playerCalls } from '../src/world/named-calls.ts';
 import { player, valueOf } from '../test/support/players.ts';
 import { allUp, until, up } from '../test/support/real-world.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askControl } from '../src/adapters/node/processes/control.ts';
 import { type Client, connect } from '../src/client/index.ts';
-import type { Answer, Question } from '../src/host/questions.ts';
+import type { Answer, Question } from '../src/host/supervisor/questions.ts';
 import { type NodePlan, seedTopology } from '../src/services/topology/topology.ts';
 import type { NodeStatus, StoreStatus } from '../src/wire/status/status.ts';
 import { playerCalls } from '../src/world/named-calls.ts';

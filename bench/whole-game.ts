@@ -3,7 +3,7 @@
 // It measures as `bluemarble load` does. A run with a problem gives no figures, and makes the benchmark fail.
 import { systemClock as clock } from '../src/adapters/node/clock.ts';
 import { StartError } from '../src/adapters/node/start-error.ts';
-import { freeBasePort } from '../src/host/free-base-port.ts';
+import { freeBasePort } from '../src/host/core/free-base-port.ts';
 import { loadLines } from '../src/host/load/load-lines.ts';
 import type { LoadStep } from '../src/host/load/load-report.ts';
 import { runLoadSteps } from '../src/host/load/load-steps.ts';

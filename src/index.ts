@@ -126,7 +126,7 @@ export type {
   NodePorts as NodeDoors,
   SettingWithDoors as NodeSetting,
   Storage,
-} from './services/node-role.ts';
+} from './services/core/node-role.ts';
 export { startWorldNode, type WorldNode } from './services/node.ts';
 export { Incarnations, type IncarnationStore } from './services/topology/incarnations.ts';
 export { soundTopology, validateTopology } from './services/topology/topology-rules.ts';

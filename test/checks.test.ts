@@ -107,7 +107,7 @@ const faults: readonly (readonly [path: string, code: string, rule: string])[] =
   ['src/presets/v.ts', "export type * from '../client/client.ts';", 'no-restricted-imports'],
   ['src/client/w.ts', "import { a } from '../presets/stock-offer.ts';\na();", 'no-restricted-imports'],
   ['src/client/x.ts', "export type * from '../stock/chat.ts';", 'no-restricted-imports'],
-  ['src/codegen/y.ts', "import '../host/lines.ts';", 'no-restricted-imports'],
+  ['src/codegen/y.ts', "import '../host/core/lines.ts';", 'no-restricted-imports'],
   ['src/system/z.ts', 'export const now = Date.now();', 'no-restricted-globals'],
   ['src/stock/z.ts', 'export const some = Math.random();', 'no-restricted-properties'],
   ['src/demo/z.ts', 'setTimeout(() => 1, 1);', 'no-restricted-globals'],

@@ -10,7 +10,7 @@ import { parseAllDocuments } from 'yaml';
 import { CERTS_FOLDER } from '../src/adapters/node/keys/certificates.ts';
 import { kubernetesManifest } from '../src/host/deploy/kubernetes.ts';
 import { nginxLocations } from '../src/host/deploy/nginx.ts';
-import { topologyFaults } from '../src/host/topology-file.ts';
+import { topologyFaults } from '../src/host/core/topology-file.ts';
 import { withChange } from '../src/services/changes/changes.ts';
 import { OPERATOR_PORT, parseTopology, seedTopology } from '../src/services/topology/topology.ts';
 import { wordsAfter } from './support/pods.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { METRICS } from '../src/services/metrics.ts';
+import { METRICS } from '../src/services/monitoring/metrics.ts';
 import { alerts, MONITORING, panelQueries } from './support/monitoring-files.ts';
 
 test('alerts and panels ask only for metrics that nodes have', () => {

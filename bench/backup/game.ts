@@ -7,7 +7,7 @@ import { createServer, request as forward } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock as clock } from '../../src/adapters/node/clock.ts';
-import { freeBasePort } from '../../src/host/free-base-port.ts';
+import { freeBasePort } from '../../src/host/core/free-base-port.ts';
 import { type LoadedServers, runLoadSteps } from '../../src/host/load/load-steps.ts';
 import { TemporaryWorld } from '../../src/host/load/temporary-world.ts';
 import { runCommand } from '../../test/support/program.ts';

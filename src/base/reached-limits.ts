@@ -1,7 +1,7 @@
 // Counts each time that a limit drops or cuts something, where no caller can be refused.
 //
 // Any room calls `noteLimit`, also during a rule. A node takes the counts for its log and `status`, and `simulate` for a
-// warning. `services/limit-reports.ts` has the sentences.
+// warning. `services/monitoring/limit-reports.ts` has the sentences.
 // Invariant: no decision reads the counts, so copies and replays decide alike.
 import { ruleUnderWay } from './rule-guard.ts';
 

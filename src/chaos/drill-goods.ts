@@ -4,7 +4,7 @@
 // world's books record every piece.
 import { inTurns } from '../crowd/insist.ts';
 import { callAsOperator } from '../host/staff/calls.ts';
-import type { World } from '../host/world-folder.ts';
+import type { World } from '../host/core/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { StartingGoods } from '../system/holdings.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';

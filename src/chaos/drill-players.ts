@@ -1,8 +1,8 @@
 // Creates all players of a drill, and the histories that record their calls.
 //
 // `run.ts` lets them in before the first fault, and stops them after the last one. `judge-world.ts` then checks them.
-import { type DrawnWorldFile, readHoldings } from '../host/code/world-file.ts';
-import type { World } from '../host/world-folder.ts';
+import { type DrawnWorldFile, readHoldings } from '../host/core/world-file.ts';
+import type { World } from '../host/core/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { namedRegions } from '../services/topology/growth.ts';
 import { hasMaps } from '../world/maps/plots.ts';

@@ -4,7 +4,7 @@
 // the end the region's log says what each blow did, and who must have a part of the loot.
 import { readTaps } from '../adapters/node/files/drill-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import type { WorldFile } from '../host/code/world-file.ts';
+import type { WorldFile } from '../host/core/world-file.ts';
 import { nearestOf, reachFor } from '../crowd/hunt.ts';
 import { retryUntilDecided, pause } from '../crowd/insist.ts';
 import type { Player } from '../crowd/player.ts';

@@ -5,9 +5,9 @@
 import { askControl } from '../adapters/node/processes/control.ts';
 import { Random } from '../base/random.ts';
 import { pause } from '../crowd/insist.ts';
-import { formatDuration } from '../host/duration.ts';
+import { formatDuration } from '../host/core/duration.ts';
 import { makeChange } from '../host/growth/change-command.ts';
-import type { Answer } from '../host/questions.ts';
+import type { Answer } from '../host/supervisor/questions.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { worldGroupOf } from '../services/topology/sites.ts';
 import { check, type Check } from './check.ts';

@@ -1,7 +1,7 @@
 // The end of a drill: everything that the world holds is read once more, and compared with the answers that players got.
 //
 // `run.ts` calls it when all faults are healed and nobody plays any more.
-import { pauseUntil, waitFor } from '../host/waits.ts';
+import { pauseUntil, waitFor } from '../host/core/waits.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { Appointment } from '../verify/invariants.ts';
 import type { Check } from './check.ts';

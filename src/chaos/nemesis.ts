@@ -5,11 +5,11 @@
 import { writeText } from '../adapters/node/files/drill-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { pause } from '../crowd/insist.ts';
-import { formatDuration, spanOf } from '../host/duration.ts';
+import { formatDuration, spanOf } from '../host/core/duration.ts';
 import { HEALTHY } from '../host/faults/network.ts';
 import { parsePartition } from '../host/faults/partition.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { pauseUntil } from '../host/waits.ts';
+import { pauseUntil } from '../host/core/waits.ts';
 import type { Cluster } from './cluster.ts';
 import {
   type Deed,

@@ -5,8 +5,8 @@
 import { runCommand } from '../adapters/node/processes/children.ts';
 import { Random } from '../base/random.ts';
 import { pause } from '../crowd/insist.ts';
-import { formatDuration } from '../host/duration.ts';
-import type { DrawnWorldFile } from '../host/code/world-file.ts';
+import { formatDuration } from '../host/core/duration.ts';
+import type { DrawnWorldFile } from '../host/core/world-file.ts';
 import { check, type Check } from './check.ts';
 import type { Cluster } from './cluster.ts';
 import type { Struck } from './nemesis.ts';

@@ -7,13 +7,13 @@
 import { makeTempFolder, mustTakeFiles, removeFolder } from '../adapters/node/files/drill-files.ts';
 import { enterOwnNetwork } from '../adapters/node/peers/own-network.ts';
 import { pause } from '../crowd/insist.ts';
-import type { ProcessEvent } from '../host/node-process.ts';
+import type { ProcessEvent } from '../host/supervisor/node-process.ts';
 import type { RunPorts } from '../host/run.ts';
 import { renderPlain } from '../host/status/screen.ts';
-import { Stops } from '../host/stops.ts';
+import { Stops } from '../host/core/stops.ts';
 import type { WorldView } from '../host/status/view.ts';
-import type { DrawnWorldFile } from '../host/code/world-file.ts';
-import { pauseUntil } from '../host/waits.ts';
+import type { DrawnWorldFile } from '../host/core/world-file.ts';
+import { pauseUntil } from '../host/core/waits.ts';
 import { worldFeatures } from '../presets/registry.ts';
 import type { Appointment } from '../verify/invariants.ts';
 import { Cluster } from './cluster.ts';

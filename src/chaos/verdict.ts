@@ -2,7 +2,7 @@
 //
 // `run.ts` gathers the findings and prints it. Pure: findings in, verdict out; `verify/` is the judge of
 // histories.
-import { formatDuration } from '../host/duration.ts';
+import { formatDuration } from '../host/core/duration.ts';
 import type { ReplicaStanding } from '../host/status/agreement.ts';
 import type { NodeFacts } from '../host/status/view.ts';
 import type { HoldingsTotals } from '../wire/status/world-view.ts';

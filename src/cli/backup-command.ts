@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { bucketAddress } from '../adapters/buckets/address.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { parseLongSpan } from '../host/duration.ts';
+import { parseLongSpan } from '../host/core/duration.ts';
 import { KEEP_MS_MAX, KEEP_MS_MIN } from '../services/topology/backup-plan.ts';
 import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson } from './options.ts';
 

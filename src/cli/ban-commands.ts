@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { parseLongSpan } from '../host/duration.ts';
+import { parseLongSpan } from '../host/core/duration.ts';
 import { spellingOf } from './command-tree.ts';
 import { type AskOptions, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 

@@ -1,6 +1,6 @@
 // Serves the game's page while `bluemarble up` or `bluemarble dev --at` runs a world.
 import type { GamePage } from '../adapters/node/http/game-page.ts';
-import type { Answer } from '../host/questions.ts';
+import type { Answer } from '../host/supervisor/questions.ts';
 import type { KillButton } from '../host/page/kill-button.ts';
 import type { ServePage } from '../host/up.ts';
 import { gatewaysOf } from './feature-commands.ts';

@@ -5,7 +5,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
 import { NEMESES, type NemesisName } from '../chaos/schedule.ts';
-import { spanOf } from '../host/duration.ts';
+import { spanOf } from '../host/core/duration.ts';
 import { duration, folder, SEED_MAX, SHARDS_MAX, topologyOption, wholeNumber } from './options.ts';
 import { isClone } from './version.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
@@ -121,7 +121,7 @@ async function drill(options: ChaosOptions, script: string): Promise<void> {
   const { openTerminal } = await import('../adapters/node/terminal.ts');
   const { systemClock } = await import('../adapters/node/clock.ts');
   const { systemEntropy } = await import('../adapters/node/keys/secrets.ts');
-  const { readDrawnWorldFile } = await import('../host/code/world-file.ts');
+  const { readDrawnWorldFile } = await import('../host/core/world-file.ts');
   const { world: file, publish = [], times = publish.length } = options;
   if (publish.length > 0 && file === undefined)
     throw new StartError('Name the file that the world begins with: --world <file>.');

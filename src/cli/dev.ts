@@ -7,7 +7,7 @@ import { bucketAddress } from '../adapters/buckets/address.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { News } from '../dev/development.ts';
-import type { PastTime } from '../host/past-time.ts';
+import type { PastTime } from '../host/core/past-time.ts';
 import { EXIT_HELP, folder, pastTime, PORT, wholeNumber } from './options.ts';
 import { DATA_FOLDER, DEV_FOLDER } from './running-dev.ts';
 import { version } from './version.ts';

@@ -50,7 +50,7 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(async (_up: string, names: readonly string[], options: AskOptions) => {
-      const { runEngines } = await import('../host/engines.ts');
+      const { runEngines } = await import('../host/engines/engines.ts');
       const settings = { names: names.length > 0 ? names : ENGINES, folder: options.data, isJson: options.json };
       process.exitCode = await runEngines(settings, openTerminal());
     });

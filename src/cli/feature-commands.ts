@@ -10,7 +10,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { playersAddress } from '../crowd/gateways.ts';
-import type { WorldFile } from '../host/code/world-file.ts';
+import type { WorldFile } from '../host/core/world-file.ts';
 import type { ChangeToTry } from '../host/publish/change-trial.ts';
 import { parseTopology } from '../services/topology/topology.ts';
 import {
@@ -30,7 +30,7 @@ import type { TwinTestOptions } from './twin-test.ts';
 
 /** As `client/world-addresses.ts` reads it. */
 const VARIABLE = 'BLUEMARBLE_URL';
-/** As `host/world-folder.ts` writes it; that would load the whole world. */
+/** As `host/core/world-folder.ts` writes it; that would load the whole world. */
 const TOPOLOGY_FILE = 'topology.json';
 /** Options of Node whose value is a path, and no pattern. */
 const TAKES_FILE = /^(?:-r|--require|--import|--env-file[\w-]*|--test-(?:reporter[\w-]*|global-setup|rerun-failures))$/;
@@ -183,7 +183,7 @@ Example:
 ${EXIT_HELP}`,
     )
     .action(async (file: string) => {
-      const { readWorldFile } = await import('../host/code/world-file.ts');
+      const { readWorldFile } = await import('../host/core/world-file.ts');
       const { describeFile } = await import('../host/code/call-answers.ts');
       openTerminal().print(`${await describeFile(await readWorldFile(file))}\n`);
     });

@@ -99,12 +99,12 @@ function checkFiles({ world, bots }: LoadOptions): void {
 async function runLoad(options: LoadOptions, program: readonly string[]): Promise<number> {
   checkFiles(options);
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
-  const { freeBasePort } = await import('../host/free-base-port.ts');
-  const { printResult } = await import('../host/lines.ts');
+  const { freeBasePort } = await import('../host/core/free-base-port.ts');
+  const { printResult } = await import('../host/core/lines.ts');
   const { loadLines } = await import('../host/load/load-lines.ts');
   const { runLoadSteps } = await import('../host/load/load-steps.ts');
   const { EXIT_STOPPED, TemporaryWorld } = await import('../host/load/temporary-world.ts');
-  const { Stops } = await import('../host/stops.ts');
+  const { Stops } = await import('../host/core/stops.ts');
   const { bots, players, warmUp: warmUpMs, for: forMs, p99: p99MsMax, port = await freeBasePort() } = options;
   const terminal = openTerminal();
   const progress = (text: string): void => terminal.note(`${text}\n`);

@@ -4,10 +4,10 @@
 import { openParentLink } from '../adapters/node/processes/children.ts';
 import { mayPass, StartError } from '../adapters/node/start-error.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
-import { FOREIGN_DATA_ADVICE } from '../host/node-process.ts';
+import { FOREIGN_DATA_ADVICE } from '../host/supervisor/node-process.ts';
 import { version } from './version.ts';
 import { EXIT_CANNOT_START } from '../adapters/node/processes/node-exit.ts';
-import type { NodeOptions } from '../host/node-options.ts';
+import type { NodeOptions } from '../host/node/node-options.ts';
 import { startNode } from '../host/run-node.ts';
 
 /** Runs until the process is asked to end; ends the process itself, with its exit code. */

@@ -59,8 +59,8 @@ Example:
 ${EXIT_HELP}`,
     )
     .action(async ({ world: file, port, check, hosts, topology: chosen }: TopologyOptions) => {
-      const { printTopology, readPlaces, topologyFaults } = await import('../host/topology-file.ts');
-      const { readWorldFile } = await import('../host/code/world-file.ts');
+      const { printTopology, readPlaces, topologyFaults } = await import('../host/core/topology-file.ts');
+      const { readWorldFile } = await import('../host/core/world-file.ts');
       const { firstTopology } = await import('../presets/world-topology.ts');
       const { foundedOn } = await import('../services/topology/spread-copies.ts');
       const { plannedRisks } = await import('../host/status/machine-risks.ts');

@@ -5,9 +5,9 @@ import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { hostFault } from '../base/host.ts';
-import { parseDuration } from '../host/duration.ts';
-import { momentOf, type PastTime } from '../host/past-time.ts';
-import type { Question } from '../host/questions.ts';
+import { parseDuration } from '../host/core/duration.ts';
+import { momentOf, type PastTime } from '../host/core/past-time.ts';
+import type { Question } from '../host/supervisor/questions.ts';
 import { DATA_FOLDER, findRunningDev } from './running-dev.ts';
 import { TOPOLOGY_NAMES } from '../wire/topology/topology-names.ts';
 
@@ -50,7 +50,7 @@ function worldFolder(): string {
 
 /** Asks the running world, prints its answer, and sets the exit code. */
 export async function askWorld(question: Question, { data, json: isJson }: AskOptions): Promise<void> {
-  const { askAndShow } = await import('../host/operator-commands.ts');
+  const { askAndShow } = await import('../host/control/operator-commands.ts');
   process.exitCode = await askAndShow(question, { folder: data, isJson }, openTerminal());
 }
 

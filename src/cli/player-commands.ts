@@ -77,7 +77,7 @@ export function confirmCommand(program: Command): void {
         confirms: number | undefined,
         { data, json: isJson, preview }: AskOptions & { readonly preview: boolean },
       ) => {
-        const { confirmCall, listWaiting, previewWaiting } = await import('../host/staff/confirm.ts');
+        const { confirmCall, listWaiting, previewWaiting } = await import('../host/staff/confirm/confirm.ts');
         const [options, ports] = [
           { folder: data, isJson },
           { terminal: openTerminal(), clock },
@@ -185,7 +185,7 @@ ${EXIT_HELP}`,
     .action(async (saga: string | undefined, options: AskOptions & { readonly skipUndo?: string }) => {
       const { data, json: isJson, skipUndo: why } = options;
       if (why === undefined) {
-        const { showSagas } = await import('../host/operator-commands.ts');
+        const { showSagas } = await import('../host/control/operator-commands.ts');
         process.exitCode = await showSagas(saga, { folder: data, isJson }, openTerminal());
       } else if (saga === undefined) throw new StartError('Name the saga whose undo is to be skipped.');
       else await askWorld({ kind: 'skip-undo', saga, why }, options);

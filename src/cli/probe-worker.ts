@@ -7,8 +7,8 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { RuleError } from '../base/rule-guard.ts';
 import { standIn } from '../base/sealing/stand-in.ts';
 import type { Probe, ProbeTask } from '../dev/two-processes.ts';
-import { isSealedFile, mayDiffer, settingsFault, textsOf } from '../host/code/machine-reads.ts';
-import { readWorldFile } from '../host/code/world-file.ts';
+import { isSealedFile, mayDiffer, settingsFault, textsOf } from '../host/core/machine-reads.ts';
+import { readWorldFile } from '../host/core/world-file.ts';
 
 async function probe({ file, unlike }: ProbeTask): Promise<Probe> {
   if (unlike !== undefined) poseAsAnother(unlike);

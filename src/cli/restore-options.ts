@@ -7,10 +7,10 @@ import { shellWord } from '../base/shell-word.ts';
 import { beginFromBackup } from '../host/backup/contents.ts';
 import { beginFromBucket, isContinuous, RESTORED_START_MS } from '../host/backup/from-bucket.ts';
 import { type PastOptions, pastSource } from '../host/backup/past-world.ts';
-import type { PastTime } from '../host/past-time.ts';
+import type { PastTime } from '../host/core/past-time.ts';
 import type { RunPorts } from '../host/run.ts';
 import { runUp, type UpOptions } from '../host/up.ts';
-import { findWorld } from '../host/world-folder.ts';
+import { findWorld } from '../host/core/world-folder.ts';
 import { isSealed } from '../services/topology/rewind.ts';
 
 export interface BackupOptions extends Pick<UpOptions, 'folder' | 'only' | 'topologyFile'> {

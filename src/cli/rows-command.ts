@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { bucketAddress } from '../adapters/buckets/address.ts';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import type { AskOptions as Asking, CommandPorts } from '../host/ask.ts';
+import type { AskOptions as Asking, CommandPorts } from '../host/core/commands.ts';
 import { type AskOptions, EXIT_HELP, pastTime, wholeNumber, withData, withJson } from './options.ts';
 
 const WHY = ['--why <reason>', 'the reason, for the audit log'] as const;

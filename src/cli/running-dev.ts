@@ -89,7 +89,7 @@ function ownerOf(path: string): number | undefined {
 async function worldKindIn(folder: string): Promise<'none' | 'running' | 'stopped' | 'several-machines'> {
   const { supervisorOf } = await import('../adapters/node/processes/control.ts');
   if ((await supervisorOf(folder)) !== undefined) return 'running';
-  const { findWorld } = await import('../host/world-folder.ts');
+  const { findWorld } = await import('../host/core/world-folder.ts');
   const { isOperatorsFolder } = await import('../host/machines/operators-folder.ts');
   const world = findWorld(folder);
   if (world?.here !== undefined || isOperatorsFolder(folder)) return 'several-machines';

@@ -7,7 +7,7 @@ import { mustTakeFiles, writeText } from '../adapters/node/files/drill-files.ts'
 import { StartError } from '../adapters/node/start-error.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { shellWord } from '../base/shell-word.ts';
-import { spanOf } from '../host/duration.ts';
+import { spanOf } from '../host/core/duration.ts';
 import { SampledStory } from '../host/page/story-writer.ts';
 import { type Subject, uncheckedIn } from '../sim/checks/unchecked.ts';
 import { minimise } from '../sim/minimise.ts';

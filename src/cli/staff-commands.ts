@@ -67,7 +67,7 @@ export function declineCommand(program: Command): void {
     .requiredOption('--why <reason>', 'the reason, for the audit log')
     .addHelpText('after', `\nExample:\n  bluemarble access decline 4711 --why "no ticket asks for this"\n${EXIT_HELP}`)
     .action(async (staffCall: number, { data: folder, json: isJson, why }: AskOptions & { readonly why: string }) => {
-      const { declineCall } = await import('../host/staff/confirm.ts');
+      const { declineCall } = await import('../host/staff/confirm/confirm.ts');
       process.exitCode = await declineCall({ staffCall, why }, { folder, isJson }, { terminal: openTerminal(), clock });
     });
 }

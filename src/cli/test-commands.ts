@@ -21,7 +21,7 @@ export function playersCommand(program: Command): void {
     .option('--seed <n>', 'different seeds make different test players', wholeNumber(0, SEED_MAX), 1)
     .addHelpText('after', `\nExamples:\n  bluemarble world players --players 50 --for 20s --seed 2\n${EXIT_HELP}`)
     .action(async ({ data, for: forMs, json: isJson, players, seed }: PlayersOptions) => {
-      const { runPlayers } = await import('../host/players.ts');
+      const { runPlayers } = await import('../host/bots/players.ts');
       const { openParentLink } = await import('../adapters/node/processes/children.ts');
       const ports = { terminal: openTerminal(), parent: openParentLink() };
       process.exitCode = await runPlayers({ folder: data, players, seed, forMs, isJson }, ports);

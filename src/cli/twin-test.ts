@@ -3,8 +3,8 @@ import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { playTwinSeeds, repeatCommand, type TwinResult } from '../dev/twin-seeds.ts';
-import { EXIT_NOT_DONE, EXIT_USAGE } from '../host/ask.ts';
-import { count, printResult } from '../host/lines.ts';
+import { EXIT_NOT_DONE, EXIT_USAGE } from '../host/core/commands.ts';
+import { count, printResult } from '../host/core/lines.ts';
 import { describeDifference, describeRules, neverSucceeded } from '../sim/twin/twin-report.ts';
 
 const SEEDS_PER_NOTE = 50;

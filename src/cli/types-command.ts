@@ -52,7 +52,7 @@ or the source or the file can't be used. The message says which.`,
           throw new StartError(
             'Name the language: `bluemarble feature types --csharp`. TypeScript clients take their types from the world file.',
           );
-        const { writeTypes } = await import('../host/code/write-types.ts');
+        const { writeTypes } = await import('../host/types/write-types.ts');
         const source = given === undefined ? undefined : { given, path: folder(given) };
         const out = { file: resolve(words.out), folder: dirname(resolve(words.out)) };
         process.exitCode = await writeTypes(

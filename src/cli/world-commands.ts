@@ -3,10 +3,10 @@ import { existsSync, statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import { bucketAddress } from '../adapters/buckets/address.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import type { WorldFile } from '../host/code/world-file.ts';
+import type { WorldFile } from '../host/core/world-file.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { JoinOptions } from '../host/growth/join-world.ts';
-import type { PastTime } from '../host/past-time.ts';
+import type { PastTime } from '../host/core/past-time.ts';
 import type { AddNodes } from '../services/changes/added-nodes.ts';
 import { besidePage, type PageOptions } from './beside-page.ts';
 import { enginesOf } from './engines.ts';
@@ -300,7 +300,7 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(async ({ data, json: isJson, all: isEverywhere }: AskOptions & { readonly all: boolean }) => {
-      const { endWorld } = await import('../host/down.ts');
+      const { endWorld } = await import('../host/control/down.ts');
       const { systemClock: clock } = await import('../adapters/node/clock.ts');
       process.exitCode = await endWorld({ folder: data, isJson, isEverywhere }, { terminal: openTerminal(), clock });
     });

@@ -3,10 +3,10 @@
 //
 // `sim-seeds.ts` and its workers load it.
 import { StartError } from '../adapters/node/start-error.ts';
-import { remembered, todaysStock } from '../host/code/kept-code.ts';
-import { orRefuse } from '../host/refusals.ts';
-import { planChange } from '../host/code/world-change.ts';
-import { type DrawnWorldFile, readDrawnWorldFile, readHoldings } from '../host/code/world-file.ts';
+import { remembered, todaysStock } from '../host/core/kept-code.ts';
+import { orRefuse } from '../host/core/refusals.ts';
+import { planChange } from '../host/core/world-change.ts';
+import { type DrawnWorldFile, readDrawnWorldFile, readHoldings } from '../host/core/world-file.ts';
 import { worldFeatures } from '../presets/registry.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { drawPlan } from '../sim/plan/faults.ts';

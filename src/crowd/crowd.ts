@@ -1,6 +1,6 @@
 // The crowd: as many test players as were asked for, from their first step to the last count.
 //
-// `host/players` runs it in a process of its own, so that its garbage and its work delay no node. It
+// `host/bots/players` runs it in a process of its own, so that its garbage and its work delay no node. It
 // lets players in at a bounded pace, steps them over the land, keeps the books, and at the end has
 // everybody settle and count, and compares.
 import { Random } from '../base/random.ts';

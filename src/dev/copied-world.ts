@@ -3,12 +3,12 @@
 // `rehearsal.ts` makes one before a change is published. A simulated world keeps three copies of each log in one process, so a
 // large state is thinned out. Nothing is lost by it: the change itself has been tried on all rows already (`host/publish/change-trial`).
 import { systemClock } from '../adapters/node/clock.ts';
-import { keptFeatures } from '../host/code/kept-code.ts';
+import { keptFeatures } from '../host/core/kept-code.ts';
 import { type ChangeToTry, type ChangedLog, changedLogs, withAllShards } from '../host/publish/change-trial.ts';
 import { replay } from '../services/restore/past-log.ts';
 import { codeOf } from '../host/code/remembered-code.ts';
-import type { OwnFeatures } from '../host/code/world-change.ts';
-import type { World } from '../host/world-folder.ts';
+import type { OwnFeatures } from '../host/core/world-change.ts';
+import type { World } from '../host/core/world-folder.ts';
 import { endOfState } from '../runtime/stored-log.ts';
 import { logRules, type WorldCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';

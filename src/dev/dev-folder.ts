@@ -17,15 +17,15 @@ import {
   keptFeatures,
   keptFile,
   keptLogIns,
-} from '../host/code/kept-code.ts';
-import { movedBy } from '../host/topology-file.ts';
-import { remembered, todaysStock } from '../host/code/kept-code.ts';
-import type { WorldFile } from '../host/code/world-file.ts';
-import { DEV_WORLD, findWorld, KEY_FILE, publishWorld, type World } from '../host/world-folder.ts';
+} from '../host/core/kept-code.ts';
+import { movedBy } from '../host/core/topology-file.ts';
+import { remembered, todaysStock } from '../host/core/kept-code.ts';
+import type { WorldFile } from '../host/core/world-file.ts';
+import { DEV_WORLD, findWorld, KEY_FILE, publishWorld, type World } from '../host/core/world-folder.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import { COPIES_FOLDER, type CopyStorage } from '../runtime/copy-journal.ts';
 import { Journal } from '../runtime/journal.ts';
-import type { NodePorts } from '../services/node-role.ts';
+import type { NodePorts } from '../services/core/node-role.ts';
 import type { IncarnationStore } from '../services/topology/incarnations.ts';
 import { STORE_NAME } from '../services/topology/store-plan.ts';
 import { type NodePlan, seedTopology, type Topology } from '../services/topology/topology.ts';
@@ -34,7 +34,7 @@ import type { Feature } from '../world/feature.ts';
 
 import { type NodeId, nodeId } from '../base/id.ts';
 import { trackedLogIns } from '../adapters/node/processes/stray-faults.ts';
-import { keptSkips } from '../host/code/kept-skips.ts';
+import { keptSkips } from '../host/core/kept-skips.ts';
 import type { Skip } from '../wire/status/hangs.ts';
 import { firstTopology } from '../presets/world-topology.ts';
 

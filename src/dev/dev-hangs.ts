@@ -4,7 +4,7 @@
 import { announceHangs, HANGING_RULE } from '../adapters/node/processes/watchdog.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { holderNames, noteFinished } from '../host/hangs/finished-entries.ts';
-import { findWorld } from '../host/world-folder.ts';
+import { findWorld } from '../host/core/world-folder.ts';
 
 /** `folder` has the world's data, and `pid` is this process. */
 export function watchDevHangs(folder: string, pid: number): void {

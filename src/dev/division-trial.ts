@@ -4,8 +4,8 @@
 // from API level 3 on. Older code only gets a warning, because its operators' scripts must keep working.
 import { readJson } from '../adapters/node/files/process-files.ts';
 import { isOperatorsFolder } from '../host/machines/operators-folder.ts';
-import { count } from '../host/lines.ts';
-import { findWorld, WORLD_FILE } from '../host/world-folder.ts';
+import { count } from '../host/core/lines.ts';
+import { findWorld, WORLD_FILE } from '../host/core/world-folder.ts';
 import type { TopologyChange } from '../services/changes/changes.ts';
 import { zoneOfSplit } from '../services/changes/zone-edits.ts';
 import { isZone } from '../services/topology/growth.ts';

@@ -6,9 +6,9 @@ import { logToStderr, workInThread } from '../adapters/node/processes/thread.ts'
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { readAsDigest } from '../host/code/code-levels.ts';
-import { isCodeKept, keptFile } from '../host/code/kept-code.ts';
-import { readWorldFile } from '../host/code/world-file.ts';
-import { spanOf } from '../host/duration.ts';
+import { isCodeKept, keptFile } from '../host/core/kept-code.ts';
+import { readWorldFile } from '../host/core/world-file.ts';
+import { spanOf } from '../host/core/duration.ts';
 import { featuresToTry, tryInThread } from '../host/publish/change-trial.ts';
 import { ChangeError } from '../sim/simulate/change-error.ts';
 import { playTwin, type TwinSeed } from '../sim/simulate/twin-play.ts';

@@ -3,8 +3,8 @@
 // `test`, `publish`, `up` and `dev` call it. No guard can follow a value that a module has stored, such as a secret.
 // So a second process poses as another machine with another past, and both play the same calls.
 import { askProcess } from '../adapters/node/processes/one-answer.ts';
-import { isSealedFile, mayDiffer } from '../host/code/machine-reads.ts';
-import type { WorldFile } from '../host/code/world-file.ts';
+import { isSealedFile, mayDiffer } from '../host/core/machine-reads.ts';
+import type { WorldFile } from '../host/core/world-file.ts';
 import type { ProbeNote } from '../sim/simulate/probe-play.ts';
 
 const WORKER = new URL(`../cli/probe-worker${import.meta.url.slice(-'.ts'.length)}`, import.meta.url);

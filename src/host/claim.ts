@@ -14,10 +14,18 @@ import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { isSpare } from '../services/changes/unfinished-changes.ts';
 import { settleRestores } from './checkpoints/restoring.ts';
-import { toType } from './refusals.ts';
-import { pauseUntil } from './waits.ts';
-import { isHere, KEY_FILE, leftInPlace, livingNodes, publishWorld, setNodeAside, type World } from './world-folder.ts';
-import { hideFromProject } from './code/kept-code.ts';
+import { toType } from './core/refusals.ts';
+import { pauseUntil } from './core/waits.ts';
+import {
+  isHere,
+  KEY_FILE,
+  leftInPlace,
+  livingNodes,
+  publishWorld,
+  setNodeAside,
+  type World,
+} from './core/world-folder.ts';
+import { hideFromProject } from './core/kept-code.ts';
 import { removeWorkFolder } from './publish/work-folder.ts';
 
 /** A node ends within three seconds of its supervisor. */

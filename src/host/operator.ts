@@ -15,22 +15,22 @@ import type { ChangeableWorld } from './repair/changeable-world.ts';
 import type { Machines } from './machines/machines.ts';
 import { beginLogMove } from './repair/move-log.ts';
 import { FAULTS_MAX, type Network } from './faults/network.ts';
-import { NODE_ACTIONS, type NodeAction, type NodeControl } from './node-process.ts';
+import { NODE_ACTIONS, type NodeAction, type NodeControl } from './supervisor/node-process.ts';
 import { parsePartition } from './faults/partition.ts';
 import { promoteCopy, rescueGroup } from './repair/promoting.ts';
 import { loadAhead, publishCode } from './publish/publishing.ts';
-import { type Named, notThere, unknownName } from './refusals.ts';
+import { type Named, notThere, unknownName } from './core/refusals.ts';
 import { beginReplacement } from './repair/replacing.ts';
 import { askUntilClear, hinderedBy, passing } from './repair/hindrances.ts';
 import { transferLeadership } from './repair/transferring.ts';
 import { saveCopies } from './repair/save-copies.ts';
-import { type Selection, selectNodes, SELECTORS_MAX } from './selectors.ts';
+import { type Selection, selectNodes, SELECTORS_MAX } from './faults/selectors.ts';
 import type { WorldView } from './status/view.ts';
 import type { LookOptions } from './status/watch.ts';
-import { missingStock } from './stock-in-world.ts';
-import { pauseUntil } from './waits.ts';
+import { missingStock } from './core/stock-in-world.ts';
+import { pauseUntil } from './core/waits.ts';
 import { EFFECTS } from '../world/sagas/effects.ts';
-import type { Answer, Deed, ChangeResult } from './questions.ts';
+import type { Answer, Deed, ChangeResult } from './supervisor/questions.ts';
 
 /** For a leader to decide it. */
 const SKIP_MS_MAX = 5_000;

@@ -9,25 +9,25 @@ import { NEWEST_API_LEVEL } from '../base/api-level.ts';
 import { type RevisedBehaviour, revisionHas } from '../world/revision.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
-import { isOfRules } from '../services/open-rules.ts';
+import { isOfRules } from '../services/core/open-rules.ts';
 import { lostIn, type Topology, withoutLost } from '../services/topology/topology.ts';
 import type { HappeningKind } from '../wire/page/watch.ts';
 import { MultiMachineSupervisor } from './machines/machines.ts';
-import type { CommandPorts } from './ask.ts';
-import { type BotsOptions, startBots } from './bots.ts';
+import type { CommandPorts } from './core/commands.ts';
+import { type BotsOptions, startBots } from './bots/bots.ts';
 import { BackupPart } from './backup/part.ts';
 import { catchUp, keepUp, takeOver } from './joining/catching-up.ts';
 import { OperationLock } from './repair/changeable-world.ts';
-import type { CrowdProcess } from './crowd-process.ts';
-import { endCrowd, letCrowdIn } from './test-crowd.ts';
-import { formatDuration } from './duration.ts';
+import type { CrowdProcess } from './bots/crowd-process.ts';
+import { endCrowd, letCrowdIn } from './bots/test-crowd.ts';
+import { formatDuration } from './core/duration.ts';
 import { type FinishableWorld, ReplacementDriver } from './repair/finishing.ts';
-import type { NodeControl } from './node-process.ts';
+import type { NodeControl } from './supervisor/node-process.ts';
 import { answerMachine, type AskedMachine } from './machines/machine-questions.ts';
 import { Network } from './faults/network.ts';
-import type { ProcessEvent } from './node-process.ts';
+import type { ProcessEvent } from './supervisor/node-process.ts';
 import { answerOperator } from './operator.ts';
-import { hasStockFeature } from './stock-in-world.ts';
+import { hasStockFeature } from './core/stock-in-world.ts';
 import { kindOf } from './page/happenings.ts';
 import { openCopies, type OpenedPage, openPage, statusAuthorization } from './page/open-page.ts';
 import { type Findings, type Report, reportOf } from './status/report.ts';
@@ -36,13 +36,20 @@ import { withLost } from './repair/promoting.ts';
 import { answerRelayed } from './staff/relay.ts';
 import { PollPace } from './status/poll-pace.ts';
 import { Show, type ShowOptions } from './status/show.ts';
-import { Stops } from './stops.ts';
-import { Supervisor } from './supervisor.ts';
+import { Stops } from './core/stops.ts';
+import { Supervisor } from './supervisor/supervisor.ts';
 import type { NodeFacts, WorldView } from './status/view.ts';
-import { pauseUntil, repeat, waitFor } from './waits.ts';
+import { pauseUntil, repeat, waitFor } from './core/waits.ts';
 import { wanDelays } from './faults/wan.ts';
 import { type LookOptions, RATE_MS_MIN, Watch } from './status/watch.ts';
-import { isHere, KEY_FILE, nodeCommand, type NodeStartOptions, type RetiredNode, type World } from './world-folder.ts';
+import {
+  isHere,
+  KEY_FILE,
+  nodeCommand,
+  type NodeStartOptions,
+  type RetiredNode,
+  type World,
+} from './core/world-folder.ts';
 import type { JoinOptions } from './growth/join-world.ts';
 import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
 import { NearWatch } from './growth/near-watch.ts';

@@ -1,6 +1,6 @@
 // What time it is, by more clocks than one's own: a single wrong clock then never gets into a log.
 //
-// `services/common-clock` asks the other nodes for theirs and hands in what they say. The median decides, and
+// `services/clock/common-clock` asks the other nodes for theirs and hands in what they say. The median decides, and
 // of two in the middle the earlier one: the clocks of more than half must be ahead before the time is. Others'
 // clocks are kept as their distance from our monotonic clock, so that a jump of our own shows at once.
 // Invariant: as long as its clock is right, or nobody else was heard, a node keeps to it to the millisecond.

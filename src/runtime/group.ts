@@ -1,7 +1,7 @@
 // What a replicated group offers, whatever carries its log: propose, query, inspect, read, status.
 //
-// `raft-group.ts` carries a group on Raft, and `services/group-request-server` answers callers with it; `replica-set.ts`
-// carries a region's copy, and `services/region-copies` answers with that.
+// `raft-group.ts` carries a group on Raft, and `services/calls/group-request-server` answers callers with it; `replica-set.ts`
+// carries a region's copy, and `services/regions/region-copies` answers with that.
 import type { NodeId } from '../base/id.ts';
 import type { Reconfigured } from '../protocols/raft/reconfiguration.ts';
 import type { TakenOver } from '../protocols/raft/rescue.ts';

@@ -1,6 +1,6 @@
 // One copy of the store without one order at work: its states, its journal, the other copies, its callers.
 //
-// `services/region-copies` opens one at each region node that holds copies of regions. A call changes this copy
+// `services/regions/region-copies` opens one at each region node that holds copies of regions. A call changes this copy
 // at once; the caller is answered when as many disks have the change as he wanted, the others hear of it either
 // way. Whatever leaves, leaves after all that was done before is on this disk.
 // Invariants:

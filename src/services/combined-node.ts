@@ -3,7 +3,7 @@
 // `node.ts` starts it. The roles don't know of each other. They talk over the node's link to itself, as they would
 // with another node. So a primary's own witness is one vote among the others, and a lease still needs a majority.
 import type { PeerMessage } from '../wire/peers/peer.ts';
-import type { NodeRole, NodeSetting } from './node-role.ts';
+import type { NodeRole, NodeSetting } from './core/node-role.ts';
 
 export function combineRoles(setting: Pick<NodeSetting, 'topology'>, global: NodeRole, region: NodeRole): NodeRole {
   const both = [global, region];

@@ -3,13 +3,13 @@
 // `region-node.ts` calls it. Staff reach zones by name, but players know only the named regions.
 import { isFenced } from './backup/timeline.ts';
 import { RegionCalls, type RegionCallsOptions } from './calls/region-calls.ts';
-import type { NodeSetting } from './node-role.ts';
+import type { NodeSetting } from './core/node-role.ts';
 import { OutsideCalls, type OutsideCallsOptions } from './outside/outside-calls.ts';
 import { RowCalls } from './outside/row-calls.ts';
 import { namedRegions, spreadPollMs } from './topology/growth.ts';
 import { featuresNow } from './topology/log-rules.ts';
 import { Sanctions, type SanctionsOptions } from './gateway/sanctions.ts';
-import { isLimitedGateway } from './gateway-rights.ts';
+import { isLimitedGateway } from './gateway/gateway-rights.ts';
 import { openHomes } from './topology/homes.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {

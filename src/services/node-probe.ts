@@ -10,7 +10,7 @@ import type { ShippingLimits } from './backup/shipment.ts';
 import type { Route, RouteAnswer } from './calls/route.ts';
 import type { Gateway } from './gateway/gateway.ts';
 import type { Appointments } from './placement/appointments.ts';
-import type { CopiedSpace, CopyTuning, RegionCopies } from './region-copies.ts';
+import type { CopiedSpace, CopyTuning, RegionCopies } from './regions/region-copies.ts';
 import type { Spaces, SpacesOptions } from './space/spaces.ts';
 import type { Store, StoreTuning } from './store/store.ts';
 import type { Whereabouts } from './zones/open-zones.ts';

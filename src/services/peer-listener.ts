@@ -4,13 +4,13 @@
 // logged and dropped, and the link goes on.
 import { InvalidInputError } from '../base/errors.ts';
 import { decodePeerMessage } from '../wire/peers/peer.ts';
-import type { CommonClock } from './common-clock.ts';
+import type { CommonClock } from './clock/common-clock.ts';
 import type { NodeLinks } from './links/node-links.ts';
 import type { TopologyLog } from './changes/topology-log.ts';
 import type { NodeProbe } from './node-probe.ts';
-import type { NodeRole, NodeSetting } from './node-role.ts';
+import type { NodeRole, NodeSetting } from './core/node-role.ts';
 import { nodeName } from './topology/topology.ts';
-import { forbiddenIn, isLimitedGateway } from './gateway-rights.ts';
+import { forbiddenIn, isLimitedGateway } from './gateway/gateway-rights.ts';
 
 interface ListeningParts {
   readonly setting: NodeSetting;

@@ -28,15 +28,15 @@ import { openOutsideCalls, openRegionCalls, openSanctions } from './log-lists.ts
 import { openSurvey } from './gateway/survey.ts';
 import { Visits } from './gateway/visits.ts';
 import { type AskingRoute, GroupCalls } from './calls/group-calls.ts';
-import { hearRefusal } from './cluster-join.ts';
-import { failedFeatures } from './failed-features.ts';
+import { hearRefusal } from './changes/cluster-join.ts';
+import { failedFeatures } from './core/failed-features.ts';
 import type { ProbedRegionParts, RegionProbe } from './node-probe.ts';
-import type { NodeRole, NodeSetting } from './node-role.ts';
+import type { NodeRole, NodeSetting } from './core/node-role.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openEvents } from './events/stream-events.ts';
-import { type CopiedSpace, RegionCopies } from './region-copies.ts';
+import { type CopiedSpace, RegionCopies } from './regions/region-copies.ts';
 import { type Ask, openRoute, type Route, routedLogs } from './calls/route.ts';
-import { Sharing } from './sharing.ts';
+import { Sharing } from './space/sharing.ts';
 import { claimIn } from './space/newcomer-claims.ts';
 import { zonedFeatures } from '../world/zones/zoned-features.ts';
 import { KnownShards } from './calls/shard-calls.ts';
@@ -54,12 +54,12 @@ import {
 } from './topology/topology.ts';
 import { openTileMover, openZoneRouting } from './zones/open-zones.ts';
 import type { ZoneRouting } from './calls/zone-routing.ts';
-import { type EngineWatch, watchEngine } from './watch-engine.ts';
+import { type EngineWatch, watchEngine } from './core/watch-engine.ts';
 import { withForwardedCalls } from './outside/forwarded-calls.ts';
 import { isSealed } from './topology/rewind.ts';
 import { logInSecrets } from './topology/salts.ts';
 import { IssuedKeys } from './outside/issued-keys.ts';
-import { isWorldRevised } from './releases.ts';
+import { isWorldRevised } from './core/releases.ts';
 import type { LinkedSetting } from './links/node-links.ts';
 
 type IsLand = ReturnType<NodeSetting['ports']['loadLand']>;

@@ -14,7 +14,7 @@ import { SpaceInvariants } from './checks/space-invariants.ts';
 import { AnswerChecker } from './checks/answer-checker.ts';
 import { Verdicts } from './checks/violation.ts';
 import { Cluster } from './cluster/cluster.ts';
-import type { CopiedSpace } from '../services/region-copies.ts';
+import type { CopiedSpace } from '../services/regions/region-copies.ts';
 import type { CopiedStates } from './cluster/copied-state.ts';
 import type { ClusterSetting, Overheard } from './cluster/setting.ts';
 import { EventQueue } from './machine/queue.ts';

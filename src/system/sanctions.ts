@@ -1,7 +1,7 @@
 // Keeps one log's copy of the sanctions: bans, mutes, held players, ended sessions and closed calls.
 //
 // Every log has one, so each rejects what `moderation` has forbidden, even if gateways are cut off. The leader of the
-// moderation log sends the changes (`services/sanctions-outbox.ts`). `entry-work.ts` checks the list for each player
+// moderation log sends the changes (`services/sanctions/sanctions-outbox.ts`). `entry-work.ts` checks the list for each player
 // command. Gateways get a push for each change, and query for those they missed.
 // 1. A later change replaces the earlier sanction, so repeated and late changes do nothing.
 // 2. Changes arrive in order, so a log that has one has all earlier ones.

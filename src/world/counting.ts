@@ -1,6 +1,6 @@
 // Counts over whole tables that pause between slices, so that `status` never stops a node.
 //
-// A stock feature gives its audit query such a count. `services/auditor` runs it in place of the query.
+// A stock feature gives its audit query such a count. `services/counts/auditor` runs it in place of the query.
 // Invariant: a count sees the rows of the moment of its first slice, whatever is applied afterwards.
 import { invariant } from '../base/errors.ts';
 import type { Query } from './feature.ts';

@@ -1,6 +1,6 @@
 // Draws players' calls out of their descriptions, for a world file that does not say what players do.
 //
-// `host/code/world-file` uses it where the file exports no `drawDeed`. Numbers are mostly small, so that players meet: they bid
+// `host/core/world-file` uses it where the file exports no `drawDeed`. Numbers are mostly small, so that players meet: they bid
 // for the same lots and greet the same players.
 import { InvalidInputError } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';

@@ -1,7 +1,7 @@
 // The revision of a log: which corrections of the engine decide its entries.
 //
 // Old entries must replay as they were decided. So a correction applies only after the entry that raises the revision.
-// Each leader appends that entry once all nodes know the revision (`services/world-upgrade.ts`).
+// Each leader appends that entry once all nodes know the revision (`services/core/world-upgrade.ts`).
 // The entry and the saved bytes name the revision like a feature. Releases before 0.3.0 then refuse the log with a
 // sentence, and don't take it for damaged.
 import { authoredWith, supports } from '../base/api-level.ts';

@@ -6,7 +6,7 @@ import { feature, mirror, t, table, takes, tilemaps, world } from '../../src/ind
 import { guilds } from '../../src/presets/stock.ts';
 import type { PlayerLink } from '../../src/runtime/ports.ts';
 import { Gateway } from '../../src/services/gateway/gateway.ts';
-import { Sharing } from '../../src/services/sharing.ts';
+import { Sharing } from '../../src/services/space/sharing.ts';
 import { Spaces } from '../../src/services/space/spaces.ts';
 import { type Game, type Player, simulate } from '../../src/sim/simulate/index.ts';
 import { decodeServerMotion } from '../../src/wire/space/motion.ts';

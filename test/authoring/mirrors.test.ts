@@ -5,8 +5,8 @@ import { feature, holdings, mirror, reject, t, table, takes, world } from 'bluem
 import { type Game, simulate } from 'bluemarble/test';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
-import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
-import { planChange } from '../../src/host/code/world-change.ts';
+import { remembered, todaysStock } from '../../src/host/core/kept-code.ts';
+import { planChange } from '../../src/host/core/world-change.ts';
 import { withShards } from '../../src/services/topology/shards.ts';
 import { logFeaturesOf, seedTopology } from '../../src/services/topology/topology.ts';
 import { SimulatedGame } from '../../src/sim/simulate/game.ts';

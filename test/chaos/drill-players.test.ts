@@ -7,7 +7,7 @@ import test, { type TestContext } from 'node:test';
 import { DrillPlayers } from '../../src/chaos/drill-players.ts';
 import { OWN_BOOK, Recorder } from '../../src/chaos/recorder.ts';
 import { Timeline } from '../../src/chaos/timeline.ts';
-import { type DrawnWorldFile, readHoldings } from '../../src/host/code/world-file.ts';
+import { type DrawnWorldFile, readHoldings } from '../../src/host/core/world-file.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { drawnCalls } from '../../src/world/drawn-calls.ts';

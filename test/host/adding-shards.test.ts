@@ -7,7 +7,7 @@ import { systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { type AskOthers, knownWorld } from '../../src/host/joining/joining.ts';
 import type { MachineReport } from '../../src/host/machines/machine-questions.ts';
 import { planUp } from '../../src/host/up.ts';
-import { publishWorld, withFolder, type World } from '../../src/host/world-folder.ts';
+import { publishWorld, withFolder, type World } from '../../src/host/core/world-folder.ts';
 import { hasHomes } from '../../src/services/topology/homes.ts';
 import { shardsOf, withOlderShards } from '../../src/services/topology/shards.ts';
 import { folderOf } from '../support/real-world.ts';

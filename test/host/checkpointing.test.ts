@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { saveCopies, savingProgress } from '../../src/host/repair/save-copies.ts';
-import type { NodeProcess } from '../../src/host/node-process.ts';
+import type { NodeProcess } from '../../src/host/supervisor/node-process.ts';
 import { type NodeFacts, viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, world as studioWorld } from 'bluemarble';
-import { declineCall } from '../../src/host/staff/confirm.ts';
+import { declineCall } from '../../src/host/staff/confirm/confirm.ts';
 import { type GiftRequest, sendGift } from '../../src/host/staff/gift/send-gift.ts';
 import { type Ran, StaffedWorld } from '../support/staffed-world.ts';
 

@@ -15,7 +15,7 @@ import { loadWorldKey } from '../../src/adapters/node/keys/world-key.ts';
 import type { Issued } from '../../src/adapters/pki/authority.ts';
 import { makeCertificates } from '../../src/host/machines/certs.ts';
 import { replaceKey } from '../../src/host/staff/replace-key.ts';
-import { nodeCommand } from '../../src/host/world-folder.ts';
+import { nodeCommand } from '../../src/host/core/world-folder.ts';
 import { makeCallerKey, readCallerKey } from '../../src/services/outside/caller-key.ts';
 import { issueKey, readKey } from '../../src/services/outside/service-key.ts';
 import { OPERATOR_PORT, seedTopology } from '../../src/services/topology/topology.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { answerOperator } from '../../src/host/operator.ts';
-import type { Answer, Question } from '../../src/host/questions.ts';
+import type { Answer, Question } from '../../src/host/supervisor/questions.ts';
 import { Network } from '../../src/host/faults/network.ts';
-import { NodeProcess } from '../../src/host/node-process.ts';
+import { NodeProcess } from '../../src/host/supervisor/node-process.ts';
 import type { ChangeableWorld } from '../../src/host/repair/changeable-world.ts';
 import { viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { skippingClock } from '../support/skipping-clock.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world as studioWorld } from 'bluemarble';
 import { connect } from '../../src/client/index.ts';
-import { confirmCall } from '../../src/host/staff/confirm.ts';
+import { confirmCall } from '../../src/host/staff/confirm/confirm.ts';
 import { erasePlayer } from '../../src/host/staff/erasures.ts';
 import { exportPlayer } from '../../src/host/staff/export-player.ts';
 import { type AskWorld, removeGuests, sweepGuests } from '../../src/host/staff/remove-guests.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { type ChangeableWorld, OperationLock } from '../../src/host/repair/changeable-world.ts';
-import type { ChangeResult } from '../../src/host/questions.ts';
+import type { ChangeResult } from '../../src/host/supervisor/questions.ts';
 import { type Rescue, rescueGroup } from '../../src/host/repair/promoting.ts';
 import { lostTroubles, takeOversIn } from '../../src/host/status/awaited-members.ts';
 import type { NodeCondition, WorldView } from '../../src/host/status/view.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../src/adapters/node/audit/audit-log-file.ts';
 import { trimWorld } from '../../src/host/archive/command.ts';
 import { hasTrimmedGroup } from '../../src/host/archive/rebuild.ts';
-import type { World } from '../../src/host/world-folder.ts';
+import type { World } from '../../src/host/core/world-folder.ts';
 import { type AuditLine, encodeLine, RESUMED } from '../../src/wire/staff/audit-log.ts';
 import { valueOf } from '../support/archive-contract.ts';
 

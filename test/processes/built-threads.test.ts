@@ -24,7 +24,11 @@ test('the built program can run the thread that erases players from old audit lo
   const folder = mkdtempSync(join(tmpdir(), 'bm-built-thread-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const failure = await new Promise((ended) => {
-    startThread(builtOf('src/host/forgetting.ts').href, { kind: 'erase', folder }, { said: () => undefined, ended });
+    startThread(
+      builtOf('src/host/audit/forgetting.ts').href,
+      { kind: 'erase', folder },
+      { said: () => undefined, ended },
+    );
   });
   assert.equal(failure, undefined);
 });

@@ -13,7 +13,7 @@ import { systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { type Client, connect } from '../../src/client/index.ts';
 import { HEALTHY } from '../../src/host/faults/network.ts';
 import type { WorldView } from '../../src/host/status/view.ts';
-import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
+import { openWorld, publishWorld } from '../../src/host/core/world-folder.ts';
 import type { Traces } from '../../src/chaos/leave-traces.ts';
 import type { Verdict } from '../../src/chaos/verdict.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

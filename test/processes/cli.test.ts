@@ -21,7 +21,7 @@ import type { Command } from 'commander';
 import { commandAt, spellingOf } from '../../src/cli/command-tree.ts';
 import { makeProgram } from '../../src/cli/commands.ts';
 import { inCurrentSpelling, RELEASED_SPELLINGS } from '../../src/cli/released-spellings.ts';
-import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
+import { openWorld, publishWorld } from '../../src/host/core/world-folder.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { validateTopology } from '../../src/services/topology/topology-rules.ts';
 import { parseTopology, seedTopology } from '../../src/services/topology/topology.ts';

@@ -11,8 +11,8 @@ import { makeFolder, readJson } from '../../src/adapters/node/files/process-file
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { openTerminal, type Terminal } from '../../src/adapters/node/terminal.ts';
 import { Crowd } from '../../src/crowd/crowd.ts';
-import { askAndShow } from '../../src/host/operator-commands.ts';
-import type { Answer, Question } from '../../src/host/questions.ts';
+import { askAndShow } from '../../src/host/control/operator-commands.ts';
+import type { Answer, Question } from '../../src/host/supervisor/questions.ts';
 import { viewOf } from '../../src/host/status/view.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 

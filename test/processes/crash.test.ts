@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Random } from '../../src/base/random.ts';
-import type { NodeAction } from '../../src/host/node-process.ts';
+import type { NodeAction } from '../../src/host/supervisor/node-process.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { untilGone } from '../support/processes.ts';
@@ -58,7 +58,10 @@ test('no acknowledged outcome is lost or doubled, whatever is killed and wheneve
   }
   const code = await end(world, 'SIGTERM');
   const report = await reportOf(world);
-  assert.deepEqual(report.invariants.filter(({ held }) => !held), []);
+  assert.deepEqual(
+    report.invariants.filter(({ held }) => !held),
+    [],
+  );
   assert.equal(code, 0);
   for (const pid of pids) await untilGone(pid);
 });

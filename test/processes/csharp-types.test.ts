@@ -10,7 +10,7 @@ import test, { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { openTerminal } from '../../src/adapters/node/terminal.ts';
-import { type TypesOptions, writeTypes } from '../../src/host/code/write-types.ts';
+import { type TypesOptions, writeTypes } from '../../src/host/types/write-types.ts';
 import { AWKWARD_TEXT, awkwardDescription } from '../support/awkward-description.ts';
 import { compileCSharp, CSHARP, librarySources, runMono, withoutMono } from '../support/mono.ts';
 import { untilNight } from '../support/nightly.ts';

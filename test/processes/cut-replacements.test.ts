@@ -8,7 +8,7 @@ import test from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
 import { claimWorld } from '../../src/host/claim.ts';
-import { findWorld, openWorld, publishWorld, setNodeAside } from '../../src/host/world-folder.ts';
+import { findWorld, openWorld, publishWorld, setNodeAside } from '../../src/host/core/world-folder.ts';
 import { replaceNode } from '../../src/services/topology/replacement.ts';
 import { EndingDisk } from '../support/ending-disk.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

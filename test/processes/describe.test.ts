@@ -5,8 +5,8 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSy
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { keepCode, studioCode } from '../../src/host/code/kept-code.ts';
-import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { keepCode, studioCode } from '../../src/host/core/kept-code.ts';
+import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { describedWorld } from '../../src/services/calls/described-world.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';

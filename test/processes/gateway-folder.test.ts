@@ -9,7 +9,7 @@ import { openSecrets, systemEntropy } from '../../src/adapters/node/keys/secrets
 import { loadWorldKey } from '../../src/adapters/node/keys/world-key.ts';
 import { connect } from '../../src/client/index.ts';
 import { askRemoteSupervisor } from '../../src/host/machines/far-world.ts';
-import { findWorld } from '../../src/host/world-folder.ts';
+import { findWorld } from '../../src/host/core/world-folder.ts';
 import { issueToken } from '../../src/services/gateway/token.ts';
 import { logInSecrets } from '../../src/services/topology/salts.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';

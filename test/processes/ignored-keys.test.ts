@@ -8,7 +8,7 @@ import test, { type TestContext } from 'node:test';
 import { openSqliteArchive } from '../../src/adapters/archive/sqlite.ts';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { makeCertificates } from '../../src/host/machines/certs.ts';
-import { publishWorld } from '../../src/host/world-folder.ts';
+import { publishWorld } from '../../src/host/core/world-folder.ts';
 import { smallTopology } from '../support/small-topology.ts';
 import { writeText } from '../../src/adapters/node/files/drill-files.ts';
 

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import test from 'node:test';
 import { openHttp } from '../../src/adapters/node/http/http.ts';
 import type { Random } from '../../src/base/random.ts';
-import { forSupervisors, routesOf } from '../../src/host/ask-node.ts';
+import { forSupervisors, routesOf } from '../../src/host/core/ask-node.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
 import { mustBeUnharmed, oddArgs, oddRandom, OUTSIDE_CALLS, WHOLE_WORLD } from '../support/odd-calls.ts';
 import { anyOf, jsonOf, spoiled, spoiledBytes } from '../support/odd-values.ts';

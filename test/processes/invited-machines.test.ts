@@ -4,10 +4,10 @@ import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { InvitedWorld, isSound, OUTSIDE, talliesOf, WORLD } from '../support/invited-world.ts';
-import { isOfRules } from '../../src/services/open-rules.ts';
+import { isOfRules } from '../../src/services/core/open-rules.ts';
 import { S3_ENV, withS3 } from '../support/s3-server.ts';
 import { findProgram } from '../../src/adapters/servers/server-process.ts';
-import { findWorld } from '../../src/host/world-folder.ts';
+import { findWorld } from '../../src/host/core/world-folder.ts';
 import { deploy, linkedProject } from '../support/deployed-project.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { type Playing, whyNoMachines } from '../support/machines.ts';

@@ -7,7 +7,7 @@ import test, { type TestContext } from 'node:test';
 import { keepModule, loadKept, packKept, settleKept, unpackKept } from '../../src/adapters/node/code/kept-module.ts';
 import { type LoadedModule, loadModule } from '../../src/adapters/node/code/module-file.ts';
 import { testProject } from '../../src/adapters/node/code/studio-project.ts';
-import { proveKept, readWorldFile } from '../../src/host/code/world-file.ts';
+import { proveKept, readWorldFile } from '../../src/host/core/world-file.ts';
 import { PROGRAM } from '../support/program.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 

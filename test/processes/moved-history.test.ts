@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { readAuditLog } from '../../src/adapters/node/audit/audit-log-file.ts';
-import { findWorld } from '../../src/host/world-folder.ts';
+import { findWorld } from '../../src/host/core/world-folder.ts';
 import { type Computer, loopbackWorld, whyNoLoopbackMachines as skip } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { valueOf } from '../support/players.ts';

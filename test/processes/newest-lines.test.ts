@@ -9,7 +9,7 @@ import test from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
 import { historyShown } from '../../src/host/page/history-desk.ts';
-import { findWorld, livingNodes } from '../../src/host/world-folder.ts';
+import { findWorld, livingNodes } from '../../src/host/core/world-folder.ts';
 import { WRITTEN_PATH } from '../../src/wire/staff/written-lines.ts';
 import { isAlive } from '../support/processes.ts';
 import { PROGRAM, runCommand } from '../support/program.ts';

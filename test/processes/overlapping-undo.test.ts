@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { addPerson } from '../../src/host/staff/staff.ts';
-import { findWorld } from '../../src/host/world-folder.ts';
+import { findWorld } from '../../src/host/core/world-folder.ts';
 import { untilNight } from '../support/nightly.ts';
 import { StaffedWorld } from '../support/staffed-world.ts';
 import { carryOut, draft, follow, onPlan, perform, propose } from '../support/undo-steps.ts';

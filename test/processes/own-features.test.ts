@@ -11,7 +11,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import type { Client, OwnCalls } from '../../src/client/index.ts';
-import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { NodeAudit } from '../../src/wire/status/status.ts';
 import type { Feature } from '../../src/world/feature.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { connect } from '../../src/client/index.ts';
-import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { feature, t as type, table, takes, world as inWorld } from '../../src/index.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { untilNight } from '../support/nightly.ts';

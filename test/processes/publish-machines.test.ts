@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-import { isOfRules } from '../../src/services/open-rules.ts';
+import { isOfRules } from '../../src/services/core/open-rules.ts';
 import type { WorldView } from '../../src/host/status/view.ts';
 import { furnish, type Machines, openMachines, prepare, type Said, whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';

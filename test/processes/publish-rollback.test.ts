@@ -6,11 +6,11 @@ import test, { type TestContext } from 'node:test';
 import { systemClock as clock } from '../../src/adapters/node/clock.ts';
 import { systemEntropy as entropy } from '../../src/adapters/node/keys/secrets.ts';
 import { mapChanges } from '../../src/host/code/map-changes.ts';
-import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { tryChange } from '../../src/host/publish/change-trial.ts';
 import { changeInPlace } from '../../src/host/publish/publishing.ts';
 import { planRollback, rollbackLines, triedRollback } from '../../src/host/publish/rollback.ts';
-import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
+import { openWorld, publishWorld } from '../../src/host/core/world-folder.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 const HEAD = `import { feature, holdings, t, table, tilemaps, world } from 'bluemarble';

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { auditFileOf, trimmedLogsIn } from '../../src/adapters/node/audit/audit-log-file.ts';
-import { findWorld } from '../../src/host/world-folder.ts';
+import { findWorld } from '../../src/host/core/world-folder.ts';
 import { COVERED, encodeLine, markOf } from '../../src/wire/staff/audit-log.ts';
 import { untilNight } from '../support/nightly.ts';
 import { runCommand } from '../support/program.ts';

@@ -13,7 +13,7 @@ import { Development, type News } from '../../src/dev/development.ts';
 import { answerLogFiles } from '../../src/host/machines/log-files.ts';
 import { findCall } from '../../src/host/replay/call-sources.ts';
 import { replayCall } from '../../src/host/replay/replay-command.ts';
-import { findWorld, type World } from '../../src/host/world-folder.ts';
+import { findWorld, type World } from '../../src/host/core/world-folder.ts';
 import { type CallName, parseCallName } from '../../src/wire/status/call-place.ts';
 import type faulty from '../support/faulty-world.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { systemClock as clock } from '../../src/adapters/node/clock.ts';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
-import { ask } from '../../src/host/ask-supervisor.ts';
+import { ask } from '../../src/host/control/ask-supervisor.ts';
 import type { ChangeToTry } from '../../src/host/publish/change-trial.ts';
 import { publishFile } from '../../src/host/publish/publish.ts';
 import type { HoldingsView } from '../../src/wire/calls/calls.ts';

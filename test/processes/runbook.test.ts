@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import test from 'node:test';
 import type { Client } from '../../src/client/index.ts';
-import { findWorld, livingNodes } from '../../src/host/world-folder.ts';
+import { findWorld, livingNodes } from '../../src/host/core/world-folder.ts';
 import {
   type Computer,
   type LoopbackWorld,

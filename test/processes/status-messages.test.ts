@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { bearer } from '../../src/adapters/node/http/bearer.ts';
 import { openHttp } from '../../src/adapters/node/http/http.ts';
-import { forSupervisors, readJsonOf, routesOf, statusToken } from '../../src/host/ask-node.ts';
+import { forSupervisors, readJsonOf, routesOf, statusToken } from '../../src/host/core/ask-node.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
-import { failedFeatures } from '../../src/services/failed-features.ts';
+import { failedFeatures } from '../../src/services/core/failed-features.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 test("only the world's key shows a rule's message, unless the code has an older API level", async (t) => {

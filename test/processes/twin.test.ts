@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { tryDivision } from '../../src/dev/division-trial.ts';
 import type { TwinResult } from '../../src/dev/twin-seeds.ts';
-import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { runCommand } from '../support/program.ts';

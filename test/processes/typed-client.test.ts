@@ -5,7 +5,7 @@ import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { connect } from '../../src/client/index.ts';
 import { describeFile } from '../../src/host/code/call-answers.ts';
-import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { readWorldFile } from '../../src/host/core/world-file.ts';
 import type mixed from '../support/mixed-world.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';

@@ -8,7 +8,7 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
 import type { WorldView } from '../../src/host/status/view.ts';
-import { findWorld } from '../../src/host/world-folder.ts';
+import { findWorld } from '../../src/host/core/world-folder.ts';
 import { packageOf } from '../released/archive.ts';
 import { type Computer, loopbackWorld, TODAY, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
-import { planChange, type FormerWorld } from '../../src/host/code/world-change.ts';
+import { planChange, type FormerWorld } from '../../src/host/core/world-change.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { withOlderShards } from '../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';

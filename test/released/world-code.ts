@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { keptDigests, keptFeatures } from '../../src/host/code/kept-code.ts';
+import { keptDigests, keptFeatures } from '../../src/host/core/kept-code.ts';
 import type { StudioCode, WorldCode } from '../../src/services/topology/log-rules.ts';
 import type { GroupPlan, RegionPlan } from '../../src/services/topology/topology.ts';
 import { findOtherVersion, worldFeatures } from '../../src/presets/registry.ts';

@@ -6,7 +6,7 @@ import { Random } from '../../src/base/random.ts';
 import { CheckedLog, RECORD_AFTER_MS } from '../../src/runtime/outcomes/checked-log.ts';
 import { OutcomeFiles } from '../../src/runtime/outcomes/outcome-files.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
-import { OutcomeChecks } from '../../src/services/outcome-checks.ts';
+import { OutcomeChecks } from '../../src/services/core/outcome-checks.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { playersCommand } from '../sim/steps/group.ts';
 import { COVERED, markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';

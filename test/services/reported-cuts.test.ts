@@ -8,7 +8,7 @@ import { type Limit, takeReachedLimits } from '../../src/base/reached-limits.ts'
 import { HeldNotices } from '../../src/runtime/held-notices.ts';
 import { CHECKSUM_FORMAT } from '../../src/runtime/outcomes/checksum.ts';
 import { LostNotices } from '../../src/services/gateway/lost-notices.ts';
-import { OutcomeChecks } from '../../src/services/outcome-checks.ts';
+import { OutcomeChecks } from '../../src/services/core/outcome-checks.ts';
 import { ERASED } from '../../src/wire/personal.ts';
 import { CALL_PATH } from '../../src/wire/staff/outside-call.ts';
 import { wireKind } from '../../src/world/ledger/ledger.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, holdings as goods, playerStatus, reject, t, table, world } from 'bluemarble';
 import { parties } from 'bluemarble/stock';
 import { done } from '../../src/base/errors.ts';
-import { TombstoneSearch } from '../../src/services/tombstone-search.ts';
+import { TombstoneSearch } from '../../src/services/sanctions/tombstone-search.ts';
 import { auctions } from '../../src/stock/auctions.ts';
 import { guilds } from '../../src/stock/guilds.ts';
 import { locks } from '../../src/stock/locks.ts';

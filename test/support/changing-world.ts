@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { type NodeId, nodeId } from '../../src/base/id.ts';
-import type { TopologyEdit } from '../../src/services/topology-edits.ts';
+import type { TopologyEdit } from '../../src/services/core/topology-edits.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
 import { nextNodeId } from '../../src/services/topology/growth.ts';
 import type { NodePlan, RegionPlan, Topology } from '../../src/services/topology/topology.ts';

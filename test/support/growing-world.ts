@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 
 import type { NodeId } from '../../src/base/id.ts';
 import { nodeId } from '../../src/base/id.ts';
-import type { TopologyEdit } from '../../src/services/topology-edits.ts';
+import type { TopologyEdit } from '../../src/services/core/topology-edits.ts';
 import { nextNodeId } from '../../src/services/topology/growth.ts';
 import type { NodePlan, Topology } from '../../src/services/topology/topology.ts';
 import { REGION, type SeedWorld } from './seed-world.ts';

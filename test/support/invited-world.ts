@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { findWorld, livingNodes } from '../../src/host/world-folder.ts';
+import { findWorld, livingNodes } from '../../src/host/core/world-folder.ts';
 import { isBalanced, troublesOf } from '../../src/wire/status/troubles.ts';
 import type { WorldView } from '../../src/wire/status/world-view.ts';
 import { type Machines, openMachines, type Playing, type Said } from './machines.ts';

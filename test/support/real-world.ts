@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { askControl } from '../../src/adapters/node/processes/control.ts';
-import type { Answer, Question } from '../../src/host/questions.ts';
+import type { Answer, Question } from '../../src/host/supervisor/questions.ts';
 import type { Report } from '../../src/host/status/report.ts';
 import type { WorldView } from '../../src/host/status/view.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';

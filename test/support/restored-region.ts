@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test';
 import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
 import { openFolder } from '../../src/adapters/node/files/disk.ts';
 import { copiesOf, findRestorable, type RestoreOptions, restoreRegion } from '../../src/host/checkpoints/restoring.ts';
-import { publishWorld } from '../../src/host/world-folder.ts';
+import { publishWorld } from '../../src/host/core/world-folder.ts';
 import { COPY_SEGMENT_BYTES } from '../../src/runtime/copy-journal.ts';
 import { writeRestored } from '../../src/runtime/copy-restore.ts';
 import { Journal } from '../../src/runtime/journal.ts';

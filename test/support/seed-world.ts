@@ -7,7 +7,7 @@ import type { CopyStorage } from '../../src/runtime/copy-journal.ts';
 import { Journal } from '../../src/runtime/journal.ts';
 import { isOfStore } from '../../src/services/calls/group-calls.ts';
 import type { NodeProbe } from '../../src/services/node-probe.ts';
-import type { NodePorts } from '../../src/services/node-role.ts';
+import type { NodePorts } from '../../src/services/core/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../src/services/node.ts';
 import type { StudioCode } from '../../src/services/topology/log-rules.ts';
 import { withOwnFeatures } from '../../src/services/topology/own-features.ts';

@@ -1,7 +1,7 @@
 // Runs staff commands as a person with a key of their own, against a staffed world.
 import assert from 'node:assert/strict';
 import { addPerson } from '../../src/host/staff/staff.ts';
-import { findWorld } from '../../src/host/world-folder.ts';
+import { findWorld } from '../../src/host/core/world-folder.ts';
 import type { StaffRole } from '../../src/wire/staff/staff-calls.ts';
 import type { Ran, StaffCommand, StaffedWorld } from './staffed-world.ts';
 

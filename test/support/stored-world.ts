@@ -1,7 +1,7 @@
 // All logs of a world in one process. They take one world file after another, as `publish` plans and orders it.
 import assert from 'node:assert/strict';
-import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
-import { planChange, type FormerWorld } from '../../src/host/code/world-change.ts';
+import { remembered, todaysStock } from '../../src/host/core/kept-code.ts';
+import { planChange, type FormerWorld } from '../../src/host/core/world-change.ts';
 import { stockFeatures, worldFeatures } from '../../src/presets/registry.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import type { AppliedEntry } from '../../src/protocols/state-machine.ts';

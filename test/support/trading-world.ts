@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { type NodeId, nodeId } from '../../src/base/id.ts';
-import type { TopologyEdit } from '../../src/services/topology-edits.ts';
+import type { TopologyEdit } from '../../src/services/core/topology-edits.ts';
 import { holdersOf } from '../../src/services/topology/growth.ts';
 import type { GroupPlan, Topology } from '../../src/services/topology/topology.ts';
 import { FIRST_GOLD } from '../../src/system/holdings.ts';

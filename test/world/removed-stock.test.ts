@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, t, table, world } from '../../src/index.ts';
 import { listableFeatures, worldFeatures } from '../../src/presets/registry.ts';
 import { type AskLog, eraseInLog } from '../../src/services/erasures/erase-in-log.ts';
-import { heldGoodsFact } from '../../src/services/held-goods-fact.ts';
+import { heldGoodsFact } from '../../src/services/counts/held-goods-fact.ts';
 import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { decodeCommand, decodeReply, serviceCommand } from '../../src/wire/calls/command.ts';
 import { retryEvents, SKIPPED_EVENTS } from '../../src/wire/events/skipped-events.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { event, feature, t, table, world } from 'bluemarble';
 import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { keptEvents } from '../../src/host/status/skipped-events.ts';
-import { heldGoodsFact } from '../../src/services/held-goods-fact.ts';
+import { heldGoodsFact } from '../../src/services/counts/held-goods-fact.ts';
 import { deliverEvents, encodeEvent, EVENTS_PER_BATCH_MAX } from '../../src/wire/events/events.ts';
 import {
   DROP_EVENTS,

@@ -13,7 +13,7 @@ function fault(
 
 export const inGrowth: readonly SoughtFault[] = [
   fault('learner-counts', 'region-copies', 'a region counts the wanted copies before placement does', [
-    'services/region-copies.ts',
+    'services/regions/region-copies.ts',
     `this.#counted.get(plan.number) ?? plan.copies`,
     `plan.wanted ?? this.#counted.get(plan.number) ?? plan.copies`,
   ]),

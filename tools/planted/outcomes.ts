@@ -17,6 +17,8 @@ export const inOutcomes: readonly PlantedFault[] = [
   {
     name: 'outvoted-copy-goes-on',
     what: 'a copy whose outcomes contradict a majority goes on',
-    changes: [{ file: 'services/outcome-checks.ts', from: 'if (!outvoted.includes(self)) return;', to: 'return;' }],
+    changes: [
+      { file: 'services/core/outcome-checks.ts', from: 'if (!outvoted.includes(self)) return;', to: 'return;' },
+    ],
   },
 ];

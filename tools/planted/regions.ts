@@ -232,7 +232,7 @@ export const inService: readonly PlantedFault[] = [
     what: 'an event leaves before a majority has the entry that emitted it',
     changes: [
       {
-        file: 'services/region-copies.ts',
+        file: 'services/regions/region-copies.ts',
         from: `role === 'primary' && isServing ? { term, committed } : undefined;`,
         to: `role === 'primary' && isServing && committed > 0 ? { term, committed: set.status().applied } : undefined;`,
       },

@@ -9,7 +9,7 @@ export const inSagas: readonly PlantedFault[] = [
     what: 'a decision about a saga counts, though nobody knows whether it is in the log',
     changes: [
       {
-        file: 'services/dispatcher.ts',
+        file: 'services/core/dispatcher.ts',
         from: `const isRecorded = said.kind === 'answered' && decodeReply(said.reply).kind === 'done';`,
         to: `const isRecorded = said.kind !== 'moved';`,
       },

@@ -9,7 +9,7 @@ export const inSanctions: readonly PlantedFault[] = [
     what: 'a log that does not answer is not told of a ban again',
     changes: [
       {
-        file: 'services/sanctions-outbox.ts',
+        file: 'services/sanctions/sanctions-outbox.ts',
         from: `  failed({ reader }: Delivery): void {\n    reader.isUnderWay = false;`,
         to: `  failed({ reader }: Delivery): void {\n    reader.isUnderWay = true;`,
       },

@@ -9,7 +9,7 @@ export const inLooks: readonly PlantedFault[] = [
     what: 'each copy of a region asks its own node where a player stands, and not the entry',
     changes: [
       {
-        file: 'services/region-copies.ts',
+        file: 'services/regions/region-copies.ts',
         from: `    const machine = reports.watch(checked?.guard(versionedMachine.machine) ?? versionedMachine.machine);`,
         to: `    const decided = versionedMachine.machine;
     const live = (entry) => {

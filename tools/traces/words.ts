@@ -25,7 +25,7 @@ export const wordsOfOne: Words = {
   'src/services/gateway/gateway.ts': { notify: 'passes the push on, if its player is linked here' },
   'src/services/calls/region-calls.ts': { '#command': 'chooses the region: the one that the player is in' },
   'src/services/calls/log-members.ts': { choose: 'finds the node that leads the log, and asks it' },
-  'src/services/group-request-server.ts': { '#answer': 'answers the node that asked' },
+  'src/services/calls/group-request-server.ts': { '#answer': 'answers the node that asked' },
   'src/services/calls/batched-sender.ts': { notifyPlayers: 'sends a push to all gateways: any may have the player' },
 
   'src/protocols/raft/state.ts': { append: 'appends the command to the log' },

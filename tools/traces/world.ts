@@ -8,7 +8,7 @@ import { Checkpoints } from '../../src/runtime/checkpoints.ts';
 import type { CopyStorage } from '../../src/runtime/copy-journal.ts';
 import { Journal } from '../../src/runtime/journal.ts';
 import type { Clock, Peers, PlayerLink, PlayerListener, Secrets } from '../../src/runtime/ports.ts';
-import type { NodePorts } from '../../src/services/node-role.ts';
+import type { NodePorts } from '../../src/services/core/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../src/services/node.ts';
 import { Incarnations } from '../../src/services/topology/incarnations.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';

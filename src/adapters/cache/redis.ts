@@ -1,6 +1,6 @@
 // The cache in Redis Cluster, or Valkey, and the driver `ioredis` beside BlueMarble.
 //
-// `host/node-engines.ts` opens it where a topology names it. Replication there is asynchronous, and a master that is cut off takes
+// `host/node/node-engines.ts` opens it where a topology names it. Replication there is asynchronous, and a master that is cut off takes
 // writes that are lost later: so a value bears its place, and a script refuses an older one where it lies.
 // Source: Redis cluster specification, "Write safety"; `base/pace` for the limits.
 import type { Cluster } from 'ioredis';

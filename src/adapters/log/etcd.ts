@@ -1,6 +1,6 @@
 // The log of a group in etcd: its head under one key, each batch under a key that bears its last place.
 //
-// `host/node-engines.ts` opens one for each group whose log a topology puts there. Every change is one transaction that compares the
+// `host/node/node-engines.ts` opens one for each group whose log a topology puts there. Every change is one transaction that compares the
 // whole head.
 // Source: etcd 3.4 documentation, "API reference".
 import type { CommandLog, EngineAnswer, LogHead, LogPage } from '../../runtime/ports.ts';

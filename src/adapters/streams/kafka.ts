@@ -1,6 +1,6 @@
 // Streams in Kafka: a topic with one partition for each, and the driver `@platformatic/kafka` beside BlueMarble.
 //
-// `host/node-engines.ts` opens it where a topology names it. A topic is made when it is needed first, and looked at: with fewer
+// `host/node/node-engines.ts` opens it where a topology names it. A topic is made when it is needed first, and looked at: with fewer
 // replicas than it takes, Kafka says "done" of what one disk has.
 // Source: documentation of Kafka 4.1; KIP-98 (idempotence ends with a session, so that records carry their own numbers).
 import type { Admin, BaseOptions, Consumer, Message, Producer } from '@platformatic/kafka';

@@ -9,8 +9,8 @@ import { systemClock } from '../../adapters/node/clock.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { type StartedThread, startThread, workInThread } from '../../adapters/node/processes/thread.ts';
 import type { ArchivedLog, Clock, Logger } from '../../runtime/ports.ts';
-import type { Archiving } from '../../services/node-role.ts';
-import { waitFor } from '../waits.ts';
+import type { Archiving } from '../../services/core/node-role.ts';
+import { waitFor } from '../core/waits.ts';
 import { LostHistory, rewindIn } from './lost-history.ts';
 import { type LogProgress, Projector } from './projector.ts';
 

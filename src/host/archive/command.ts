@@ -6,10 +6,10 @@ import { trimAuditLog, type TrimResult } from '../../adapters/node/audit/audit-l
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
-import { EXIT_NOT_DONE } from '../ask.ts';
-import { byteCount, grouped, printResult } from '../lines.ts';
-import { toType } from '../refusals.ts';
-import { booksIn, findWorld, type World } from '../world-folder.ts';
+import { EXIT_NOT_DONE } from '../core/commands.ts';
+import { byteCount, grouped, printResult } from '../core/lines.ts';
+import { toType } from '../core/refusals.ts';
+import { booksIn, findWorld, type World } from '../core/world-folder.ts';
 import { askWhatIsArchived } from './archived-files.ts';
 import { LostHistory } from './lost-history.ts';
 import { type LogProgress, Projector } from './projector.ts';

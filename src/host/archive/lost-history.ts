@@ -10,7 +10,7 @@ import { readJson } from '../../adapters/node/files/process-files.ts';
 import type { ArchivedLog } from '../../runtime/ports.ts';
 import type { Rewind } from '../../services/topology/rewind.ts';
 import { parseTopology } from '../../services/topology/topology.ts';
-import { TOPOLOGY_FILE } from '../world-folder.ts';
+import { TOPOLOGY_FILE } from '../core/world-folder.ts';
 
 /** How many entries before the archive's position are read first, and by how much that grows while none is found. */
 const WINDOW = 1_024;

@@ -5,7 +5,7 @@
 import { AuditLogReader, trimmedLogsIn } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Archive, ArchivedLog, ArchiveGap, EngineAnswer } from '../../runtime/ports.ts';
 import { isRegionOrZone } from '../../services/topology/growth.ts';
-import { booksIn, type World } from '../world-folder.ts';
+import { booksIn, type World } from '../core/world-folder.ts';
 import { LostHistory } from './lost-history.ts';
 import { BEGINNING, linesAfter } from './projector.ts';
 import { hasHomes, shardsOf } from '../../services/topology/homes.ts';

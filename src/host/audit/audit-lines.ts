@@ -9,7 +9,7 @@ import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/s
 import { PROPS_FACT } from '../../wire/economy/goods.ts';
 import { isRegionOrZone } from '../../services/topology/growth.ts';
 import { type StaffCall, StaffHistory } from './staff-history.ts';
-import { findWorld, isHere } from '../world-folder.ts';
+import { findWorld, isHere } from '../core/world-folder.ts';
 import { type LogSpan, ReadSpans } from '../../wire/staff/audit-spans.ts';
 import { canHold } from '../../wire/topology/node-kinds.ts';
 import { isBagNumber, ownerText } from '../../wire/economy/bags.ts';

@@ -7,7 +7,7 @@ import { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
 import type { AuditLine, Move } from '../../wire/staff/audit-log.ts';
 import { STACKS_FACT } from '../../wire/economy/goods.ts';
 import { linesAfter } from '../archive/projector.ts';
-import { booksIn, type World } from '../world-folder.ts';
+import { booksIn, type World } from '../core/world-folder.ts';
 import type { ArchivedLines } from './archived-lines.ts';
 import type { ReadMore } from './lines-in-order.ts';
 

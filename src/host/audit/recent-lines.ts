@@ -11,8 +11,8 @@ import { confirmedOf, type LogPlan } from '../../services/changes/unfinished-cha
 import { holdersOf } from '../../services/topology/growth.ts';
 import { lostIn, nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { NodeWriting, WrittenLog } from '../../wire/staff/written-lines.ts';
-import { PATIENCE_MS_MAX } from '../patience.ts';
-import { pauseUntil } from '../waits.ts';
+import { PATIENCE_MS_MAX } from '../core/patience.ts';
+import { pauseUntil } from '../core/waits.ts';
 import type { HistoryGaps } from './missing-history.ts';
 import type { WriteQuestion } from './write-request.ts';
 

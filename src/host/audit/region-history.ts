@@ -17,7 +17,7 @@ import { isRegionOrZone } from '../../services/topology/growth.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { ArchivingTask } from '../archive/archiving.ts';
 import { askWhatIsArchived, isSafelyArchived } from '../archive/archived-files.ts';
-import type { Archiving } from '../../services/node-role.ts';
+import type { Archiving } from '../../services/core/node-role.ts';
 
 export interface RegionHistory {
   /** The node's folder. */

@@ -6,7 +6,7 @@ import { type LogSpan, ReadSpans } from '../../wire/staff/audit-spans.ts';
 import type { PersonalRow } from '../../wire/personal.ts';
 import { auditCopiesIn } from './audit-lines.ts';
 import { openArchive } from '../../adapters/archive/open.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 import { archivedSpans, type ArchiveReach } from './missing-history.ts';
 
 export interface SaidBefore extends ArchiveReach {

@@ -5,7 +5,7 @@
 import type { Fact } from '../../wire/staff/audit-log.ts';
 import { withoutStamp } from '../../wire/staff/rewind-stamp.ts';
 import { LOOKS, STAFF_CALLS, withoutSecrets } from '../../wire/staff/staff-records.ts';
-import { plainText } from '../lines.ts';
+import { plainText } from '../core/lines.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import { THE_WORLD, TOPOLOGY_CALL, topologyChangeIn } from './topology-changes.ts';
 

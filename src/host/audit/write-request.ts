@@ -10,8 +10,8 @@ import type { WorldNode } from '../../services/node.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { type NodeWriting, WRITTEN_PATH, type WrittenLog } from '../../wire/staff/written-lines.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
-import { replyOfNode } from '../ask-node.ts';
-import { findWorld, isHere, KEY_FILE, type World } from '../world-folder.ts';
+import { replyOfNode } from '../core/ask-node.ts';
+import { findWorld, isHere, KEY_FILE, type World } from '../core/world-folder.ts';
 import { positionsIn } from './line-positions.ts';
 
 const NO_SUCH_PATH = 404;

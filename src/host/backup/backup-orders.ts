@@ -11,7 +11,7 @@ import { type SetBackup, setBackup } from '../../services/changes/backup-change.
 import type { WorldNode } from '../../services/node.ts';
 import { isOnOneMachine } from '../../services/restore/restored-topology.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import { askNode } from '../ask-node.ts';
+import { askNode } from '../core/ask-node.ts';
 import { type BucketOwner, whyOf } from './bucket-files.ts';
 import { claimBucket, probeBucket } from './bucket-probe.ts';
 

@@ -9,8 +9,8 @@ import { copiedId } from '../../services/backup/backup-id.ts';
 import { withBackup } from '../../services/topology/backup-plan.ts';
 import { rewindToBackup } from '../../services/topology/rewind.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { editedOffline } from '../logged-topology.ts';
-import { findWorld, TOPOLOGY_FILE, WORLD_FILE } from '../world-folder.ts';
+import { editedOffline } from '../core/logged-topology.ts';
+import { findWorld, TOPOLOGY_FILE, WORLD_FILE } from '../core/world-folder.ts';
 
 /** Earlier versions of `accounts` promised that keys stay valid after a restore. Their backups keep that promise. */
 const FIRST_PAUSING_VERSION = 2;

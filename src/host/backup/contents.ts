@@ -30,11 +30,11 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/peers/incarnation.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
-import { namedHere } from '../logged-topology.ts';
+import { namedHere } from '../core/logged-topology.ts';
 import { noteRewind } from './backup-rewind.ts';
 import { OWNER } from './bucket-files.ts';
-import { orRefuse } from '../refusals.ts';
-import { findWorld, WORLD_FILE } from '../world-folder.ts';
+import { orRefuse } from '../core/refusals.ts';
+import { findWorld, WORLD_FILE } from '../core/world-folder.ts';
 import { SAGA_KEYS_REPEAT } from '../../services/topology/rewind.ts';
 
 export const CONTENTS_FILE = 'backup.json';

@@ -11,9 +11,9 @@ import type { Bucket } from '../../runtime/ports.ts';
 import { unusable } from '../../services/backup/backup-error.ts';
 import { uncovered } from '../../wire/staff/audit-spans.ts';
 import { type Skip, skipSchema } from '../../wire/status/hangs.ts';
-import { codeFolder } from '../code/kept-code.ts';
-import { keepSkips } from '../code/kept-skips.ts';
-import { KEY_FILE } from '../world-folder.ts';
+import { codeFolder } from '../core/kept-code.ts';
+import { keepSkips } from '../core/kept-skips.ts';
+import { KEY_FILE } from '../core/world-folder.ts';
 import {
   auditFolder,
   CODE,

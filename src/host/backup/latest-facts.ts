@@ -15,8 +15,8 @@ import { DEFAULT_KEEP_MS } from '../../services/topology/backup-plan.ts';
 import { homeIn } from '../../services/topology/surroundings.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { erasures } from '../../system/erasures.ts';
-import { timeText } from '../past-time.ts';
-import type { World } from '../world-folder.ts';
+import { timeText } from '../core/past-time.ts';
+import type { World } from '../core/world-folder.ts';
 import { fetchCode } from './fetch-files.ts';
 import { fetchedCodeOf, fetchVersions, versionAt } from './world-versions.ts';
 

@@ -10,12 +10,12 @@ import { shellWord } from '../../base/shell-word.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError, valueOf } from '../../services/backup/backup-error.ts';
 import { listBackup, type Timeline } from '../../services/backup/reader.ts';
-import { type AskOptions, EXIT_NOT_DONE } from '../ask.ts';
-import { formatLongSpan } from '../duration.ts';
-import { byteCount, printResult } from '../lines.ts';
-import { timeText } from '../past-time.ts';
-import { readPlaces } from '../topology-file.ts';
-import { TOPOLOGY_FILE } from '../world-folder.ts';
+import { type AskOptions, EXIT_NOT_DONE } from '../core/commands.ts';
+import { formatLongSpan } from '../core/duration.ts';
+import { byteCount, printResult } from '../core/lines.ts';
+import { timeText } from '../core/past-time.ts';
+import { readPlaces } from '../core/topology-file.ts';
+import { TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { publishTimes } from './world-versions.ts';
 
 interface Times {

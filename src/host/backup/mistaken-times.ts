@@ -3,7 +3,7 @@
 // A service file may keep its `--at`, and would run it again on a new disk. So the way to insist names the newest
 // timeline. Each restore begins another one, which makes a forgotten `--again` harmless too.
 import { StartError } from '../../adapters/node/start-error.ts';
-import { CLOCK, timeText } from '../past-time.ts';
+import { CLOCK, timeText } from '../core/past-time.ts';
 import type { PlayedTimeline } from './latest-facts.ts';
 
 interface WantedRestore {

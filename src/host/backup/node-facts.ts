@@ -5,10 +5,10 @@ import { sha256 } from '../../adapters/node/code/code-digest.ts';
 import { changedAtMs } from '../../adapters/node/code/kept-copies.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { isCodeKept, keepCode, remembered, todaysStock } from '../code/kept-code.ts';
-import type { WorldFile } from '../code/world-file.ts';
-import { basePortOf } from '../topology-file.ts';
-import { findWorld, formatOf, type World, WORLD_FILE } from '../world-folder.ts';
+import { isCodeKept, keepCode, remembered, todaysStock } from '../core/kept-code.ts';
+import type { WorldFile } from '../core/world-file.ts';
+import { basePortOf } from '../core/topology-file.ts';
+import { findWorld, formatOf, type World, WORLD_FILE } from '../core/world-folder.ts';
 
 /** With more changes during one outage of the bucket, the oldest versions are dropped. */
 const VERSIONS_MAX = 16;

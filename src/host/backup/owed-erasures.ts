@@ -6,7 +6,7 @@ import { publishJson, readJson, removeFile } from '../../adapters/node/files/pro
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { WorldNode } from '../../services/node.ts';
-import { waitFor } from '../waits.ts';
+import { waitFor } from '../core/waits.ts';
 
 const FILE = 'owed-erasures.json';
 const LOOK_MS = 250;

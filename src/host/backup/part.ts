@@ -12,7 +12,7 @@ import { guardPaused } from '../../adapters/node/processes/pause-guard.ts';
 import { namesIn, removeFolder } from '../../adapters/node/files/process-files.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NodeFacts } from '../status/view.ts';
-import { waitFor } from '../waits.ts';
+import { waitFor } from '../core/waits.ts';
 
 /** Links are given up after a second of silence, and players notice each tenth. */
 export const HOLD_MS_MAX = 5_000;

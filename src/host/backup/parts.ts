@@ -7,13 +7,13 @@ import { askControl, serveControl } from '../../adapters/node/processes/control.
 import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { noWorld } from '../ask.ts';
+import { noWorld } from '../core/commands.ts';
 import { askRemoteSupervisor, openOthers, type Others } from '../machines/far-world.ts';
-import type { Answer } from '../questions.ts';
-import { basePortOf } from '../topology-file.ts';
-import { toType } from '../refusals.ts';
+import type { Answer } from '../supervisor/questions.ts';
+import { basePortOf } from '../core/topology-file.ts';
+import { toType } from '../core/refusals.ts';
 import type { WorldView } from '../status/view.ts';
-import { findWorld, livingNodes, type World } from '../world-folder.ts';
+import { findWorld, livingNodes, type World } from '../core/world-folder.ts';
 import { BackupPart, type PartAnswer, type PartQuestion, PIECE_BYTES } from './part.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
 

@@ -14,9 +14,9 @@ import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
-import { withKeptTopologies } from '../logged-topology.ts';
+import { withKeptTopologies } from '../core/logged-topology.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 import { fetchCode } from './fetch-files.ts';
 import { fetchedCodeOf, fetchVersions, versionAt, type WorldVersion } from './world-versions.ts';
 

@@ -5,8 +5,8 @@ import { openBucket } from '../../adapters/buckets/open.ts';
 import { BackupError } from '../../services/backup/backup-error.ts';
 import { isSuperseded } from '../../services/backup/backup-id.ts';
 import { lossOfBucket } from '../../services/backup/timeline.ts';
-import { withKeptTopologies } from '../logged-topology.ts';
-import { findWorld } from '../world-folder.ts';
+import { withKeptTopologies } from '../core/logged-topology.ts';
+import { findWorld } from '../core/world-folder.ts';
 import { bucketOwner, getJson, OWNER } from './bucket-files.ts';
 
 const ANSWER_MS_MAX = 3_000;

@@ -21,12 +21,12 @@ import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts'
 import { invitationClauses } from '../../services/topology/network.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { CommandPorts } from '../ask.ts';
-import { printResult } from '../lines.ts';
-import { editedOffline, withKeptTopologies } from '../logged-topology.ts';
+import type { CommandPorts } from '../core/commands.ts';
+import { printResult } from '../core/lines.ts';
+import { editedOffline, withKeptTopologies } from '../core/logged-topology.ts';
 import type { WorldView } from '../status/view.ts';
-import { pauseUntil, repeat, waitFor } from '../waits.ts';
-import { KEY_FILE, publishWorld } from '../world-folder.ts';
+import { pauseUntil, repeat, waitFor } from '../core/waits.ts';
+import { KEY_FILE, publishWorld } from '../core/world-folder.ts';
 import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';
 import { type FetchedFile, openParts, type Parts } from './parts.ts';
 import { CODE, isCode, type PartAnswer, SILENT_MS_MAX } from './part.ts';

@@ -9,8 +9,8 @@ import { markOfKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { valueOf } from '../../services/backup/backup-error.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { codeFolder, keptDigests } from '../code/kept-code.ts';
-import { keptSkips, skipId } from '../code/kept-skips.ts';
+import { codeFolder, keptDigests } from '../core/kept-code.ts';
+import { keptSkips, skipId } from '../core/kept-skips.ts';
 import { CODE, CODE_FILES, factsFolder, KEYS, listNames, putJson, skipsFolder, sortable } from './bucket-files.ts';
 import type { NodeFacts, NotedFacts } from './node-facts.ts';
 

@@ -5,9 +5,9 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { unusable } from '../../services/backup/backup-error.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
-import { isCodeKept } from '../code/kept-code.ts';
+import { isCodeKept } from '../core/kept-code.ts';
 import { codeOf } from '../code/remembered-code.ts';
-import { parseWorld, type World } from '../world-folder.ts';
+import { parseWorld, type World } from '../core/world-folder.ts';
 import { listFacts } from './fetch-files.ts';
 
 export interface WorldVersion<Facts = World> {

@@ -15,8 +15,8 @@ import {
   type WorldDescription,
 } from '../../wire/calls/world-description.ts';
 import { worldFeatures } from '../../presets/registry.ts';
-import { type DescribedFile, writeDescription } from './kept-code.ts';
-import type { WorldFile } from './world-file.ts';
+import { type DescribedFile, writeDescription } from '../core/kept-code.ts';
+import type { WorldFile } from '../core/world-file.ts';
 
 const ANSWERS = 'answers: ';
 

@@ -5,7 +5,7 @@ import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogu
 import type { Feature } from '../../world/feature.ts';
 import { narrowedProps } from '../../world/ledger/changed-props.ts';
 import { catalogueOf } from '../../world/world-setup.ts';
-import { grouped } from '../lines.ts';
+import { grouped } from '../core/lines.ts';
 
 /** A first catalogue can have thousands of kinds. */
 const NAMES_SHOWN_MAX = 10;

@@ -8,9 +8,9 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, ASSURED_API_LEVEL, FIRST_API_LEVEL, NEWEST_API_LEVEL } from '../../base/api-level.ts';
 import { listed } from '../../base/listed.ts';
 import { TOO_OLD } from '../../wire/peers/oldest-release.ts';
-import { codeFolder, isCodeKept } from './kept-code.ts';
-import type { FormerWorld } from './world-change.ts';
-import { readWorldFile, type WorldFile } from './world-file.ts';
+import { codeFolder, isCodeKept } from '../core/kept-code.ts';
+import type { FormerWorld } from '../core/world-change.ts';
+import { readWorldFile, type WorldFile } from '../core/world-file.ts';
 
 /** A game may have hundreds of such maps or imports. */
 const TOO_NEW_NAMED_MAX = 4;

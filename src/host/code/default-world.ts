@@ -3,7 +3,7 @@
 // `up.ts` asks here. A stored world never gets another file this way, because that would change its rules.
 import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { readAsInWorld } from './code-levels.ts';
-import type { FormerWorld } from './world-change.ts';
+import type { FormerWorld } from '../core/world-change.ts';
 
 export interface DefaultWorldOptions {
   /** The absolute path of the world file for a new world. */

@@ -11,8 +11,8 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Blocks } from '../../base/map-blocks.ts';
 import { edgeStops, withEdges } from '../../base/tile-edges.ts';
 import { GROUND, gridOf, isBlank, type Point, TILE_LETTERS, type TileGrid, WALL, WATER } from '../../base/tile-grid.ts';
-import { plainText, printResult } from '../lines.ts';
-import { orRefuse } from '../refusals.ts';
+import { plainText, printResult } from '../core/lines.ts';
+import { orRefuse } from '../core/refusals.ts';
 import { atlasOf } from './map-changes.ts';
 
 export interface DrawOptions {
@@ -73,7 +73,7 @@ async function worldDrawings({ file, only, blocks }: DrawOptions): Promise<reado
   if (blocks !== undefined)
     throw new StartError('--blocks is for a map file. A world file has blocks in the options of tilemaps().');
   // A single map doesn't wait for the engine to load.
-  const { readWorldFile } = await import('./world-file.ts');
+  const { readWorldFile } = await import('../core/world-file.ts');
   const { features } = await readWorldFile(file, 'name your world file, or a map file');
   const blueprints = atlasOf(features)?.blueprints;
   if (blueprints === undefined) return [];

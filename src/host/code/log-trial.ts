@@ -5,8 +5,8 @@
 // their next start. So the trial applies the change twice, then saves and reloads the state.
 import { atOnce, unlessUnsaved } from '../../base/slices.ts';
 import { endOfState, type LogPlace, type StoredState } from '../../runtime/stored-log.ts';
-import { factsOf } from '../../services/audit-facts.ts';
-import { heldByRemoved } from '../../services/held-goods-fact.ts';
+import { factsOf } from '../../services/counts/audit-facts.ts';
+import { heldByRemoved } from '../../services/counts/held-goods-fact.ts';
 import { applyToggles, replay } from '../../services/restore/past-log.ts';
 import type { HeldByFeature } from '../../wire/economy/held-goods.ts';
 import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../world/feature-versions.ts';

@@ -3,12 +3,12 @@
 // `publishing.ts` asks before its last step, and `catching-up.ts` before it repeats the steps. A log refuses to remove a
 // feature that got goods after the trial. Players then need that feature's calls to take their goods out.
 import { worldFeatures } from '../../presets/registry.ts';
-import { isRefusedRules } from '../../services/open-rules.ts';
+import { isRefusedRules } from '../../services/core/open-rules.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { includesStock } from '../../world/stock-mark.ts';
 import type { WorldView } from '../status/view.ts';
-import type { World } from '../world-folder.ts';
-import { isCodeKept, keptFeatures } from './kept-code.ts';
+import type { World } from '../core/world-folder.ts';
+import { isCodeKept, keptFeatures } from '../core/kept-code.ts';
 
 /** Returns the sentences of the logs that refuse the world's last removal, because the feature holds goods. */
 export function removalRefusals({ troubles }: WorldView, stored: World): readonly string[] {

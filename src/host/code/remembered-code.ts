@@ -5,9 +5,9 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
 import { stockFeatures, worldFeatures } from '../../presets/registry.ts';
 import { readAsInWorld } from './code-levels.ts';
-import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts';
-import { planChange, type FormerWorld } from './world-change.ts';
-import type { WorldFile } from './world-file.ts';
+import { isCodeKept, keptFeatures, settleCode, studioCode } from '../core/kept-code.ts';
+import { planChange, type FormerWorld } from '../core/world-change.ts';
+import type { WorldFile } from '../core/world-file.ts';
 
 /** Reads the world file that the world remembers. Returns `undefined` for a stock world. */
 export async function rememberedFile(world: FormerWorld | undefined): Promise<WorldFile | undefined> {

@@ -4,7 +4,7 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import { findFeature } from '../../presets/registry.ts';
 import type { FormerWorld, NamedFeatures } from '../../presets/changes/former-world.ts';
-import { isCodeKept, keptFile, keptNamed } from './kept-code.ts';
+import { isCodeKept, keptFile, keptNamed } from '../core/kept-code.ts';
 import { listedIn } from '../../presets/changes/retired-stock.ts';
 import { isMisspelling } from '../../base/misspelling.ts';
 

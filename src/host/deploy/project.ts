@@ -5,9 +5,9 @@ import { firstTopology } from '../../presets/world-topology.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { TopologyName } from '../../wire/topology/topology-names.ts';
 import type { Feature } from '../../world/feature.ts';
-import { readWorldFile } from '../code/world-file.ts';
-import { withKeptTopologies } from '../logged-topology.ts';
-import { findWorld } from '../world-folder.ts';
+import { readWorldFile } from '../core/world-file.ts';
+import { withKeptTopologies } from '../core/logged-topology.ts';
+import { findWorld } from '../core/world-folder.ts';
 import { neededPackages } from './packages.ts';
 
 /** The deployment files go into this folder of the project. */

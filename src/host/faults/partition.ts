@@ -5,7 +5,7 @@
 // that is on no side reaches all others.
 import type { LinkFault } from '../../wire/peers/link-faults.ts';
 import { between, type DirectedFault, oneWay } from './network.ts';
-import { type Selection, selectNodes, SELECTORS_MAX } from '../selectors.ts';
+import { type Selection, selectNodes, SELECTORS_MAX } from './selectors.ts';
 import type { WorldView } from '../status/view.ts';
 
 const TEXT_LENGTH_MAX = 1_024;

@@ -6,12 +6,12 @@ import { askControl } from '../../adapters/node/processes/control.ts';
 import { type Terminal, userName } from '../../adapters/node/terminal.ts';
 import type { TopologyChange } from '../../services/changes/changes.ts';
 import { nextShardOf } from '../../services/topology/shards.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
-import { ask, refuse } from '../ask-supervisor.ts';
-import { printResult } from '../lines.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../core/commands.ts';
+import { ask, refuse } from '../control/ask-supervisor.ts';
+import { printResult } from '../core/lines.ts';
 import { askRemoteSupervisor } from '../machines/far-world.ts';
-import { askPatiently } from '../patience.ts';
-import { waitFor } from '../waits.ts';
+import { askPatiently } from '../core/patience.ts';
+import { waitFor } from '../core/waits.ts';
 import type { ChangeAnswer, ChangeQuestion } from './change-desk.ts';
 
 const AGAIN_MS = 500;

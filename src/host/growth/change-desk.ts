@@ -4,10 +4,10 @@
 // next question about the same change.
 import { InvalidInputError } from '../../base/errors.ts';
 import { drainWarnings } from '../../services/changes/drained-nodes.ts';
-import { isOfRules } from '../../services/open-rules.ts';
+import { isOfRules } from '../../services/core/open-rules.ts';
 import type { ChangeFacts } from '../../services/changes/change-kind.ts';
 import { awaitedBy, type TopologyChange, parseChange } from '../../services/changes/changes.ts';
-import type { EditResult } from '../../services/topology-edits.ts';
+import type { EditResult } from '../../services/core/topology-edits.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import { RETURN_MS_MAX, zoneOfSplit } from '../../services/changes/zone-edits.ts';
 import type { Finding } from '../../wire/status/findings.ts';
@@ -19,13 +19,13 @@ import { findingsRefusal } from '../status/found-rules.ts';
 import { workInHand } from './work-in-hand.ts';
 import { plannedRisks } from '../status/machine-risks.ts';
 import type { WorldView } from '../status/view.ts';
-import { waitFor } from '../waits.ts';
+import { waitFor } from '../core/waits.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
 import { newSalt } from '../../services/topology/salts.ts';
 import { keyWarnings } from '../../services/changes/ended-keys.ts';
 import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { loadWorldKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
-import { KEY_FILE } from '../world-folder.ts';
+import { KEY_FILE } from '../core/world-folder.ts';
 import { nodesWithOldTopology, type Statuses } from '../status/awaited-members.ts';
 import { hasOlderShards } from '../../services/topology/homes.ts';
 

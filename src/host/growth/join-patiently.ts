@@ -3,11 +3,11 @@
 // `up.ts` uses it after `join-world.ts`. Other machines can start from their own data, but this one has none yet.
 import { loadWorldKey } from '../../adapters/node/keys/world-key.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import type { CommandPorts } from '../ask.ts';
-import { isCodeKept } from '../code/kept-code.ts';
+import type { CommandPorts } from '../core/commands.ts';
+import { isCodeKept } from '../core/kept-code.ts';
 import { type AskOthers, CODE_UNSENT, type KnownWorld } from '../joining/joining.ts';
 import { lacksWholeKey } from '../machines/booting.ts';
-import { KEY_FILE } from '../world-folder.ts';
+import { KEY_FILE } from '../core/world-folder.ts';
 import { keepAsking } from './join-world.ts';
 
 /** Repeats `ask` until the machine has all that its nodes need. With `hasWorldFile`, it has the code already. */

@@ -9,12 +9,12 @@ import { isDrained } from '../../services/changes/unfinished-changes.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { TopologyAdopter } from '../joining/catching-up.ts';
-import { nodesHere, withKeptTopologies } from '../logged-topology.ts';
+import { nodesHere, withKeptTopologies } from '../core/logged-topology.ts';
 import type { Machines } from '../machines/machines.ts';
 import type { WorldHome } from '../repair/changeable-world.ts';
 import type { Statuses } from '../status/awaited-members.ts';
-import type { Supervisor } from '../supervisor.ts';
-import { isHere, leftInPlace, publishWorld, retiredFolder, setNodeAside, type World } from '../world-folder.ts';
+import type { Supervisor } from '../supervisor/supervisor.ts';
+import { isHere, leftInPlace, publishWorld, retiredFolder, setNodeAside, type World } from '../core/world-folder.ts';
 
 export const ALL_DRAINED =
   'All nodes of this machine have left the world, which runs on without it. You can switch the machine off.';

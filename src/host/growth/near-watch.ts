@@ -4,14 +4,14 @@
 // does for every command. All catching up and repairing starts from such a full poll.
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { ageOf, lostIn } from '../../services/topology/topology.ts';
-import { isLater } from '../code/kept-code.ts';
+import { isLater } from '../core/kept-code.ts';
 import type { Machines } from '../machines/machines.ts';
 import { nodesWithOldTopology } from '../status/awaited-members.ts';
 import type { Watch } from '../status/watch.ts';
-import { isHere } from '../world-folder.ts';
+import { isHere } from '../core/world-folder.ts';
 import type { LocalWorld } from './local-world.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
-import { missingSkips } from '../code/kept-skips.ts';
+import { missingSkips } from '../core/kept-skips.ts';
 
 /** After a replacement or a loss, the groups' leaders need some full polls to show what is left to do. */
 const FULL_POLLS = 10;

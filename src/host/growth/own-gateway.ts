@@ -3,7 +3,7 @@
 // `run.ts` calls it before it stops the node. If the world doesn't take the change, the gateway stays in the topology,
 // and its next start finds it there.
 import type { AddNodes } from '../../services/changes/added-nodes.ts';
-import { waitFor } from '../waits.ts';
+import { waitFor } from '../core/waits.ts';
 import { answerChange, type GrowingWorld } from './change-desk.ts';
 
 /** That outlasts an election. With a last attempt, it stays within the 30 s that Kubernetes gives a pod. */

@@ -2,7 +2,7 @@
 //
 // `run.ts` has one. A node keeps its port while others come and go, and a new node gets the lowest free one. The next
 // start of the supervisor numbers them again, in the order of the topology.
-import { gatewaysHere, type World } from '../world-folder.ts';
+import { gatewaysHere, type World } from '../core/world-folder.ts';
 
 export class PlayersPorts {
   /** The node at each place. */

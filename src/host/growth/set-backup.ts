@@ -12,16 +12,16 @@ import { type SetBackup, setBackup } from '../../services/changes/backup-change.
 import { DEFAULT_KEEP_MS } from '../../services/topology/backup-plan.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
-import { readJsonOf } from '../ask-node.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../ask.ts';
-import { formatLongSpan } from '../duration.ts';
+import { readJsonOf } from '../core/ask-node.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../core/commands.ts';
+import { formatLongSpan } from '../core/duration.ts';
 import { makeChange } from './change-command.ts';
-import { printResult } from '../lines.ts';
+import { printResult } from '../core/lines.ts';
 import { isOperatorsFolder } from '../machines/operators-folder.ts';
 import { BackupWatch } from '../status/backup-watch.ts';
-import { readPlaces } from '../topology-file.ts';
-import { waitFor } from '../waits.ts';
-import { KEY_FILE, TOPOLOGY_FILE } from '../world-folder.ts';
+import { readPlaces } from '../core/topology-file.ts';
+import { waitFor } from '../core/waits.ts';
+import { KEY_FILE, TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { type OrderKey, sendOrder } from '../backup/backup-orders.ts';
 
 const AGAIN_MS = 500;

@@ -5,8 +5,8 @@ import { readHang, removeHang } from '../../adapters/node/processes/watchdog.ts'
 import type { Clock } from '../../runtime/ports.ts';
 import type { Hang } from '../../wire/status/hangs.ts';
 import type { NodeFacts } from '../../wire/status/world-view.ts';
-import { RAN_WELL_MS } from '../node-process.ts';
-import { repeat } from '../waits.ts';
+import { RAN_WELL_MS } from '../supervisor/node-process.ts';
+import { repeat } from '../core/waits.ts';
 
 /** Other nodes have long taken over by then. */
 export const HANG_MS = 2_000;

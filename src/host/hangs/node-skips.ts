@@ -14,8 +14,8 @@ import type { Logger } from '../../runtime/ports.ts';
 import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
-import { codeFolder } from '../code/kept-code.ts';
-import { keptSkips, missingSkips, skipId } from '../code/kept-skips.ts';
+import { codeFolder } from '../core/kept-code.ts';
+import { keptSkips, missingSkips, skipId } from '../core/kept-skips.ts';
 import { describeRun } from '../status/hanging-rules.ts';
 import { hasFinished, holderNames, noteFinished } from './finished-entries.ts';
 

@@ -6,17 +6,17 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { readHang, removeHang } from '../../adapters/node/processes/watchdog.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
 import type { WorldView } from '../../wire/status/world-view.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
-import { ask, refuse } from '../ask-supervisor.ts';
-import { printResult } from '../lines.ts';
-import { withKeptTopologies } from '../logged-topology.ts';
-import { toType } from '../refusals.ts';
-import { waitFor } from '../waits.ts';
-import { DEV_WORLD, findWorld, livingNodes, type World } from '../world-folder.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
+import { ask, refuse } from '../control/ask-supervisor.ts';
+import { printResult } from '../core/lines.ts';
+import { withKeptTopologies } from '../core/logged-topology.ts';
+import { toType } from '../core/refusals.ts';
+import { waitFor } from '../core/waits.ts';
+import { DEV_WORLD, findWorld, livingNodes, type World } from '../core/world-folder.ts';
 import { HANG_MS } from './hang-watch.ts';
 import { MachineSkips } from './machine-skips.ts';
 import { skipRule } from './skipping.ts';
-import type { SkipAnswer, SkipQuestion } from '../questions.ts';
+import type { SkipAnswer, SkipQuestion } from '../supervisor/questions.ts';
 
 /** Each round restarts nodes. After so many rounds, the next one turns the rule off. */
 const SINGLE_ROUNDS_MAX = 3;

@@ -5,12 +5,12 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { WorldView } from '../../wire/status/world-view.ts';
 import { OperationLock } from '../repair/changeable-world.ts';
-import { isHere, type World } from '../world-folder.ts';
+import { isHere, type World } from '../core/world-folder.ts';
 import { type MachineSkips, skipStep, type SkipStepAnswer } from './machine-skips.ts';
 import { type HangingWorld, skipOf, skippedText, skipQuestion, skipRule } from './skipping.ts';
-import type { SkipAnswer } from '../questions.ts';
+import type { SkipAnswer } from '../supervisor/questions.ts';
 import type { Hang } from '../../wire/status/hangs.ts';
-import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
+import { missingSkips, SKIPS_MAX } from '../core/kept-skips.ts';
 
 /** The gateway has given up on the query by then. */
 const QUERY_MS_MAX = 5_000;

@@ -6,13 +6,13 @@ import { familyOf } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Hang, Skip } from '../../wire/status/hangs.ts';
 import { boolean, object, oneOf, type Schema, text } from '../../wire/schema.ts';
-import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
+import { missingSkips, SKIPS_MAX } from '../core/kept-skips.ts';
 import { storingHosts } from '../../services/topology/network.ts';
 import type { Machines } from '../machines/machines.ts';
 import { describeRun } from '../status/hanging-rules.ts';
 import { areMostCopies, holderNames } from './finished-entries.ts';
 import type { MachineSkips, SkipStep, SkipStepAnswer } from './machine-skips.ts';
-import type { SkipQuestion, SkipAnswer } from '../questions.ts';
+import type { SkipQuestion, SkipAnswer } from '../supervisor/questions.ts';
 
 /** A step stops nodes and reads their checkpoints. */
 const STEP_MS_MAX = 60_000;

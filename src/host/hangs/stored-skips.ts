@@ -4,7 +4,7 @@
 // Invariant: a machine takes an entry's skip only if most copies have it. Otherwise they may have finished the entry.
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
-import { skipId } from '../code/kept-skips.ts';
+import { skipId } from '../core/kept-skips.ts';
 import { areMostCopies, holderNames } from './finished-entries.ts';
 
 interface StoringMachine {

@@ -7,9 +7,9 @@ import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { userName } from '../../adapters/node/terminal.ts';
 import { shellWord } from '../../base/shell-word.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../core/commands.ts';
 import { askUntilAnswered } from '../growth/change-command.ts';
-import { printResult } from '../lines.ts';
+import { printResult } from '../core/lines.ts';
 import { type InviteAnswer, type InviteQuestion, VALID_MS_MAX } from './invite-desk.ts';
 import { SECRET_BYTES, tokenText } from './use-token.ts';
 

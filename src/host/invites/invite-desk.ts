@@ -36,9 +36,9 @@ import { OPERATOR_PORT, type Topology } from '../../services/topology/topology.t
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { answerChange, type ChangeAnswer, type GrowingWorld } from '../growth/change-desk.ts';
 import { keepCertificates, machineAuthority } from '../machines/own-certificates.ts';
-import { orRefuse } from '../refusals.ts';
+import { orRefuse } from '../core/refusals.ts';
 import { replacementHindrance } from '../repair/replacing.ts';
-import { KEY_FILE, type World } from '../world-folder.ts';
+import { KEY_FILE, type World } from '../core/world-folder.ts';
 
 export const VALID_MS_MAX: number = 24 * 3_600_000;
 

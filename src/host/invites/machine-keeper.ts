@@ -13,7 +13,7 @@ import type { TroubleView } from '../../wire/status/world-view.ts';
 import { THE_WORLD } from '../audit/topology-changes.ts';
 import { answerChange, type GrowingWorld } from '../growth/change-desk.ts';
 import { keepCertificates } from '../machines/own-certificates.ts';
-import { isHere, type NodeStartOptions, type World } from '../world-folder.ts';
+import { isHere, type NodeStartOptions, type World } from '../core/world-folder.ts';
 import {
   type Admission,
   answerApplicant,

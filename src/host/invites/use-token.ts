@@ -13,10 +13,10 @@ import type { Pem } from '../../adapters/node/keys/tls-files.ts';
 import { writeWorldKey } from '../../adapters/node/keys/world-key.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { atHost, hostFault } from '../../base/host.ts';
-import type { CommandPorts } from '../ask.ts';
+import type { CommandPorts } from '../core/commands.ts';
 import { addressOf, type JoinOptions, keepAsking } from '../growth/join-world.ts';
 import { keepCertificates, machineAuthority } from '../machines/own-certificates.ts';
-import { findWorld, KEY_FILE } from '../world-folder.ts';
+import { findWorld, KEY_FILE } from '../core/world-folder.ts';
 import { type Admission, invitePort } from './invite-desk.ts';
 
 export const SECRET_BYTES = 18;

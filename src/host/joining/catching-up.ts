@@ -8,7 +8,7 @@ import { isAcrossRestore, lineageOf, withEnginesOf, withHistory } from '../../se
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
-import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock } from '../code/kept-code.ts';
+import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock } from '../core/kept-code.ts';
 import type { MachineAnswer, MachineReport, TakeOverStep } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
 import { removalRefusals } from '../code/pending-removal.ts';

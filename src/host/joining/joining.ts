@@ -9,15 +9,15 @@ import { goneSince, lineageOf, predatesRestore, withEnginesOf, withHistory } fro
 import { shardsOf, withShardsOf } from '../../services/topology/shards.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { fetchCode } from './catching-up.ts';
-import { codeFolder, isCodeKept, isLater } from '../code/kept-code.ts';
+import { codeFolder, isCodeKept, isLater } from '../core/kept-code.ts';
 import type { MachineReport, SharedWorld } from '../machines/machine-questions.ts';
 import { MultiMachineSupervisor } from '../machines/machines.ts';
 import { keepCertificates } from '../machines/own-certificates.ts';
-import { basePortOf } from '../topology-file.ts';
-import type { World } from '../world-folder.ts';
+import { basePortOf } from '../core/topology-file.ts';
+import type { World } from '../core/world-folder.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
 import { completeWorldKey } from './whole-key.ts';
-import { keepSkips } from '../code/kept-skips.ts';
+import { keepSkips } from '../core/kept-skips.ts';
 import { storedSkips } from '../hangs/stored-skips.ts';
 import { HUNG_UP } from '../../adapters/node/http/machine-server.ts';
 

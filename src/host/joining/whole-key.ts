@@ -5,7 +5,7 @@
 import { loadWorldKey, staffHalfOf, writeWorldKey } from '../../adapters/node/keys/world-key.ts';
 import type { MachineReport } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
-import { KEY_FILE } from '../world-folder.ts';
+import { KEY_FILE } from '../core/world-folder.ts';
 
 const ANSWER_MS_MAX = 5_000;
 

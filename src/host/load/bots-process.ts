@@ -4,7 +4,7 @@
 import { type SideProcess, startSideProcess } from '../../adapters/node/processes/side-process.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { EXIT_USAGE } from '../ask.ts';
+import { EXIT_USAGE } from '../core/commands.ts';
 import type { BotsAnswers, BotsMessage, BotsOrder } from './bot-runner.ts';
 import { LoadError } from './load-report.ts';
 

@@ -1,7 +1,7 @@
 // Formats the report of a load test for people.
 //
 // `cli/load.ts` prints it. It's pure.
-import { byteCount, count, grouped, milliseconds } from '../lines.ts';
+import { byteCount, count, grouped, milliseconds } from '../core/lines.ts';
 import type { CallFigures, LoadReport, LoadStep } from './load-report.ts';
 
 /** `--json` has all rules and calls. */

@@ -3,7 +3,7 @@
 // `load-steps.ts` calls it for each step. `bluemarble load --json` prints these types. It's pure.
 import type { OwnUsage, ProcessUsage } from '../../adapters/node/processes/usage.ts';
 import type { RuleCost } from '../../wire/status/status.ts';
-import { count, grouped } from '../lines.ts';
+import { count, grouped } from '../core/lines.ts';
 
 /** A step fails if a larger share of its calls failed, or of its bots is offline. */
 const FAILED_SHARE_MAX = 0.01;

@@ -2,9 +2,9 @@
 //
 // `bluemarble load` and the benchmark of a whole game call it. The bots and the servers have stopped when it returns.
 import type { Clock } from '../../runtime/ports.ts';
-import { spanOf } from '../duration.ts';
-import { count, grouped, milliseconds } from '../lines.ts';
-import { waitFor } from '../waits.ts';
+import { spanOf } from '../core/duration.ts';
+import { count, grouped, milliseconds } from '../core/lines.ts';
+import { waitFor } from '../core/waits.ts';
 import { BotsProcess, type BotsStart } from './bots-process.ts';
 import { LoadError, type LoadReport, type LoadStep, problemsOf, type ServersSample, stepOf } from './load-report.ts';
 

@@ -15,7 +15,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import { type NodePlan, parseTopology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import type { Report } from '../status/report.ts';
-import { pauseUntil } from '../waits.ts';
+import { pauseUntil } from '../core/waits.ts';
 import { LoadError, type ServersSample } from './load-report.ts';
 import type { LoadedServers } from './load-steps.ts';
 import { WITHOUT_EFFECTS } from '../../adapters/node/processes/effect-host.ts';

@@ -19,7 +19,7 @@ import { engineFiles } from '../../services/topology/engines.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { createLand } from '../../world/space/land.ts';
-import { waitFor } from '../waits.ts';
+import { waitFor } from '../core/waits.ts';
 import { isRevoked, revokedSentence } from '../../services/topology/revocations.ts';
 
 /** DHCP, DNS and a time server need a few seconds each. */

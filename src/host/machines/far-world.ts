@@ -14,7 +14,7 @@ import { keepCertificates } from './own-certificates.ts';
 import { parseTopology, type Topology } from '../../services/topology/topology.ts';
 import type { FolderQuestion, MachineAnswer } from './machine-questions.ts';
 import { addressesOf, Machines } from './machines.ts';
-import { findWorld, TOPOLOGY_FILE } from '../world-folder.ts';
+import { findWorld, TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { speakerOf, trustedReports } from './certificate-rights.ts';
 import { storingHosts } from '../../services/topology/network.ts';
 

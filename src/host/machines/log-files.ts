@@ -9,7 +9,7 @@ import { type CutFile, filesBelow, readPiece } from '../../adapters/node/files/b
 import { namesIn } from '../../adapters/node/files/process-files.ts';
 import { nodePlan, type Topology } from '../../services/topology/topology.ts';
 import { copiesOf } from '../checkpoints/restoring.ts';
-import { findWorld } from '../world-folder.ts';
+import { findWorld } from '../core/world-folder.ts';
 
 export const LOG_PIECE_BYTES: number = 4 * 1024 * 1024;
 const JOURNAL = /^journal-\w+\.log$/;

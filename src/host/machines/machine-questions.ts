@@ -16,9 +16,9 @@ import {
   type StoryLimit,
   type Subject,
 } from '../audit/audit-lines.ts';
-import { nextMissingCode, type PublishedCode } from '../code/kept-code.ts';
+import { nextMissingCode, type PublishedCode } from '../core/kept-code.ts';
 import type { DirectedFault, Network } from '../faults/network.ts';
-import { NODE_ACTIONS, type NodeAction, type NodeControl } from '../node-process.ts';
+import { NODE_ACTIONS, type NodeAction, type NodeControl } from '../supervisor/node-process.ts';
 import {
   checkpointsOf,
   codeIn,
@@ -34,8 +34,8 @@ import type { Risks } from '../checkpoints/restore-risks.ts';
 import type { StaffCall } from '../audit/staff-history.ts';
 import { type LinesPage, type LinesQuestion, LogsInFolder } from '../audit/audit-logs.ts';
 import type { NodeFacts } from '../status/view.ts';
-import type { OwnFeatures } from '../code/world-change.ts';
-import { findWorld } from '../world-folder.ts';
+import type { OwnFeatures } from '../core/world-change.ts';
+import { findWorld } from '../core/world-folder.ts';
 import { answerLogFiles, type LogFilesAnswer, type LogFilesQuestion } from './log-files.ts';
 import { type SaidBefore, saidBefore } from '../audit/said-before.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';

@@ -8,10 +8,10 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { openOthers } from './far-world.ts';
 import { addressesOf } from './machines.ts';
-import { readJsonOf } from '../ask-node.ts';
+import { readJsonOf } from '../core/ask-node.ts';
 import type { NodePage, RelayedAnswer, RelayedQuestion } from './relayed-questions.ts';
-import { basePortOf, readPlaces } from '../topology-file.ts';
-import { findWorld, TOPOLOGY_FILE, type World } from '../world-folder.ts';
+import { basePortOf, readPlaces } from '../core/topology-file.ts';
+import { findWorld, TOPOLOGY_FILE, type World } from '../core/world-folder.ts';
 import { trustedReports } from './certificate-rights.ts';
 
 /** Allows for the round trip to the supervisor. */

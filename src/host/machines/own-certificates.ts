@@ -22,7 +22,7 @@ import {
 import { trustedMachines } from '../../services/topology/network.ts';
 import { validGeneration } from '../../services/topology/revocations.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 
 /** An authority lasts longer than any world will need it. */
 export const AUTHORITY_DAYS = 7_300;

@@ -7,7 +7,7 @@ import type { PlayerNotice } from '../../wire/page/share.ts';
 import type { ChatLine, PlayerActions, Happening, HappeningKind } from '../../wire/page/watch.ts';
 import type { NodeCondition, NodeView } from '../../wire/status/world-view.ts';
 import { setBounded } from '../status/agreement.ts';
-import type { ProcessEvent } from '../node-process.ts';
+import type { ProcessEvent } from '../supervisor/node-process.ts';
 
 const KEPT_MAX = 200;
 const OF_NODES = {

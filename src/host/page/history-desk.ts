@@ -9,7 +9,7 @@ import type { StoryLimit, Subject } from '../audit/audit-lines.ts';
 import { staffLine } from '../audit/staff-history.ts';
 import { openOthers } from '../machines/far-world.ts';
 import { type AuditLineWithStaff, causeOf, changesOf, storyAbout } from '../staff/audit.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 
 /** `bluemarble audit` shows the older ones. */
 const LINES_MAX = 100;

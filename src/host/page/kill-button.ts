@@ -4,9 +4,9 @@
 // is down, so repeated clicks never take a second copy of a log.
 import type { KillAnswer } from '../../adapters/node/http/game-page.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { Answer, Question } from '../questions.ts';
+import type { Answer, Question } from '../supervisor/questions.ts';
 import type { WorldView } from '../status/view.ts';
-import { pauseUntil } from '../waits.ts';
+import { pauseUntil } from '../core/waits.ts';
 
 const DOWN_MS = 5_000;
 const FAILOVER_MS_MAX = 15_000;

@@ -8,7 +8,7 @@ import type { HoldingsTotals, Totals, WorldView } from '../../wire/status/world-
 import { nameCounts } from '../../system/names.ts';
 import { type ReplicaStanding, setBounded } from '../status/agreement.ts';
 import { readFact } from '../status/audits.ts';
-import { grouped } from '../lines.ts';
+import { grouped } from '../core/lines.ts';
 
 /** Of terms and epochs: who led in older ones is forgotten. */
 const REIGNS_MAX = 4_096;

@@ -6,8 +6,8 @@ import type { ListedPlayer, SupportAnswer } from '../../wire/staff/support-quest
 import { callWorld } from '../staff/calls.ts';
 import type { AnswerOf, ArgsOf, CallName } from '../staff/operator-calls.ts';
 import { chatAround, isMeantBy, namesOf } from '../staff/cases.ts';
-import { hasStockFeature } from '../stock-in-world.ts';
-import type { World } from '../world-folder.ts';
+import { hasStockFeature } from '../core/stock-in-world.ts';
+import type { World } from '../core/world-folder.ts';
 
 export async function reportsShown(world: World, clock: Clock): Promise<SupportAnswer> {
   const hasReports = hasStockFeature(world, 'reports');

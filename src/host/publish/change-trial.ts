@@ -21,9 +21,9 @@ import type { Feature } from '../../world/feature.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { isSagas } from '../status/audits.ts';
 import { readAsDigest } from '../code/code-levels.ts';
-import { spanOf } from '../duration.ts';
-import { isCodeKept, keptFeatures, settleCode, studioCode } from '../code/kept-code.ts';
-import { byteCount, grouped } from '../lines.ts';
+import { spanOf } from '../core/duration.ts';
+import { isCodeKept, keptFeatures, settleCode, studioCode } from '../core/kept-code.ts';
+import { byteCount, grouped } from '../core/lines.ts';
 import { slowChangeLines } from '../status/long-pauses.ts';
 import {
   ChangeRefused,

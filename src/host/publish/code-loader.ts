@@ -6,8 +6,8 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { WorldNode } from '../../services/node.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
-import { isCodeKept, keptFeatures, loadedDigests } from '../code/kept-code.ts';
-import { waitFor } from '../waits.ts';
+import { isCodeKept, keptFeatures, loadedDigests } from '../core/kept-code.ts';
+import { waitFor } from '../core/waits.ts';
 
 /** The node's last answers and changes reach the other nodes meanwhile. */
 const DRAIN_MS = 200;

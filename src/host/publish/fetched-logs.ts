@@ -10,7 +10,7 @@ import { newestStates } from '../../runtime/stored-log.ts';
 import { openOthers, type Others } from '../machines/far-world.ts';
 import { LOG_PIECE_BYTES, type LogFilesAnswer, type LogFilesQuestion, logFolders } from '../machines/log-files.ts';
 import type { WorldView } from '../status/view.ts';
-import { isHere, type World } from '../world-folder.ts';
+import { isHere, type World } from '../core/world-folder.ts';
 import { withWorkFolder } from './work-folder.ts';
 
 /** A healthy copy of a busy log is always a few entries behind. */

@@ -6,7 +6,7 @@ import { majority } from '../../base/quorum.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import type { WorldView } from '../../wire/status/world-view.ts';
-import { grouped } from '../lines.ts';
+import { grouped } from '../core/lines.ts';
 import { type ChangeableWorld, pollUntil } from '../repair/changeable-world.ts';
 import type { LoadOrder } from './code-loader.ts';
 

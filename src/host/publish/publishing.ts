@@ -6,7 +6,7 @@
 // On several machines, each supervisor switches its own nodes. The supervisor that the operator asked notifies the
 // others. One that misses the message notices at its next poll (`catching-up.ts`). The nodes wait for each other
 // (`releases.ts`).
-import { isOfRules, isRefusedRules } from '../../services/open-rules.ts';
+import { isOfRules, isRefusedRules } from '../../services/core/open-rules.ts';
 import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
 import { changeOf, logsOf } from '../../services/changes/unfinished-changes.ts';
 import { isZone } from '../../services/topology/growth.ts';
@@ -28,22 +28,22 @@ import {
   remembered,
   todaysStock,
   withKeptNames,
-} from '../code/kept-code.ts';
+} from '../core/kept-code.ts';
 import type { Machines } from '../machines/machines.ts';
 import { lastRemoved, removalRefusals } from '../code/pending-removal.ts';
 import { StockChange } from '../../presets/changes/stock-change.ts';
-import { waitFor } from '../waits.ts';
+import { waitFor } from '../core/waits.ts';
 import {
   planChange,
   type FormerWorld,
   type NamedFeatures,
   type OwnFeatures,
   type WorldChange,
-} from '../code/world-change.ts';
+} from '../core/world-change.ts';
 import { type HeldCode, zonedChangeFault } from './zoned-change.ts';
 import type { TakeOverStep } from '../machines/machine-questions.ts';
 import { loadInTurns, QUICK_LOAD_MS_MAX } from './load-turns.ts';
-import type { Published } from '../questions.ts';
+import type { Published } from '../supervisor/questions.ts';
 
 /** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;

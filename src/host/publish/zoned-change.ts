@@ -3,7 +3,7 @@
 // `publish.ts` and `publishing.ts` ask it. A trial reads only this machine's copies, and a split may begin after it.
 // So this goes by the topology and the code alone. Only the trial and the logs know whether a table has rows.
 import { worldFeatures } from '../../presets/registry.ts';
-import { isOfRules } from '../../services/open-rules.ts';
+import { isOfRules } from '../../services/core/open-rules.ts';
 import { isZone, zonesOf } from '../../services/topology/growth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { Feature } from '../../world/feature.ts';

@@ -6,16 +6,16 @@ import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Operation } from '../../services/calls/operation.ts';
 import type { TopologyChange } from '../../services/changes/changes.ts';
-import type { EditResult } from '../../services/topology-edits.ts';
+import type { EditResult } from '../../services/core/topology-edits.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { WorkPurpose } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
-import type { NodeControl, NodeProcess } from '../node-process.ts';
+import type { NodeControl, NodeProcess } from '../supervisor/node-process.ts';
 import type { WorldView } from '../status/view.ts';
 import type { LookOptions } from '../status/watch.ts';
-import { pauseUntil } from '../waits.ts';
-import type { World } from '../world-folder.ts';
+import { pauseUntil } from '../core/waits.ts';
+import type { World } from '../core/world-folder.ts';
 
 export interface WorldHome {
   readonly folder: string;

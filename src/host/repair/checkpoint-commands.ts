@@ -8,10 +8,10 @@ import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { RestoreTarget } from '../../runtime/copy-restore.ts';
 import { nodePlan, type Topology } from '../../services/topology/topology.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
-import { ask, refuse } from '../ask-supervisor.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../core/commands.ts';
+import { ask, refuse } from '../control/ask-supervisor.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
-import { printResult } from '../lines.ts';
+import { printResult } from '../core/lines.ts';
 import type { FolderQuestion, MachineAnswer } from '../machines/machine-questions.ts';
 import { addressesOf } from '../machines/machines.ts';
 import {
@@ -32,9 +32,9 @@ import {
   type Risks,
   STAFF_CALLS_IN_DOUBT,
 } from '../checkpoints/restore-risks.ts';
-import { toType, unknownName } from '../refusals.ts';
-import { pauseUntil } from '../waits.ts';
-import { findWorld } from '../world-folder.ts';
+import { toType, unknownName } from '../core/refusals.ts';
+import { pauseUntil } from '../core/waits.ts';
+import { findWorld } from '../core/world-folder.ts';
 import { chooseCopy } from './chosen-copy.ts';
 
 export interface RegionOptions extends AskOptions {

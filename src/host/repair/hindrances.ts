@@ -5,9 +5,9 @@
 import { majority } from '../../base/quorum.ts';
 import { troublesOf } from '../../wire/status/troubles.ts';
 import type { NodeCondition, WorldView } from '../status/view.ts';
-import { waitFor } from '../waits.ts';
+import { waitFor } from '../core/waits.ts';
 import type { ChangeableWorld } from './changeable-world.ts';
-import type { ChangeResult } from '../questions.ts';
+import type { ChangeResult } from '../supervisor/questions.ts';
 
 /** A silent node counts as failed after 4.5 s, and an election follows. An operator's question times out after 15 s. */
 export const SOON_MS = 6_000;

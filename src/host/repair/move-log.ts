@@ -8,13 +8,13 @@ import type { LogHome, LogStep, LogStepDone } from '../../services/calls/operati
 import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
 import { isInLog } from '../../services/topology/topology-mode.ts';
 import { type GroupPlan, nodePlan } from '../../services/topology/topology.ts';
-import { editedOffline, withKeptTopologies } from '../logged-topology.ts';
+import { editedOffline, withKeptTopologies } from '../core/logged-topology.ts';
 import { type ChangeableWorld, leaderOf, type WorldHome } from './changeable-world.ts';
-import type { ChangeResult } from '../questions.ts';
+import type { ChangeResult } from '../supervisor/questions.ts';
 import { absenceOf, askUntilClear, busyWith, hinderedBy } from './hindrances.ts';
-import { formatDuration } from '../duration.ts';
-import type { NodeProcess } from '../node-process.ts';
-import { pauseUntil } from '../waits.ts';
+import { formatDuration } from '../core/duration.ts';
+import type { NodeProcess } from '../supervisor/node-process.ts';
+import { pauseUntil } from '../core/waits.ts';
 
 /** After this long, the result says that there is no leader yet. The members keep trying. */
 const LED_MS_MAX = 60_000;

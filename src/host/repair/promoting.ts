@@ -28,10 +28,10 @@ import {
 } from './hindrances.ts';
 import { failedCopies } from '../status/lone-primaries.ts';
 import type { NodeView, RegionView, WorldView } from '../status/view.ts';
-import { pauseUntil } from '../waits.ts';
+import { pauseUntil } from '../core/waits.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import { shardsOf, wantsHomes } from '../../services/topology/homes.ts';
-import type { Promotion, ChangeResult } from '../questions.ts';
+import type { Promotion, ChangeResult } from '../supervisor/questions.ts';
 
 const PROMOTE_MS_MAX = 6_000;
 /** A busy primary may have entries that it hasn't sent when it's fenced. Placement then appoints it again. */

@@ -1,13 +1,13 @@
 // `bluemarble checkpoint`: asks the supervisor to save the copies of regions, and shows how far they are.
 //
 // The CLI calls it. `save-copies.ts` does the work in the supervisor.
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
-import { ask, refuse } from '../ask-supervisor.ts';
-import { printResult } from '../lines.ts';
-import type { Answer } from '../questions.ts';
-import { askPatiently } from '../patience.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
+import { ask, refuse } from '../control/ask-supervisor.ts';
+import { printResult } from '../core/lines.ts';
+import type { Answer } from '../supervisor/questions.ts';
+import { askPatiently } from '../core/patience.ts';
 import type { WorldView } from '../status/view.ts';
-import { repeat } from '../waits.ts';
+import { repeat } from '../core/waits.ts';
 import { savingProgress } from './save-copies.ts';
 
 const PROGRESS_EVERY_MS = 1_000;

@@ -1,10 +1,10 @@
 // Makes the copies of regions save a checkpoint when an operator asks for one.
 import { listed } from '../../base/listed.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { NodeControl } from '../node-process.ts';
+import type { NodeControl } from '../supervisor/node-process.ts';
 import { conditionOf, isStarting } from './hindrances.ts';
 import type { NodeFacts, WorldView } from '../status/view.ts';
-import { pauseUntil } from '../waits.ts';
+import { pauseUntil } from '../core/waits.ts';
 
 /** A state of a million entities takes two seconds. */
 const SAVE_MS_MAX = 10_000;

@@ -15,7 +15,7 @@ import { type LogFilesAnswer, type LogFilesQuestion, logFolders } from '../machi
 import { changedLogs } from '../publish/change-trial.ts';
 import { copyFiles } from '../publish/fetched-logs.ts';
 import { withWorkFolder } from '../publish/work-folder.ts';
-import { isHere, type World } from '../world-folder.ts';
+import { isHere, type World } from '../core/world-folder.ts';
 import { cutTo, type DiskHistory, historyOnDisks, type WantedSpan } from './stored-history.ts';
 
 export interface CallSources {

@@ -1,9 +1,9 @@
 // `bluemarble appeals`: lists and decides the appeals of banned and muted players, who ask for a second review.
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { callOrReport, worldIn } from './calls.ts';
 import { playerLabel, namesOf } from './cases.ts';
-import { formatDuration } from '../duration.ts';
-import { plainText, printResult, untilWhen } from '../lines.ts';
+import { formatDuration } from '../core/duration.ts';
+import { plainText, printResult, untilWhen } from '../core/lines.ts';
 
 export async function listAppeals({ folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
   const world = worldIn(folder, ports.terminal);

@@ -10,7 +10,7 @@ import { done } from '../../base/errors.ts';
 import type { Archive, LoggedLine } from '../../runtime/ports.ts';
 import { SERVICE_SESSIONS } from '../../wire/calls/command.ts';
 import { otherHistoryIn } from '../archive/rebuild.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../core/commands.ts';
 import {
   describeMove,
   describeProps,
@@ -24,11 +24,11 @@ import {
 } from '../audit/audit-lines.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, reportSilentMachines } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
-import { plainText, printResult } from '../lines.ts';
+import { plainText, printResult } from '../core/lines.ts';
 import { LOOKS, STAFF_CALLS } from '../../wire/staff/staff-records.ts';
 import { madeBy, type StaffCall, StaffHistory, staffLine } from '../audit/staff-history.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
-import { findWorld, type World } from '../world-folder.ts';
+import { findWorld, type World } from '../core/world-folder.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
 import { worldGroupOf } from '../../services/topology/sites.ts';

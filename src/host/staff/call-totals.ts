@@ -2,8 +2,8 @@
 import { givenAway, playersIn, stacksIn } from '../../services/outside/amounts.ts';
 import type { Loss } from '../../system/undo.ts';
 import { waitingArgs } from './calls.ts';
-import { count, grouped } from '../lines.ts';
-import { andStacks, stacksField } from '../stacks-text.ts';
+import { count, grouped } from '../core/lines.ts';
+import { andStacks, stacksField } from './stacks-text.ts';
 import type { Stacks } from '../../wire/economy/goods.ts';
 
 export interface CallTotals {

@@ -16,19 +16,19 @@ import { issueKey, KEY_CALLS_MAX, KEY_NAME_MAX } from '../../services/outside/se
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } from '../../wire/staff/outside-call.ts';
 import type { Preview } from '../../wire/calls/preview.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../core/commands.ts';
 import { describeMove } from '../audit/audit-lines.ts';
 import type { AnswerOf, ArgsOf, CallName, WaitingCall } from './operator-calls.ts';
 import { readStock } from './described-features.ts';
-import { missingStock } from '../stock-in-world.ts';
-import { plainText, printResult } from '../lines.ts';
+import { missingStock } from '../core/stock-in-world.ts';
+import { plainText, printResult } from '../core/lines.ts';
 import { askRemoteSupervisor } from '../machines/far-world.ts';
 import { isOperatorsFolder, operatedWorld, relay, relayedValue } from '../machines/operators-folder.ts';
 import type { RelayedCall } from '../machines/relayed-questions.ts';
-import { waitFor } from '../waits.ts';
-import { KEY_FILE, livingNodes, type World } from '../world-folder.ts';
+import { waitFor } from '../core/waits.ts';
+import { KEY_FILE, livingNodes, type World } from '../core/world-folder.ts';
 import type { Salts } from '../../services/topology/salts.ts';
-import { withKeptTopologies } from '../logged-topology.ts';
+import { withKeptTopologies } from '../core/logged-topology.ts';
 import { type IssuedKey, NOTE_KEY } from '../../wire/staff/issued-keys.ts';
 
 /** This is longer than an election, or the restart of a node. */

@@ -1,14 +1,14 @@
 // `bluemarble reports`: shows players' reports to moderators.
 //
 // The accounts log holds the cases, and each region's log holds its chat.
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { callOrReport, callWorld, worldIn } from './calls.ts';
 import { readStock } from './described-features.ts';
-import { missingStock } from '../stock-in-world.ts';
-import { formatDuration } from '../duration.ts';
-import { plainText, printResult } from '../lines.ts';
+import { missingStock } from '../core/stock-in-world.ts';
+import { formatDuration } from '../core/duration.ts';
+import { plainText, printResult } from '../core/lines.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 import type { ChatMessage } from '../../wire/calls/regional-calls.ts';
 import type { FoundCase, ShownCase } from '../../system/cases.ts';
 

@@ -5,7 +5,7 @@
 import { type StaffKey, staffKey } from '../../adapters/node/keys/staff-key.ts';
 import type { WorldDescription } from '../../wire/calls/world-description.ts';
 import { readNodePage } from '../machines/operators-folder.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 
 const ANSWER_MS_MAX = 2_000;
 

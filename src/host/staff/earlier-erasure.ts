@@ -6,7 +6,7 @@ import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { WAIT_DAYS } from '../../system/erasures.ts';
 import { callWorld } from './calls.ts';
 import type { AnswerOf, ArgsOf, WaitingCall } from './operator-calls.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 
 export const ERASE = 'erasures.erase';
 const DAY_MS = 86_400_000;

@@ -10,16 +10,16 @@ import type { GroupAudit, NodeAudit, NodeStatus } from '../../wire/status/status
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { ERASURES_OF } from '../../wire/personal.ts';
 import { latenessOf, LISTED_MAX, type Progress, REPEATED_MAX } from '../../system/erasures.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../core/commands.ts';
 import { callOrReport, callWorld, worldIn } from './calls.ts';
 import type { AnswerOf } from './operator-calls.ts';
 import { dateOf, type EarlierErasure, ERASE, scheduledErasure, unconfirmedErasure } from './earlier-erasure.ts';
 import { erasedIn } from './erasure-list.ts';
 import { playerInWorld, REMOVED_GUEST } from './find-player.ts';
-import { printResult } from '../lines.ts';
+import { printResult } from '../core/lines.ts';
 import { operatedWorld, readNodePage } from '../machines/operators-folder.ts';
 import { mostAdvancedCopies, readFact } from '../status/audits.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 
 const UNDECIDED =
   'No answer came, so the erasure may or may not be recorded. `bluemarble access confirm` lists it if it is. Otherwise, repeat the command.';

@@ -18,7 +18,7 @@ import {
   STORE_AS_LOG,
 } from '../../wire/personal.ts';
 import type { LogRows } from '../../wire/staff/row-search.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { missingHistory, withUnwritten } from '../audit/missing-history.ts';
 import { saidBefore, saidInArchive } from '../audit/said-before.ts';
 import { type MergedStory, reportMissing, storyAbout } from './audit.ts';
@@ -28,12 +28,12 @@ import { readDescription } from './described-features.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers } from '../machines/far-world.ts';
 import { writeNewestLines } from '../machines/newest-lines.ts';
-import { askPatiently } from '../patience.ts';
+import { askPatiently } from '../core/patience.ts';
 import { charactersInWorld, playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
 import { FirstListings } from './same-rows.ts';
 import { shownTo } from '../audit/staff-history.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 
 const REPEAT = 'Repeat it once `bluemarble status` shows no problem.';
 

@@ -9,9 +9,9 @@ import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { isInRanges } from '../../system/account-numbers.ts';
 import { callUnlessStopped, callWorld, gatewayHint, sentenceOf, worldIn } from './calls.ts';
 import type { AnswerOf, ArgsOf } from './operator-calls.ts';
-import { type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
-import { plainText } from '../lines.ts';
-import type { World } from '../world-folder.ts';
+import { type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../core/commands.ts';
+import { plainText } from '../core/lines.ts';
+import type { World } from '../core/world-folder.ts';
 
 type LookUp = 'accounts.find' | 'accounts.ranges' | 'names.find' | 'proofs.find';
 

@@ -7,12 +7,12 @@ import { makeCallerKey } from '../../services/outside/caller-key.ts';
 import { CALLS_PATH } from '../../wire/staff/outside-call.ts';
 import { ADD_CALLER } from '../../wire/staff/staff-calls.ts';
 import type { NewCaller, ShownCaller } from '../../system/staff-callers.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../core/commands.ts';
 import { callOrReport, worldIn } from './calls.ts';
-import { grouped, printResult } from '../lines.ts';
+import { grouped, printResult } from '../core/lines.ts';
 import { isOperatorsFolder, operatedWorld, relayedValue } from '../machines/operators-folder.ts';
 import { callersIn, type ListedCaller } from './paused-keys.ts';
-import { KEY_FILE, type World } from '../world-folder.ts';
+import { KEY_FILE, type World } from '../core/world-folder.ts';
 
 const DAY_MS = 86_400_000;
 const SIGN_MS_MAX = 5_000;

@@ -2,9 +2,9 @@
 //
 // The world may have lost a key's revocation, so only a person can decide which keys stay valid.
 import type { ShownCaller } from '../../system/staff-callers.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { callOrReport, callWorld, worldIn } from './calls.ts';
-import { printResult } from '../lines.ts';
+import { printResult } from '../core/lines.ts';
 
 type Operated = Parameters<typeof callWorld>[0];
 export type ListedCaller = ShownCaller & { readonly isPaused: boolean };

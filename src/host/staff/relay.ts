@@ -9,9 +9,9 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { postSigned, serviceKeyOf } from './calls.ts';
-import { codeFolder } from '../code/kept-code.ts';
+import { codeFolder } from '../core/kept-code.ts';
 import { newKey } from './keys.ts';
-import { readJsonOf } from '../ask-node.ts';
+import { readJsonOf } from '../core/ask-node.ts';
 import {
   type RelayedAnswer,
   relayedCall,
@@ -22,7 +22,7 @@ import {
   relayedPage,
   relayedServiceKey,
 } from '../machines/relayed-questions.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 
 type Answering = (world: World, question: unknown, clock: Clock) => Promise<unknown>;
 

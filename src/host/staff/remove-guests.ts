@@ -5,11 +5,11 @@
 // An interrupted run leaves holdings or rows without an account. So each run checks all removed guests again.
 import { STORE_AS_LOG } from '../../wire/personal.ts';
 import { FIND_PLAYED, GUESTS_AT_ONCE, type PlayedPage } from '../../wire/accounts/played.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { callOrReport } from './calls.ts';
 import type { AnswerOf, ArgsOf, CallName } from './operator-calls.ts';
 import { wholeWorldIn } from './erasures.ts';
-import { printResult } from '../lines.ts';
+import { printResult } from '../core/lines.ts';
 
 const BRING_BACK = 'idle-guests.bringBack';
 const AFTER_UPGRADE =

@@ -6,12 +6,12 @@ import { namesIn } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { replaceWorldKeys, worldKeysBelow } from '../../adapters/node/keys/world-key.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../core/commands.ts';
 import { hasMachineAuthority } from '../../adapters/node/keys/machine-authority.ts';
 import { callOrReport, worldIn } from './calls.ts';
-import { printResult } from '../lines.ts';
-import { toType } from '../refusals.ts';
-import { findWorld, KEY_FILE, livingNodes } from '../world-folder.ts';
+import { printResult } from '../core/lines.ts';
+import { toType } from '../core/refusals.ts';
+import { findWorld, KEY_FILE, livingNodes } from '../core/world-folder.ts';
 import { GATEWAY_KEY_FILE, wholeKeyFiles } from '../machines/certs.ts';
 
 const AFTERWARDS = [

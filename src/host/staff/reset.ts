@@ -3,10 +3,10 @@
 // The code is created here and only printed. The world gets its SHA-256, so no log, audit line or backup has the code.
 import { digest, systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { CODE_BYTES, formatCode } from '../../wire/accounts/access-code.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { callOrReport } from './calls.ts';
 import { charactersInWorld, playerInWorld } from './find-player.ts';
-import { printResult } from '../lines.ts';
+import { printResult } from '../core/lines.ts';
 
 export async function resetPlayer(
   { name, why }: { readonly name: string; readonly why: string },

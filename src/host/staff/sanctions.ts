@@ -6,16 +6,16 @@ import { shortened } from '../../base/shortened.ts';
 import { isBagNumber } from '../../wire/economy/bags.ts';
 import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/staff/sanction-calls.ts';
 import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
-import { ask } from '../ask-supervisor.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../core/commands.ts';
+import { ask } from '../control/ask-supervisor.ts';
 import { callOrReport, worldIn } from './calls.ts';
 import type { AnswerOf } from './operator-calls.ts';
 import { playerLabel, caseNumbered, closeCase, namesOf } from './cases.ts';
 import { cutOffGateways } from './cut-off-gateways.ts';
 import { closableIn, readDescription } from './described-features.ts';
 import { ownerInWorld, playerInWorld } from './find-player.ts';
-import { plainText, printResult, untilWhen } from '../lines.ts';
-import type { World } from '../world-folder.ts';
+import { plainText, printResult, untilWhen } from '../core/lines.ts';
+import type { World } from '../core/world-folder.ts';
 
 /** This must match the limit in `moderation`. */
 const BAN_MS_MAX = 2_592_000_000;

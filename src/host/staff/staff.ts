@@ -2,11 +2,11 @@
 //
 // Anyone who can read the world's folder is an operator. All others need their own key, which works from any computer.
 import type { StaffRole } from '../../wire/staff/staff-calls.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { callOrReport, worldIn } from './calls.ts';
 import { playerMeant } from './find-player.ts';
 import { dayOf, endOf, registerKey, usedToday } from './keys.ts';
-import { printResult } from '../lines.ts';
+import { printResult } from '../core/lines.ts';
 import { callersIn, type ListedCaller } from './paused-keys.ts';
 
 const DAY_MS = 86_400_000;

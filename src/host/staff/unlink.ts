@@ -1,9 +1,9 @@
 // `bluemarble unlink`: lists the accounts at other services that a player has linked, or removes one of them.
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../core/commands.ts';
 import { callOrReport } from './calls.ts';
 import type { AnswerOf } from './operator-calls.ts';
 import { playerInWorld } from './find-player.ts';
-import { plainText, printResult } from '../lines.ts';
+import { plainText, printResult } from '../core/lines.ts';
 
 type Identity = AnswerOf<'proofs.of'>['identities'][number];
 

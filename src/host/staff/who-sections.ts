@@ -6,7 +6,7 @@
 import { type AccountCharacters, CHARACTERS_OF } from '../../wire/accounts/character-calls.ts';
 import type { HoldingsView } from '../../wire/calls/calls.ts';
 import type { ItemsView } from '../../wire/economy/goods.ts';
-import { count, grouped, untilWhen } from '../lines.ts';
+import { count, grouped, untilWhen } from '../core/lines.ts';
 import type { AnswerOf, ArgsOf, CallName, PlayerQuery } from './operator-calls.ts';
 
 const KINDS_SHOWN_MAX = 4;

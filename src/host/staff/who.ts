@@ -6,13 +6,13 @@ import type { Clock } from '../../runtime/ports.ts';
 import { whereabouts } from '../../wire/space/position-calls.ts';
 import { presenceText } from '../../wire/staff/presence-text.ts';
 import type { FoundPlayer, ShownPlayer, ShownSection } from '../../wire/staff/support-questions.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { callEachRegionNode, callWorld } from './calls.ts';
 import { readStock } from './described-features.ts';
 import { lineOf, playerInWorld } from './find-player.ts';
-import { plainText, printResult } from '../lines.ts';
+import { plainText, printResult } from '../core/lines.ts';
 import { sections } from './who-sections.ts';
-import type { World } from '../world-folder.ts';
+import type { World } from '../core/world-folder.ts';
 
 interface WhoRequest {
   readonly player: string;

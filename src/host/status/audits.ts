@@ -12,7 +12,7 @@ import type { HoldingsTotals, TroubleView } from '../../wire/status/world-view.t
 import { compareByNeed } from '../../world/sagas/running-saga.ts';
 import { inAllShards } from '../../world/shards/feature.ts';
 import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-totals.ts';
-import type { CopyReader } from '../ask-node.ts';
+import type { CopyReader } from '../core/ask-node.ts';
 import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
 import { EFFECTS } from '../../world/sagas/effects.ts';
 import { listed } from '../../base/listed.ts';

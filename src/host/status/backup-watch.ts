@@ -9,8 +9,8 @@ import { STORE_NAME, storeCopies } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import type { BackupView, TroubleView } from '../../wire/status/world-view.ts';
-import { formatDuration, formatLongSpan } from '../duration.ts';
-import { type Line, piece } from '../lines.ts';
+import { formatDuration, formatLongSpan } from '../core/duration.ts';
+import { type Line, piece } from '../core/lines.ts';
 import { listed } from '../../base/listed.ts';
 
 /** A healthy backup is under 10 s old. A failover between two of a supervisor's rare polls can look like more. */

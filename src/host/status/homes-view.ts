@@ -6,7 +6,7 @@ import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
 import { GOODS } from '../../wire/economy/orders.ts';
 import type { GroupAudit } from '../../wire/status/status.ts';
 import type { HomeView, TroubleView } from '../../wire/status/world-view.ts';
-import { count, grouped } from '../lines.ts';
+import { count, grouped } from '../core/lines.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
 import { listed } from '../../base/listed.ts';
 

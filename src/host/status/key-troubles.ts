@@ -6,7 +6,7 @@ import type { TroubleView } from '../../wire/status/world-view.ts';
 import { staff } from '../../system/staff.ts';
 import type { PausedCount } from '../../system/staff-callers.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
-import { count } from '../lines.ts';
+import { count } from '../core/lines.ts';
 
 const PAUSED = 'staff.pausedCount';
 const KINDS = [

@@ -4,7 +4,7 @@
 // `view.ts` calls it for `status`, and `change-trial.ts` for `publish`. It's pure.
 import type { GroupAudit, NodeStatus } from '../../wire/status/status.ts';
 import type { TroubleView } from '../../wire/status/world-view.ts';
-import { grouped } from '../lines.ts';
+import { grouped } from '../core/lines.ts';
 
 /** After a longer pause, other nodes may consider the node failed. */
 const CHANGE_MS_MAX = 500;

@@ -2,7 +2,7 @@
 //
 // `screen.ts` calls it. `bluemarble status --json` always has every node.
 import { notableZones } from '../../wire/status/zone-views.ts';
-import { byteCount, grouped, type Line, piece } from '../lines.ts';
+import { byteCount, grouped, type Line, piece } from '../core/lines.ts';
 import type { GatewayView, NodeView, RegionView } from './view.ts';
 
 /** A world with more nodes, gateways or addresses than this shows only some of them. */

@@ -5,7 +5,7 @@ import { freeNodes } from '../../services/topology/free-nodes.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { CROWD_PLAYERS, type LoadStage, type NodeStatus, type SpaceStatus } from '../../wire/status/status.ts';
 import type { RegionView, TroubleView } from '../../wire/status/world-view.ts';
-import { grouped } from '../lines.ts';
+import { grouped } from '../core/lines.ts';
 
 /** A gateway with this many connections takes a noticeable share of its node's core. */
 const BUSY_GATEWAY_CONNECTIONS = 1_000;

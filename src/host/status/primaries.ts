@@ -3,7 +3,7 @@
 // `watch.ts` feeds it every poll. A region's first primary isn't a promotion. A region without a primary is reported
 // once.
 import type { Loss, PlacedView } from '../../wire/status/world-view.ts';
-import { grouped } from '../lines.ts';
+import { grouped } from '../core/lines.ts';
 
 type Placed = Pick<PlacedView, 'primary' | 'epoch' | 'isSought' | 'isHandedOver' | 'lost' | 'losses'> & {
   readonly region: string;

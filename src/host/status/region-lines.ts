@@ -14,7 +14,7 @@ import {
   roomForNames,
   rowWidth,
   shortened,
-} from '../lines.ts';
+} from '../core/lines.ts';
 import { describeLostEntries } from './primaries.ts';
 import type { GatewayView, RegionView, StoreCopyView } from './view.ts';
 

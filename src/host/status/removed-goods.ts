@@ -11,7 +11,7 @@ import {
 import type { GroupAudit } from '../../wire/status/status.ts';
 import type { TroubleView } from '../../wire/status/world-view.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
-import { count, grouped } from '../lines.ts';
+import { count, grouped } from '../core/lines.ts';
 
 /** The part of a log's trial that says what the removed features leave behind. */
 interface LeftInLog {

@@ -8,7 +8,7 @@ import { ALL_CALLS } from '../../crowd/tally.ts';
 import { problemsOf, troublesOf } from '../../wire/status/troubles.ts';
 import { ageNote } from './audits.ts';
 import { backupLines } from './backup-watch.ts';
-import { formatDuration } from '../duration.ts';
+import { formatDuration } from '../core/duration.ts';
 import {
   byteCount,
   columnWidth,
@@ -21,7 +21,7 @@ import {
   roomForNames,
   rowWidth,
   shortened,
-} from '../lines.ts';
+} from '../core/lines.ts';
 import { presentRisks, survivedLosses } from './machine-risks.ts';
 import {
   busiestGateways,

@@ -4,9 +4,9 @@
 // event, and one every second, or every five in a long run. With `--json`, all of that goes to standard error, and
 // standard output has only the report.
 import type { Terminal } from '../../adapters/node/terminal.ts';
-import { formatDuration } from '../duration.ts';
-import { fit, paintLine, piece, printResult } from '../lines.ts';
-import { toType } from '../refusals.ts';
+import { formatDuration } from '../core/duration.ts';
+import { fit, paintLine, piece, printResult } from '../core/lines.ts';
+import { toType } from '../core/refusals.ts';
 import { describeReport, type Report } from './report.ts';
 import { renderPlain, renderScreen } from './screen.ts';
 import type { NodeFacts, WorldView } from './view.ts';

@@ -5,7 +5,7 @@ import { DROP_EVENTS, RETRY_EVENTS, SKIPPED_EVENTS, skippedEvents } from '../../
 import type { GroupAudit } from '../../wire/status/status.ts';
 import type { TroubleView } from '../../wire/status/world-view.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
-import { count } from '../lines.ts';
+import { count } from '../core/lines.ts';
 
 export function keptEvents(audits: readonly GroupAudit[]): readonly TroubleView[] {
   return mostAdvancedCopies(audits).flatMap(({ group, facts }) =>

@@ -5,7 +5,7 @@ import type { GroupAudit } from '../../wire/status/status.ts';
 import type { TroubleView } from '../../wire/status/world-view.ts';
 import { undo } from '../../system/undo.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
-import { count } from '../lines.ts';
+import { count } from '../core/lines.ts';
 
 const UNFINISHED = 'undo.unfinished';
 

@@ -3,7 +3,7 @@
 // `view.ts` calls it for `status`. It's pure.
 import type { StoreStatus } from '../../wire/status/status.ts';
 import type { TroubleView } from '../../wire/status/world-view.ts';
-import { count } from '../lines.ts';
+import { count } from '../core/lines.ts';
 
 export function waitingErrands(copies: readonly Pick<StoreStatus, 'unlisted'>[]): readonly TroubleView[] {
   const features = new Set(copies.flatMap(({ unlisted = {} }) => Object.keys(unlisted)));

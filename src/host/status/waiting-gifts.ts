@@ -5,7 +5,7 @@ import type { GroupAudit } from '../../wire/status/status.ts';
 import type { TroubleView } from '../../wire/status/world-view.ts';
 import { catalogueGifts, gifts, type SentGift } from '../../system/gifts.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
-import { count } from '../lines.ts';
+import { count } from '../core/lines.ts';
 
 const SENT = 'gifts.sent';
 /** A newer gift isn't reported, because somebody may be about to confirm it. */

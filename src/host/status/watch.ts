@@ -10,7 +10,7 @@ import type { GroupAudit, NodeAudit, NodeStatus } from '../../wire/status/status
 import type { Happening } from '../../wire/page/watch.ts';
 import { awaitedTroubles, lostTroubles } from './awaited-members.ts';
 import { Agreement, type ReplicaStanding } from './agreement.ts';
-import { isAnswerOf, readJsonOf } from '../ask-node.ts';
+import { isAnswerOf, readJsonOf } from '../core/ask-node.ts';
 import { backupTroubles, BackupWatch } from './backup-watch.ts';
 import { Primaries } from './primaries.ts';
 import { leaderStatus, memberStatuses, type NodeFacts, type Sample, viewOf, type WorldView } from './view.ts';

@@ -1,6 +1,6 @@
 // Plans the change of a world whose features or code differ from its last run.
 //
-// `host/code/world-change.ts` and `game.publish` use it. It's pure. It returns the new topology, each log's initial
+// `host/core/world-change.ts` and `game.publish` use it. It's pure. It returns the new topology, each log's initial
 // features, and a line for each change. It refuses a change that would lose data or can't be migrated.
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
 import { shardsOf } from '../../services/topology/shards.ts';

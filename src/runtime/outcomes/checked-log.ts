@@ -1,7 +1,7 @@
 // Records what each command of a log comes to on this node, and stops a replay that comes out differently.
 //
 // Rules must depend on the log alone. This check finds any other input by its effect: another reply, other moves of gold
-// and items, or other rows. `services/outcome-checks.ts` has one for each log, and compares it with the other copies.
+// and items, or other rows. `services/core/outcome-checks.ts` has one for each log, and compares it with the other copies.
 // Invariant: an entry whose outcome contradicts the record is never answered, and no later entry is applied.
 import { CorruptionError, InvalidInputError } from '../../base/errors.ts';
 import { nextTickMs } from '../../base/ticks.ts';

@@ -23,7 +23,7 @@ import { LogTail } from './log-tail.ts';
 import { sweep } from './retention.ts';
 import { RivalWatch, type WatchedShelf } from './rival-watch.ts';
 import { ShelfGuard } from './shelf-guard.ts';
-import type { ReceiptFile } from '../backup-receipt.ts';
+import type { ReceiptFile } from '../core/backup-receipt.ts';
 import type { ShelfRequests } from './shelf-vote.ts';
 import { Shipment, SHIPPING_LIMITS, type ShippingLimits } from './shipment.ts';
 import { isFenced, lossOfBucket, randomName, timelineOf, withTimeline } from './timeline.ts';

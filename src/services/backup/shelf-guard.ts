@@ -8,7 +8,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
 import { findEither, FOLDER_BUNDLES, INDEX_FOLDER, indexKey, nodeIndex, type Shelf } from './format.ts';
 import { endOfShelf } from './node-index.ts';
-import type { Receipt, ReceiptFile } from '../backup-receipt.ts';
+import type { Receipt, ReceiptFile } from '../core/backup-receipt.ts';
 
 /** A running original stores another bundle within this time. */
 const WATCH_MS = MOMENT_EVERY_MS;

@@ -1,7 +1,7 @@
 // Says which nodes a change of copies waits for, in a region or in the CRDT store.
 import type { NodeId } from '../../base/id.ts';
 import { nodeName, type Topology } from '../topology/topology.ts';
-import type { Task } from './reconciler.ts';
+import type { Task } from '../core/reconciler.ts';
 
 /** `name` names the region or the store. `remedy` returns the command that helps if a node is gone for good. */
 export function copiesTask(

@@ -2,11 +2,11 @@
 //
 // The reconciler runs it. Only the leader of the group `world` acts. A new leader starts the waiting time again.
 import type { NodeId } from '../../base/id.ts';
-import type { NodeRole, NodeSetting } from '../node-role.ts';
+import type { NodeRole, NodeSetting } from '../core/node-role.ts';
 import { newSalt } from '../topology/salts.ts';
 import { worldGroupOf } from '../topology/sites.ts';
 import { withoutDrained } from './drained-nodes.ts';
-import type { Task, TaskSource } from './reconciler.ts';
+import type { Task, TaskSource } from '../core/reconciler.ts';
 import { isDrained } from './unfinished-changes.ts';
 
 /** The removal closes the node's links. Before that, its supervisor stops it, and it sends its players elsewhere. */

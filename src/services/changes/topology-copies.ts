@@ -10,7 +10,7 @@ import { parsedJson } from '../../wire/json-checks.ts';
 import { TOPOLOGY_PIECE_BYTES_MAX, type NewsOf } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from '../core/timers.ts';
 import { parseTopology, type Topology } from '../topology/topology.ts';
 import { changedParts, withParts } from './topology-parts.ts';
 

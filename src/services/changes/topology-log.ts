@@ -31,7 +31,7 @@ import { highestOf, spreadPollMs } from '../topology/growth.ts';
 import { worldGroupOf, placementGroups } from '../topology/sites.ts';
 import { findNode, parseTopology, type Topology } from '../topology/topology.ts';
 import { changedParts, withOthersRemoved, withParts } from './topology-parts.ts';
-import type { TopologyEdit, ChangeAuthor, EditResult, TopologyEditor } from '../topology-edits.ts';
+import type { TopologyEdit, ChangeAuthor, EditResult, TopologyEditor } from '../core/topology-edits.ts';
 
 /** Hints bring a change at once. The poll only makes up for a lost hint. */
 const POLL_MS = 5_000;

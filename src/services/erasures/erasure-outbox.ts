@@ -22,7 +22,7 @@ import { erasureAfter, erasures, erasuresStanding, logErased } from '../../syste
 import { moderation } from '../../system/moderation.ts';
 import { forgetIdentities, proofs, proofsOf } from '../../system/proofs.ts';
 import type { Feature } from '../../world/feature.ts';
-import type { LedLog, LogOutbox, Recording, Task } from '../dispatcher.ts';
+import type { LedLog, LogOutbox, Recording, Task } from '../core/dispatcher.ts';
 import { type AskLog, eraseInLog } from './erase-in-log.ts';
 import type { StepToDo } from '../../wire/calls/saga-calls.ts';
 import { RESTORE } from '../../wire/staff/row-search.ts';

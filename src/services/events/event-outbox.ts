@@ -15,7 +15,7 @@ import {
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from '../calls/route.ts';
 import { serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { eventStateIn } from '../../world/events.ts';
-import type { LedLog, LogOutbox, Pace, Recording } from '../dispatcher.ts';
+import type { LedLog, LogOutbox, Pace, Recording } from '../core/dispatcher.ts';
 
 const PENDING = { name: 'events.pending', shape: pendingEvents };
 const TRIM = { name: 'events.trim', shape: trimEvents };

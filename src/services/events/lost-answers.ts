@@ -10,7 +10,7 @@ import type { VersionedMachine } from '../../world/group-machine.ts';
 import { revisionHas } from '../../world/revision.ts';
 import { settlingCalls } from '../../world/settling-calls.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
-import type { NodeSetting } from '../node-role.ts';
+import type { NodeSetting } from '../core/node-role.ts';
 import { lostIn } from '../topology/topology.ts';
 import { PrimarySteps, type Steps } from './primary-steps.ts';
 

@@ -22,10 +22,10 @@ import {
   openEvent,
 } from '../../wire/events/events.ts';
 import type { Route } from '../calls/route.ts';
-import type { NodeSetting } from '../node-role.ts';
+import type { NodeSetting } from '../core/node-role.ts';
 import { holdersOf, namedRegions } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
-import { watchEngine } from '../watch-engine.ts';
+import { watchEngine } from '../core/watch-engine.ts';
 import { PeerEvents } from './event-outbox.ts';
 
 /** Of the documented record; raised when a field changes its meaning or goes. */

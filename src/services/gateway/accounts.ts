@@ -31,7 +31,7 @@ import {
   readAccount,
   useCode,
 } from '../../system/proofs.ts';
-import type { PlayerRoom } from '../player-room.ts';
+import type { PlayerRoom } from '../core/player-room.ts';
 import type { Feature } from '../../world/feature.ts';
 import { callOf } from '../../world/named-calls.ts';
 import { AccountLog, type AccountLogOptions, type ProvesIdentities } from './account-log.ts';

@@ -10,7 +10,7 @@ import type { LoggedIn, OpenedSession } from '../../wire/calls/calls.ts';
 import { CHARACTERS, type PlayArgs } from '../../wire/accounts/character-calls.ts';
 import { isBoundSession } from '../../wire/calls/command.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
-import type { PlayerRoom } from '../player-room.ts';
+import type { PlayerRoom } from '../core/player-room.ts';
 import type { AccountLog } from './account-log.ts';
 import type { Newcomers } from './newcomers.ts';
 

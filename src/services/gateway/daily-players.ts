@@ -6,7 +6,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import { DAY_MS, dayOf, REPORT_PLAYERS, reportPlayers } from '../../wire/accounts/attendance-calls.ts';
 import { PARTS_MAX, PlayerSet } from '../../wire/player-sets.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from '../core/timers.ts';
 
 /** Players who come within it are one entry of the log. */
 export const TOGETHER_MS = 10_000;

@@ -12,7 +12,7 @@ import type { Shape } from '../../wire/calls/call-shape.ts';
 import { CHARACTERS } from '../../wire/accounts/character-calls.ts';
 import { JUMP_NUMBERS, jumpNumbers } from '../../system/accounts.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from '../core/timers.ts';
 import type { Rewind } from '../topology/rewind.ts';
 
 const RETRY_MS = 500;

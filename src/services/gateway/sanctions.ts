@@ -23,7 +23,7 @@ import {
 import { schemaOf } from '../../wire/columns.ts';
 import { barredBy, EVERYBODY, hasEnded, inForce, type SanctionList } from '../../world/sanctions.ts';
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from '../core/timers.ts';
 
 const ASK_EVERY_MS = 1_000;
 /** The links to all relays often change together, and one question covers them. */

@@ -10,7 +10,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import { CHANGES_MAX, TELL_VISITS, tellVisits, type VisitNews } from '../../wire/accounts/visit-calls.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { DailyPlayers } from './daily-players.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from '../core/timers.ts';
 
 /** So long a player may be without a link before they count as gone. */
 export const RETURN_MS = 5_000;

@@ -6,8 +6,8 @@ import { GOODS } from '../../wire/economy/orders.ts';
 import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
-import type { Task, TaskSource } from '../changes/reconciler.ts';
-import { heldByRemoved } from '../held-goods-fact.ts';
+import type { Task, TaskSource } from '../core/reconciler.ts';
+import { heldByRemoved } from '../counts/held-goods-fact.ts';
 import type { HeldGroups } from './held-groups.ts';
 
 const RELEASE = { name: RELEASE_GOODS, shape: releaseGoods };

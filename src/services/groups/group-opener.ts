@@ -8,15 +8,15 @@ import { type AuditLine, RESUMED } from '../../wire/staff/audit-log.ts';
 import type { FeatureRegistry } from '../../world/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import type { LogHome } from '../calls/operation.ts';
-import type { ExternalLogGroups } from '../external-log-groups.ts';
-import { CallReports } from '../call-reports.ts';
+import type { ExternalLogGroups } from './external-log-groups.ts';
+import { CallReports } from '../core/call-reports.ts';
 import type { GlobalProbe } from './global-probe.ts';
-import type { NodeSetting } from '../node-role.ts';
-import { openRules } from '../open-rules.ts';
-import { Opening } from '../opening.ts';
+import type { NodeSetting } from '../core/node-role.ts';
+import { openRules } from '../core/open-rules.ts';
+import { Opening } from '../core/opening.ts';
 import { surroundingsOf } from '../topology/surroundings.ts';
 import type { GroupPlan } from '../topology/topology.ts';
-import { isWorldRevised } from '../releases.ts';
+import { isWorldRevised } from '../core/releases.ts';
 
 export interface GroupOpenerOptions {
   readonly groupLoop: GroupLoop;

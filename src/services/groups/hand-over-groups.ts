@@ -3,7 +3,7 @@
 // `global-node.ts` calls it before the node blocks its thread to load code.
 import type { NodeId } from '../../base/id.ts';
 import type { OperatedGroup } from '../../runtime/group.ts';
-import type { NodeSetting } from '../node-role.ts';
+import type { NodeSetting } from '../core/node-role.ts';
 
 const HAND_OVER_MS_MAX = 2_500;
 const LOOK_EVERY_MS = 50;

@@ -7,12 +7,12 @@
 import type { Recovered } from '../../protocols/raft/messages.ts';
 import type { OperatedGroup } from '../../runtime/group.ts';
 import type { GroupLoop } from '../../runtime/group-loop.ts';
-import type { Auditor } from '../auditor.ts';
-import type { ExternalLogGroups } from '../external-log-groups.ts';
-import { MovingLogs } from '../moving-logs.ts';
+import type { Auditor } from '../counts/auditor.ts';
+import type { ExternalLogGroups } from './external-log-groups.ts';
+import { MovingLogs } from './moving-logs.ts';
 import type { GlobalProbe } from './global-probe.ts';
-import type { NodeSetting, Storage } from '../node-role.ts';
-import { Timers } from '../timers.ts';
+import type { NodeSetting, Storage } from '../core/node-role.ts';
+import { Timers } from '../core/timers.ts';
 import { holdersOf } from '../topology/growth.ts';
 import { isNewGroup } from '../topology/sites.ts';
 import type { GroupPlan } from '../topology/topology.ts';

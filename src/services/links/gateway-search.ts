@@ -8,7 +8,7 @@ import type { Clock, Peers } from '../../runtime/ports.ts';
 import { type NewsOf, SOUGHT_MAX } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from '../core/timers.ts';
 import type { Neighbours } from './neighbours.ts';
 import { relayFor } from './pushes.ts';
 import type { Relay } from './relay.ts';

@@ -20,7 +20,7 @@ import { Pushes } from './pushes.ts';
 import { Relay } from './relay.ts';
 import { Subscriptions } from './subscriptions.ts';
 import { NodeRequests } from './node-requests.ts';
-import type { NodeSetting } from '../node-role.ts';
+import type { NodeSetting } from '../core/node-role.ts';
 
 export interface NodeLinksOptions {
   readonly self: NodeId;

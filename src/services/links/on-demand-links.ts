@@ -9,7 +9,7 @@ import type { NodeId } from '../../base/id.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import type { Clock, Dialler, PeerListener, Peers } from '../../runtime/ports.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from '../core/timers.ts';
 
 /** Longer than the five seconds of the slower polls, so that they don't dial each time. */
 export const UNUSED_MS = 8_000;

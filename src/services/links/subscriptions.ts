@@ -7,7 +7,7 @@ import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
 import type { Topics } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
 import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from '../core/timers.ts';
 import type { Neighbours } from './neighbours.ts';
 
 /** Well below the time for which relays keep a region's pushes. */

@@ -10,7 +10,7 @@ import { GroupLoop } from '../../runtime/group-loop.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
 import type { Feature } from '../../world/feature.ts';
 import { createGroupMachine } from '../../world/group-machine.ts';
-import { GroupRequestServer } from '../group-request-server.ts';
+import { GroupRequestServer } from '../calls/group-request-server.ts';
 import { BatchedSender } from '../calls/batched-sender.ts';
 import { Route } from '../calls/route.ts';
 import type { GroupPlan } from '../topology/topology.ts';

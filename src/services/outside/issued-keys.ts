@@ -7,8 +7,8 @@ import { ISSUED_KEYS_MAX } from '../../world/issued-keys-feature.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { askWorldGroup } from '../changes/topology-log.ts';
-import type { NodeSetting } from '../node-role.ts';
-import { isWorldRevised } from '../releases.ts';
+import type { NodeSetting } from '../core/node-role.ts';
+import { isWorldRevised } from '../core/releases.ts';
 import { refused } from './refusals.ts';
 import { claimOfKey, type ServiceKey } from './service-key.ts';
 

@@ -12,8 +12,8 @@ import { changeCopies, leaveRegion, type PlacedRegion } from '../../wire/topolog
 import { isCopyStep, isRecount } from '../../world/placement/copy-steps.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { copiesTask } from '../changes/awaited-copies.ts';
-import type { Task, TaskSource } from '../changes/reconciler.ts';
-import type { NodeSetting } from '../node-role.ts';
+import type { Task, TaskSource } from '../core/reconciler.ts';
+import type { NodeSetting } from '../core/node-role.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
 
 export type CopyStep =

@@ -4,7 +4,7 @@
 // placement knows that the log has served nobody.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from '../core/timers.ts';
 import type { PlacedCopy } from './placed-copy.ts';
 
 const LOOK_MS = 20;

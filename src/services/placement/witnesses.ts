@@ -10,7 +10,7 @@ import { movePrimary } from '../../wire/topology/placement.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import { type AskingRoute, GroupCalls } from '../calls/group-calls.ts';
 import type { Operation } from '../calls/operation.ts';
-import type { NodeSetting } from '../node-role.ts';
+import type { NodeSetting } from '../core/node-role.ts';
 import { hasPanels } from '../topology/topology-mode.ts';
 import { holdersOf } from '../topology/growth.ts';
 import {

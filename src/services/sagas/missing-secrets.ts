@@ -2,7 +2,7 @@
 //
 // A node's status asks here, so an operator hears of them before a failover makes that node the leader.
 import { EFFECTS, hasEffects } from '../../world/sagas/effects.ts';
-import type { NodeSetting } from '../node-role.ts';
+import type { NodeSetting } from '../core/node-role.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { isSealed } from '../topology/rewind.ts';
 

@@ -30,7 +30,7 @@ import type { Feature } from '../../world/feature.ts';
 import { hasUniqueKeys, isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import { SagaStates } from '../../world/sagas/saga-states.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
-import type { LedLog, LogOutbox, Recording, Task } from '../dispatcher.ts';
+import type { LedLog, LogOutbox, Recording, Task } from '../core/dispatcher.ts';
 import type { AskOutside } from './outside.ts';
 import { type Answer, done, failed, refused } from './step-answer.ts';
 

@@ -11,7 +11,7 @@ import { NewcomerLine } from '../../world/space/newcomer-line.ts';
 import { REMEMBERED_MS } from '../../world/space/region.ts';
 import type { Residents } from '../../world/space/residents.ts';
 import { Census } from './census.ts';
-import type { WorkTimes } from '../node-role.ts';
+import type { WorkTimes } from '../core/node-role.ts';
 
 /** The tick of a primary that has slowed down, unless its usual tick is longer. */
 export const SLOW_TICK_MS = 250;

@@ -7,8 +7,8 @@
 // Invariant: two copies never count by lists that differ in more than one node, so their majorities overlap.
 import type { NodeId } from '../../base/id.ts';
 import { copiesTask } from '../changes/awaited-copies.ts';
-import type { Task, TaskSource } from '../changes/reconciler.ts';
-import type { NodeSetting } from '../node-role.ts';
+import type { Task, TaskSource } from '../core/reconciler.ts';
+import type { NodeSetting } from '../core/node-role.ts';
 import type { Topology } from '../topology/topology.ts';
 import { leavingCopy, STORE_NAME } from '../topology/store-plan.ts';
 

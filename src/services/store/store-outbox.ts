@@ -23,7 +23,7 @@ import {
 } from '../../world/convergent/outbox-tasks.ts';
 import { readable } from '../../world/replies.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
-import type { LedLog, LogOutbox, Pace, Recording, Task } from '../dispatcher.ts';
+import type { LedLog, LogOutbox, Pace, Recording, Task } from '../core/dispatcher.ts';
 import type { TaskTargets } from './task-targets.ts';
 
 const PENDING = { name: `${ERRANDS}.pending`, shape: pendingTasks };

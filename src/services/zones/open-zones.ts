@@ -2,7 +2,7 @@
 //
 // `region-node.ts` calls it.
 import type { AskingRoute } from '../calls/group-calls.ts';
-import type { NodeSetting } from '../node-role.ts';
+import type { NodeSetting } from '../core/node-role.ts';
 import type { Spaces } from '../space/spaces.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { TileMover, type TileMoverOptions } from './tile-mover.ts';

@@ -8,7 +8,7 @@ import type { GroupLoop } from '../../runtime/group-loop.ts';
 import { Journal } from '../../runtime/journal.ts';
 import type { RaftGroup } from '../../runtime/raft-group.ts';
 import type { GlobalProbe } from '../../services/groups/global-probe.ts';
-import type { Storage } from '../../services/node-role.ts';
+import type { Storage } from '../../services/core/node-role.ts';
 import type { WorldNode } from '../../services/node.ts';
 import type { GroupPlan } from '../../services/topology/topology.ts';
 import type { GroupAnswer } from '../../wire/peers/peer.ts';

@@ -14,7 +14,7 @@ import type { Ask, RouteAnswer } from '../../services/calls/route.ts';
 import type { Visits } from '../../services/gateway/visits.ts';
 import type { ProbedRegionParts, RegionProbe } from '../../services/node-probe.ts';
 import type { WorldNode } from '../../services/node.ts';
-import type { CopiedSpace } from '../../services/region-copies.ts';
+import type { CopiedSpace } from '../../services/regions/region-copies.ts';
 import type { Spaces } from '../../services/space/spaces.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';

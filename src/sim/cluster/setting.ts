@@ -22,7 +22,7 @@ import type { RegionInvariants } from '../checks/region-invariants.ts';
 import type { SpaceInvariants } from '../checks/space-invariants.ts';
 import type { StoreInvariants } from '../checks/store-invariants.ts';
 import type { Verdicts } from '../checks/violation.ts';
-import type { CopiedSpace } from '../../services/region-copies.ts';
+import type { CopiedSpace } from '../../services/regions/region-copies.ts';
 import type { ThingInvariants } from '../wilds/thing-invariants.ts';
 import type { PlayRecord } from '../twin/play-record.ts';
 import type { TestDice } from '../simulate/test-dice.ts';

@@ -4,7 +4,7 @@
 import { InvariantError } from '../../base/errors.ts';
 import type { Entropy, Logger, Peers } from '../../runtime/ports.ts';
 import type { NodeProbe } from '../../services/node-probe.ts';
-import type { NodePorts } from '../../services/node-role.ts';
+import type { NodePorts } from '../../services/core/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../services/node.ts';
 import { Incarnations } from '../../services/topology/incarnations.ts';
 import { LiveFeatures } from '../../services/topology/live-features.ts';

@@ -6,7 +6,7 @@ import { COPY_CHECKPOINTS_KEPT, type CopyStorage } from '../../runtime/copy-jour
 import { Journal } from '../../runtime/journal.ts';
 import { ASK_DEADLINE_MS, type Ask, type RouteAnswer } from '../../services/calls/route.ts';
 import { Arrival } from '../../services/gateway/arrival.ts';
-import type { NodePorts } from '../../services/node-role.ts';
+import type { NodePorts } from '../../services/core/node-role.ts';
 import type { Store } from '../../services/store/store.ts';
 import { storeHolders } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';

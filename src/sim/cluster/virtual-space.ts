@@ -7,7 +7,7 @@ import type { Standing } from '../../world/region-visits.ts';
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
-import type { CopiedSpace } from '../../services/region-copies.ts';
+import type { CopiedSpace } from '../../services/regions/region-copies.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';

@@ -7,7 +7,7 @@ import type { Membership } from '../../protocols/raft/messages.ts';
 import { goalOf } from '../../protocols/raft/reconfiguration.ts';
 import type { ChangeFacts } from '../../services/changes/change-kind.ts';
 import { type TopologyChange, withChange } from '../../services/changes/changes.ts';
-import type { EditResult, TopologyEdit } from '../../services/topology-edits.ts';
+import type { EditResult, TopologyEdit } from '../../services/core/topology-edits.ts';
 import { findRegion } from '../../services/topology/growth.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';

@@ -8,7 +8,7 @@ import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
 import type { NamedFeatures } from '../../presets/changes/former-world.ts';
 import { withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
-import { describeLimit } from '../../services/limit-reports.ts';
+import { describeLimit } from '../../services/monitoring/limit-reports.ts';
 import { charactersOf, PLAY_CHARACTER } from '../../client/characters.ts';
 import { type Carrier, facing, partOf } from '../../client/facing.ts';
 import type { Pending } from '../../client/world-calls.ts';

@@ -4,7 +4,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
 import { awaitedBy, parseChange, type TopologyChange } from '../../services/changes/changes.ts';
-import type { EditResult } from '../../services/topology-edits.ts';
+import type { EditResult } from '../../services/core/topology-edits.ts';
 import { confirmedOf, logsOf, unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
 import { SPLIT_SERIALS, splitNonce } from '../../services/changes/split-nonce.ts';
 import { splitFault, ZONE_COPIES, zoneOfSplit, type ZoneSplit } from '../../services/changes/zone-edits.ts';

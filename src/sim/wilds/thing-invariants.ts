@@ -4,7 +4,7 @@
 // the regions as a majority has them (`committed-region.ts`): no node is believed.
 import { distanceMm } from '../../base/earth.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
-import type { CopiedSpace } from '../../services/region-copies.ts';
+import type { CopiedSpace } from '../../services/regions/region-copies.ts';
 import { namedRegions } from '../../services/topology/growth.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';

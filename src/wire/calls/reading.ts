@@ -1,6 +1,6 @@
 // Encodes the queries that a supervisor sends to one node's own copy of a log.
 //
-// `host/ask-node.ts` asks, and `host/node-http.ts` answers. The URL carries the queries, and the response body carries the
+// `host/core/ask-node.ts` asks, and `host/node/node-http.ts` answers. The URL carries the queries, and the response body carries the
 // replies. Only the world's supervisors may ask.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';

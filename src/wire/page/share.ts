@@ -1,6 +1,6 @@
 // Describes a region node's share of the dashboard's data: players' positions, nearby players, and their notices.
 //
-// `services/sharing.ts` makes it, and `host/page` joins the shares of all nodes. Only the world's supervisors get it,
+// `services/space/sharing.ts` makes it, and `host/page` joins the shares of all nodes. Only the world's supervisors get it,
 // as the body of an HTTP response.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';

@@ -1,6 +1,6 @@
 // Encodes a run of checksums, which cover the results of a log's entries on one node.
 //
-// Nodes write runs to disk (`runtime/outcomes`), and send them to the other copies (`services/outcome-checks.ts`).
+// Nodes write runs to disk (`runtime/outcomes`), and send them to the other copies (`services/core/outcome-checks.ts`).
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 

@@ -80,7 +80,7 @@ export type PeerMessage =
       /** JSON. */
       readonly value: string;
     }
-  /** Carries a reply to the query `call`. `isFirst` promises further ones: see `services/news-sender.ts`. */
+  /** Carries a reply to the query `call`. `isFirst` promises further ones: see `services/calls/news-sender.ts`. */
   | {
       readonly kind: 'news';
       readonly log: number;
@@ -99,11 +99,11 @@ export type PeerMessage =
   /** `askedMs` is the asker's own monotonic time, echoed in the answer; `wallMs` Unix ms. */
   | { readonly kind: 'clock-asked'; readonly askedMs: number }
   | { readonly kind: 'clock'; readonly askedMs: number; readonly wallMs: number }
-  /** `rules`: what each log is to have, as JSON: see `services/releases.ts`. Releases without it say nothing. */
+  /** `rules`: what each log is to have, as JSON: see `services/core/releases.ts`. Releases without it say nothing. */
   | { readonly kind: 'release'; readonly release: string; readonly rules: string }
   /** Sent only to nodes that know the same rules. */
   | { readonly kind: 'prepared'; readonly log: number }
-  /** The sender has no room for more players: see `services/player-room.ts`. */
+  /** The sender has no room for more players: see `services/core/player-room.ts`. */
   | { readonly kind: 'full' }
   /** This shard has no room for more players, but others may have. */
   | { readonly kind: 'full-shard'; readonly log: number }
@@ -114,7 +114,7 @@ export type PeerMessage =
   /** One gateway asks another how many more players it takes. `askedMs` is the asker's own time. */
   | { readonly kind: 'room-asked'; readonly askedMs: number }
   | { readonly kind: 'room'; readonly askedMs: number; readonly room: number }
-  /** Carries the checksums of a log's newest outcomes: see `services/outcome-checks.ts`. */
+  /** Carries the checksums of a log's newest outcomes: see `services/core/outcome-checks.ts`. */
   | { readonly kind: 'outcomes'; readonly format: number; readonly log: number; readonly run: OutcomeRun };
 
 const RAFT = 1;

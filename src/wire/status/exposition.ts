@@ -1,6 +1,6 @@
 // Writes metrics in Prometheus' text format, version 0.0.4.
 //
-// `services/metrics` says what is measured, a node's HTTP server hands the text out at `/metrics`. A
+// `services/monitoring/metrics` says what is measured, a node's HTTP server hands the text out at `/metrics`. A
 // family is named once, with its help and type, before all its samples; one without samples is left out.
 // Source: prometheus.io, "Exposition formats".
 import { invariant } from '../../base/errors.ts';

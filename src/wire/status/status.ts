@@ -1,6 +1,6 @@
 // Describes the status that a node reports at `/v1/status`. It must be cheap to make.
 //
-// Nodes fill it, the CLI and the live screen read it, `services/metrics` writes it for Prometheus. All
+// Nodes fill it, the CLI and the live screen read it, `services/monitoring/metrics` writes it for Prometheus. All
 // times in milliseconds, all counts since the process started unless said otherwise.
 import type { BackupStatus } from './backup-status.ts';
 import type { NodeId } from '../../base/id.ts';

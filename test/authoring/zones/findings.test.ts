@@ -7,7 +7,7 @@ import { tileAt } from '../../../src/base/zone-tiles.ts';
 import { findingsRefusal, foundRules } from '../../../src/host/status/found-rules.ts';
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { DEV_WORLD } from '../../../src/host/world-folder.ts';
+import { DEV_WORLD } from '../../../src/host/core/world-folder.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { findingsIn } from '../../../src/world/findings/findings.ts';
 import { originOf, PLOT_SHIFT } from '../../../src/world/maps/plot-grid.ts';

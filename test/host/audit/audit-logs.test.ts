@@ -8,7 +8,7 @@ import { openSqliteArchive } from '../../../src/adapters/archive/sqlite.ts';
 import { ArchivedLines } from '../../../src/host/audit/archived-lines.ts';
 import { type RemoteLogSources, LogsInFolder, openAuditLogs } from '../../../src/host/audit/audit-logs.ts';
 import { follow, type Followed } from '../../../src/host/staff/undo/follow.ts';
-import type { World } from '../../../src/host/world-folder.ts';
+import type { World } from '../../../src/host/core/world-folder.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { type AuditLine, encodeLine, markOf, RESUMED } from '../../../src/wire/staff/audit-log.ts';
 import { EDIT_ROWS, ERASED } from '../../../src/wire/personal.ts';

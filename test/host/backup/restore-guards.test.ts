@@ -7,7 +7,7 @@ import test from 'node:test';
 import { openBucket } from '../../../src/adapters/buckets/open.ts';
 import { OWNER, putJson } from '../../../src/host/backup/bucket-files.ts';
 import { replacedWorld } from '../../../src/host/backup/replaced-folder.ts';
-import { publishWorld } from '../../../src/host/world-folder.ts';
+import { publishWorld } from '../../../src/host/core/world-folder.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { awaitOwedErasures, noteOwedErasures } from '../../../src/host/backup/owed-erasures.ts';
 import { refuseRepeated, refuseYesterday } from '../../../src/host/backup/mistaken-times.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
-import { publishWorld } from '../../../src/host/world-folder.ts';
+import { publishWorld } from '../../../src/host/core/world-folder.ts';
 import { world } from '../../../src/index.ts';
 import { freight, stash } from '../../../src/presets/stock.ts';
 import { writeRestored } from '../../../src/runtime/copy-restore.ts';

@@ -14,10 +14,10 @@ import {
   readAsDigest,
   readAsKept,
 } from '../../../src/host/code/code-levels.ts';
-import { codeFolder } from '../../../src/host/code/kept-code.ts';
+import { codeFolder } from '../../../src/host/core/kept-code.ts';
 import { planUp } from '../../../src/host/up.ts';
-import { readWorldFile, type WorldFile } from '../../../src/host/code/world-file.ts';
-import { openWorld, publishWorld } from '../../../src/host/world-folder.ts';
+import { readWorldFile, type WorldFile } from '../../../src/host/core/world-file.ts';
+import { openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const RULES = `import { feature, t, table, world } from 'bluemarble';

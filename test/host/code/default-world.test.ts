@@ -7,7 +7,7 @@ import demo from '../../../examples/demo.ts';
 import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { defaultFileFor } from '../../../src/host/code/default-world.ts';
 import { type PlannedWorld, planUp, type UpPlanOptions } from '../../../src/host/up.ts';
-import { publishWorld } from '../../../src/host/world-folder.ts';
+import { publishWorld } from '../../../src/host/core/world-folder.ts';
 import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import { SETUP } from '../../../src/world/world-setup.ts';
 import { studioFolder } from '../../support/studio-folder.ts';

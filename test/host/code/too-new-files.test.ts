@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileForPublish, fileForStart } from '../../../src/host/code/code-levels.ts';
-import { readWorldFile } from '../../../src/host/code/world-file.ts';
+import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 type Files = Readonly<Record<string, string>>;

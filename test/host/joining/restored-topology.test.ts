@@ -10,14 +10,14 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { TopologyAdopter } from '../../../src/host/joining/catching-up.ts';
 import { knownWorld } from '../../../src/host/joining/joining.ts';
-import { withKeptTopology } from '../../../src/host/topology-file.ts';
+import { withKeptTopology } from '../../../src/host/core/topology-file.ts';
 import { KnownTopology } from '../../../src/services/topology/lineage.ts';
 import { rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { noteRewind } from '../../../src/host/backup/backup-rewind.ts';
 import { beginFromBackup } from '../../../src/host/backup/contents.ts';
-import { findWorld, publishWorld } from '../../../src/host/world-folder.ts';
+import { findWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
 
 const FOUNDED = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
 const OLD: Topology = { ...FOUNDED, revision: 9 };

@@ -1,7 +1,7 @@
 // The kill button of a game's page takes one node at a time. `quest-first-minutes.test.ts` kills a real one.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Answer, Question } from '../../../src/host/questions.ts';
+import type { Answer, Question } from '../../../src/host/supervisor/questions.ts';
 import { KillButton } from '../../../src/host/page/kill-button.ts';
 
 function worldOf(names: readonly string[]) {

@@ -10,12 +10,12 @@ import { PIECE_BYTES } from '../../../src/adapters/node/code/code-pieces.ts';
 import { keepReceived, keptModules, packKept } from '../../../src/adapters/node/code/kept-module.ts';
 import { QUESTION_BYTES_MAX } from '../../../src/adapters/node/http/machine-server.ts';
 import { StartError } from '../../../src/adapters/node/start-error.ts';
-import { codeFolder } from '../../../src/host/code/kept-code.ts';
+import { codeFolder } from '../../../src/host/core/kept-code.ts';
 import { fetchCode } from '../../../src/host/joining/catching-up.ts';
 import { answerMachine, type AskedMachine } from '../../../src/host/machines/machine-questions.ts';
 import { type AskSupervisor, sendCode } from '../../../src/host/publish/send-code.ts';
 import { answerRelayed } from '../../../src/host/staff/relay.ts';
-import type { World } from '../../../src/host/world-folder.ts';
+import type { World } from '../../../src/host/core/world-folder.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const LARGE = Buffer.concat([1, 2, 3, 4].map((fill) => Buffer.alloc(PIECE_BYTES, fill)));

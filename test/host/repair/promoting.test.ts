@@ -1,11 +1,11 @@
 // What an operator is told of a promotion before it is done: what it costs, and what would spare it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { NodeProcess } from '../../../src/host/node-process.ts';
+import { NodeProcess } from '../../../src/host/supervisor/node-process.ts';
 import type { PlacedView } from '../../../src/wire/status/world-view.ts';
 import { lonePrimaries } from '../../../src/host/status/lone-primaries.ts';
 import { promoteCopy } from '../../../src/host/repair/promoting.ts';
-import type { Promotion, ChangeResult } from '../../../src/host/questions.ts';
+import type { Promotion, ChangeResult } from '../../../src/host/supervisor/questions.ts';
 import { viewOf, type WorldView } from '../../../src/host/status/view.ts';
 import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { skippingClock } from '../../support/skipping-clock.ts';

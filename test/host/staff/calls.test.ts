@@ -10,7 +10,7 @@ import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
 import { loadOrCreateWorldKey } from '../../../src/adapters/node/keys/world-key.ts';
 import { callAsOperator } from '../../../src/host/staff/calls.ts';
-import { KEY_FILE } from '../../../src/host/world-folder.ts';
+import { KEY_FILE } from '../../../src/host/core/world-folder.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
 import { HASTY } from '../../support/hasty-clock.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { call, feature, holdings, reject, t as types, takes, world as studioWorld } from 'bluemarble';
 import { showAudit, textOf } from '../../../src/host/staff/audit.ts';
 import { makeCall } from '../../../src/host/staff/calls.ts';
-import { listWaiting } from '../../../src/host/staff/confirm.ts';
+import { listWaiting } from '../../../src/host/staff/confirm/confirm.ts';
 import { exportPlayer } from '../../../src/host/staff/export-player.ts';
 import { showPlayer } from '../../../src/host/staff/who.ts';
 import { holdingsTotals } from '../../../src/host/status/audits.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { callWorld, waitingArgs } from '../../../src/host/staff/calls.ts';
-import type { World } from '../../../src/host/world-folder.ts';
+import type { World } from '../../../src/host/core/world-folder.ts';
 import type { Clock } from '../../../src/runtime/ports.ts';
 
 export async function mistakes(world: World, clock: Clock): Promise<unknown> {

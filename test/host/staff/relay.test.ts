@@ -10,7 +10,7 @@ import { makeFolder } from '../../../src/adapters/node/files/process-files.ts';
 import { openSecrets } from '../../../src/adapters/node/keys/secrets.ts';
 import { loadOrCreateWorldKey, loadWorldKey } from '../../../src/adapters/node/keys/world-key.ts';
 import { answerRelayed } from '../../../src/host/staff/relay.ts';
-import type { World } from '../../../src/host/world-folder.ts';
+import type { World } from '../../../src/host/core/world-folder.ts';
 import { readCallerKey } from '../../../src/services/outside/caller-key.ts';
 import { folderOf } from '../../support/real-world.ts';
 import { smallTopology } from '../../support/small-topology.ts';

@@ -9,7 +9,7 @@ import { correctRow, findRows } from '../../../src/host/staff/rows/row-commands.
 import { restoredTable } from '../../../src/host/staff/rows/row-differences.ts';
 import { SavedPreview, sweepPreviews } from '../../../src/host/staff/rows/saved-preview.ts';
 import { TableRestore } from '../../../src/host/staff/rows/table-restore.ts';
-import { findWorld } from '../../../src/host/world-folder.ts';
+import { findWorld } from '../../../src/host/core/world-folder.ts';
 import { FIND_ROWS } from '../../../src/wire/staff/row-search.ts';
 import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 import { untilNight } from '../../support/nightly.ts';

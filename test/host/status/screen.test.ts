@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { CrowdStats } from '../../../src/crowd/messages.ts';
 import { Tally } from '../../../src/crowd/tally.ts';
-import { byteCount, fit, grouped, type Line, milliseconds, piece } from '../../../src/host/lines.ts';
+import { byteCount, fit, grouped, type Line, milliseconds, piece } from '../../../src/host/core/lines.ts';
 import { renderPlain, renderScreen } from '../../../src/host/status/screen.ts';
 import { type NodeView, type RegionView, viewOf, type WorldView } from '../../../src/host/status/view.ts';
 import { smallTopology } from '../../support/small-topology.ts';

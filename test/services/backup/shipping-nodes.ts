@@ -11,7 +11,7 @@ import type { StoredState } from '../../../src/runtime/stored-log.ts';
 import { Troubles } from '../../../src/runtime/troubles.ts';
 import { NodeBackup } from '../../../src/services/backup/node-backup.ts';
 import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
-import type { Receipt } from '../../../src/services/backup-receipt.ts';
+import type { Receipt } from '../../../src/services/core/backup-receipt.ts';
 import type { ShippingLimits } from '../../../src/services/backup/shipment.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';

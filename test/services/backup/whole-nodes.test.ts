@@ -4,7 +4,7 @@ import { effect, feature, world as gameOf } from 'bluemarble';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { timeOfMoment } from '../../../src/base/moment.ts';
-import { routesOf } from '../../../src/host/ask-node.ts';
+import { routesOf } from '../../../src/host/core/ask-node.ts';
 import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
 import { setBackup } from '../../../src/services/changes/backup-change.ts';
 import type { ChangeFacts } from '../../../src/services/changes/change-kind.ts';

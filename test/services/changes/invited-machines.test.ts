@@ -1,7 +1,7 @@
 // Invitations take a topology from one machine to three, and let nobody else in.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { nodesHere } from '../../../src/host/logged-topology.ts';
+import { nodesHere } from '../../../src/host/core/logged-topology.ts';
 import { plannedRisks } from '../../../src/host/status/machine-risks.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { plannedRisks } from '../../../src/host/status/machine-risks.ts';
-import { printTopology } from '../../../src/host/topology-file.ts';
+import { printTopology } from '../../../src/host/core/topology-file.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { awaitedBy, type TopologyChange, withChange } from '../../../src/services/changes/changes.ts';

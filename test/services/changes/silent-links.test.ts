@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
-import { Releases } from '../../../src/services/releases.ts';
+import { Releases } from '../../../src/services/core/releases.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
 import { Stores } from '../../support/stores.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
-import type { TopologyEdit, EditResult } from '../../../src/services/topology-edits.ts';
+import type { TopologyEdit, EditResult } from '../../../src/services/core/topology-edits.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';

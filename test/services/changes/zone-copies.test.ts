@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
-import type { TopologyEdit } from '../../../src/services/topology-edits.ts';
+import type { TopologyEdit } from '../../../src/services/core/topology-edits.ts';
 import { zoneName } from '../../../src/services/topology/growth.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 

@@ -1,7 +1,7 @@
 // Every log of a world takes each erasure, whoever dies, and also a region that went back.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { LedLog } from '../../../src/services/dispatcher.ts';
+import type { LedLog } from '../../../src/services/core/dispatcher.ts';
 import { ErasureOutbox } from '../../../src/services/erasures/erasure-outbox.ts';
 import type { Ask } from '../../../src/services/calls/route.ts';
 import { STORE } from '../../../src/wire/calls/levels.ts';

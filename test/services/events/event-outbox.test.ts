@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Published } from '../../../src/runtime/ports.ts';
-import { Dispatcher, type LedLog, REST_MS } from '../../../src/services/dispatcher.ts';
+import { Dispatcher, type LedLog, REST_MS } from '../../../src/services/core/dispatcher.ts';
 import { EventOutbox, toLogs } from '../../../src/services/events/event-outbox.ts';
 import type { EventBatch } from '../../../src/wire/events/events.ts';
 import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { done } from '../../../src/base/errors.ts';
-import { Dispatcher, type LedLog } from '../../../src/services/dispatcher.ts';
+import { Dispatcher, type LedLog } from '../../../src/services/core/dispatcher.ts';
 import { EventOutbox, PeerEvents, toLogs } from '../../../src/services/events/event-outbox.ts';
 import type { EventShape } from '../../../src/wire/events/events.ts';
 import { integer, nothing, object } from '../../../src/wire/schema.ts';

@@ -1,7 +1,7 @@
 import { nodeId } from '../../../src/base/id.ts';
 import type { StateMachine } from '../../../src/protocols/state-machine.ts';
 import type { Group } from '../../../src/runtime/group.ts';
-import { GroupRequestServer } from '../../../src/services/group-request-server.ts';
+import { GroupRequestServer } from '../../../src/services/calls/group-request-server.ts';
 import { BatchedSender } from '../../../src/services/calls/batched-sender.ts';
 import { PeerEvents } from '../../../src/services/events/event-outbox.ts';
 import { Route } from '../../../src/services/calls/route.ts';

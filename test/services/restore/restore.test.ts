@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { CorruptionError } from '../../../src/base/errors.ts';
 import { nodeId } from '../../../src/base/id.ts';
-import { momentOf } from '../../../src/host/past-time.ts';
+import { momentOf } from '../../../src/host/core/past-time.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import type { Entry } from '../../../src/protocols/state-machine.ts';

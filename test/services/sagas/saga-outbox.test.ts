@@ -5,7 +5,7 @@ import test from 'node:test';
 import { done, rejected } from '../../../src/base/errors.ts';
 import { isWorkDue, TIME_ENTRY } from '../../../src/runtime/applied-state.ts';
 import type { Ask } from '../../../src/services/calls/route.ts';
-import { Dispatcher, type LedLog } from '../../../src/services/dispatcher.ts';
+import { Dispatcher, type LedLog } from '../../../src/services/core/dispatcher.ts';
 import { openOutside } from '../../../src/services/sagas/outside.ts';
 import { SagaOutbox } from '../../../src/services/sagas/saga-outbox.ts';
 import { Bank, shopOf, swords, titles } from '../../../src/sim/play/shop.ts';

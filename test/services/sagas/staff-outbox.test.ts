@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { done } from '../../../src/base/errors.ts';
 import type { Ask } from '../../../src/services/calls/route.ts';
-import { Dispatcher, type LedLog } from '../../../src/services/dispatcher.ts';
+import { Dispatcher, type LedLog } from '../../../src/services/core/dispatcher.ts';
 import { openOutside } from '../../../src/services/sagas/outside.ts';
 import { SagaOutbox } from '../../../src/services/sagas/saga-outbox.ts';
 import { shape } from '../../../src/wire/calls/call-shape.ts';

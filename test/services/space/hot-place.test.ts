@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from '../../../src/index.ts';
-import { metricsText } from '../../../src/services/metrics.ts';
+import { metricsText } from '../../../src/services/monitoring/metrics.ts';
 import { decodeServerMotion } from '../../../src/wire/space/motion.ts';
 import { CROWD_PLAYERS, type SpaceStatus } from '../../../src/wire/status/status.ts';
 import { REMEMBERED_MS } from '../../../src/world/space/region.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import type { Ask } from '../../../src/services/calls/route.ts';
-import { Dispatcher } from '../../../src/services/dispatcher.ts';
+import { Dispatcher } from '../../../src/services/core/dispatcher.ts';
 import { decodeCommand, decodeReply, encodeCommand, serviceCommand } from '../../../src/wire/calls/command.ts';
 import { StoreOutbox } from '../../../src/services/store/store-outbox.ts';
 import { deliverEvents, encodeEvent } from '../../../src/wire/events/events.ts';

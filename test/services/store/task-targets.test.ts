@@ -11,7 +11,7 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { mapOf, type ORMap } from '../../../src/protocols/crdt/or-map.ts';
 import { ORSet } from '../../../src/protocols/crdt/or-set.ts';
 import type { Ask } from '../../../src/services/calls/route.ts';
-import { Dispatcher } from '../../../src/services/dispatcher.ts';
+import { Dispatcher } from '../../../src/services/core/dispatcher.ts';
 import { StoreOutbox } from '../../../src/services/store/store-outbox.ts';
 import { storeFeatures } from '../../../src/services/topology/store-plan.ts';
 import { TaskTargets } from '../../../src/services/store/task-targets.ts';

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
 import { forgottenMoves } from '../../../src/host/repair/forgotten-moves.ts';
-import { publishWorld } from '../../../src/host/world-folder.ts';
+import { publishWorld } from '../../../src/host/core/world-folder.ts';
 import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { nodePlan } from '../../../src/services/topology/topology.ts';
 import type { VirtualDisk } from '../../../src/sim/machine/disk.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { SanctionsOutbox } from '../../../src/services/sanctions-outbox.ts';
+import { SanctionsOutbox } from '../../../src/services/sanctions/sanctions-outbox.ts';
 import { EDIT_ROWS, FIND_PERSONAL, type PersonalPage } from '../../../src/wire/personal.ts';
 import { SANCTIONS_AT_ONCE } from '../../../src/wire/staff/sanction-calls.ts';
 import { BossFight } from '../../support/boss-fight.ts';

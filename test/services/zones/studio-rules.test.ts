@@ -7,7 +7,7 @@ import stalls from '../../../examples/stalls.ts';
 import { event, feature, push, t, table } from '../../../src/authoring/index.ts';
 import { takes } from '../../../src/authoring/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
-import { readWorldFile } from '../../../src/host/code/world-file.ts';
+import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { EdgeTown } from '../../support/edge-town.ts';
 import { MERGE, northOfEdge, SPLIT, ZONE } from '../../support/edge-world.ts';
 import { untilNight } from '../../support/nightly.ts';

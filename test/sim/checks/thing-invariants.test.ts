@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../../src/base/id.ts';
-import type { CopiedSpace } from '../../../src/services/region-copies.ts';
+import type { CopiedSpace } from '../../../src/services/regions/region-copies.ts';
 import { Verdicts } from '../../../src/sim/checks/violation.ts';
 import { ThingInvariants, type ThingSetting } from '../../../src/sim/wilds/thing-invariants.ts';
 

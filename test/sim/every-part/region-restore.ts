@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { joined } from '../../../src/base/bytes.ts';
 import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
-import { publishWorld } from '../../../src/host/world-folder.ts';
+import { publishWorld } from '../../../src/host/core/world-folder.ts';
 import type { AppliedEntry, Entry } from '../../../src/protocols/state-machine.ts';
 import { stateHead, toJournalMark } from '../../../src/runtime/copy-journal.ts';
 import type { RestoreTarget } from '../../../src/runtime/copy-restore.ts';

@@ -7,8 +7,8 @@ import { addSteps, countStep, STEPS_MAX } from '../../../src/base/step-budget.ts
 import { feature, t, table, world } from '../../../src/index.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { Pending } from '../../../src/client/world-calls.ts';
-import { planChange } from '../../../src/host/code/world-change.ts';
-import { remembered, todaysStock } from '../../../src/host/code/kept-code.ts';
+import { planChange } from '../../../src/host/core/world-change.ts';
+import { remembered, todaysStock } from '../../../src/host/core/kept-code.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { logFeaturesOf, seedTopology } from '../../../src/services/topology/topology.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';

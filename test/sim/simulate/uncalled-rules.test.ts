@@ -1,8 +1,8 @@
 // Tests and the trial before a publish report the errors of rules that have no caller.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { remembered, todaysStock } from '../../../src/host/code/kept-code.ts';
-import { planChange } from '../../../src/host/code/world-change.ts';
+import { remembered, todaysStock } from '../../../src/host/core/kept-code.ts';
+import { planChange } from '../../../src/host/core/world-change.ts';
 import { feature, t, table, takes, world } from '../../../src/index.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { logFeaturesOf, seedTopology } from '../../../src/services/topology/topology.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../../src/wire/calls/command.ts';
 import { sanctionKeyOf, isInForce, knownSanctions, type Sanction } from '../../../src/wire/staff/sanction-calls.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
-import { SanctionsOutbox } from '../../../src/services/sanctions-outbox.ts';
+import { SanctionsOutbox } from '../../../src/services/sanctions/sanctions-outbox.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { accounts, registerAccount } from '../../../src/system/accounts.ts';
 import { holdings } from '../../../src/system/holdings.ts';

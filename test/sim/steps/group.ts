@@ -15,7 +15,7 @@ import { createVersionedMachine, type VersionedMachine } from '../../../src/worl
 import type { RunningFeature } from '../../../src/world/running-features.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import type { Harness } from './harness.ts';
-import { Dispatcher, type LedLog, type LogOutbox } from '../../../src/services/dispatcher.ts';
+import { Dispatcher, type LedLog, type LogOutbox } from '../../../src/services/core/dispatcher.ts';
 import { EventOutbox, PeerEvents, toShards } from '../../../src/services/events/event-outbox.ts';
 import type { AskOutside } from '../../../src/services/sagas/outside.ts';
 import { failed } from '../../../src/services/sagas/step-answer.ts';

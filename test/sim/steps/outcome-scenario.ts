@@ -6,7 +6,7 @@ import { CorruptionError } from '../../../src/base/errors.ts';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import type { StateMachine } from '../../../src/protocols/state-machine.ts';
 import { RECORD_AFTER_MS } from '../../../src/runtime/outcomes/checked-log.ts';
-import { OutcomeChecks } from '../../../src/services/outcome-checks.ts';
+import { OutcomeChecks } from '../../../src/services/core/outcome-checks.ts';
 import type { AuditLine } from '../../../src/wire/staff/audit-log.ts';
 import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readWorldFile } from '../../../src/host/code/world-file.ts';
+import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { playTwin } from '../../../src/sim/simulate/twin-play.ts';
 import { describeDifference } from '../../../src/sim/twin/twin-report.ts';
 import { untilNight } from '../../support/nightly.ts';

@@ -19,7 +19,7 @@ import { saga } from '../../../src/world/sagas/saga.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { SagaOutbox } from '../../../src/services/sagas/saga-outbox.ts';
-import { Dispatcher } from '../../../src/services/dispatcher.ts';
+import { Dispatcher } from '../../../src/services/core/dispatcher.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 /** A purchase that is paid, and then ends with this step. */

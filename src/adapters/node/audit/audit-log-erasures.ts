@@ -1,6 +1,6 @@
 // Removes erased players' texts from older audit files. Transfers stay, and so does each line's position.
 //
-// `host/forgetting.ts` runs it in a thread. An audit line names each erased player, and the columns with players'
+// `host/audit/forgetting.ts` runs it in a thread. An audit line names each erased player, and the columns with players'
 // texts. All lines keep their length, so a concurrent reader can go on.
 // Invariant: a file is replaced whole or not at all, and a second pass changes nothing.
 import { existsSync, readFileSync, utimesSync } from 'node:fs';

@@ -1,6 +1,6 @@
 // Writes, reads and trims the files of one member's audit log.
 //
-// `host/node-storage.ts` opens it, and `host/audit/audit-lines` reads it. Lines are written soon after their entries. If a crash
+// `host/node/node-storage.ts` opens it, and `host/audit/audit-lines` reads it. Lines are written soon after their entries. If a crash
 // loses some, the replay writes them again. A snapshot leaves a gap, which `audit-history.ts` fills. The mark of a gap
 // has its own file.
 import {

@@ -1,6 +1,6 @@
 // Loads a studio's JavaScript or TypeScript module by its path.
 //
-// `host/code/world-file` reads the studio's features from it. Loading runs the module's code.
+// `host/core/world-file` reads the studio's features from it. Loading runs the module's code.
 import { realpathSync, statSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
 import { dirname } from 'node:path';

@@ -1,6 +1,6 @@
 // A node's data folder on a real disk.
 //
-// `host/node-storage.ts` opens one for each node, after `claimDataFolder`, and one for each copy of a region. A global node
+// `host/node/node-storage.ts` opens one for each node, after `claimDataFolder`, and one for each copy of a region. A global node
 // writes and syncs synchronously, which takes one writer half as long as the thread pool. A region node has other work
 // meanwhile.
 // A failure ends the process with one sentence and exit code 70. Nothing is retried: after a failed fsync, the kernel

@@ -1,6 +1,6 @@
 // Creates and lists the world's folder, and reads and writes its small JSON files.
 //
-// `host/world-folder` decides what the folder holds. Nodes manage their own subfolders.
+// `host/core/world-folder` decides what the folder holds. Nodes manage their own subfolders.
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../../base/errors.ts';

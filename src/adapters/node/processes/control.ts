@@ -2,7 +2,7 @@
 //
 // `host/up` serves it, and the CLI's commands call it. Each connection carries one line of JSON each way. Only the
 // folder's owner can connect (mode 0600). An answer also proves that the process is alive, which a pid file can't. So
-// `host/players` uses such a socket as a lock on its players.
+// `host/bots/players` uses such a socket as a lock on its players.
 import { createHash } from 'node:crypto';
 import { existsSync, realpathSync, rmSync } from 'node:fs';
 import { createConnection, createServer, type Server, type Socket } from 'node:net';

@@ -6,10 +6,10 @@
 import { digest } from '../../../adapters/node/keys/secrets.ts';
 import { toBase64Url } from '../../../base/base64url.ts';
 import { PARTS_MAX, PlayerSet } from '../../../wire/player-sets.ts';
-import type { CommandPorts } from '../../ask.ts';
+import type { CommandPorts } from '../../core/commands.ts';
 import { callOrReport } from '../calls.ts';
 import type { AnswerOf, CallName } from '../operator-calls.ts';
-import type { World } from '../../world-folder.ts';
+import type { World } from '../../core/world-folder.ts';
 import type { Receivers } from './receivers.ts';
 
 const OPEN: CallName = 'gifts.open';

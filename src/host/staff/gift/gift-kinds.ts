@@ -8,9 +8,9 @@ import { CatalogueIndex } from '../../../wire/economy/item-catalogue.ts';
 import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
 import type { Preview } from '../../../wire/calls/preview.ts';
 import { catalogueOf } from '../../../world/world-setup.ts';
-import { isCodeKept, keptFeatures } from '../../code/kept-code.ts';
-import { plainText } from '../../lines.ts';
-import type { World } from '../../world-folder.ts';
+import { isCodeKept, keptFeatures } from '../../core/kept-code.ts';
+import { plainText } from '../../core/lines.ts';
+import type { World } from '../../core/world-folder.ts';
 
 const NO_CATALOGUE = 'Nothing was sent, because only a world with a catalogue has stacks. Use --gold or --items.';
 

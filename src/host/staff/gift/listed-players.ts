@@ -2,7 +2,7 @@
 //
 // `receivers.ts` asks the world for the names, and calls this with the answers. Each entry must fit exactly one player,
 // or nobody gets anything. Pure.
-import { plainText } from '../../lines.ts';
+import { plainText } from '../../core/lines.ts';
 import type { Digits, PlayerList } from './players-file.ts';
 
 const LISTED_MAX = 20;

@@ -5,7 +5,7 @@
 import { tablesIn } from '../../../adapters/csv/tables.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { chooseSheet, filledIn, headingKey, isSumLabel, type Row, rowsUnder, shapeFault } from '../../../base/sheet.ts';
-import { plainText } from '../../lines.ts';
+import { plainText } from '../../core/lines.ts';
 
 /** Says how to read a cell of digits: as a player's number, as a name, or as whichever fits. */
 export type Digits = 'number' | 'name' | 'either';

@@ -10,12 +10,12 @@ import { DAY_MS, dayOf } from '../../../wire/accounts/attendance-calls.ts';
 import { NAMED_MAX, playersIn } from '../../../wire/player-sets.ts';
 import type { PlayerRange } from '../../../system/account-numbers.ts';
 import { NAME_BYTES_MAX } from '../../../world/names/world-name.ts';
-import type { CommandPorts } from '../../ask.ts';
+import type { CommandPorts } from '../../core/commands.ts';
 import { callOrReport, callWorld } from '../calls.ts';
 import type { AnswerOf } from '../operator-calls.ts';
-import { plainText } from '../../lines.ts';
+import { plainText } from '../../core/lines.ts';
 import { noteGaps } from '../../archive/command.ts';
-import type { World } from '../../world-folder.ts';
+import type { World } from '../../core/world-folder.ts';
 import { matchPlayers, namesToAsk } from './listed-players.ts';
 import { type PlayerList, playersInFile } from './players-file.ts';
 

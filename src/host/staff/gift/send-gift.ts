@@ -5,10 +5,10 @@
 import type { Stacks } from '../../../wire/economy/goods.ts';
 import { AUTHOR_REMOVED, DECLINED } from '../../../wire/staff/staff-calls.ts';
 import type { SentGift } from '../../../system/gifts.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../core/commands.ts';
 import { callOrReport, callWorld, type OperatorsCall, sentenceOf, worldIn } from '../calls.ts';
-import { count, grouped, plainText, printResult } from '../../lines.ts';
-import type { World } from '../../world-folder.ts';
+import { count, grouped, plainText, printResult } from '../../core/lines.ts';
+import type { World } from '../../core/world-folder.ts';
 import { type Addressed, addressGift } from './addressing.ts';
 import { kindFault, kindFaultIn } from './gift-kinds.ts';
 import { type Receivers, receiversOf } from './receivers.ts';

@@ -4,11 +4,11 @@
 import type { FoundPlayer } from '../../../wire/staff/support-questions.ts';
 import { FOUND_MAX } from '../../../system/accounts.ts';
 import { RECEIVERS_LISTED_MAX } from '../../../system/gifts.ts';
-import type { CommandPorts } from '../../ask.ts';
+import type { CommandPorts } from '../../core/commands.ts';
 import { callOrReport } from '../calls.ts';
 import { lineOf } from '../find-player.ts';
-import { count, grouped, plainText } from '../../lines.ts';
-import type { World } from '../../world-folder.ts';
+import { count, grouped, plainText } from '../../core/lines.ts';
+import type { World } from '../../core/world-folder.ts';
 
 export const SHOWN_MAX = 20;
 /** Each hundred receivers cost two queries. */

@@ -17,9 +17,9 @@ import {
   type SortKey,
   typedValues,
 } from '../../../wire/staff/row-search.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
-import { plainText, printResult } from '../../lines.ts';
-import type { World } from '../../world-folder.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../core/commands.ts';
+import { plainText, printResult } from '../../core/lines.ts';
+import type { World } from '../../core/world-folder.ts';
 import { callOrReport, type OperatorsCall, worldIn } from '../calls.ts';
 
 const MOVING = 'Rows kept moving between logs, so one may be missing. Repeat the command.\n';

@@ -15,8 +15,8 @@ import { digest, systemEntropy } from '../../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../../adapters/node/start-error.ts';
 import { randomName } from '../../../services/backup/timeline.ts';
 import type { RowValues } from '../../../wire/personal.ts';
-import type { CommandPorts } from '../../ask.ts';
-import { repeat } from '../../waits.ts';
+import type { CommandPorts } from '../../core/commands.ts';
+import { repeat } from '../../core/waits.ts';
 import type { Difference } from './row-differences.ts';
 
 const PREVIEWS = 'row-previews';

@@ -18,10 +18,10 @@ import {
 } from '../../../wire/staff/row-search.ts';
 import { RowKey } from '../../../world/tables/compound-key.ts';
 import { keysOf } from '../../../world/tables/plan.ts';
-import { type CommandPorts, EXIT_NOT_DONE } from '../../ask.ts';
-import { count, plainText, printResult } from '../../lines.ts';
-import { waitFor } from '../../waits.ts';
-import type { World } from '../../world-folder.ts';
+import { type CommandPorts, EXIT_NOT_DONE } from '../../core/commands.ts';
+import { count, plainText, printResult } from '../../core/lines.ts';
+import { waitFor } from '../../core/waits.ts';
+import type { World } from '../../core/world-folder.ts';
 import { callWorld, sentenceOf } from '../calls.ts';
 import type { AnswerOf, ArgsOf, CallName } from '../operator-calls.ts';
 import type { PastTable } from './past-table.ts';

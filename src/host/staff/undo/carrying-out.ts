@@ -5,7 +5,7 @@
 import type { Loss } from '../../../system/undo.ts';
 import { TAKEN_AT_ONCE } from '../../../system/undo.ts';
 import { STAKE_KINDS_MAX, type Stacks } from '../../../wire/economy/goods.ts';
-import { stacksField } from '../../stacks-text.ts';
+import { stacksField } from '../stacks-text.ts';
 import { NotDone, type SavedPlans } from './saved-plans.ts';
 
 /** Players are handled in parallel, because each call waits for two logs. */

@@ -4,7 +4,7 @@
 // the audit log. These functions are pure.
 import { entriesIn, ENTRY } from '../../../services/outside/plan-causes.ts';
 import type { Cause } from '../../../system/taint/taint.ts';
-import { CLOCK, momentOf } from '../../past-time.ts';
+import { CLOCK, momentOf } from '../../core/past-time.ts';
 
 const DAY_MS = 86_400_000;
 /** A plan has 400 characters for its cause. */

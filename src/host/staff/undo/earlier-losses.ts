@@ -7,8 +7,8 @@
 import type { Loss, PlannedLoss } from '../../../system/undo.ts';
 import { GoodsTaint } from '../../../system/taint/goods-taint.ts';
 import { type Cause, GOLD, type LoggedMoves } from '../../../system/taint/taint.ts';
-import { count, grouped } from '../../lines.ts';
-import { andStacks, countOf, refundField, stacksField } from '../../stacks-text.ts';
+import { count, grouped } from '../../core/lines.ts';
+import { andStacks, countOf, refundField, stacksField } from '../stacks-text.ts';
 
 const CALLS_OF_PLANS: readonly string[] = ['undo.take', 'undo.giveBack'];
 

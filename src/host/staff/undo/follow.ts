@@ -5,7 +5,7 @@ import { GoodsTaint } from '../../../system/taint/goods-taint.ts';
 import { type GoodsFindings, goodsFindingsOf } from '../../../system/taint/goods-verdicts.ts';
 import type { Cause, LoggedMoves } from '../../../system/taint/taint.ts';
 import type { Stack, Stacks } from '../../../wire/economy/goods.ts';
-import { stacksField } from '../../stacks-text.ts';
+import { stacksField } from '../stacks-text.ts';
 import type { EarlierLosses } from './earlier-losses.ts';
 import { linesInOrder, type ReadMore } from '../../audit/lines-in-order.ts';
 

@@ -10,8 +10,8 @@ import type { Cause } from '../../../system/taint/taint.ts';
 import { describeCause } from './cause.ts';
 import type { EarlierPlan } from './earlier-losses.ts';
 import { NotDone, type SavedPlans } from './saved-plans.ts';
-import { count } from '../../lines.ts';
-import { refundField, stacksField } from '../../stacks-text.ts';
+import { count } from '../../core/lines.ts';
+import { refundField, stacksField } from '../stacks-text.ts';
 
 type Plans = Pick<SavedPlans, 'all' | 'allLosses' | 'ask' | 'try'>;
 

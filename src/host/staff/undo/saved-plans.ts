@@ -5,7 +5,7 @@ import { inBatches } from '../../../base/in-batches.ts';
 import { shortened } from '../../../base/shortened.ts';
 import type { Clock } from '../../../runtime/ports.ts';
 import type { Stacks } from '../../../wire/economy/goods.ts';
-import { stacksField } from '../../stacks-text.ts';
+import { stacksField } from '../stacks-text.ts';
 import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
 import {
   ITEMS_AT_ONCE,
@@ -20,7 +20,7 @@ import {
 import { callUnlessStopped, callWorld } from '../calls.ts';
 import type { AnswerOf, ArgsOf, CallName } from '../operator-calls.ts';
 import { namesOf } from '../cases.ts';
-import type { World } from '../../world-folder.ts';
+import type { World } from '../../core/world-folder.ts';
 
 /** A stack has the bytes of about this many item numbers. */
 const ITEMS_A_STACK = 10;

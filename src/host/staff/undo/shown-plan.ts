@@ -3,8 +3,8 @@ import type { Loss, Plan, PlannedLoss } from '../../../system/undo.ts';
 import type { GoodsSuspect } from '../../../system/taint/goods-verdicts.ts';
 import type { Trail } from '../../../system/taint/taint.ts';
 import type { Verdict } from '../../../system/taint/verdicts.ts';
-import { count, grouped, plainText } from '../../lines.ts';
-import { andStacks, refundField, stacksField, stackWords } from '../../stacks-text.ts';
+import { count, grouped, plainText } from '../../core/lines.ts';
+import { andStacks, refundField, stacksField, stackWords } from '../stacks-text.ts';
 import { isBagNumber } from '../../../wire/economy/bags.ts';
 
 /** The table shows this many players. The JSON output has them all. */

@@ -1,7 +1,7 @@
 // What people type to name the cause of an exploit.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { momentOf } from '../../../../src/host/past-time.ts';
+import { momentOf } from '../../../../src/host/core/past-time.ts';
 import { causeOf, describeCause } from '../../../../src/host/staff/undo/cause.ts';
 import { causeDescribed } from '../../../../src/services/outside/plan-causes.ts';
 

@@ -1,0 +1,153 @@
+// Reads a studio's world file, a module whose default export is a list of features.
+//
+// `up`, `node`, `chaos` and the simulator read it. The export `drawDeed` chooses the actions of simulated players (see
+// `world/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
+// would be left out. Otherwise that feature's guarantee would only seem to hold.
+import { issuerPackages } from '../../adapters/issuers/known-issuer.ts';
+import {
+  type LoadedModule,
+  loadModule,
+  type LoadOptions,
+  type ModuleCode,
+} from '../../adapters/node/code/module-file.ts';
+import { tryKept } from '../../adapters/node/code/kept-module.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { withEconomyActions } from '../../presets/goods-deeds.ts';
+import { refuseUnsound } from '../../presets/sound-features.ts';
+import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
+import { type DrawDeed, nextActionIn } from '../../world/deed.ts';
+import { drawnCalls } from '../../world/drawn-calls.ts';
+import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
+import { studioFeatures } from '../../world/stock-mark.ts';
+import { retiredFaults, type RetiringFile, withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
+import { orRefuse } from './refusals.ts';
+import { settingsFault } from './machine-reads.ts';
+
+const GUIDE = 'docs/build/features.md';
+const ABSENT = 'name a module with features';
+
+export interface WorldFile {
+  /** The path as it was given. It's absolute if a world remembers it. */
+  readonly file: string;
+  readonly features: readonly Feature[];
+  /** The features of earlier files to remove from worlds that still have them. */
+  readonly retired: readonly string[];
+  /** The external services that players can log in with. */
+  readonly logIns: LogIns;
+  /** Covers the file, all its imports, the files that they read while loading, and the API level. */
+  readonly digest: string;
+  /** The world keeps this copy of the file. It is absent if the file comes from kept code. */
+  readonly code?: ModuleCode;
+  /** The file's own choice of calls for simulated players. */
+  readonly nextAction?: DrawDeed;
+}
+
+export interface DrawnWorldFile extends WorldFile {
+  readonly drawDeed: DrawDeed;
+}
+
+/** Throws `StartError` with what to change in the file. `absent` is the advice to print if the file is missing. */
+export async function readWorldFile(
+  file: string,
+  absent: string = ABSENT,
+  options: LoadOptions = {},
+): Promise<WorldFile> {
+  const world = worldFileOf(file, await loadModule(file, absent, options));
+  // Check the packages before a world uses the file. Later, a gateway could only refuse players.
+  if (Object.values(world.logIns).some((logIn) => typeof logIn !== 'function')) await issuerPackages();
+  return world;
+}
+
+/** This is the `drawDeed` of a file that has only stock features, and doesn't say what players do. */
+export const readHoldings: DrawDeed = () => ({ call: 'holdings.mine', args: null });
+
+/** Works like `readWorldFile`, for a world with simulated players. */
+export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> {
+  const loaded = await loadModule(file, ABSENT);
+  // `nextAction` is an alias of `drawDeed`.
+  const { nextAction, drawDeed = nextAction } = loaded.exports;
+  const world = worldFileOf(file, loaded);
+  if (typeof drawDeed === 'function')
+    return { ...world, drawDeed: withEconomyActions(world.features, drawDeed as DrawDeed) };
+  if (drawDeed !== undefined) throw new StartError(`${file} exports a drawDeed or nextAction that isn't a function`);
+  if (studioFeatures(world.features).length === 0) return { ...world, drawDeed: readHoldings };
+  const missing = (why: string): string =>
+    `${file} must export a function nextAction, which says what players do: ${why}`;
+  const drawn = orRefuse(() => drawnCalls(world.features), missing);
+  return { ...world, drawDeed: withEconomyActions(world.features, drawn) };
+}
+
+/** Throws `StartError` unless a kept copy of the file loads, and has the same features on every node. */
+export async function proveKept({ file, features, retired, code }: WorldFile): Promise<void> {
+  if (code === undefined) return;
+  const fault = settingsFault({ file, features, code });
+  if (fault !== undefined) throw new StartError(fault);
+  const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
+  const exports = await tryKept(code).catch((cause: unknown) => {
+    if (cause instanceof Error && 'code' in cause && cause.code === 'ERR_REQUIRE_ASYNC_MODULE') throw awaiting(file);
+    const [why] = String(cause).split('\n');
+    throw new StartError(`${file} loads here, but the copy that servers would run doesn't: ${why}. ${cure}`, { cause });
+  });
+  const shown = (list: readonly Feature[]): string => list.map(({ name, version }) => `${name} ${version}`).join();
+  const kept = { features: featuresIn(file, exports['default'], true), retired, apiLevel: code.apiLevel };
+  if (shown(withoutRetiredStock(kept)) === shown(features)) return;
+  throw new StartError(`${file} has other features or tables in the copy that servers would run. ${cure}`);
+}
+
+/** A sentence for each file that the code reads, and that the world doesn't keep. */
+export function unkeptNotes({ code }: WorldFile): readonly string[] {
+  const advice = 'Each server reads it from its own disk, so no rule may depend on it.';
+  return code?.reads.leftOut.map((sentence) => `${sentence} ${advice}`) ?? [];
+}
+
+function awaiting(file: string): StartError {
+  return new StartError(
+    `${file}, or a module that it imports, awaits something on its top level: a world loads its past code at ` +
+      `once, in the middle of a log, so write what it awaits into the module (${GUIDE})`,
+  );
+}
+
+function worldFileOf(file: string, { exports, digest, isAwaiting, ...code }: LoadedModule): WorldFile {
+  if (isAwaiting) throw awaiting(file);
+  const { retired = [] } = exports;
+  if (!Array.isArray(retired) || !retired.every((name) => typeof name === 'string')) {
+    throw new StartError(`${file} must export retired as a list of names of features (${GUIDE})`);
+  }
+  const logIns = orRefuse(
+    () => readLogIns(exports['logIns']),
+    (why) => `${file} can't be run: ${why}`,
+  );
+  const features = featuresIn(file, exports['default'], Object.keys(logIns).length + retired.length > 0);
+  const both = features.find(({ name }) => retired.includes(name));
+  if (both !== undefined) {
+    throw new StartError(`${file} has "${both.name}" in its list and in retired: take it out of one of them`);
+  }
+  const chosen = featuresAfterRetiring(file, { features, retired, apiLevel: code.apiLevel });
+  return { file, features: chosen, retired, logIns, digest, code, ...nextActionIn(exports) };
+}
+
+function featuresAfterRetiring(file: string, retiring: RetiringFile): readonly Feature[] {
+  const faults = retiredFaults(retiring);
+  if (faults.length > 0) throw new StartError(`${file} can't be run: ${faults.join('; ')}`);
+  const features = withoutRetiredStock(retiring);
+  // A studio's feature or saga may need a retired stock feature.
+  return features === retiring.features ? features : featuresIn(file, features, false);
+}
+
+/** `mayBeNone` allows an empty list, because the file configures something else, such as logins. */
+function featuresIn(file: string, given: unknown, mayBeNone: boolean): readonly Feature[] {
+  if (!Array.isArray(given)) {
+    throw new StartError(`${file} must export a list of features by default (${GUIDE})`);
+  }
+  const features: readonly Feature[] = given.map((each) => (usesGuaranteeField(each) ? asFeature(each) : each));
+  if (mayBeNone && features.length === 0) return features;
+  orRefuse(
+    () => refuseUnsound(features),
+    (why) => `${file} can't be run: ${why} (${GUIDE})`,
+  );
+  return features;
+}
+
+function usesGuaranteeField(value: unknown): value is GivenFeature {
+  return typeof value === 'object' && value !== null && 'guarantee' in value && !('promise' in value);
+}

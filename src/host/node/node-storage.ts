@@ -1,0 +1,96 @@
+// Opens the ports through which a node reaches its data folder.
+import { AuditHistoryFiles } from '../../adapters/node/audit/audit-history.ts';
+import { lookInto, openDisk, openFolder, setAside } from '../../adapters/node/files/disk.ts';
+import { openFailedCalls } from '../../adapters/node/files/failed-calls.ts';
+import { overdueFile } from '../../adapters/node/files/overdue-file.ts';
+import { pathIn } from '../../adapters/node/files/paths.ts';
+import type { OwnedLogger } from '../../adapters/node/log.ts';
+import { endBroken } from '../../adapters/node/processes/node-exit.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { Checkpoints } from '../../runtime/checkpoints.ts';
+import {
+  COPIES_FOLDER,
+  COPY_CHECKPOINTS_KEPT,
+  COPY_SEGMENT_BYTES,
+  type CopyStorage,
+  RESTORED,
+} from '../../runtime/copy-journal.ts';
+import { Journal } from '../../runtime/journal.ts';
+import { OUTCOMES_FOLDER } from '../../runtime/outcomes/outcome-files.ts';
+import type { NodePorts, Storage } from '../../services/core/node-role.ts';
+import { STORE_NAME } from '../../services/topology/store-plan.ts';
+import type { NodePlan } from '../../services/topology/topology.ts';
+
+type FolderPorts =
+  | 'openStorage'
+  | 'openCopy'
+  | 'openBooks'
+  | 'history'
+  | 'openOutcomes'
+  | 'keepFailedCall'
+  | 'followUps'
+  | 'openStore'
+  | 'setStoreAside'
+  | 'setCopyAside';
+
+interface DataFolder {
+  readonly folder: string;
+  readonly world: string;
+  readonly logger: OwnedLogger;
+}
+
+/** What a node keeps in its data folder. */
+export function foldersOf(
+  { folder, world, logger }: DataFolder,
+  plan: NodePlan,
+  history: AuditHistoryFiles,
+): Pick<NodePorts, FolderPorts> {
+  return {
+    history,
+    openStorage: () => openStorage({ folder, world, logger }, plan),
+    openCopy: (region) => openCopy({ folder, world, logger }, region),
+    openBooks: (group, hasChecksums) =>
+      history.open(
+        group,
+        (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) }),
+        hasChecksums,
+      ),
+    openOutcomes: () => openFolder(pathIn(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
+    keepFailedCall: openFailedCalls(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),
+    followUps: overdueFile(folder, logger),
+    openStore: () => openCopyFolder(pathIn(folder, STORE_NAME), STORE_NAME, { world, logger }),
+    setStoreAside: () => setAside(folder, STORE_NAME),
+    setCopyAside: (region) => setAside(pathIn(folder, COPIES_FOLDER), region),
+  };
+}
+
+/** A node that serves players leaves its syncs to the thread pool, so that a slow disk doesn't stop their steps. */
+function openStorage({ folder, world, logger }: DataFolder, { kind }: NodePlan): Storage {
+  const open = kind === 'global' ? openDisk : openFolder;
+  const disk = open(folder, (sentence) => endBroken(logger, sentence));
+  const { journal, recovered } = Journal.open(disk);
+  if (journal.wasCut) logger.log('warn', 'journal-end-dropped', { folder });
+  const damaged = (cause: string): void => logger.log('error', 'checkpoint-damaged', { cause });
+  return { journal, recovered, checkpoints: new Checkpoints(disk, { world, damaged }) };
+}
+
+/** Its syncs are left to the thread pool: a region must not stand still for the disk of a copy. */
+function openCopy({ folder, world, logger }: DataFolder, region: string): CopyStorage {
+  const copy = pathIn(folder, COPIES_FOLDER, region);
+  if (lookInto(copy + RESTORED).names().length > 0) {
+    throw new StartError(
+      `A restore of ${region} was cut off, and ${copy} is not yet what it was to be: ` +
+        '`bluemarble up` finishes it, and so does `bluemarble restore`, or put all copies in their places.',
+    );
+  }
+  return openCopyFolder(copy, region, { world, logger });
+}
+
+function openCopyFolder(folder: string, region: string, { world, logger }: Omit<DataFolder, 'folder'>): CopyStorage {
+  const disk = openFolder(folder, (sentence) => endBroken(logger, sentence));
+  const { journal, recovered } = Journal.open(disk, { segmentBytes: COPY_SEGMENT_BYTES });
+  if (journal.wasCut) logger.log('warn', 'journal-end-dropped', { folder });
+  const damaged = (cause: string): void => logger.log('error', 'checkpoint-damaged', { region, cause });
+  const options = { keep: COPY_CHECKPOINTS_KEPT, world, damaged };
+  return { disk, journal, recovered, checkpoints: new Checkpoints(disk, options) };
+}

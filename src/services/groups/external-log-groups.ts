@@ -1,0 +1,89 @@
+// The groups of a global node whose logs are kept by others: opened beside those of the embedded log.
+//
+// `global-node` owns one. They share its checkpoints, its links and its ways to tell gateways; the journal is not theirs.
+import type { NodeId } from '../../base/id.ts';
+import { invariant } from '../../base/errors.ts';
+import type { StateMachine } from '../../protocols/state-machine.ts';
+import type { AppliedStateOptions } from '../../runtime/applied-state.ts';
+import type { Checkpoints } from '../../runtime/checkpoints.ts';
+import { ExternalLogGroup } from '../../runtime/external-log-group.ts';
+import { encodePeerMessage } from '../../wire/peers/peer.ts';
+import type { GroupRequestServer } from '../calls/group-request-server.ts';
+import type { NodeSetting } from '../core/node-role.ts';
+import type { GroupPlan } from '../topology/topology.ts';
+
+export class ExternalLogGroups {
+  readonly #setting: NodeSetting;
+  readonly #checkpoints: Checkpoints;
+  readonly #requestServer: () => GroupRequestServer;
+  readonly #groups = new Map<number, ExternalLogGroup>();
+
+  constructor(setting: NodeSetting, checkpoints: Checkpoints, requestServer: () => GroupRequestServer) {
+    this.#setting = setting;
+    this.#checkpoints = checkpoints;
+    this.#requestServer = requestServer;
+  }
+
+  add(
+    { name, number, members }: GroupPlan,
+    machine: StateMachine,
+    auditLog: AppliedStateOptions['auditLog'],
+  ): ExternalLogGroup {
+    const setting = this.#setting;
+    const { node: self, ports, troubles } = setting;
+    const { clock, logger, peers, tap } = ports;
+    const log = ports.openLog?.(name);
+    invariant(log !== undefined, 'a topology says where the logs are that others keep');
+    const group = new ExternalLogGroup({
+      self,
+      get members() {
+        return setting.topology.groups.find((group) => group.number === number)?.members ?? members;
+      },
+      name,
+      number,
+      machine,
+      auditLog,
+      log,
+      checkpoints: this.#checkpoints,
+      restored: this.#checkpoints.usable(name, { term: 0, index: 0 }),
+      clock,
+      connected: (member) => peers.connected(member),
+      send(to, body) {
+        peers.send(to, encodePeerMessage({ kind: 'raft', group: number, body }));
+        peers.flush();
+      },
+      onNotices: (notices) => this.#requestServer().notify(notices),
+      onElected: (group, epoch) => {
+        logger.log('info', 'elected', { group: name, term: epoch });
+        this.#requestServer().elected(group, epoch);
+      },
+      fail: (cause) => ports.fail(cause),
+      troubles,
+      tap,
+    });
+    this.#groups.set(number, group);
+    return group;
+  }
+
+  start(): void {
+    for (const group of this.#groups.values()) group.start();
+  }
+
+  get(number: number): ExternalLogGroup | undefined {
+    return this.#groups.get(number);
+  }
+
+  receive(number: number, from: NodeId, body: Uint8Array): void {
+    this.#groups.get(number)?.receive(from, body);
+  }
+
+  /** It hears, says and answers nothing any more. */
+  remove(number: number): void {
+    this.#groups.get(number)?.close();
+    this.#groups.delete(number);
+  }
+
+  async leave(): Promise<void> {
+    await Promise.all(Array.from(this.#groups.values(), (group) => group.leave()));
+  }
+}
