@@ -2,6 +2,7 @@
 //
 // The table of rooms is the one of ARCHITECTURE.md: to change the architecture, change both and write a
 // decision record. Imports that carry types only count like all others.
+import { posix } from 'node:path';
 import type { OxlintConfig, OxlintOverride } from 'oxlint';
 
 const ENGINE = ['base', 'wire', 'protocols', 'world'];
@@ -37,8 +38,10 @@ const ROOMS = Object.keys(MAY_IMPORT);
 
 const SERVICE_FOLDERS = [
   'topology',
-  'cache',
   'calls',
+  'core',
+  'cache',
+  'clock',
   'changes',
   'moments',
   'backup',
@@ -46,19 +49,25 @@ const SERVICE_FOLDERS = [
   'events',
   'sagas',
   'erasures',
+  'sanctions',
+  'counts',
   'groups',
   'placement',
   'store',
   'history',
   'restore',
   'space',
+  'regions',
   'zones',
   'gateway',
   'outside',
+  'monitoring',
   'maelstrom',
 ];
 const HOST_FOLDERS = [
+  'core',
   'status',
+  'supervisor',
   'faults',
   'archive',
   'audit',
@@ -66,6 +75,8 @@ const HOST_FOLDERS = [
   'checkpoints',
   'machines',
   'backup',
+  'control',
+  'types',
   'repair',
   'hangs',
   'publish',
@@ -77,12 +88,19 @@ const HOST_FOLDERS = [
   'staff/gift',
   'staff/undo',
   'staff/rows',
+  'staff/confirm',
   'page',
   'deploy',
   'load',
+  'bots',
+  'engines',
+  'node',
 ];
 
-/** Lists the folders of two rooms. Each may import only those before it, and its own subfolders. */
+/**
+ * Lists the folders of two rooms. Each may import only those before it, and a subfolder has a place of its own. The
+ * files at the top of a room are its assembly, which comes last.
+ */
 export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
   services: SERVICE_FOLDERS,
   host: HOST_FOLDERS,
@@ -104,14 +122,22 @@ function filesOf(rooms: readonly string[]): string[] {
   return rooms.map((room) => `src/${room}/**`);
 }
 
-/** Keeps each of a room's folders from importing the later ones. */
+/** Keeps each of a room's folders from importing the later ones, and the assembly. */
 function orderFolders(room: string, folders: readonly string[]): OxlintOverride[] {
   const message = `A folder of ${room} imports only those before it in FOLDER_ORDER: move what is shared down.`;
+  // A path that leaves the room and comes back would bypass the order.
+  const detour = { regex: `^(?:\\.\\./)+(?:src/)?${room}/`, message: `Use the shortest path within ${room}.` };
   return folders.map((folder, at) => {
-    const later = folders.slice(at + 1).map((each) => each.replace(/.*\//, ''));
-    const more = later.map((each) => ({ regex: `^(?:\\.\\./)+${each}/`, message }));
-    return restrictImports(room, { files: [`src/${room}/${folder}/**`], more });
+    const later = [...folders.slice(at + 1), '.'].map((each) => pathBetween(folder, each).replaceAll('.', '\\.'));
+    const more = [{ regex: `^(?:${later.join('|')})/[^/]+$`, message }, detour];
+    return restrictImports(room, { files: [`src/${room}/${folder}/*`], more });
   });
+}
+
+/** Returns the path to a folder, as an import in another folder spells it. */
+function pathBetween(from: string, to: string): string {
+  const path = posix.relative(from, to);
+  return path.startsWith('.') ? path : `./${path}`;
 }
 
 /** `more` has further patterns that `files` may not import. */

@@ -16,6 +16,8 @@ import { readTree } from '../tools/tree.ts';
 import { runTool } from './support/run-tool.ts';
 
 const root = join(import.meta.dirname, '..');
+/** A newcomer reads a room's core before any subject, so it has to stay small. */
+const CORE_LINES_MAX = 6_500;
 
 test('the linter finds nothing', () => {
   const { status, stdout, stderr } = runTool('oxlint/bin/oxlint', []);
@@ -60,6 +62,13 @@ for (const [room, order] of Object.entries(FOLDER_ORDER)) {
     const paths = folders.map(({ parentPath, name }) => relative(top, join(parentPath, name)));
     assert.deepEqual(paths.sort(), order.toSorted());
   });
+
+  test(`the core of src/${room} has at most ${CORE_LINES_MAX} lines`, () => {
+    const core = join(root, 'src', room, 'core');
+    const texts = readdirSync(core).map((name) => readFileSync(join(core, name), 'utf8'));
+    const lines = texts.join('').split('\n').length - 1;
+    assert.ok(lines <= CORE_LINES_MAX, `It has ${lines} lines. Move a file to the subject that uses it.`);
+  });
 }
 
 /** Returns the code lines of a room, each with its file in front. */
@@ -103,6 +112,9 @@ const faults: readonly (readonly [path: string, code: string, rule: string])[] =
   ['src/services/t.ts', "import '../demo/wilds.ts';", 'no-restricted-imports'],
   ['src/services/u.ts', "import '../presets/registry.ts';", 'no-restricted-imports'],
   ['src/services/links/a.ts', "export type * from '../gateway/profiles.ts';", 'no-restricted-imports'],
+  ['src/services/core/a.ts', "export type * from '../links/node-links.ts';", 'no-restricted-imports'],
+  ['src/services/calls/a.ts', "import '../core/timers.ts';", 'no-restricted-imports'],
+  ['src/services/groups/a.ts', "export type * from '../node-probe.ts';", 'no-restricted-imports'],
   ['src/services/gateway/b.ts', "import '../../demo/wilds.ts';", 'no-restricted-imports'],
   ['src/presets/v.ts', "export type * from '../client/client.ts';", 'no-restricted-imports'],
   ['src/client/w.ts', "import { a } from '../presets/stock-offer.ts';\na();", 'no-restricted-imports'],
@@ -119,6 +131,13 @@ const faults: readonly (readonly [path: string, code: string, rule: string])[] =
   ['src/host/code/b.ts', "import '../machines/machines.ts';", 'no-restricted-imports'],
   ['src/host/publish/publishing.ts', "import '../staff/calls.ts';", 'no-restricted-imports'],
   ['src/host/staff/gift/c.ts', "import '../undo/cause.ts';", 'no-restricted-imports'],
+  ['src/host/core/a.ts', "import '../status/view.ts';", 'no-restricted-imports'],
+  ['src/host/core/b.ts', "await import('../status/view.ts');", 'no-restricted-imports'],
+  ['src/host/core/c.ts', "import '../../host/status/view.ts';", 'no-restricted-imports'],
+  ['src/host/node/a.ts', "import '../run-node.ts';", 'no-restricted-imports'],
+  ['src/host/staff/a.ts', "import './gift/send-gift.ts';", 'no-restricted-imports'],
+  ['src/host/staff/rows/a.ts', "import '../../run.ts';", 'no-restricted-imports'],
+  ['src/host/backup/a.ts', "import '../staff/rows/past-table.ts';", 'no-restricted-imports'],
   ['src/host/page/d.ts', "import 'node:fs';", 'no-restricted-imports'],
   ['src/dashboard/m.ts', "import 'node:fs';\nimport 'preact';", 'no-restricted-imports'],
   ['src/crowd/f.ts', "import '../index.ts';", 'no-restricted-imports'],
@@ -134,7 +153,10 @@ const allowed: Readonly<Record<string, string>> = {
   'src/protocols/raft/log.ts': "import '../state-machine.ts';\nimport '../../base/a.ts';",
   'src/demo/wilds.ts': "import '../authoring/index.ts';\nimport '../stock/rewards.ts';",
   'src/client/stock-world.ts': "import type { A } from '../presets/stock-offer.ts';\nexport type B = A;",
-  'src/host/staff/undo/cause.ts': "import '../../status/view.ts';\nimport '../../lines.ts';\nimport '../calls.ts';",
+  'src/host/staff/undo/cause.ts':
+    "import '../../status/view.ts';\nimport '../../core/lines.ts';\nimport '../calls.ts';",
+  'src/host/staff/confirm/confirm.ts': "import '../undo/saved-plans.ts';\nimport '../../../services/node.ts';",
+  'src/host/run.ts': "import './node/node-start.ts';\nimport './operator.ts';",
   'src/services/node.ts': "import '../system/accounts.ts';\n(async () => 1)();",
 };
 
