@@ -12,11 +12,10 @@ const ADVICE =
 const STORED_TEXTS = /^src.(?:world|authoring|system|stock|demo)\b/;
 /** The generator knows its own C# files by their first line. */
 const GENERATED_MARK = /Written by `bluemarble types/;
-const UNFINISHED_RESTORE = /finishes it, and so does `bluemarble restore`/;
 
 /** Whether a text in this source file may name a command by its hidden, released spelling. */
 export function keepsReleasedSpelling(path: string, text: string): boolean {
-  return STORED_TEXTS.test(path) || GENERATED_MARK.test(text) || UNFINISHED_RESTORE.test(text);
+  return STORED_TEXTS.test(path) || GENERATED_MARK.test(text);
 }
 
 export interface Advice {

@@ -80,7 +80,7 @@ function openCopy({ folder, world, logger }: DataFolder, region: string): CopySt
   if (lookInto(copy + RESTORED).names().length > 0) {
     throw new StartError(
       `A restore of ${region} was cut off, and ${copy} is not yet what it was to be: ` +
-        '`bluemarble up` finishes it, and so does `bluemarble restore`, or put all copies in their places.',
+        '`bluemarble up` finishes it, and so does `bluemarble region restore`, or put all copies in their places.',
     );
   }
   return openCopyFolder(copy, region, { world, logger });
