@@ -200,7 +200,6 @@ function adopted(
   if (isOver && !o.isSupervised) askToEnd();
 }
 
-/** Of a machine that may just have booted: a supervisor starts the node again by itself, a service manager may not. */
 function machineOf({ data }: NodeOptions, proofs: NodeCredentials): NodePorts['machine'] {
   return {
     pid: OWN_PID,

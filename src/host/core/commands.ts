@@ -12,7 +12,7 @@ export interface AskOptions {
   readonly isJson: boolean;
 }
 
-/** What a command reaches outside by. */
+/** A command reaches the machine through these ports. */
 export interface CommandPorts {
   readonly terminal: Terminal;
   readonly clock: Clock;

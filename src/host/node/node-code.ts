@@ -33,7 +33,7 @@ export async function readWorld({
   ): WorldCode & { readonly live: LiveFeatures } => {
     const live = new LiveFeatures(features, digest);
     const studio = studioCode(folder, digest);
-    // Of a file that is not kept.
+    // The given file has its own log-ins, because it may not be kept.
     const logInsBy = (code: string): LogIns =>
       trackedLogIns(code === digest && logIns !== undefined ? logIns : (studio.logIns?.(code) ?? {}));
     return { features, studio: { ...studio, logIns: logInsBy, live }, live };

@@ -52,7 +52,7 @@ export function portsOf(
   });
 }
 
-/** What comes by HTTP besides players. */
+/** Serves the HTTP requests that don't come from players. */
 function fromOutside(
   { call: outside, logInPages }: WorldNode,
   { trustProxy = [] }: NodeOptions,

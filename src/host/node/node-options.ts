@@ -7,7 +7,7 @@ export interface NodeOptions {
   readonly data: string;
   /** A studio's features, where the world has some. */
   readonly worldFile?: string | undefined;
-  /** Of the code that the other nodes run; `undefined`: whoever starts this node sees to that. */
+  /** The digest of the code that the other nodes run. Without it, whoever starts this node must check that. */
   readonly code?: string | undefined;
   /** Where what is applied is written down, for a drill. */
   readonly tap?: string | undefined;

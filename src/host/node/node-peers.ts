@@ -13,6 +13,7 @@ import { NodeSkips } from '../hangs/node-skips.ts';
 import { onceBooted, loadNodeCredentials, type NodeCredentials, requireHosts } from '../machines/booting.ts';
 import type { NodeOptions } from './node-options.ts';
 
+/** The machine may just have booted. A supervisor restarts the node by itself, but a service manager may not. */
 export function proofsOf(
   topology: Topology,
   plan: NodePlan,

@@ -39,7 +39,7 @@ interface DataFolder {
   readonly logger: OwnedLogger;
 }
 
-/** What a node keeps in its data folder. */
+/** Opens the files and folders in a node's data folder. */
 export function foldersOf(
   { folder, world, logger }: DataFolder,
   plan: NodePlan,

@@ -8,7 +8,7 @@ import { type PublishedTo, type PublishStep, takePublished } from '../core/kept-
 import type { ChangeMessage } from '../growth/change-desk.ts';
 import { CodeLoader, type LoadOrder } from '../publish/code-loader.ts';
 
-/** What the supervisor says: that the world ends, which its own end means too, or what an operator wants. */
+/** Passes on an operator's request, or the end of the world. The supervisor's own end counts as that too. */
 export function heard(
   node: WorldNode,
   o: {

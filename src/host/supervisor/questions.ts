@@ -17,7 +17,7 @@ export type Question =
   | { readonly kind: 'partition'; readonly sides: string; readonly fault: LinkFault }
   | { readonly kind: 'heal' }
   | SkipQuestion
-  /** Of all regions, unless one is named. */
+  /** Saves all regions, unless it names one. */
   | { readonly kind: 'checkpoint'; readonly region?: string }
   | { readonly kind: 'transfer'; readonly group: string; readonly node: string }
   /** `region`: or a group, which needs no node. */
