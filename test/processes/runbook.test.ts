@@ -137,7 +137,7 @@ async function loseMost(operator: Operator, { machines, start }: LoopbackWorld, 
   await operator.repeat(runbook.words('node promote economy global-1 --accept-loss'));
   await until(first.world, ({ groups }) => groups.every(({ leader }) => leader === 'global-1'));
   const promote = runbook.words('node promote eu eu --accept-loss', { eu: 'west' });
-  for (const region of ['west', 'east']) await operator.repeat(promote.with(1, region), /^0 |already/);
+  for (const region of ['west', 'east']) await operator.repeat(promote.with(2, region), /^0 |already/);
   await operator.repeat(runbook.words('node replace global-2'));
   await operator.repeat(['replace', 'east']);
   await startAsNew(operator, fourth);
