@@ -138,6 +138,10 @@ test('a lone primary and a lone member go on, and the loss ends all tokens', { s
   const port = basePort + 4;
   await until(world, allUp);
   const ada = await player(t, { name: 'ada', ports: [port] });
+  // A slow start can begin an election, and that would never end with one copy.
+  await until(world, ({ regions }) =>
+    regions.every(({ isSought, copies }) => !isSought && copies.every((each) => each.isHealthy)),
+  );
   await order(world, { kind: 'kill', nodes: ['east', 'spare'] });
   await until(world, ({ troubles }) => troubles.some(({ about }) => about === 'copies of west'));
   assert.match(await succeeds(world, 'promote', 'west', 'west', '--accept-loss'), /`bluemarble node replace east`/);
