@@ -33,7 +33,7 @@ import { rulesWithoutSpends, uncheckedRules } from './rules-without-spends.ts';
 import { reachOf, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
 import { hasTradeRules, tradeHooks } from './trade-rules.ts';
-import { HOLDINGS } from '../world/homes/home-features.ts';
+import { HOLDINGS } from '../wire/economy/goods.ts';
 import { lookingRules, turnCommands } from './turns.ts';
 import { forVisitors, hearing, outsideTest, visitNeeds } from './visits.ts';
 import { watchedQueries } from './watched.ts';

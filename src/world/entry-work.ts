@@ -1,16 +1,17 @@
-// What one entry of a log does: due work first, then its command, and what follows when a feature throws.
+// Does the work of one entry: first due work, then the command, then each `after`. It also handles exceptions.
 //
 // `log-scopes` hands it each entry, scope by scope. A call, an event or due work that throws is left out (`blame.ts`),
 // counted for the log (`faults.ts`) and reported to the node. That holds for stock features and a studio's alike.
 // The undo logs roll it back. If it could reach a state without one, the rollback scope loads its states again instead.
 // Both ways end in the same states. Stock features rarely throw, so a scope of them alone sets one mark for the whole entry.
+// Each rule runs by way of the log's division (`division.ts`).
 import { type Decision, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { useStepLimits, withinBudget } from '../base/step-budget.ts';
 import type { Notice } from '../protocols/state-machine.ts';
 import { type CommandEnvelope, encodeReply } from '../wire/calls/command.ts';
 import { encodeEvent, encodeExactEvent, type EventShape } from '../wire/events/events.ts';
-import { LATER, numberOf, SHARDS } from '../wire/economy/journeys.ts';
+import { LATER, numberOf } from '../wire/economy/journeys.ts';
 import { mustBeNotice } from '../wire/peers/peer.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { AWAITS_REPLY } from '../wire/events/requests.ts';
@@ -25,34 +26,27 @@ import type { EventState, TakerFailure } from './events.ts';
 import type { Faults } from './faults.ts';
 import type { Command, CommandContext, Emit, EventTaker, Feature, Surroundings, Tell, TellRegion } from './feature.ts';
 import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
-import { editRow, holderOf } from './personal/edit-rows.ts';
 import { argsOf, refusal, replyOf, sendable } from './replies.ts';
 import { OwnerRestrictions } from './owner-restrictions.ts';
 import type { RunningFeature } from './running-features.ts';
 import type { SanctionList } from './sanctions.ts';
-import type { Shards } from './shards/state.ts';
-import { waitsForGoods } from './shards/transfers.ts';
 import { SHOWN_PUSH } from './shown-rows.ts';
 import { type NestedCommand, type NestedCommandContext, nestedContext } from './nested-context.ts';
 import { predateBudgets, ReducingLimits } from './step-limits.ts';
 import { welcomeOwner } from './visit-handler.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
-import type { ZoneLog } from './zones/zone-log.ts';
 import { enterCall, enterMessage, NO_CALLER, skipInEntry } from '../base/running-rule.ts';
 import { failedCall, noteCall, type RuleCall } from '../base/rule-call.ts';
 import { keepOutputOfCall, outputMark, undoOutput } from '../base/rule-output.ts';
 import type { CallPlace } from '../wire/status/call-place.ts';
-import type { HomeHolder } from './homes/home-holder.ts';
-import type { HomeLog } from './homes/home-log.ts';
-import type { HomeMeans } from './homes/shard.ts';
-import { HOMES } from '../wire/economy/homes.ts';
 import { type TriedOut, type TriedCommand, unhindered, triedOut, triedInVain } from './tried-command.ts';
 import { isAllowed, isForOthers, refusalBySanctions } from './command-rights.ts';
-import { finish, applyCall } from './budgeted-calls.ts';
+import { applyCall } from './budgeted-calls.ts';
 import { StepSanctions } from './step-sanctions.ts';
 import type { WantedRules } from './hand-written-bytes.ts';
-import { HOLDINGS } from './homes/home-features.ts';
+import { HOLDINGS } from '../wire/economy/goods.ts';
 import { EntryMoves } from './space/entry-moves.ts';
+import type { Decide, Division, EntryMeans, NoteSession } from './division.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -74,18 +68,26 @@ export interface Fault {
 export interface EntryWorkOptions {
   readonly here: Surroundings;
   readonly command: (name: string) => LocatedCall<Command> | undefined;
-  /** What the log has emitted; throws where no feature of it emits or takes events. */
+  /** Returns the log's events. Throws if none of its features emits or takes any. */
   readonly events: () => EventState;
   readonly faults: () => Faults;
   readonly rules: WantedRules;
   readonly failed: (fault: Fault) => void;
-  /** The sanctions that the log knows; `undefined` while there are none. */
+  /** Returns the sanctions that the log knows, or `undefined` while there are none. */
   readonly sanctions: () => SanctionList | undefined;
-  readonly zones: { readonly hooks: ZoneLog | undefined };
-  readonly homes: HomeHolder;
+  readonly division: { readonly current: Division };
+  readonly editor: RowEditor;
 }
 
-const OPEN_HOLDINGS = 'holdings.open';
+/** Applies the edits of erasures and of staff's corrections. */
+export interface RowEditor {
+  /** Returns the feature that has the edit's table, if one of `parts` does. */
+  holderOf(parts: readonly RunningFeature[], edit: RowEdit): RunningFeature | undefined;
+  /** Returns whether the row has changed. `log` is the log's name. */
+  editRow(part: RunningFeature, edit: RowEdit, log: string): boolean;
+}
+
+const OPEN_HOLDINGS = `${HOLDINGS}.open`;
 const NO_REPLY: Uint8Array = new Uint8Array(0);
 const NO_COMMAND = { player: 0, session: 0, number: 0 } as const;
 
@@ -93,6 +95,8 @@ export class EntryWork {
   readonly #o: EntryWorkOptions;
   readonly effects: EntryEffects = new EntryEffects();
   readonly moves: EntryMoves;
+  readonly editor: RowEditor;
+  readonly means: EntryMeans;
   /** How many rows the last scope with edits has changed. */
   edited = 0;
   readonly #blame: Blame;
@@ -102,25 +106,23 @@ export class EntryWork {
   readonly #limits = new ReducingLimits();
   #step: Step | undefined;
   #scope: RollbackScope | undefined;
-  /** It's set while the scope has `$zones`. */
-  #zones: ZoneLog | undefined;
-  /** It's set while the scope has `$homes`, and homes are on. */
-  #homes: HomeLog | undefined;
+  /** `#begin` sets it before any rule runs. */
+  #division!: Division;
   #eventsTaken = 0;
   #nestedFault: Pick<Fault, 'at' | 'cause'> | undefined;
-  /** Earlier entries are done again: what threw in them was left out then. */
-  #isAgain = false;
+  /** It's true while earlier entries run again. The log has counted their exceptions already. */
+  #isRepeating = false;
   /** It's set while a scope repeats a step, which may be older than the log's revision. */
   repeatedRevision: number | undefined;
   /** It's set while a scope repeats a step, which must get the same numbers again. */
   repeatedRewindMs: number | undefined;
-  /** Where the watched command has sent events whose handlers might take a held player's goods. */
+  /** Lists the logs to which the watched command has sent events that might take a held player's goods. */
   #emittedTo: number[] | undefined;
-  readonly #notify: Tell = (player, push, value) => this.#say({ player, push, value });
+  readonly #notify: Tell = (player, push, value) => this.#queuePush({ player, push, value });
   readonly #notifyRegion: TellRegion = (push, value) =>
-    this.#say({ player: 0, region: this.#o.here.number, push, value });
+    this.#queuePush({ player: 0, region: this.#o.here.number, push, value });
   readonly #emit: Emit = (event, args, { to, keep, heedsOwners }) =>
-    this.#put(event, args, { to, keep, heedsOwners, isAnswer: false });
+    this.#queueEvent(event, args, { to, keep, heedsOwners, isAnswer: false });
 
   readonly #within: Omit<NestedCommandContext, 'session' | 'number'> = {
     decide: (command) => this.#decideWithin(command),
@@ -140,12 +142,12 @@ export class EntryWork {
     answerLate: (late) => void this.effects.late.push(late),
     undo: () => void (this.effects.isUndone = true),
     emitSurely: (event, args, to) =>
-      invariant(this.#put(event, args, { to, keep: 'always', isAnswer: true }), 'an answer always finds room'),
+      invariant(this.#queueEvent(event, args, { to, keep: 'always', isAnswer: true }), 'an answer always finds room'),
     mark: () => this.#marks.mark().takeBack,
     changed: () => this.#scope?.changeCount ?? 0,
     failed: (at, cause, againMs) => {
-      if (this.#isAgain) return;
-      if (this.#o.homes.hooks?.isLacking !== true) this.#o.failed({ log: this.#o.here.name, at, cause, againMs });
+      if (this.#isRepeating) return;
+      if (!this.#division.isJobLacking) this.#o.failed({ log: this.#o.here.name, at, cause, againMs });
     },
     restrictionOf: (owner, purpose) =>
       purpose === 'order'
@@ -153,34 +155,56 @@ export class EntryWork {
         : this.#restrictions.of(this.#parts, owner, this.#step?.timeMs ?? 0),
   };
 
-  /** What `$zones` needs of the entry under way. */
-  readonly means = {
-    ...this.#within,
-    context: (): CommandContext => this.#contextOf(this.#step as Step, NO_COMMAND),
-    chance: (): EntryChance => this.#chanceOf(this.#step as Step),
-  };
+  readonly #noteSession: NoteSession = (session, context) =>
+    this.#restrictions.note(this.#scope?.parts ?? [], session, context);
 
-  /** `$homes` needs these of the entry under way. */
-  readonly homeMeans: HomeMeans = {
-    ...this.means,
-    answer: (command) => this.#answerJob(command),
-    countFault: (command) =>
-      this.#isAgain ? undefined : this.#o.faults().callFailed(command, this.#step?.timeMs ?? 0),
-    seeded: (seed, run) => this.#chanceOf(this.#step as Step).seeded(seed, run),
-    decided: () => this.#marks.decidedWithin,
-    timePassed: () => this.effects.attribution.timePassed(this.#moved()),
+  /** Decides the entry's own command. */
+  readonly #answer: Decide = (asked, command) => {
+    const step = this.#step as Step;
+    if (step.isFaulty) return refusal('faulty-call', step.index);
+    if (!isAllowed(asked, command)) return refusal('not-allowed', step.index);
+    // Every command passes here, so it does without the closure that `#orNothing` needs.
+    const mark = this.#guard();
+    try {
+      const reply = this.#decide(step, asked, command);
+      if (mark !== undefined) this.#mustBeWhole();
+      return reply;
+    } catch (cause) {
+      this.#leaveOut(mark, cause);
+      return refusal('faulty-call', step.index);
+    }
   };
 
   constructor(options: EntryWorkOptions) {
     this.#o = options;
+    this.editor = options.editor;
+    this.means = this.#newMeans();
     this.moves = new EntryMoves(options.here, () => ({
       step: this.#step as Step,
-      run: this.#isAgain ? 'repeated' : this.#scope?.isReloaded === true ? 'first' : 'only',
+      run: this.#isRepeating ? 'repeated' : this.#scope?.isReloaded === true ? 'first' : 'only',
     }));
     this.#marks = new EntryMarks(this.effects, this.moves);
-    this.#limits.isLacking = () => options.homes.hooks?.isLacking === true;
+    this.#limits.isLacking = () => this.#division.isJobLacking;
     this.#limits.hasSpare = () => isRevised(options.here, 'spare-steps') && predateBudgets(this.#parts);
     this.#blame = new Blame({ faults: options.faults, report: (...failure) => this.#report(...failure) });
+  }
+
+  #newMeans(): EntryMeans {
+    return {
+      ...this.#within,
+      here: this.#o.here,
+      tell: this.#notify,
+      step: () => this.#step as Step,
+      parts: () => this.#parts,
+      context: () => this.#contextOf(this.#step as Step, NO_COMMAND),
+      chance: () => this.#chanceOf(this.#step as Step),
+      seeded: (seed, run) => this.#chanceOf(this.#step as Step).seeded(seed, run),
+      answer: (command, asked) => this.#answerJob(command, asked),
+      countFault: (command) =>
+        this.#isRepeating ? undefined : this.#o.faults().callFailed(command, this.#step?.timeMs ?? 0),
+      decided: () => this.#marks.decidedWithin,
+      timePassed: () => this.effects.attribution.timePassed(this.#moved()),
+    };
   }
 
   /** Returns the sanctions as the step under way has found them. Queries must not ask here. */
@@ -188,7 +212,7 @@ export class EntryWork {
     return this.#scope?.isReloaded === true ? this.#stepSanctions.of(this.#step as Step) : this.#o.sanctions();
   }
 
-  /** Returns the reply; empty where nothing was asked of this rollback scope. */
+  /** Returns the reply. It's empty if the entry asks nothing of this rollback scope. */
   do(scope: RollbackScope, step: Step): Uint8Array {
     this.#scope = scope;
     this.#marks.enter(scope);
@@ -204,7 +228,7 @@ export class EntryWork {
     }
   }
 
-  /** What a command would do now. Nothing of it stays. `undefined` where a state has no undo log. */
+  /** Runs a command and takes it back. Returns what it did, or `undefined` if a state has no undo log. */
   tryOut(scope: RollbackScope, tried: TriedCommand): TriedOut | undefined {
     const { asked, command } = tried;
     if (asked === undefined || command === undefined || !scope.parts.every(({ feature }) => scope.isUndone(feature)))
@@ -216,13 +240,13 @@ export class EntryWork {
     this.#begin(step);
     const mark = this.#marks.mark();
     // What throws here must not count as a fault of the log.
-    this.#isAgain = true;
+    this.#isRepeating = true;
     try {
-      return triedOut(scope, this.#answer(step, asked, command));
+      return triedOut(scope, this.#answer(asked, command));
     } catch (cause) {
       return triedInVain(step, cause);
     } finally {
-      this.#isAgain = false;
+      this.#isRepeating = false;
       mark.takeBack();
       this.effects.begin();
       undoOutput(0);
@@ -244,27 +268,27 @@ export class EntryWork {
     }
   }
 
-  /** The states as they were before this entry, out of the bytes in which they were saved last. */
+  /** Rebuilds the states as they were before this entry, from their last saved bytes. */
   #reload(scope: RollbackScope, { undoEffects }: Mark): void {
-    this.#isAgain = true;
+    this.#isRepeating = true;
     scope.goBack(this.#o.rules, (before) => {
       this.moves.undo(0);
       this.repeatedRevision = before.revision;
       this.repeatedRewindMs = before.rewoundMs;
       this.#attempt(scope, before);
-      // Shards look at all moves of an entry, and would take these for moves of the next one.
+      // Some features look at all moves of an entry, and would take these for moves of the next one.
       scope.dropReports();
     });
     // Tables report the rows of the last step only after its commit.
     scope.dropReports();
     this.moves.undo(0);
-    this.#isAgain = false;
+    this.#isRepeating = false;
     this.repeatedRevision = undefined;
     this.repeatedRewindMs = undefined;
     undoEffects();
   }
 
-  /** Whether what is told and emitted is held to what can travel: a studio's feature may say anything. */
+  /** Whether pushes and events get checked against their schemas. A studio's feature may pass any value. */
   get #isChecked(): boolean {
     return this.#scope?.hasStudioCode === true;
   }
@@ -273,14 +297,14 @@ export class EntryWork {
     return this.#scope?.parts ?? [];
   }
 
-  /** The rules with features that take events through here: one that they threw at has no effect, and `events.ts` hears of it. */
+  /** Wraps the event handlers of these rules. A handler that throws then has no effect, and `events.ts` hears of it. */
   taking(rules: FeatureRegistry): FeatureRegistry {
     // A log outlives many publishes, and must not keep their code.
     const known = new WeakMap<Feature, Feature>();
     const find = (featureVersion: FeatureVersion): Feature | undefined => {
       const feature = rules.find(featureVersion);
       if (feature?.events === undefined) return feature;
-      const events = feature.events.map((taker) => this.#through(taker, feature));
+      const events = feature.events.map((taker) => this.#guardedTaker(taker, feature));
       // Its own methods may stand in its prototype.
       const found: Feature = known.get(feature) ?? Object.create(feature, { events: { value: events } });
       known.set(feature, found);
@@ -289,7 +313,7 @@ export class EntryWork {
     return Object.create(rules, { find: { value: find } }) as FeatureRegistry;
   }
 
-  #through({ event, take, spoiled, ownerOf }: EventTaker, feature: Feature): EventTaker {
+  #guardedTaker({ event, take, spoiled, ownerOf }: EventTaker, feature: Feature): EventTaker {
     const name = isOwnFeature(feature) ? event.name : '';
     const handler = `${feature.name} on ${event.name}`;
     const failed = (...words: Parameters<typeof take>): TakerFailure | undefined => {
@@ -313,8 +337,7 @@ export class EntryWork {
         });
         this.#blame.taking = outer;
         if (!isTaken) return failed(...words);
-        // The events of `$homes` only carry other work, which names itself.
-        if (feature.name !== HOMES) this.effects.attribution.eventTaken(this.#moved(), name);
+        this.effects.attribution.eventTaken(this.#moved(), name);
         return undefined;
       },
     };
@@ -322,9 +345,10 @@ export class EntryWork {
 
   #begin(step: Step): void {
     this.#step = step;
+    this.#division = this.#o.division.current;
     skipInEntry(step.idle);
     enterMessage(step.command?.session ?? 0, step.command?.number ?? 0);
-    this.#limits.begin(step.reduced, this.#isAgain ? undefined : this.#o.faults, step.timeMs);
+    this.#limits.begin(step.reduced, this.#isRepeating ? undefined : this.#o.faults, step.timeMs);
     this.#blame.begin();
     this.#eventsTaken = 0;
     this.#marks.decidedWithin = 0;
@@ -335,17 +359,16 @@ export class EntryWork {
 
   #attempt(scope: RollbackScope, step: Step): Uint8Array {
     this.#begin(step);
-    this.#zones = this.#o.zones.hooks?.enter(scope, step);
-    this.#homes = this.#o.homes.enter(scope, step);
+    this.#division.enter(scope, step);
     if (scope.wakeMs <= step.timeMs || scope.changedCount > 0) this.#advanceAll(scope, step);
     const { asked, command } = step;
-    const reply = asked === undefined || command === undefined ? NO_REPLY : this.#reply(step, asked, command);
+    const reply =
+      asked === undefined || command === undefined ? NO_REPLY : this.#division.answer(asked, command, this.#answer);
     if (step.edits !== undefined) this.#edit(step.edits);
-    this.#blame.finishing = this.#zones?.feature;
-    this.#zones?.finish(step);
-    if (this.#homes !== undefined && step.unfinished?.has(HOMES) !== true) {
-      this.#blame.finishing = this.#o.homes.part?.feature;
-      this.#homes.finish();
+    const divider = this.#division.feature;
+    if (divider !== undefined && step.unfinished?.has(divider.name) !== true) {
+      this.#blame.finishing = divider;
+      this.#division.finish();
     }
     for (let at = 0; at < scope.finishing.length; at++) {
       const { part, wakeMs, watched } = scope.finishing[at] as Duties;
@@ -353,9 +376,7 @@ export class EntryWork {
         continue;
       this.#blame.finishing = part.feature;
       this.#enter(part.feature, part.feature.name, NO_CALLER);
-      const context = this.#contextOf(step, NO_COMMAND);
-      if (this.#homes === undefined) finish(part, context);
-      else this.#homes.runHook(part.feature, 'after', finish.bind(undefined, part, context));
+      this.#division.after(part, this.#contextOf(step, NO_COMMAND));
     }
     return reply;
   }
@@ -379,38 +400,21 @@ export class EntryWork {
   #edit(edits: readonly RowEdit[]): void {
     this.edited = 0;
     for (const edit of edits) {
-      const part = holderOf(this.#parts, edit);
+      const part = this.editor.holderOf(this.#parts, edit);
       if (part === undefined) continue;
       this.#blame.editing = edit;
       this.#orNothing(() => {
         this.#reaches(part.feature);
-        if (editRow(part, edit, this.#o.here.name)) this.edited += 1;
+        if (this.editor.editRow(part, edit, this.#o.here.name)) this.edited += 1;
       });
     }
     this.#blame.editing = undefined;
   }
 
-  #advance({ part: { feature, state }, isRolledBack, takesContext }: Duties, step: Step): void {
-    this.#enter(feature, feature.name, NO_CALLER);
+  #advance({ part, isRolledBack, takesContext }: Duties, step: Step): void {
+    this.#enter(part.feature, part.feature.name, NO_CALLER);
     if (!isRolledBack) this.#marks.notUndone += 1;
-    const context = takesContext ? this.#contextOf(step, NO_COMMAND) : undefined;
-    if (this.#homes !== undefined) this.#advanceAtHome(this.#homes, { feature, state }, context);
-    else if (this.#zones === undefined) feature.advance(state, step.timeMs, this.#notify, this.#o.here, context);
-    else
-      this.#zones.advance(
-        feature,
-        feature.advance.bind(feature, state, step.timeMs, this.#notify, this.#o.here, context),
-      );
-  }
-
-  #advanceAtHome(
-    homes: HomeLog,
-    { feature, state }: Pick<RunningFeature, 'feature' | 'state'>,
-    context?: CommandContext,
-  ): void {
-    homes.runHook(feature, 'advance', (nowMs) =>
-      feature.advance(state, nowMs, this.#notify, this.#o.here, context && { ...context, nowMs }),
-    );
+    this.#division.advance(part, step.timeMs, takesContext ? this.#contextOf(step, NO_COMMAND) : undefined);
   }
 
   /** Names the work for the watchdog. Throws if an operator has skipped it. */
@@ -418,12 +422,12 @@ export class EntryWork {
     enterCall(isOwnFeature(feature) ? name : '', player, this.#blame.taking?.place ?? 0);
   }
 
-  /** A feature's own code runs next. */
+  /** Call it before a feature's own code runs. */
   #reaches(feature: Feature): void {
     if (this.#scope?.isRolledBack(feature) !== true) this.#marks.notUndone += 1;
   }
 
-  /** False where it threw, and nothing of it has happened. What can't be undone here throws on. */
+  /** Returns `false` if the work threw, and undoes it. Throws again if the undo logs can't do that. */
   #orNothing(work: () => void): boolean {
     const mark = this.#guard();
     try {
@@ -436,23 +440,24 @@ export class EntryWork {
     }
   }
 
-  /** Work gets a mark of its own only where a studio's code runs for the first time, or as a job of `$homes`. */
+  /** Work gets a mark of its own only where a studio's code runs for the first time, or as a division's job. */
   #guard(): Mark | undefined {
-    return (this.#isChecked && !this.#isAgain) || this.#homes?.tried !== undefined ? this.#marks.mark() : undefined;
+    return (this.#isChecked && !this.#isRepeating) || this.#division.job !== undefined ? this.#marks.mark() : undefined;
   }
 
   #leaveOut(mark: Mark | undefined, cause: unknown): void {
-    // The rule lacked rows of another zone. `$zones` undoes it, and it runs again.
-    if (this.#o.zones.hooks?.isLacking === true) return;
-    if (this.#homes?.tried !== undefined) return this.#dropTry(this.#homes, mark, cause);
+    const { undoesRule, job } = this.#division;
+    if (undoesRule) return;
+    if (job !== undefined) return this.#dropJob(job, mark, cause);
     if (this.#step === undefined || mark === undefined || !this.#marks.undo(mark)) throw cause;
     this.#blame.leaveOut(this.#step, cause);
   }
 
-  /** A job that throws stays in its step, because the slots that it has touched count in a repeat too. */
-  #dropTry({ tried = '', isLacking }: HomeLog, mark: Mark | undefined, cause: unknown): void {
+  /** A job that throws stays in its step, because the rows that it has touched count in a repeat too. */
+  #dropJob(job: string, mark: Mark | undefined, cause: unknown): void {
+    const { isJobLacking } = this.#division;
     mark?.takeBack();
-    if (!isLacking && !this.#isAgain) this.#report(this.#blame.taking?.event ?? tried, cause);
+    if (!isJobLacking && !this.#isRepeating) this.#report(this.#blame.taking?.event ?? job, cause);
   }
 
   /** A rule may have caught what interrupted a change, as an endless recursion does, and gone on. */
@@ -461,33 +466,11 @@ export class EntryWork {
     throw new InvalidInputError('it caught an exception in the middle of a change: let such exceptions through');
   }
 
-  /** How often gold or items have changed hands by now. */
+  /** Returns how often gold or items have changed hands in this entry. */
   #moved(): number {
     let moves = 0;
     for (const { feature, state } of this.#scope?.moving ?? []) moves += feature.moved?.(state) ?? 0;
     return moves;
-  }
-
-  #reply(step: Step, asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {
-    if (!step.isFaulty && this.#homes?.takesOver(asked) === true)
-      return this.#homes.answer(command, this.#answerJob.bind(this, command, asked));
-    if (this.#zones === undefined) return this.#answer(step, asked, command);
-    return this.#zones.answer(asked, command, this.#answer.bind(this, step, asked, command));
-  }
-
-  #answer(step: Step, asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {
-    if (step.isFaulty) return refusal('faulty-call', step.index);
-    if (!isAllowed(asked, command)) return refusal('not-allowed', step.index);
-    // Every command passes here, so it does without the closure that `#orNothing` needs.
-    const mark = this.#guard();
-    try {
-      const reply = this.#decide(step, asked, command);
-      if (mark !== undefined) this.#mustBeWhole();
-      return reply;
-    } catch (cause) {
-      this.#leaveOut(mark, cause);
-      return refusal('faulty-call', step.index);
-    }
   }
 
   /** Decides the command of a job. One entry may decide many, and the audit log names each. */
@@ -497,14 +480,14 @@ export class EntryWork {
     if (!isAllowed(asked, command)) return refusal('not-allowed', step.index);
     let reply = NO_REPLY;
     const isDecided = this.#orNothing(() => {
-      const changed = this.homeMeans.changed();
+      const changed = this.#within.changed();
       reply = this.#decide(step, asked, command, this.#marks.decidedWithin++);
-      this.effects.attribution.jobDecided(this.#moved(), this.homeMeans.changed() > changed ? command : undefined);
+      this.effects.attribution.jobDecided(this.#moved(), this.#within.changed() > changed ? command : undefined);
     });
     return isDecided ? reply : refusal('faulty-call', step.index);
   }
 
-  /** Of a command that came with another, or with an event. */
+  /** Decides a command that came inside another command, or inside an event. */
   #decideWithin(command: NestedCommand): Uint8Array {
     const step = this.#step;
     const asked = this.#o.command(command.call);
@@ -539,7 +522,7 @@ export class EntryWork {
     const list = player > 0 ? this.sanctions() : undefined;
     const barred = list && refusalBySanctions(list, asked, { ...command, nowMs: step.timeMs }, args);
     if (barred !== undefined) return refusal(barred.reason, step.index, barred.detail);
-    if (call.travels !== undefined && this.#isLater(step, asked, command, args))
+    if (call.travels !== undefined && isForOthers(call.by) && this.#division.waitsForGoods(asked, command, args))
       return encodeReply({ ...rejected(LATER), order: step.index });
     const context = this.#contextOf(step, command, place);
     if (call.by !== 'player')
@@ -547,11 +530,11 @@ export class EntryWork {
     const goods: GoodsAsked = { list, player, session, call: command.call, nowMs: step.timeMs };
     const isWatched = mayHaveToStay(goods);
     // The command may be judged by its player's newest session. It may also open their holdings, and only owners are noted.
-    this.#noteSession(session, context);
+    this.#division.noteIfHere(session, context, this.#noteSession);
     const decision = isWatched
       ? this.#unlessTaken(goods, part, applyCall.bind(undefined, asked, command.call, args, context))
       : applyCall(asked, command.call, args, context);
-    this.#noteSession(session, context);
+    this.#division.noteIfHere(session, context, this.#noteSession);
     if (command.call === OPEN_HOLDINGS && decision.kind === 'done') this.#welcome(command, context);
     return sendable(replyOf(asked, decision, step.index), context.here);
   }
@@ -561,13 +544,7 @@ export class EntryWork {
     welcomeOwner(this.#parts, opening.player, context);
   }
 
-  #noteSession(session: number, context: CommandContext): void {
-    const [restrictions, homes] = [this.#restrictions, this.#o.homes.hooks];
-    if (homes === undefined) restrictions.note(this.#parts, session, context);
-    else homes.ifHere(context.player, restrictions.note.bind(restrictions, this.#parts, session, context));
-  }
-
-  /** Takes a command back by which goods leave that have to stay: here, or by what the player asks of the economy. */
+  /** Takes a command back if it gives away goods that must stay, or sends the economy an event that could. */
   #unlessTaken(goods: GoodsAsked, { feature }: RunningFeature, apply: () => Decision<unknown>): Decision<unknown> {
     const isUndone = this.#scope?.isUndone(feature) === true;
     const refused = refusedBefore(goods, feature, isUndone);
@@ -589,32 +566,6 @@ export class EntryWork {
     );
     if (taken !== undefined) mark.takeBack();
     return taken ?? decision;
-  }
-
-  /** What a service or operator asks may spend the goods of a player who lives in another shard: they are fetched first. */
-  #isLater(
-    { index: order, timeMs: nowMs }: Step,
-    { part, call }: LocatedCall<Command>,
-    command: NestedCommand,
-    args: unknown,
-  ): boolean {
-    if (!isForOthers(call.by) || call.travels === undefined || this.#o.here.hub === undefined) return false;
-    const guard = this.#o.homes.hooks?.guard;
-    if (guard !== undefined) {
-      // Older rules name an item's owner only in `spends`.
-      const { player = 0, items = [] } = call.travels(args, part.state);
-      if (items.length > 0) guard.touches(player);
-      return false;
-    }
-    const shards = this.#parts.find(({ featureVersion }) => featureVersion.name === SHARDS);
-    return (
-      shards !== undefined &&
-      waitsForGoods(shards.state as Shards, call.travels(args, part.state), command, {
-        order,
-        nowMs,
-        here: this.#o.here,
-      })
-    );
   }
 
   #chanceOf(step: Step): EntryChance {
@@ -645,8 +596,8 @@ export class EntryWork {
     return at === undefined ? context : Object.assign(context, { at });
   }
 
-  /** It leaves once the entry is committed, which goes by the entry's place and not by the number that features know. */
-  #put<Args>(
+  /** Queues an event until the entry is committed. That goes by the entry's index, not by the `order` that features see. */
+  #queueEvent<Args>(
     event: EventShape<Args>,
     args: Args,
     { to, keep, heedsOwners, isAnswer }: Parameters<Emit>[2] & { readonly isAnswer: boolean },
@@ -657,26 +608,26 @@ export class EntryWork {
     return this.#o.events().outboxes.emit(to, body, { keep, isAnswer, order, nowMs });
   }
 
-  /** A command that shards have carried fails under its own name. */
+  /** Reports an exception to the node. A command from another log fails under its own name. */
   #report(work: string, cause: unknown, againMs?: number): void {
-    const nested = work.startsWith(`${SHARDS}.`) ? this.#nestedFault : undefined;
+    const nested = this.#division.carriesCommand(work) ? this.#nestedFault : undefined;
     const at = nested !== undefined && nested.cause === cause ? nested.at : work;
     const command = this.#step?.command;
     // A job that throws runs again if its entry does.
-    if (this.#homes?.tried === undefined) keepOutputOfCall();
+    if (this.#division.job === undefined) keepOutputOfCall();
     // An `after` may fail the command when other work has run since.
     if (at === command?.call && failedCall(at, cause) === undefined) noteCall(at, command.player);
     this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#isChecked, againMs });
   }
 
-  #say(notice: Notice): void {
+  #queuePush(notice: Notice): void {
     // Rows that players see don't travel as notices, and an entry may change more of them than one has room for.
     if (this.#isChecked && notice.push !== SHOWN_PUSH) mustBeNotice(notice);
     this.effects.notices.push(notice);
   }
 }
 
-/** Stock features that take a context have nothing else to do than what is due: most entries make none. */
+/** A stock feature that takes a context only does due work. So most entries needn't make that context. */
 function isDue({ feature, state }: RunningFeature, { timeMs }: Step): boolean {
   return (feature.due?.(state) ?? Infinity) <= timeMs;
 }

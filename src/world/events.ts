@@ -10,8 +10,7 @@
 //    beside `deliver` because entries of older logs must come to what they came to.
 // 5. An event that can't be taken is skipped, and kept for an operator: `skipped-events.ts`.
 // 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
-// 7. In a log with zones, a handler may be undone. `zones/waiting-events.ts` then sends the event on, or runs it later.
-// 8. So may a handler in a shard with homes (`homes/jobs.ts`). Letters between shards wait only until homes are on.
+// 7. In a divided log, a handler may be undone. The division then sends the event on, or runs it later (`division.ts`).
 import { crc32c } from '../base/crc32c.ts';
 import { enterMessage, LOG_SENDERS } from '../base/running-rule.ts';
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
@@ -29,17 +28,8 @@ import {
 import { isMirrorEvent } from '../wire/events/mirrors.ts';
 import { integer } from '../wire/schema.ts';
 import { isWidePiece, wideFormOf } from '../wire/events/wide-events.ts';
-import { isLetterPiece } from '../wire/zones/zone-letters.ts';
 import { dropEvents, retryEvents, skippedEvents } from '../wire/events/skipped-events.ts';
-import {
-  command,
-  type CommandContext,
-  type Emit,
-  type EventContext,
-  type EventTaker,
-  type Feature,
-  query,
-} from './feature.ts';
+import { command, type CommandContext, type Emit, type EventContext, type Feature, query } from './feature.ts';
 import { ALWAYS_EVENTS_MAX, ANSWERED_EVENTS_MAX, Outboxes } from './outboxes.ts';
 import { isRevised } from './revision.ts';
 import { type SkippedEvent, SkippedEvents } from './skipped-events.ts';
@@ -47,10 +37,7 @@ import { createTable } from './tables/of-tables.ts';
 import type { Table } from './tables/table.ts';
 import { UndoLog } from './tables/undo-log.ts';
 import { nestedContextOf, type Redeliver } from './nested-context.ts';
-import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
-import { isHomePiece } from '../wire/economy/home-letters.ts';
-import { homeHooksOf } from './homes/home-hooks.ts';
-import { homeFound, isRouted } from '../wire/economy/homes.ts';
+import { type BoundTaker, divisionIn } from './event-division.ts';
 
 export const EVENTS = 'events';
 
@@ -76,13 +63,6 @@ const cursorsPlan = {
   key: 'origin',
   isFrozen: false,
 } as const;
-
-/** A taker together with how to get at its feature's state of the moment. */
-export interface BoundTaker {
-  readonly taker: EventTaker;
-  readonly feature: Pick<Feature, 'name' | 'formerly'>;
-  state(): unknown;
-}
 
 interface Taking extends CommandContext, EventContext {
   readonly retake: Redeliver;
@@ -228,18 +208,11 @@ function takeAll(
   { origin, events }: Omit<EventBatch, 'to'>,
   max: number,
 ): Decision<EventCursor, never> {
-  const [zones, homes] = [zoneHooksOf(taking), homeHooksOf(taking)];
+  const division = divisionIn(taking);
   for (const { number, body } of events) {
     if (number <= cursorOf(state, origin)) continue;
-    if (
-      isHomePiece(body)
-        ? homes === undefined
-        : !state.outboxes.hasRoom(origin, max) || homes?.takesFrom(origin) === false
-    )
-      break;
-    if (homes === undefined && isRouted(body)) break;
-    // A zone may write before its region's log has `$zones`. Its letters must wait, because nobody could repeat them.
-    if (zones === undefined ? isLetterPiece(body) : !zones.takesFrom(origin)) break;
+    const hasRoom = state.outboxes.hasRoom(origin, max);
+    if (!(division?.accepts(origin, body, hasRoom) ?? hasRoom)) break;
     if (!isRevised(taking.here, 'whole-transfers') && isWidePiece(nameOf(body))) break;
     state.cursors.put({ origin, upTo: number });
     takeOrKeep(takers, state, body, taking);
@@ -284,8 +257,7 @@ function takeOrKeep(
   const { origin } = context;
   const all = byName.get(event) ?? [];
   // A removed mirror needs none of its events, and no erasure could read the rows in them.
-  // A restore may have taken `$routes` away, and its hints come again.
-  if (all.length === 0 && keepsSkipped && !isMirrorEvent(event) && event !== homeFound.name)
+  if (all.length === 0 && keepsSkipped && !isMirrorEvent(event) && divisionIn(context)?.comesAgain(event) !== true)
     skipped.keep({ event, origin, body });
   const taking = all[0]?.taker.event.isShared === true ? withOneAnswer(context) : context;
   for (const bound of all) {
@@ -308,29 +280,15 @@ function takeAddressed({ byName }: Takers, { skipped }: EventState, { taker, bod
  * read doesn't get here before they apply: see `early-events.ts`. Each taker reads values of its own, which it may change.
  */
 function take(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
-  const homes = homeHooksOf(context);
-  if (homes !== undefined) {
-    const event = { feature: bound.feature.name, taker: bound.taker, origin: context.origin, body };
-    return homes.take(event, takeHere.bind(undefined, bound, body, context));
-  }
-  const zones = zoneHooksOf(context);
-  return zones === undefined ? takeHere(bound, body, context) : takeInZone(zones, bound, body, context);
-}
-
-function takeInZone(
-  zones: ZoneHooks,
-  bound: BoundTaker,
-  body: Uint8Array,
-  context: Taking,
-): ReturnType<typeof takeHere> {
-  return zones.take(bound.feature.name, context.origin, body, () => takeHere(bound, body, context));
+  const division = divisionIn(context);
+  return division === undefined ? takeHere(bound, body, context) : division.take(bound, body, context, takeHere);
 }
 
 function takeHere(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
   const { event } = bound.taker;
   const read = readEvent(body, () => (isRevised(context.here, 'whole-transfers') ? wideFormOf(event) : event));
   if (read.kind === 'read') {
-    // An event that waits in a zone or goes on to another has no number any more. So its bytes name it.
+    // An event that waits in a divided log, or goes on to another, has no number any more. So its bytes name it.
     enterMessage(LOG_SENDERS + context.origin, crc32c(body));
     const outcome: unknown = bound.taker.take(bound.state(), read.args, context);
     return outcome === 'threw' || outcome === 'stock-threw' ? outcome : undefined;

@@ -7,15 +7,10 @@ import { ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { type Shape, shape } from '../wire/calls/call-shape.ts';
 import { boolean, integer, isWrittenAlike, list, object, type Schema, text } from '../wire/schema.ts';
-import { HUB_MARK } from '../wire/economy/journeys.ts';
-import { TOPOLOGY_FEATURE } from '../wire/topology/topology-calls.ts';
-import { ZONES } from '../wire/zones/zones.ts';
 import type { Command, Feature } from './feature.ts';
 import type { LostValues } from './tables/renaming.ts';
 import type { Skip } from '../wire/status/hangs.ts';
-import { ISSUED_KEYS } from '../wire/staff/issued-keys.ts';
-import { HOMES, ROUTES } from '../wire/economy/homes.ts';
-import type { AcceptedLoss } from '../wire/economy/homes.ts';
+import { traitsOf } from './stock-mark.ts';
 
 /** More than any log holds. */
 const FEATURES_MAX = 256;
@@ -54,16 +49,13 @@ export const LOG_RULES: readonly string[] = [
   STOCK_IS_CHECKED,
 ];
 
-/** The features that join a log on demand (`joined-features.ts`). Like the rules above, they stay for good. */
-const JOINED_NAMES: readonly string[] = [TOPOLOGY_FEATURE, ZONES, HUB_MARK, ISSUED_KEYS, HOMES, ROUTES];
-
 /** Whether this feature makes its log keep skipped events. No release before 0.2.0 runs such a log. */
-export function keepsSkippedEvents({ name, renaming }: Feature): boolean {
+export function keepsSkippedEvents(feature: Feature): boolean {
+  const { name, renaming } = feature;
   return (
     name === EVENTS_ARE_KEPT ||
     name === STOCK_IS_CHECKED ||
-    name === ZONES ||
-    name === HOMES ||
+    traitsOf(feature).divides !== undefined ||
     renaming?.isCorrected === true
   );
 }
@@ -101,12 +93,6 @@ export interface FeatureRegistry {
   readonly wanted?: FeatureVersions | undefined;
   /** What the world will want next. Copies build what it needs, and nothing else goes by it. */
   readonly coming?: FeatureVersions | undefined;
-  /** A further shard wants these instead, once its log has homes on. */
-  atHome?(): Pick<FeatureRegistry, 'wanted' | 'coming'>;
-  /** Returns the shards of the log's site, if the log is a shard whose leader must turn homes on. */
-  nearbyHomes?(): readonly number[] | undefined;
-  /** Returns the world's last accepted loss, unless a restore has followed it. */
-  acceptedLoss?(): AcceptedLoss | undefined;
   /** Returns the world's last restore or accepted loss. */
   rewind?(): KnownRewind | undefined;
   /** Returns the epoch of this region's last forced promotion, which its log may still lack. Only a query uses it. */
@@ -142,18 +128,6 @@ export interface FeatureRegistry {
   allBy?(code: string): readonly Feature[] | undefined;
   /** Loads the features of all kept code, the newest first. Machines keep different code, so no entry may ask. */
   allKept?(): Iterable<Feature>;
-}
-
-/** What becomes of a log in which `inForce` decides, for a world that wants others. `formerly`: whose states go over to wanted ones. */
-export function wantedOf(
-  wanted: readonly FeatureVersion[],
-  formerly: ReadonlySet<string>,
-  inForce: FeatureVersions,
-): FeatureVersions {
-  const stays = (name: string): boolean => wanted.some((each) => each.name === name) || formerly.has(name);
-  const own = inForce.filter(({ name }) => LOG_RULES.includes(name) || JOINED_NAMES.includes(name));
-  const others = inForce.filter((featureVersion) => !stays(featureVersion.name) && !own.includes(featureVersion));
-  return [...wanted, ...own, ...others.map((featureVersion) => ({ ...featureVersion, isAsleep: true }))];
 }
 
 export function versionOfFeature(

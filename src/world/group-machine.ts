@@ -1,11 +1,8 @@
-// The state machine of one log, a group's or a region's: the features that its topology names, behind
-// sessions, and their events.
+// Assembles the state machine of one log, a group's or a region's: its sessions, its features and their events.
 //
-// The roles of nodes make one per log and copy, the log drives it. Whatever the bytes of a
-// command say is answered: what can't be read, is unknown, or is asked by the wrong caller, is a
-// decided refusal; so is a call at which a feature throws. Bytes of a snapshot: the sessions, the log's
-// secret, if it has one, what has thrown of late, if anything has, then each feature's name, version, length and
-// state, in the group's order; each feature answers for the order within its own.
+// A node makes one for each copy of a log, and the log drives it. Every command gets an answer. The machine refuses
+// one that is unreadable, unknown or from the wrong caller, and one whose feature throws.
+// A snapshot has the sessions, then the head of `snapshot-head.ts`, then the features of `running-features.ts`.
 import { ByteWriter } from '../base/bytes.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import { KEY_BYTES } from '../base/keyed-hash.ts';
@@ -49,7 +46,6 @@ import {
   onlyThese,
   RULES_CHANGE,
   studioCodeOf,
-  wantedOf,
 } from './feature-versions.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { deliversEarly } from './early-events.ts';
@@ -58,12 +54,12 @@ import { Faults, throwIfStock } from './faults.ts';
 import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './feature.ts';
 import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts';
-import { RULES_JOIN, rulesAskedBy } from './joined-features.ts';
+import { RULES_JOIN, rulesAskedBy, wantedOf } from './joined-features.ts';
 import { withRunningFeatures } from './log-features.ts';
 import { LogScopes } from './log-scopes.ts';
 import { checkMapEdits } from './maps/map-edits.ts';
 import { type Chore, type RunningFeature, RunningFeatures, RulesRefused } from './running-features.ts';
-import { editsIn } from './personal/edit-rows.ts';
+import { editsIn, editRow, holderOf } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
 import { checkStockChange, returnsStockGoods, takenOverBy, withStockRule } from './removed-stock.ts';
@@ -80,65 +76,45 @@ import {
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
-import { followHubMark } from './shards/hub-mark.ts';
-import { strandedGoodsIn } from './shards/stranded-goods.ts';
 import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './shown-rows.ts';
 import { statesOf, type Step } from './rollback-scope.ts';
 import { limitsBy, withLogRules, withSessionRule, withWideLimits } from './session-limits.ts';
-import { withGuard } from './zones/zone-guard.ts';
-import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
-import { checkZonedChange, type OwnSessions, prepareZones } from './zones/zoned-rule-changes.ts';
 import { beginRun, endRun, enterCall, markCode } from '../base/running-rule.ts';
 import { SkippedRules, TOGGLE_RULES } from './skipped-rules.ts';
-import { HomeHolder } from './homes/home-holder.ts';
-import { withHomeHooks } from './homes/home-hooks.ts';
-import { checkHomesChange, homesOpening, lossOpening } from './homes/home-rules.ts';
-import { bookedMs } from './homes/books.ts';
-import { HOLDINGS } from './homes/home-features.ts';
-import { needsSwitch, waitsForSwitch } from './homes/switching.ts';
-import { checkOwnedChange } from './homes/owned-changes.ts';
-import { inPlaceOfEdits } from './homes/edits.ts';
+import type { HomeRegistry } from './homes/home-rules.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
 import { lendSanctions } from './player-status.ts';
 import { noteAllFacts, savedWhole, takeFacts } from './hand-written-bytes.ts';
 import { ARRIVED } from '../wire/space/moves.ts';
 import { lendMoves } from './space/entry-moves.ts';
 import type { LastMoves } from './space/last-moves.ts';
-import {
-  afterRewind,
-  givesNumbers,
-  lostItemsIn,
-  NO_REWINDS,
-  rewindCommand,
-  rewindIn,
-  REWOUND,
-  withRewind,
-} from './lost-numbers.ts';
+import { afterRewind, givesNumbers, NO_REWINDS, rewindCommand, rewindIn, REWOUND, withRewind } from './lost-numbers.ts';
 import { checkReachableBags } from './reachable-bags.ts';
+import { LogDivision } from './log-division.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
   readonly revision: () => number;
   readonly machine: SessionMachine;
-  /** What is in force at the last entry that was applied. */
+  /** Returns the rules in force at the last applied entry. */
   featureVersions(): FeatureVersions;
-  /** Those that decide at the last entry that was applied. */
+  /** Returns the features that decide at the last applied entry. */
   features(): readonly Feature[];
-  /** The same with their states, for counts that only read them. */
+  /** Returns the same features with their states. Callers must only read them. */
   parts(): readonly RunningFeature[];
-  /** What each feature that is awake would be saved as, by name. */
+  /** Returns the saved bytes of each enabled feature, by name. */
   states(): ReadonlyMap<string, Uint8Array>;
   /** Yields the commands that turn hanging rules off, or on again. A caller that adds entries must first apply each, in turn. */
   toggleCommands(): Iterable<Uint8Array>;
-  /** All things that features tell an archive of, as they are now. */
+  /** Returns all rows that the features report to the archive, as they are now. */
   facts(): readonly Fact[];
-  /** What its rules see and show of space. */
+  /** Says which places the log's rules see, and which rows they show. */
   readonly space: SpaceRules;
   readonly moves: LastMoves;
   /**
-   * What a change of rules needs beforehand, or has left to do: work that no entry waits for, bit by bit. `undefined`
-   * where there is none. It is over where the state is replaced, or the rules change.
+   * Returns the background work before or after a change of rules, if there is any. No entry waits for it. Drop it
+   * when the state is replaced, or the rules change.
    */
   chores(): Chore | undefined;
 }
@@ -147,7 +123,7 @@ const NO_EVENTS: ReadonlySet<number> = new Set();
 const NO_FACTS: readonly Fact[] = [];
 const NO_NOTICES: Applied['notices'] = [];
 
-/** Of a log that no other one can reach: its events go nowhere. */
+/** The surroundings of a log that no other log can reach. Its events go nowhere. */
 const ALONE: Surroundings = {
   number: 0,
   name: 'alone',
@@ -156,8 +132,8 @@ const ALONE: Surroundings = {
 };
 
 /**
- * Features that work on others come after those; anything else is a mistake of the caller's. `failed` hears of
- * what a feature throws, and again when a process replays it. Without `failed`, a bug in BlueMarble is thrown to the caller.
+ * List each feature after those that it needs. `failed` hears of each exception of a feature, and again in a
+ * replay. Without `failed`, a bug in BlueMarble is thrown to the caller.
  */
 export function createGroupMachine(
   features: readonly Feature[],
@@ -167,9 +143,9 @@ export function createGroupMachine(
   return createVersionedMachine(onlyThese(features), here, failed).machine;
 }
 
-/** Of a log whose features may change. `auditLog` hears of what changes hands, also when a process replays it. */
+/** Makes the machine of a log whose features may change. `auditLog` hears of each entry's moves, and again in a replay. */
 export function createVersionedMachine(
-  rules: FeatureRegistry,
+  rules: HomeRegistry,
   here: Surroundings,
   failed: (fault: Fault) => void = () => {},
   auditLog: (line: AuditLine) => void = () => {},
@@ -204,7 +180,7 @@ export function createVersionedMachine(
 }
 
 interface FeatureMachineOptions {
-  readonly rules: FeatureRegistry;
+  readonly rules: HomeRegistry;
   readonly here: Surroundings;
   readonly failed: (fault: Fault) => void;
   readonly auditLog: (line: AuditLine) => void;
@@ -215,12 +191,11 @@ class FeatureMachine implements StateMachine {
   readonly #here: Surroundings;
   readonly #rules: FeatureRegistry;
   readonly #auditLog: (line: AuditLine) => void;
-  readonly #sessions: () => OwnSessions;
+  readonly #sessions: () => SessionMachine;
   readonly #failed: (fault: Fault) => void;
   readonly #factsFailed = (at: string, cause: unknown): void =>
     this.#failed({ log: this.#here.name, at, cause, consequence: 'The audit log lacks these rows' });
-  readonly #zones = new ZoneHolder();
-  readonly #homes = new HomeHolder();
+  readonly #division: LogDivision;
   readonly #work: EntryWork;
   readonly #reads: FeatureReads;
   readonly #skipped: SkippedRules;
@@ -238,16 +213,16 @@ class FeatureMachine implements StateMachine {
   readonly #offer: SecretOffer;
   /** The digest of the studio's code that decides here. It's empty if none does. */
   #code = '';
-  /** All that its studio has by the code that decides here; `undefined` where no feature of a studio's does. */
+  /** Lists all features of that code, also those of other logs. It's `undefined` if no studio's code decides here. */
   #own: readonly Feature[] | undefined;
-  /** Whether any feature does. */
+  /** Whether any feature draws chance. */
   #drawsChance = false;
-  readonly space: SpaceRules = new SpaceRules(() => this.#parts, this.#zones);
+  readonly space: SpaceRules;
   readonly moves: LastMoves;
   sessionLimits: SessionLimits = limitsBy([]);
-  /** Whose state has what players may not do; `undefined` in logs without. */
+  /** The feature that lists the players' sanctions, if the log has it. */
   #sanctions: RunningFeature | undefined;
-  /** Of the last entry. */
+  /** The time of the last entry. */
   #timeMs = 0;
   #rewinds = NO_REWINDS;
   /** `undefined` while the rules in force are those that the world wants. */
@@ -256,9 +231,9 @@ class FeatureMachine implements StateMachine {
   #isRefused = false;
   /** Numbers the offers of refused rules that the world wants again. A leader appends equal bytes only once a term. */
   #offers = 0;
-  /** What an entry that changes the rules has done by the former ones, and what it says of the log itself. */
+  /** The facts that the entry reports before those of its features, such as rows that former rules have changed. */
   #factsBefore = NO_FACTS;
-  /** What was read last: its session is asked for first. */
+  /** The command that `headOf` has decoded last. `apply` needs it again. */
   #read: { readonly bytes: Uint8Array; readonly command: CommandEnvelope | undefined } | undefined;
 
   constructor({ rules, here, failed, auditLog, sessions }: FeatureMachineOptions) {
@@ -266,6 +241,8 @@ class FeatureMachine implements StateMachine {
     this.#failed = failed;
     this.#skipped = new SkippedRules(here.number, rules.skips?.() ?? [], () => this.#faults);
     this.#auditLog = auditLog;
+    this.#division = new LogDivision(rules, () => this.#parts);
+    this.space = new SpaceRules(() => this.#parts, this.#division.zones);
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
     // What the world has by now, copies learn at different entries.
@@ -275,10 +252,7 @@ class FeatureMachine implements StateMachine {
     const lent = { ...lendSanctions(() => this.#work.sanctions()), ...lendMoves(() => this.#work.moves) };
     const rewound = withRewind({ ...here, homeOf, ...lent }, () => this.#work.repeatedRewindMs ?? this.#rewinds.atMs);
     const revised = withRevision(rewound, () => this.#work.repeatedRevision ?? this.#revision);
-    const decided = withRunningFeatures(
-      withHomeHooks(withGuard(revised, this.#zones), this.#homes),
-      () => this.#parts.all,
-    );
+    const decided = withRunningFeatures(this.#division.lendTo(revised), () => this.#parts.all);
     this.#here = decided;
     this.#work = new EntryWork({
       here: decided,
@@ -288,13 +262,13 @@ class FeatureMachine implements StateMachine {
       failed,
       rules,
       sanctions: () => this.#knownSanctions,
-      zones: this.#zones,
-      homes: this.#homes,
+      division: this.#division,
+      editor: { holderOf, editRow },
     });
     this.moves = this.#work.moves.last;
     const [parts, scopes] = [() => this.#parts, () => this.#scopes];
     this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed, sessions });
-    this.#rules = withZonesFounded(withSessionRule(this.#work.taking(rules)), here);
+    this.#rules = this.#division.founded(withSessionRule(this.#work.taking(rules)), here);
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = RunningFeatures.founded(this.#rules, here.number);
     this.#scopes = LogScopes.founded(this.#parts.all);
@@ -317,7 +291,7 @@ class FeatureMachine implements StateMachine {
     // Refused rules are wanted until others come.
     const next =
       this.#wanted === undefined || this.#isRefused
-        ? (this.#unlessInForce(this.#goal.coming) ?? this.#wanted)
+        ? (this.#unlessInForce(this.#division.goal.coming) ?? this.#wanted)
         : this.#wanted;
     const chores = next === undefined ? this.#parts.renewals() : this.#parts.preparations(next, this.#rules);
     return chores.length === 0 ? undefined : oneByOne(chores);
@@ -360,30 +334,11 @@ class FeatureMachine implements StateMachine {
     return due > this.#revision ? reviseTo(due) : undefined;
   }
 
-  /** The log's own state chooses a home's features, because a node's topology may be outdated. */
-  get #goal(): Pick<FeatureRegistry, 'wanted' | 'coming'> {
-    return this.#homes.hooks?.shard.isHub === false ? (this.#rules.atHome?.() ?? {}) : this.#rules;
-  }
-
-  /** It's `undefined` unless the log has homes on, or its leader can simply turn them on. */
-  get #nearbyHomes(): readonly number[] | undefined {
-    const nearby = this.#rules.nearbyHomes?.();
-    if (nearby === undefined || this.#homes.hooks !== undefined) return nearby;
-    return this.#homes.paused !== undefined || needsSwitch(this.#here) ? undefined : nearby;
-  }
-
-  /** A new home takes nothing until it has the guard and its features. */
-  get #awaitsHomes(): boolean {
-    if (this.#homes.hooks === undefined) return this.#nearbyHomes !== undefined;
-    return this.#wanted !== undefined && !this.#isRefused && this.#homes.isEmptyHome;
-  }
-
   /** The log takes no other command before this one, because it may have lost entries. */
   get #lossOpening(): Uint8Array | undefined {
     const rewind = this.#rules.rewind?.();
     if (this.#isNews(rewind) && givesNumbers(this.#parts.all, this.#here)) return rewindCommand(rewind);
-    const { hooks } = this.#homes;
-    return hooks && lossOpening(hooks.shard.state, this.#rules.acceptedLoss?.());
+    return this.#division.lossOpening();
   }
 
   #isNews(rewind: KnownRewind | undefined): rewind is KnownRewind {
@@ -391,40 +346,32 @@ class FeatureMachine implements StateMachine {
   }
 
   /** Returns the further work of a log's first revising entry. That work needs the corrections, so this raises the log. */
-  #takeFirstRevision(bytes: Uint8Array, order: number): ReturnType<typeof strandedGoodsIn> {
+  #takeFirstRevision(bytes: Uint8Array, order: number): Step['asked'] {
     const revision = revisionRaisedBy(bytes);
-    const recovery = revision === 0 ? undefined : strandedGoodsIn(this.#parts.all);
+    const recovery = revision === 0 ? undefined : this.#division.workAtFirstRevision();
     if (recovery !== undefined) this.#revise(revision, order);
     return recovery;
   }
 
   /** Records a rewind, and returns the entry's further work. */
-  #takeRewind(command: CommandEnvelope | undefined): ReturnType<typeof lostItemsIn> {
+  #takeRewind(command: CommandEnvelope | undefined): Step['asked'] {
     const rewind = command?.call === REWOUND ? rewindIn(command) : undefined;
     if (!this.#isNews(rewind)) return undefined;
     this.#rewinds = afterRewind(this.#rewinds, rewind);
-    return rewind.isLoss && this.#homes.hooks === undefined ? lostItemsIn(this.#parts.all) : undefined;
-  }
-
-  #waitsForSwitch(request: Uint8Array): boolean {
-    const { paused } = this.#homes;
-    if (paused === undefined) return false;
-    const command = this.#commandIn(request);
-    return command !== undefined && waitsForSwitch(paused, command, this.#parts.command(command.call)?.call);
+    return this.#division.workAtRewind(rewind);
   }
 
   opening(): Uint8Array | undefined {
     const first = this.#firstEntry;
     if (first !== undefined) return first;
-    const nearby = this.#nearbyHomes;
-    const ofHomes = nearby && homesOpening(this.#here, this.#homes.part, nearby);
+    const ofDivision = this.#division.opening();
     const ofRules = this.changeTo(this.#wanted);
-    // The wanted rules come first, because the former ones may not fit homes.
-    const change = this.#isRefused ? (ofHomes ?? ofRules) : (ofRules ?? ofHomes);
+    // The wanted rules come first, because the former ones may not fit the division.
+    const change = this.#isRefused ? (ofDivision ?? ofRules) : (ofRules ?? ofDivision);
     return change ?? (this.#drawsChance ? this.#offer.commandFor(this.#secret, this.#timeMs) : undefined);
   }
 
-  /** The command for it; `undefined` for no other rules, or while some node may not know them. */
+  /** Returns the command that changes to these rules, unless some node may not know them yet. */
   changeTo(to: FeatureVersions | undefined): Uint8Array | undefined {
     if (to === undefined || this.#rules.mayChange?.() === false) return undefined;
     const args = encodeWith(changeRules.args, to);
@@ -432,13 +379,14 @@ class FeatureMachine implements StateMachine {
   }
 
   /**
-   * Asked by those who know the wanted rules alone: until these are in force it can't be understood. Where that may take
-   * as long as machines are upgraded, or rows did not fit, what both rules understand is decided by those in force.
+   * Returns whether a request must wait, because its caller knows only the wanted rules. During an upgrade, or after
+   * a refusal, that wait could be long. The rules in force then decide each call that both rules understand.
    */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
     if (kind === 'command' && this.#firstEntry !== undefined) return true;
-    if (this.#awaitsHomes) return true;
-    if (kind === 'command' && this.#waitsForSwitch(request)) return true;
+    if (this.#division.isPreparing(this.#wanted !== undefined && !this.#isRefused)) return true;
+    if (kind === 'command' && this.#division.isPaused && this.#division.holdsBack(this.#commandIn(request)))
+      return true;
     const wanted = this.#wanted;
     if (this.#drawsChance && this.#secret === undefined && this.#offer.isMade && this.#mayDraw(request, kind))
       return true;
@@ -453,8 +401,8 @@ class FeatureMachine implements StateMachine {
     const isLong = this.#rules.mayChange?.() === false || (this.#isRefused && this.#isOfTables(asked.call));
     if (isLong) return !isAskedAlike(asked.call, both, this.#rules);
     if (kind === 'command' && this.#skipped.awaitsCode) return true;
-    // A home can't tell whether the hub's features change too.
-    if (kind === 'command' && !this.#isRefused && this.#homes.relayFor(asked.player) !== undefined) return true;
+    // A log that passes commands on can't tell whether the other log's features change too.
+    if (kind === 'command' && !this.#isRefused && this.#division.relayFor(asked.player) !== undefined) return true;
     const [feature = ''] = asked.call.split('.');
     return !isRuledAlike(feature, both, this.#rules);
   }
@@ -463,15 +411,15 @@ class FeatureMachine implements StateMachine {
     return (this.#parts.command(call) ?? this.#parts.query(call))?.part.feature.tables !== undefined;
   }
 
-  /** Of a command that is about to be applied: all of it is read, once for both. */
+  /** Returns the session of a command that is about to be applied. It decodes the whole command, which `apply` reuses. */
   headOf(bytes: Uint8Array): CommandHead | undefined {
     const command = readable(bytes, decodeCommand);
     this.#read = { bytes, command };
-    if (command !== undefined && this.#zones.hooks?.keepsAnswer(command) === true) return undefined;
+    if (command !== undefined && this.#division.keepsAnswer(command)) return undefined;
     return command ?? readable(bytes, decodeCommandHead);
   }
 
-  /** A value that other rules described can't be read any more, unless it is the text of its JSON: it was given, and that is all. */
+  /** Returns the answer to a repeated command. Callers can't decode a value of former rules, unless it's JSON text. */
   recall(given: Uint8Array, { index, command }: AppliedEntry): Uint8Array {
     const asked = this.#parts.command(this.#commandIn(command)?.call ?? '');
     const since = asked?.part.since ?? 0;
@@ -485,11 +433,9 @@ class FeatureMachine implements StateMachine {
     markCode(this.#code);
     beginRun(this.#here.number, entry.index, entry.term ?? 0, entry.timeMs);
     try {
-      const hadHomes = this.#homes.hooks !== undefined;
       const applied = this.#apply(entry);
-      this.#homes.follow();
-      if (!hadHomes && this.#homes.hooks !== undefined) this.#settle();
-      return this.#zones.hooks?.completed(applied, entry.index) ?? applied;
+      if (this.#division.follow()) this.#settle();
+      return this.#division.completed(applied, entry.index);
     } finally {
       endRun();
     }
@@ -497,7 +443,7 @@ class FeatureMachine implements StateMachine {
 
   #apply({ index, timeMs, command: bytes }: AppliedEntry): Applied {
     // The leader has appended this command before it knew of the pause.
-    if (this.#waitsForSwitch(bytes))
+    if (this.#division.isPaused && this.#division.holdsBack(this.#commandIn(bytes)))
       return { reply: refusal('too-many-outstanding', index), notices: NO_NOTICES, isUndone: true };
     this.#timeMs = timeMs;
     this.#work.effects.begin();
@@ -508,10 +454,10 @@ class FeatureMachine implements StateMachine {
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
     const recovery = revisionHas(this.#revision, 'whole-transfers') ? undefined : this.#takeFirstRevision(bytes, index);
     const wanted = command && editsIn(command);
-    const gathering = wanted && this.#homes.hooks && inPlaceOfEdits(this.#homes.hooks.shard, wanted);
+    const gathering = wanted && this.#division.inPlaceOf(wanted);
     const special = release ?? recovery ?? gathering ?? this.#takeRewind(command);
-    const asked = special ?? (command && (this.#knownCommand(command.call) ?? this.#homes.relayFor(command.player)));
-    const elsewhere = wanted && this.#zones.hooks?.refusalOf(wanted, index);
+    const asked = special ?? (command && (this.#knownCommand(command.call) ?? this.#division.relayFor(command.player)));
+    const elsewhere = wanted && this.#division.refusalOf(wanted, index);
     const edits = (elsewhere ?? gathering) === undefined ? wanted : undefined;
     const step: Step = {
       index,
@@ -549,7 +495,7 @@ class FeatureMachine implements StateMachine {
     return { reply: own, notices: [...notices, ...reported], late: [...late], isUndone };
   }
 
-  /** Copies of 0.3.0 refuse a later stock command immediately, so no shard may let it wait. */
+  /** Copies of 0.3.0 refuse a later stock command immediately, so no log may let it wait. */
   #knownCommand(call: string): Step['asked'] {
     const found = this.#parts.command(call);
     if (found === undefined || revisionHas(this.#revision, 'returned-goods')) return found;
@@ -561,7 +507,7 @@ class FeatureMachine implements StateMachine {
   }
 
   query(request: Uint8Array, index: number, timeMs: number): Uint8Array {
-    this.#homes.follow();
+    this.#division.follow();
     return this.#reads.answer(request, index, timeMs);
   }
 
@@ -620,7 +566,7 @@ class FeatureMachine implements StateMachine {
     return undefined;
   }
 
-  /** What it draws before the log has a secret, players could work out. */
+  /** Players could predict what a command draws before the log has a secret. */
   #mayDraw(request: Uint8Array, kind: 'command' | 'query'): boolean {
     if (kind === 'query') return false;
     const call = readable(request, decodeCommand)?.call ?? '';
@@ -632,7 +578,7 @@ class FeatureMachine implements StateMachine {
     this.#factsBefore = NO_FACTS;
     const { moves, facts } = this.#scopes;
     if (moves.length === 0 && facts.length === 0) return;
-    const atMs = this.#homes.hooks === undefined ? timeMs : bookedMs(this.#homes.hooks.shard, timeMs);
+    const atMs = this.#division.bookedMs(timeMs);
     const { call, player, commandId, shares } = this.#work.effects.attribution.of(command, moves.length);
     // Nearly every entry writes a line, so the usual ones are made without spreads.
     const line: AuditLine =
@@ -642,7 +588,7 @@ class FeatureMachine implements StateMachine {
     this.#auditLog(shares === undefined ? line : { ...line, shares });
   }
 
-  /** A command that no feature has. */
+  /** Answers a command that no feature has. */
   #answerItself(command: CommandEnvelope | undefined, { order, atMs }: Pick<AuditLine, 'order' | 'atMs'>): Uint8Array {
     if (command === undefined) return refusal('unreadable-command', order);
     if (command.call === NEW_SECRET) return this.#takeSecret(command, { order, atMs });
@@ -666,7 +612,7 @@ class FeatureMachine implements StateMachine {
     return valueReply(ARRIVED.shape.value, done(null), order);
   }
 
-  /** Refused where nothing is drawn, as by releases that know no secrets. */
+  /** A log that draws no chance refuses a secret, as releases without secrets do. */
   #takeSecret(command: CommandEnvelope, { order, atMs: sinceMs }: Pick<AuditLine, 'order' | 'atMs'>): Uint8Array {
     if (!this.#drawsChance) return refusal('unknown-call', order);
     if (!mayCommand('service', command)) return refusal('not-allowed', order);
@@ -677,7 +623,7 @@ class FeatureMachine implements StateMachine {
     return valueReply(newSecret.value, done(null), order);
   }
 
-  /** What stands before this entry stays decided as it was; refused rules leave those that are in force. */
+  /** Changes the rules from this entry on. If the log refuses the new rules, those in force stay. */
   #change(command: CommandEnvelope, order: number): Uint8Array {
     if (!mayCommand('service', command)) return refusal('not-allowed', order);
     const to = rulesAskedBy(command, this.featureVersions);
@@ -691,14 +637,17 @@ class FeatureMachine implements StateMachine {
     try {
       checkStockChange(to, before, this.#rules, this.#here);
       const next = before.changed(to, order, { rules: this.#rules, number: this.#here.number, here: this.#here });
-      checkZonedChange(before, next, this.#here);
-      checkOwnedChange(before, next, this.#here);
-      checkHomesChange(before, next);
+      this.#division.checkChange(before, next);
       if (isRevised(this.#here, 'map-edits')) checkMapEdits(before, next, this.#rules);
       checkReachableBags(before, next);
       this.#parts = next;
       this.#scopes.close();
-      prepareZones(before, next, { here: this.#here, order, atMs: this.#timeMs, sessions: this.#sessions() });
+      this.#division.takeChange(before, next, {
+        here: this.#here,
+        order,
+        atMs: this.#timeMs,
+        sessions: this.#sessions(),
+      });
       this.#scopes = new LogScopes(this.#parts.all);
       this.#scopes.listAll();
       this.#scopes.inheritMoves(before.all);
@@ -712,14 +661,12 @@ class FeatureMachine implements StateMachine {
       if (studioCodeOf(to) !== studioCodeOf(this.#wanted ?? this.featureVersions)) this.#settle();
       return valueReply(changeRules.value, rejected('rules-refused', cause.message), order);
     }
-    // Former rules may have told nothing of what is there.
+    // The former rules may not have reported these rows to the archive.
     for (const { feature, featureVersion, state } of this.#parts.all) {
       const isKnown =
         before.featureVersions.some((known) => isSameRule(known, featureVersion)) ||
         before.handsOver(feature, to, this.#rules);
-      // The archive adds up the moves of all homes. One shard's balances must not replace those sums.
-      const isSummed = this.#homes.hooks !== undefined && feature.name === HOLDINGS;
-      if (!isKnown && !isSummed) noteAllFacts({ feature, state }, this.#factsFailed);
+      if (!isKnown && !this.#division.isSummed(feature)) noteAllFacts({ feature, state }, this.#factsFailed);
     }
     const formerCodes = before.featureVersions.filter(isStudiosCode).map(({ code }) => code);
     if (to.some((each) => isStudiosCode(each) && !formerCodes.includes(each.code))) this.#faults.turnAllOn();
@@ -767,14 +714,12 @@ class FeatureMachine implements StateMachine {
     this.#sanctions = this.#parts.all.find(({ feature }) => feature.name === SANCTIONS && !isOwnFeature(feature));
     this.#drawsChance = this.#parts.all.some(({ feature }) => feature.drawsChance === true);
     this.space.settle();
-    followHubMark(this.#here, this.features);
-    this.#zones.settle(this.#here, this.#parts, this.#work.means);
-    this.#homes.settle(this.#here, this.#parts.all, this.#work.homeMeans);
+    this.#division.settle(this.#work.means);
     this.#code = studioCodeOf(this.featureVersions);
     this.#own = this.#code === '' ? undefined : this.#rules.allBy?.(this.#code);
     this.#neededRevision = revisionNeededBy(this.#own ?? this.features);
     for (const { state } of this.#parts.all) if (state instanceof SagaStates) state.knows(this.#rules);
-    this.#wanted = this.#unlessInForce(this.#goal.wanted);
+    this.#wanted = this.#unlessInForce(this.#division.goal.wanted);
     this.#settleSkips();
     this.#rules.settled?.(this.#wanted === undefined);
   }
@@ -786,7 +731,7 @@ class FeatureMachine implements StateMachine {
     this.#skipped.settle({ code: this.#code, since, wanted: studioCodeOf(next ?? this.featureVersions) });
   }
 
-  /** What becomes of this log in a world that wants these rules; `undefined` where that is how it is. */
+  /** Returns this log's next rules in a world that wants these, or `undefined` if they're in force already. */
   #unlessInForce(wanted: FeatureVersions | undefined): FeatureVersions | undefined {
     if (wanted === undefined) return undefined;
     const formerly = takenOverBy(wanted, this.#parts, this.#rules);

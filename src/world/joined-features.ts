@@ -7,7 +7,13 @@ import { InvalidInputError } from '../base/errors.ts';
 import { type Shape, shape } from '../wire/calls/call-shape.ts';
 import type { CommandEnvelope } from '../wire/calls/command.ts';
 import { boolean, object, text } from '../wire/schema.ts';
-import { changeRules, type FeatureVersions, versionOfFeature } from './feature-versions.ts';
+import {
+  changeRules,
+  type FeatureVersions,
+  versionOfFeature,
+  type FeatureVersion,
+  LOG_RULES,
+} from './feature-versions.ts';
 import type { Feature } from './feature.ts';
 import { topologyFeature } from './topology-feature.ts';
 import { argsOf } from './replies.ts';
@@ -28,7 +34,6 @@ export const joinRules: Shape<string, { readonly isChanged: boolean }, 'rules-re
 
 export const JOIN = { name: RULES_JOIN, shape: joinRules };
 
-/** `JOINED_NAMES` in `feature-versions.ts` has the same names. */
 export const joinedFeatures: readonly Feature[] = [
   hubMark,
   topologyFeature as Feature,
@@ -63,4 +68,18 @@ function withFeature(rules: FeatureVersions, feature: Feature): FeatureVersions 
   if (isIn(rules, feature)) return rules;
   const [awake, disabled] = [rules.filter(({ isAsleep }) => !isAsleep), rules.filter(({ isAsleep }) => isAsleep)];
   return [...awake, versionOfFeature(feature), ...disabled];
+}
+
+/** Returns the next rules of a log whose world wants others. `formerly` names the features whose states go over to wanted ones. */
+export function wantedOf(
+  wanted: readonly FeatureVersion[],
+  formerly: ReadonlySet<string>,
+  inForce: FeatureVersions,
+): FeatureVersions {
+  const stays = (name: string): boolean => wanted.some((each) => each.name === name) || formerly.has(name);
+  const own = inForce.filter(
+    ({ name }) => LOG_RULES.includes(name) || joinedFeatures.some((each) => each.name === name),
+  );
+  const others = inForce.filter((featureVersion) => !stays(featureVersion.name) && !own.includes(featureVersion));
+  return [...wanted, ...own, ...others.map((featureVersion) => ({ ...featureVersion, isAsleep: true }))];
 }

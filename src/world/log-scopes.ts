@@ -4,19 +4,14 @@
 // its features, or if one of them has work. Skipping the others changes no reply, push, state or audit line.
 import type { Fact, Move } from '../wire/staff/audit-log.ts';
 import type { RowEdit } from '../wire/personal.ts';
-import { ZONES } from '../wire/zones/zones.ts';
 import { AWAKE, type Duties } from './duties.ts';
-import type { EntryWork } from './entry-work.ts';
+import type { EntryWork, RowEditor } from './entry-work.ts';
 import { EVENTS } from './events.ts';
 import type { Feature } from './feature.ts';
 import type { RunningFeature } from './running-features.ts';
-import { holderOf } from './personal/edit-rows.ts';
 import { RollbackScope, type ScopeOwner, type Step } from './rollback-scope.ts';
-import { isOwnFeature } from './stock-mark.ts';
+import { isOwnFeature, traitsOf } from './stock-mark.ts';
 import { catalogueOf } from './world-setup.ts';
-import { zonedFeatures } from './zones/zoned-features.ts';
-import { HOMES } from '../wire/economy/homes.ts';
-import { guardedFeatures } from './homes/home-features.ts';
 import { takeFacts } from './hand-written-bytes.ts';
 
 const NONE: readonly never[] = [];
@@ -58,7 +53,7 @@ export class LogScopes implements ScopeOwner {
     this.edited = 0;
     for (let at = 0; at < this.all.length; at++) {
       const scope = this.all[at] as RollbackScope;
-      const own = edits === undefined ? NONE : editsOf(scope, edits);
+      const own = edits === undefined ? NONE : editsOf(scope, edits, work.editor);
       if (scope !== asked && entry.timeMs < scope.wakeMs && own.length === 0 && scope.changedCount === 0) continue;
       const said = work.do(scope, stepOf(entry, scope === asked, own));
       if (scope === asked) reply = said;
@@ -116,8 +111,8 @@ export class LogScopes implements ScopeOwner {
   }
 }
 
-function editsOf({ parts }: RollbackScope, edits: readonly RowEdit[]): readonly RowEdit[] {
-  return edits.filter((edit) => holderOf(parts, edit) !== undefined);
+function editsOf({ parts }: RollbackScope, edits: readonly RowEdit[], editor: RowEditor): readonly RowEdit[] {
+  return edits.filter((edit) => editor.holderOf(parts, edit) !== undefined);
 }
 
 /** Each scope gets its own step, because an exception changes the step. */
@@ -139,11 +134,14 @@ function stepOf(entry: Step, isAsked: boolean, edits: readonly RowEdit[]): Step 
   };
 }
 
-/** Groups the features that can change each other's states: through `needs`, the log's events, `$zones` or `$homes`. */
+/** Groups the features that can change each other's states: through `needs`, the log's events or its division. */
 function setsOf(parts: readonly RunningFeature[]): readonly ReadonlySet<RunningFeature>[] {
   const sets: Set<RunningFeature>[] = [];
   const features = parts.map(({ feature }) => feature);
-  const moved = [...withZones(features), ...withHomes(features)];
+  const moved = features.flatMap((feature): readonly object[] => {
+    const divided = traitsOf(feature).divides?.(features);
+    return divided === undefined ? NONE : [feature, ...divided];
+  });
   const areMoved = (...both: readonly Feature[]): boolean => both.every((feature) => moved.includes(feature));
   for (const part of parts) {
     const met = sets.filter((set) =>
@@ -153,18 +151,6 @@ function setsOf(parts: readonly RunningFeature[]): readonly ReadonlySet<RunningF
     sets.push(new Set([...met.flatMap((set) => [...set]), part]));
   }
   return sets;
-}
-
-/** Returns `$zones` and the features whose rows it moves. */
-function withZones(features: readonly Feature[]): readonly Feature[] {
-  const zones = features.find(({ name }) => name === ZONES);
-  return zones === undefined ? NONE : [zones, ...zonedFeatures(features).zoned];
-}
-
-/** Returns `$homes` and the features whose rules it runs. */
-function withHomes(features: readonly Feature[]): readonly Feature[] {
-  const homes = features.find(({ name }) => name === HOMES);
-  return homes === undefined ? NONE : [homes, ...guardedFeatures(features)];
 }
 
 function touches(later: Feature, earlier: Feature): boolean {

@@ -3,25 +3,23 @@
 // After a restore or an accepted loss, other logs, waiting staff calls and people's notes still have those numbers. So
 // the leader appends the rewind's time before any other command, and `group-machine.ts` keeps it in the snapshot's head.
 // Invariant: each new rewind raises that time, whatever its clock says. A repeated or outdated entry changes nothing.
-import { done, InvalidInputError } from '../base/errors.ts';
+import { InvalidInputError } from '../base/errors.ts';
 import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
-import { SHARDS } from '../wire/economy/journeys.ts';
 import { boolean, encodeWith, integer, list, nothing, object, type Schema, text } from '../wire/schema.ts';
-import { type Command, command, type Surroundings } from './feature.ts';
+import type { Surroundings } from './feature.ts';
 import { argsOf, mayCommand } from './replies.ts';
-import type { LocatedCall } from './rollback-scope.ts';
 import type { RunningFeature } from './running-features.ts';
-import { Shards } from './shards/state.ts';
 import type { KnownRewind } from './feature-versions.ts';
 import { Ledger } from './ledger/ledger.ts';
 import { traitsOf } from './stock-mark.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
 
 export const REWOUND = '$rewound';
 /** Time counts from 1 January 2026. At four numbers a second, they fit 31 bits until 2042. */
 const FIRST_MS = 1_767_225_600_000;
 const MS_A_NUMBER = 250;
 /** A surviving member lacks fewer items than this. It also covers a clock that stands before 2026. */
-const MARGIN = 1_000_000;
+export const MARGIN = 1_000_000;
 /** A rewind whose clock is behind skips the numbers of at least this time. */
 const DAY_MS = 86_400_000;
 /** No leader's topology is this many rewinds behind. */
@@ -46,7 +44,7 @@ export function afterRewind(before: RecordedRewinds, { id, atMs }: KnownRewind):
   return { atMs: isBehind ? before.atMs + DAY_MS + (atMs % DAY_MS) : atMs, ids: [...before.ids, id].slice(-IDS_KEPT) };
 }
 
-const shape = {
+export const rewindShape: Shape<KnownRewind, null, never> = {
   args: object({ id: rewindId, atMs: time, isLoss: boolean() }),
   value: nothing,
   refusals: [],
@@ -79,22 +77,11 @@ export function givesNumbers(parts: readonly RunningFeature[], { shard = 0 }: Su
 
 /** Returns the command that records a rewind. */
 export function rewindCommand(rewind: KnownRewind): Uint8Array {
-  return encodeCommand({ ...OF_A_SERVICE, call: REWOUND, args: encodeWith(shape.args, rewind) });
+  return encodeCommand({ ...OF_A_SERVICE, call: REWOUND, args: encodeWith(rewindShape.args, rewind) });
 }
 
 /** Returns the rewind in such a command, unless the command is invalid. */
 export function rewindIn(envelope: CommandEnvelope): KnownRewind | undefined {
-  const rewind = argsOf(shape.args, envelope.args);
+  const rewind = argsOf(rewindShape.args, envelope.args);
   return rewind instanceof InvalidInputError || !mayCommand('service', envelope) ? undefined : rewind;
-}
-
-const call = command('service', shape, ({ ledger }: Shards) => {
-  ledger.skipItems(MARGIN);
-  return done(null);
-}) as Command;
-
-/** Returns the work of a hub without homes, whose lost items may live on in other shards. */
-export function lostItemsIn(parts: readonly RunningFeature[]): LocatedCall<Command> | undefined {
-  const part = parts.find(({ feature }) => feature.name === SHARDS);
-  return part?.state instanceof Shards && part.state.tables.homes.size > 0 ? { part, call } : undefined;
 }

@@ -49,6 +49,8 @@ export interface StockTraits<State = unknown> {
   readonly isSetAside?: (place: LatLon) => boolean;
   /** Keeps a regional feature's rows from being zoned. `each` zone has a state of its own, or `none` has the feature. */
   readonly inZones?: 'each' | 'none';
+  /** The feature divides its log. It returns those features of the log whose rows it moves, or whose rules it runs. */
+  divides?(features: readonly object[]): readonly object[];
   /** Lists the staff roles that may make the feature's calls for operators. */
   readonly staffRights?: readonly StaffRight[];
 }

@@ -14,8 +14,8 @@ import {
   onlyThese,
   RULES_CHANGE,
   versionOfFeature,
-  wantedOf,
 } from '../../src/world/feature-versions.ts';
+import { wantedOf } from '../../src/world/joined-features.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import { homeFeatures } from '../../src/world/homes/home-features.ts';
 import { homesFeature } from '../../src/world/homes/homes-feature.ts';

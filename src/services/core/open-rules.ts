@@ -14,6 +14,7 @@ import { worldRevision } from './releases.ts';
 import { featuresNow, logRules } from '../topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from '../topology/homes.ts';
+import type { HomeRegistry } from '../../world/homes/home-rules.ts';
 
 /** What the troubles are about, before the log's name. */
 const RULES_OF = 'rules of ';
@@ -106,7 +107,7 @@ function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, 
 function engineGoals(
   setting: NodeSetting,
   log: number,
-): Pick<FeatureRegistry, 'commonRevision' | 'nearbyHomes' | 'acceptedLoss' | 'rewind'> {
+): Pick<HomeRegistry, 'commonRevision' | 'nearbyHomes' | 'acceptedLoss' | 'rewind'> {
   let known: Topology | undefined;
   let nearby: readonly number[] | undefined;
   const nearbyHomes = (): typeof nearby => {

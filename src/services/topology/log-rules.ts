@@ -21,6 +21,7 @@ import type { GroupPlan, LogFeatures, RegionPlan, Topology } from './topology.ts
 import type { Skip } from '../../wire/status/hangs.ts';
 import { homeFeatures } from '../../world/homes/home-features.ts';
 import { shardsOf } from './homes.ts';
+import type { HomeRegistry } from '../../world/homes/home-rules.ts';
 
 /** The code of a studio's features, as the world's logs name it. */
 export interface StudioCode {
@@ -113,7 +114,7 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 
 /** Who hears how a log comes to its rules. */
 export type RulesListener = Pick<
-  FeatureRegistry,
+  HomeRegistry,
   | 'nearbyHomes'
   | 'acceptedLoss'
   | 'rewind'
@@ -134,7 +135,7 @@ export function logRules(
   plan: PlannedLog & Pick<GroupPlan, 'began'>,
   { features, studio, topology }: WorldCode & { readonly topology?: Topology },
   listener: RulesListener = {},
-): FeatureRegistry {
+): HomeRegistry {
   const wanted =
     studio?.live?.wanted(plan) ?? featureVersionsOf(featuresNamed(plan.features, features), studio?.digest);
   return {

@@ -229,3 +229,6 @@ export interface Catalogued<P> {
 }
 /** The properties of a world's items. It's `never` for a world without a catalogue. */
 export type PropsOf<World> = World extends Catalogued<infer P> ? (unknown extends P ? never : P) : never;
+
+/** Names the feature that keeps players' gold and items. */
+export const HOLDINGS = 'holdings';

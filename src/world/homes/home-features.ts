@@ -8,8 +8,8 @@ import { RESTRICTIONS } from '../../wire/economy/restriction-calls.ts';
 import type { Feature } from '../feature.ts';
 import { isOwnFeature } from '../stock-mark.ts';
 import { SETUP } from '../world-setup.ts';
+import { HOLDINGS } from '../../wire/economy/goods.ts';
 
-export const HOLDINGS = 'holdings';
 /** These features hand work to the guard, and need no slot themselves. */
 const CARRIERS: readonly string[] = [SHARDS, HOMES, VISITS, 'events'];
 

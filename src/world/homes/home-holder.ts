@@ -1,6 +1,6 @@
 // Connects a log's states with the guard while its `$homes` is on.
 //
-// `group-machine.ts` has one holder. A restore, a change of rules and a reloaded scope all replace the states.
+// `log-division.ts` has one holder. A restore, a change of rules and a reloaded scope all replace the states.
 import { HOMES } from '../../wire/economy/homes.ts';
 import type { Command, Surroundings } from '../feature.ts';
 import type { OtherShards } from '../ledger/stake.ts';
@@ -10,7 +10,8 @@ import { NO_GOODS } from '../shards/state.ts';
 import type { HomeHooksHolder } from './home-hooks.ts';
 import { HomeLog } from './home-log.ts';
 import type { HomeState } from './home-state.ts';
-import { type HomeMeans, Shard } from './shard.ts';
+import { Shard } from './shard.ts';
+import type { EntryMeans } from '../division.ts';
 
 /** A slot is whole, so a player has nothing in another shard, and `spends` and `bring` fetch nothing. */
 const NOTHING_ELSEWHERE: OtherShards = {
@@ -27,7 +28,7 @@ export class HomeHolder implements HomeHooksHolder {
   #newShard: (() => Shard) | undefined;
 
   /** The log has other features or states now. */
-  settle(here: Surroundings, parts: readonly RunningFeature[], means: HomeMeans): void {
+  settle(here: Surroundings, parts: readonly RunningFeature[], means: EntryMeans): void {
     this.part = parts.find(({ feature }) => feature.name === HOMES);
     this.#newShard = () => new Shard(here, parts, means);
     this.hooks = undefined;

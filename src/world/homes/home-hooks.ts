@@ -1,6 +1,6 @@
 // Hands the hooks of `$homes` to features, by way of the surroundings of each rule.
 //
-// `group-machine.ts` attaches one holder to its surroundings. The holder has hooks while homes are on in the log.
+// `log-division.ts` attaches one holder to its surroundings. The holder has hooks while homes are on in the log.
 import type { Decision } from '../../base/errors.ts';
 import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import type { LATER } from '../../wire/economy/journeys.ts';

@@ -1,6 +1,6 @@
 // Turns the calls, events and timers of a shard into jobs, and ends each entry with the work of `$homes`.
 //
-// `entry-work.ts` and the features call it. docs/internals/homes.md explains the protocol.
+// `home-division.ts` and the features call it. docs/internals/homes.md explains the protocol.
 import { type Decision, done, rejected } from '../../base/errors.ts';
 import { type CommandEnvelope, encodeReply, type QueryEnvelope } from '../../wire/calls/command.ts';
 import { RELEASE_GOODS } from '../../wire/economy/held-goods.ts';
@@ -99,8 +99,8 @@ export class HomeLog implements HomeHooks {
   }
 
   /** Decides the entry's own command, or says that the answer comes later. */
-  answer(command: CommandEnvelope, decide: () => Uint8Array): Uint8Array {
-    if (command.call === RELEASE_GOODS) return this.#answerOrUndo(command, decide);
+  answer(asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {
+    if (command.call === RELEASE_GOODS) return this.#answerOrUndo(asked, command);
     const outcome = this.#submit(this.#callWork('call', command));
     return outcome?.result === 'decided'
       ? outcome.reply
@@ -248,8 +248,9 @@ export class HomeLog implements HomeHooks {
   }
 
   /** Only its own entry can run this command. So the hub gathers for it, and the operator asks again. */
-  #answerOrUndo(command: CommandEnvelope, decide: () => Uint8Array): Uint8Array {
+  #answerOrUndo(asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {
     const { shard } = this;
+    const decide = (): Uint8Array => shard.means.answer(command, asked);
     if (!shard.isHub) return decide();
     let reply = NO_REPLY;
     const tried = tryJob(shard, newJob(shard, this.#callWork('call', command)), { run: () => void (reply = decide()) });

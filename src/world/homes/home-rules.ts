@@ -1,6 +1,6 @@
 // Brings a shard's log to the rules of homes, and refuses the changes of rules that homes can't follow.
 //
-// `group-machine.ts` calls it. The leader appends each step as an entry, so replays and late members need no topology.
+// `log-division.ts` calls it. The leader appends each step as an entry, so replays and late members need no topology.
 // A home gets the studio's features only after the guard is on. Otherwise their timers would run in every shard.
 import { serviceCommand } from '../../wire/calls/command.ts';
 import { type AcceptedLoss, BEGIN_HOMES, COMPARE_DEALS, HOMES, learnShards } from '../../wire/economy/homes.ts';
@@ -10,6 +10,17 @@ import { JOIN } from '../joined-features.ts';
 import { type RunningFeature, type RunningFeatures, RulesRefused } from '../running-features.ts';
 import { guardedFeatures, unguardedAdvice, unguardedFeatures } from './home-features.ts';
 import type { HomeState } from './home-state.ts';
+import type { FeatureRegistry } from '../feature-versions.ts';
+
+/** A node tells a shard's log these facts besides its rules. */
+export interface HomeRegistry extends FeatureRegistry {
+  /** A further shard wants these instead, once its log has homes on. */
+  atHome?(): Pick<FeatureRegistry, 'wanted' | 'coming'>;
+  /** Returns the shards of the log's site, if the log is a shard whose leader must turn homes on. */
+  nearbyHomes?(): readonly number[] | undefined;
+  /** Returns the world's last accepted loss, unless a restore has followed it. */
+  acceptedLoss?(): AcceptedLoss | undefined;
+}
 
 const LEARN = { name: `${HOMES}.learn`, shape: learnShards };
 

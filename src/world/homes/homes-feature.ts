@@ -21,13 +21,14 @@ import { beginAttempt, leadSwitch, needsSwitch, takeReport, takeStep } from './s
 import { DRAIN_SHARDS, SWITCH_SHARDS, switchReport, switchStep } from '../../wire/economy/home-changes.ts';
 import { beginComparing } from './deals.ts';
 import { closeDoubts } from './doubts.ts';
+import { guardedFeatures } from './home-features.ts';
 
 const { create, save, slices, load, undoLog } = ofTables<HomeState>(createHomeState);
 
 export const homesFeature: Feature<HomeState> = {
   name: calls.HOMES,
   stockName: calls.HOMES,
-  stockTraits: { personal: { edit: noteErased, showsNoPlay: true } },
+  stockTraits: { personal: { edit: noteErased, showsNoPlay: true }, divides: guardedFeatures },
   promise: 'linearizable',
   version: 1,
   needs: [],

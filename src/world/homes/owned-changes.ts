@@ -1,6 +1,6 @@
 // Refuses a change of rules that would lose owned rows, or leave a slot that no log can take or move.
 //
-// `group-machine.ts` asks in the entry that changes the rules. So a publish's trial finds it before any log changes.
+// `log-division.ts` asks in the entry that changes the rules. So a publish's trial finds it before any log changes.
 // The hub judges by the code alone, because rows may lie in any home or letter.
 import { HOMES } from '../../wire/economy/homes.ts';
 import type { Surroundings } from '../feature.ts';

@@ -24,7 +24,7 @@ import { createTable, ofTables } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import { UndoLog } from '../tables/undo-log.ts';
-import { HOLDINGS } from './home-features.ts';
+import { HOLDINGS } from '../../wire/economy/goods.ts';
 import { AWAY_MS } from './letters.ts';
 import { serialAfter, serialMs } from '../serials.ts';
 

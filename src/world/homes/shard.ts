@@ -3,18 +3,18 @@
 // `home-holder.ts` makes a new one whenever the log's features or states are replaced. It stores nothing itself.
 import { HOMES } from '../../wire/economy/homes.ts';
 import { firstHomeOf, SHARDS } from '../../wire/economy/journeys.ts';
-import type { Seed } from '../chance.ts';
 import { EVENTS, type EventsFeature, type EventState } from '../events.ts';
 import { describedVersion } from '../feature-versions.ts';
-import type { CommandContext, Feature, Surroundings } from '../feature.ts';
+import type { Feature, Surroundings } from '../feature.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import type { NestedCommand, NestedCommandContext } from '../nested-context.ts';
 import type { Step } from '../rollback-scope.ts';
 import type { RunningFeature } from '../running-features.ts';
 import { hubOf, type Shards } from '../shards/state.ts';
-import { guardedFeatures, HOLDINGS, homeFeatures, runsAtHome } from './home-features.ts';
+import { guardedFeatures, homeFeatures, runsAtHome } from './home-features.ts';
+import { HOLDINGS } from '../../wire/economy/goods.ts';
 import type { HomeState } from './home-state.ts';
 import { SlotWatch } from './slot-watch.ts';
+import type { EntryMeans } from '../division.ts';
 
 /** An entry has 256 numbers for its commands. This leaves some for the `joined` rules of a new player. */
 const COMMANDS_PER_ENTRY_MAX = 224;
@@ -24,23 +24,9 @@ const EFFORT_OF_A_STEP = 10;
 /** An entry can change 100,000 rows. No step begins after this many, so each has room for its own. */
 const CHANGES_BEFORE_A_STEP_MAX = 30_000;
 
-/** `entry-work.ts` offers these for the entry under way. */
-export interface HomeMeans extends Pick<NestedCommandContext, 'mark' | 'changed' | 'failed' | 'answerLate' | 'undo'> {
-  context(): CommandContext;
-  /** Decides a command as if it were the entry's own. */
-  answer(command: NestedCommand): Uint8Array;
-  /** Counts a call that threw against its player. */
-  countFault(command: Pick<NestedCommand, 'player' | 'call'>): void;
-  seeded<Result>(seed: Seed, run: () => Result): Result;
-  /** Returns how many commands the entry has decided. */
-  decided(): number;
-  /** Tells the audit log that the last moves belong to a timer. */
-  timePassed(): void;
-}
-
 export class Shard {
   readonly here: Surroundings;
-  readonly means: HomeMeans;
+  readonly means: EntryMeans;
   readonly parts: readonly RunningFeature[];
   readonly state: HomeState;
   readonly ledger: Ledger;
@@ -70,7 +56,7 @@ export class Shard {
   /** A slot has left in this entry, so the time of its audit line can't change any more. */
   hasSentSlot = false;
 
-  constructor(here: Surroundings, parts: readonly RunningFeature[], means: HomeMeans) {
+  constructor(here: Surroundings, parts: readonly RunningFeature[], means: EntryMeans) {
     [this.here, this.parts, this.means] = [here, parts, means];
     const named = (name: string) => parts.find(({ feature }) => feature.name === name) as RunningFeature;
     this.state = named(HOMES).state as HomeState;

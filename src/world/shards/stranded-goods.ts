@@ -1,7 +1,7 @@
 // Sends home the goods that releases before 0.3.0 left in a shard where their owner doesn't live.
 //
 // In those releases, one event that couldn't be sent stopped all returns, and the shard forgot which were due.
-// `group-machine.ts` runs this once, in the entry that revises the log.
+// `log-division.ts` runs this once, in the entry that revises the log.
 import { done } from '../../base/errors.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
 import { changeRules } from '../feature-versions.ts';

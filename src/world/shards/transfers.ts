@@ -1,6 +1,6 @@
 // Gold and items that travel between shards without a player's command.
 //
-// `feature.ts` hands in the events, and `entry-work` the commands of services.
+// `feature.ts` hands in the events, and `shard-division.ts` the commands of services.
 // 1. Goods return: what a player has free in a shard where they do not live, and the news of what is locked there. This is
 //    done after each remote command and each entry, and only for players to or from whom something moved.
 // 2. Goods are fetched for what is decided where their player does not live: events about the player, and commands of services.

@@ -1,6 +1,6 @@
 // Hands the guard of a zoned log to its tables, timers and turns, by way of the surroundings of each rule.
 //
-// `group-machine.ts` attaches one holder to its surroundings, and fills it while the log has `$zones`.
+// `log-division.ts` attaches one holder to its surroundings, and fills it while the log has `$zones`.
 import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import type { Surroundings } from '../feature.ts';

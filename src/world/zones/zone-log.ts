@@ -1,6 +1,6 @@
 // Connects `$zones` with the engine: each rule of a zoned feature passes through here, and so does the end of each entry.
 //
-// `group-machine.ts` has one for its log. In a log without `$zones`, `hooks` is `undefined` and nothing else runs.
+// `log-division.ts` has one for its log. In a log without `$zones`, `hooks` is `undefined` and nothing else runs.
 // Invariant: all that this file changes happens within a step of the rollback scope, so a reload repeats it.
 import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { Applied, Notice } from '../../protocols/state-machine.ts';
@@ -24,7 +24,8 @@ import { Reruns } from './reruns.ts';
 import { isLacking, RuleWatch } from './rule-watch.ts';
 import { hasRoomForEvents, WaitingEvents } from './waiting-events.ts';
 import type { GuardHolder, LateReply, ZoneHooks } from './zone-guard.ts';
-import { type EntryMeans, Zone } from './zone.ts';
+import { Zone } from './zone.ts';
+import type { EntryMeans } from '../division.ts';
 import { isPlayers, replyFor, runCommand, runQuery } from './zoned-calls.ts';
 import { zonesFeature } from './zones-feature.ts';
 import type { ZoneLink } from './zoning.ts';
@@ -132,8 +133,8 @@ export class ZoneLog implements ZoneHooks {
     return replyFor(outcome, this.zone.index);
   }
 
-  finish({ unfinished }: Step): void {
-    if (unfinished?.has(ZONES) !== true) endEntry(this.zone, this.#watch, this.#events);
+  finish(): void {
+    endEntry(this.zone, this.#watch, this.#events);
   }
 
   takesFrom(origin: number): boolean {

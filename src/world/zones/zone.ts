@@ -4,12 +4,12 @@
 import type { LatLon } from '../../base/earth.ts';
 import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
-import type { EntryChance } from '../chance.ts';
 import type { EventState } from '../events.ts';
-import type { CommandContext, Surroundings } from '../feature.ts';
+import type { Surroundings } from '../feature.ts';
 import type { RunningFeature, RunningFeatures } from '../running-features.ts';
 import { type Peer, peerIn, type ZoneHead, type ZoneState } from './zone-state.ts';
 import { zonedFeatures } from './zoned-features.ts';
+import type { EntryMeans } from '../division.ts';
 
 /** Work that found no room, or failed, is tried again after this time. */
 export const AGAIN_MS = 250;
@@ -18,16 +18,6 @@ export const AGAIN_MS = 250;
 const ASKED_MAX = 8_192;
 /** Letters are never lost, unless an operator accepts that a log loses writes. So a log asks again after this time. */
 const ASK_AGAIN_MS = 10_000;
-
-/** What `entry-work.ts` offers to `$zones`. */
-export interface EntryMeans {
-  /** Marks this moment. The result takes back all that the entry has done since. */
-  mark(): () => void;
-  /** Has the node report a fault. The entry goes on. */
-  failed(at: string, cause: unknown): void;
-  context(): CommandContext;
-  chance(): EntryChance;
-}
 
 export class Zone {
   readonly here: Surroundings;

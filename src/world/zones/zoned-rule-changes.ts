@@ -1,6 +1,6 @@
 // Checks a change of rules in a log that has `$zones` or gets it, and prepares `$zones` for the new rules.
 //
-// `group-machine.ts` asks in the entry that changes the rules. So no move can come between the check and the change.
+// `log-division.ts` asks in the entry that changes the rules. So no move can come between the check and the change.
 // 1. All zoned features can be zoned, and their rules can be undone.
 // 2. While a region is divided, no feature with a state becomes zoned or unzoned, and no zoned table changes its
 //    partition or name. A studio's table or feature without rows may go, so that a publish can be rolled back.

@@ -16,6 +16,7 @@ import { learnOwners, seal } from './tile-moves.ts';
 import { zoneHooksOf } from './zone-guard.ts';
 import { createZoneState, firstDueMs, type ZoneState } from './zone-state.ts';
 import type { Zone } from './zone.ts';
+import { zonedFeatures } from './zoned-features.ts';
 
 /** A sentence may quote a row's key, which can be long. */
 const SENTENCE_MAX = 250;
@@ -26,7 +27,10 @@ const { create, save, slices, load, undoLog } = withLaterTables(stored, ({ movin
 export const zonesFeature: Feature<ZoneState> = {
   name: calls.ZONES,
   stockName: calls.ZONES,
-  stockTraits: { personal: { edit: noteErased, showsNoPlay: true } },
+  stockTraits: {
+    personal: { edit: noteErased, showsNoPlay: true },
+    divides: (features: readonly Feature[]) => zonedFeatures(features).zoned,
+  },
   promise: 'regional',
   version: 1,
   needs: [],

@@ -1,0 +1,43 @@
+// Declares the part of a log's `Division` that takes events, and hands it to `events.ts` by way of the surroundings.
+//
+// It stands apart from `division.ts`, because the running features include the log's events.
+import type { EventContext, EventTaker, Feature, Surroundings } from './feature.ts';
+
+/** An event's handler, with its feature. */
+export interface BoundTaker {
+  readonly taker: EventTaker;
+  readonly feature: Pick<Feature, 'name' | 'formerly'>;
+  /** Returns the feature's current state. */
+  state(): unknown;
+}
+
+export interface EventDivision {
+  /** Returns whether the log takes this event now. `hasRoom` says whether its answers would fit into the outbox. */
+  accepts(origin: number, body: Uint8Array, hasRoom: boolean): boolean;
+  /** Runs an event's handler by `run`. Returns `undefined` if the event waits, or goes on to another log. */
+  take<Context extends EventContext, Result>(
+    bound: BoundTaker,
+    body: Uint8Array,
+    context: Context,
+    run: (bound: BoundTaker, body: Uint8Array, context: Context) => Result,
+  ): Result | undefined;
+  /** Returns whether events of this name come again, so that the log needn't keep one that it can't take. */
+  comesAgain(event: string): boolean;
+}
+
+/** A symbol keeps the division out of the type that studios see. */
+const DIVISION: unique symbol = Symbol('division');
+
+interface WithDivision {
+  readonly [DIVISION]?: { readonly current: EventDivision };
+}
+
+/** Returns the fields that give a log's surroundings its division. */
+export function lendDivision(holder: { readonly current: EventDivision }): WithDivision {
+  return { [DIVISION]: holder };
+}
+
+/** Returns `undefined` outside a log, as in the twin test's repeats. */
+export function divisionIn({ here }: { readonly here: Surroundings & WithDivision }): EventDivision | undefined {
+  return here[DIVISION]?.current;
+}

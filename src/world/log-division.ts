@@ -1,0 +1,187 @@
+// Chooses the division of one log, and does what its protocol needs between entries: openings, pauses and checks.
+//
+// `group-machine.ts` has one, and so needs no branch for zones or homes. A region's log may have `$zones`, and a shard of the
+// economy may have `$homes`. No log has both.
+import type { Applied } from '../protocols/state-machine.ts';
+import type { CommandEnvelope } from '../wire/calls/command.ts';
+import { HOLDINGS } from '../wire/economy/goods.ts';
+import { SHARDS } from '../wire/economy/journeys.ts';
+import type { RowEdit } from '../wire/personal.ts';
+import type { Division, EntryMeans } from './division.ts';
+import { lendDivision } from './event-division.ts';
+import type { FeatureRegistry, KnownRewind } from './feature-versions.ts';
+import type { Command, Feature, Surroundings } from './feature.ts';
+import { bookedMs } from './homes/books.ts';
+import { inPlaceOfEdits } from './homes/edits.ts';
+import { HomeDivision } from './homes/home-division.ts';
+import { HomeHolder } from './homes/home-holder.ts';
+import { withHomeHooks } from './homes/home-hooks.ts';
+import { checkHomesChange, type HomeRegistry, homesOpening, lossOpening } from './homes/home-rules.ts';
+import { checkOwnedChange } from './homes/owned-changes.ts';
+import { needsSwitch, waitsForSwitch } from './homes/switching.ts';
+import type { LocatedCall } from './rollback-scope.ts';
+import type { RunningFeatures } from './running-features.ts';
+import { followHubMark } from './shards/hub-mark.ts';
+import { lostItemsIn } from './shards/lost-items.ts';
+import { ShardDivision } from './shards/shard-division.ts';
+import { strandedGoodsIn } from './shards/stranded-goods.ts';
+import { Undivided } from './undivided.ts';
+import { ZoneDivision } from './zones/zone-division.ts';
+import { withGuard } from './zones/zone-guard.ts';
+import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
+import { checkZonedChange, prepareZones } from './zones/zoned-rule-changes.ts';
+
+type Call = LocatedCall<Command>;
+
+export class LogDivision {
+  /** `settle` sets it before the first entry. */
+  current!: Division;
+  readonly zones: ZoneHolder = new ZoneHolder();
+  readonly #homes = new HomeHolder();
+  readonly #rules: HomeRegistry;
+  readonly #parts: () => RunningFeatures;
+  #here!: Surroundings;
+  /** Whether homes were on after the last entry. */
+  #hadHomes = false;
+
+  constructor(rules: HomeRegistry, parts: () => RunningFeatures) {
+    this.#rules = rules;
+    this.#parts = parts;
+  }
+
+  /** Returns surroundings through which rules reach the division. */
+  lendTo(here: Surroundings): Surroundings {
+    return withHomeHooks(withGuard({ ...here, ...lendDivision(this) }, this.zones), this.#homes);
+  }
+
+  /** Adds the features that a part of a divided log begins with. */
+  founded(rules: FeatureRegistry, here: Surroundings): FeatureRegistry {
+    return withZonesFounded(rules, here);
+  }
+
+  /** Call it when the log has other features or states. */
+  settle(means: EntryMeans): void {
+    const parts = this.#parts();
+    const features = parts.all.map(({ feature }) => feature);
+    this.#here = means.here;
+    followHubMark(means.here, features);
+    this.zones.settle(means.here, parts, means);
+    this.#homes.settle(means.here, parts.all, means);
+    this.#hadHomes = this.#homes.hooks !== undefined;
+    this.current = this.#choose(features, means);
+  }
+
+  #choose(features: readonly Feature[], means: EntryMeans): Division {
+    if (this.zones.hooks !== undefined) return new ZoneDivision(means, this.zones.hooks);
+    if (this.#homes.part !== undefined) return new HomeDivision(means, this.#homes);
+    return features.some(({ name }) => name === SHARDS) ? new ShardDivision(means) : new Undivided(means);
+  }
+
+  /** Call it after each entry, and before each query. Returns `true` if homes have begun, so that the log must settle. */
+  follow(): boolean {
+    if (this.#homes.part === undefined) return false;
+    this.#homes.follow();
+    const hadHomes = this.#hadHomes;
+    this.#hadHomes = this.#homes.hooks !== undefined;
+    return this.#hadHomes && !hadHomes;
+  }
+
+  /** Adds what the division has to say of an entry. */
+  completed(applied: Applied, index: number): Applied {
+    return this.zones.hooks?.completed(applied, index) ?? applied;
+  }
+
+  /** The log's own state chooses a home's features, because a node's topology may be outdated. */
+  get goal(): Pick<FeatureRegistry, 'wanted' | 'coming'> {
+    return this.#homes.hooks?.shard.isHub === false ? (this.#rules.atHome?.() ?? {}) : this.#rules;
+  }
+
+  /** It's `undefined` unless the log has homes on, or its leader can simply turn them on. */
+  get #nearbyHomes(): readonly number[] | undefined {
+    const nearby = this.#rules.nearbyHomes?.();
+    if (nearby === undefined || this.#homes.hooks !== undefined) return nearby;
+    return this.#homes.paused !== undefined || needsSwitch(this.#here) ? undefined : nearby;
+  }
+
+  /** A new home takes nothing until it has the guard and its features. `awaitsRules` says that it wants other ones. */
+  isPreparing(awaitsRules: boolean): boolean {
+    if (this.#homes.hooks === undefined) return this.#nearbyHomes !== undefined;
+    return awaitsRules && this.#homes.isEmptyHome;
+  }
+
+  /** Returns the next command that the leader must append for the division. */
+  opening(): Uint8Array | undefined {
+    const nearby = this.#nearbyHomes;
+    return nearby && homesOpening(this.#here, this.#homes.part, nearby);
+  }
+
+  /** Returns the command that tells the division of lost entries. */
+  lossOpening(): Uint8Array | undefined {
+    const { hooks } = this.#homes;
+    return hooks && lossOpening(hooks.shard.state, this.#rules.acceptedLoss?.());
+  }
+
+  /** Whether a switch from the older shards to homes pauses the log. */
+  get isPaused(): boolean {
+    return this.#homes.part !== undefined && this.#homes.paused !== undefined;
+  }
+
+  /** Returns whether a command must wait for the end of that pause. */
+  holdsBack(command: CommandEnvelope | undefined): boolean {
+    const { paused } = this.#homes;
+    if (paused === undefined || command === undefined) return false;
+    return waitsForSwitch(paused, command, this.#parts().command(command.call)?.call);
+  }
+
+  /** Returns whether the division remembers this command's answer, in place of the log's sessions. */
+  keepsAnswer(command: CommandEnvelope): boolean {
+    return this.zones.hooks?.keepsAnswer(command) === true;
+  }
+
+  /** Returns the call that passes a player's command on, if this log lacks its feature. */
+  relayFor(player: number): Call | undefined {
+    return this.#homes.relayFor(player);
+  }
+
+  /** Returns the call that runs in place of edits whose rows must be fetched first. */
+  inPlaceOf(edits: readonly RowEdit[]): Call | undefined {
+    return this.#homes.hooks && inPlaceOfEdits(this.#homes.hooks.shard, edits);
+  }
+
+  /** Returns the reply to edits of a row that has left, which says where to send them. */
+  refusalOf(edits: readonly RowEdit[], index: number): Uint8Array | undefined {
+    return this.zones.hooks?.refusalOf(edits, index);
+  }
+
+  /** Returns the division's work in the entry that first revises the log. */
+  workAtFirstRevision(): Call | undefined {
+    return strandedGoodsIn(this.#parts().all);
+  }
+
+  /** Returns the division's work in the entry that records a rewind. */
+  workAtRewind({ isLoss }: KnownRewind): Call | undefined {
+    return isLoss && this.#homes.hooks === undefined ? lostItemsIn(this.#parts().all) : undefined;
+  }
+
+  /** Returns the time of an entry's line in the audit log. */
+  bookedMs(timeMs: number): number {
+    return this.#homes.hooks === undefined ? timeMs : bookedMs(this.#homes.hooks.shard, timeMs);
+  }
+
+  /** The archive adds up the moves of all homes. One shard's balances must not replace those sums. */
+  isSummed({ name }: Feature): boolean {
+    return this.#homes.hooks !== undefined && name === HOLDINGS;
+  }
+
+  /** Throws `RulesRefused` if the division can't follow this change of rules. */
+  checkChange(before: RunningFeatures, next: RunningFeatures): void {
+    checkZonedChange(before, next, this.#here);
+    checkOwnedChange(before, next, this.#here);
+    checkHomesChange(before, next);
+  }
+
+  /** Call it once a change of rules has passed all checks. */
+  takeChange(before: RunningFeatures, next: RunningFeatures, change: Parameters<typeof prepareZones>[2]): void {
+    prepareZones(before, next, change);
+  }
+}
