@@ -2,7 +2,7 @@
 //
 // The first one is what the world began with. A `rules.change` in the log brings the next: what stands before
 // it was decided by the former rules and is replayed by them, what stands behind it by the new ones, on every
-// copy alike, whenever it gets there. A node's services ask for it, `running-features.ts` carries states over.
+// copy alike, whenever it gets there. A node's services ask for it, `next-features.ts` carries states over.
 import { ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { type Shape, shape } from '../wire/calls/call-shape.ts';

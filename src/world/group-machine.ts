@@ -92,6 +92,8 @@ import type { LastMoves } from './space/last-moves.ts';
 import { afterRewind, givesNumbers, NO_REWINDS, rewindCommand, rewindIn, REWOUND, withRewind } from './lost-numbers.ts';
 import { checkReachableBags } from './reachable-bags.ts';
 import { LogDivision } from './log-division.ts';
+import { foundedFeatures, NextFeatures } from './next-features.ts';
+import { renewals } from './handed-over.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -270,7 +272,7 @@ class FeatureMachine implements StateMachine {
     this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed, sessions });
     this.#rules = this.#division.founded(withSessionRule(this.#work.taking(rules)), here);
     this.#offer = new SecretOffer(rules.entropy);
-    this.#parts = RunningFeatures.founded(this.#rules, here.number);
+    this.#parts = foundedFeatures(this.#rules, here.number);
     this.#scopes = LogScopes.founded(this.#parts.all);
     this.#settle();
     let { wanted } = rules;
@@ -293,7 +295,10 @@ class FeatureMachine implements StateMachine {
       this.#wanted === undefined || this.#isRefused
         ? (this.#unlessInForce(this.#division.goal.coming) ?? this.#wanted)
         : this.#wanted;
-    const chores = next === undefined ? this.#parts.renewals() : this.#parts.preparations(next, this.#rules);
+    const chores =
+      next === undefined
+        ? this.#parts.all.flatMap(renewals)
+        : new NextFeatures(this.#parts, next, this.#rules).preparations();
     return chores.length === 0 ? undefined : oneByOne(chores);
   }
 
@@ -633,10 +638,11 @@ class FeatureMachine implements StateMachine {
     if (areSameVersions(to, this.featureVersions) || this.#isOutdated(to))
       return valueReply(changeRules.value, done({ isChanged: false }), order);
     const before = this.#parts;
+    const change = new NextFeatures(before, to, this.#rules);
     this.#factsBefore = before.factsOfRows();
     try {
       checkStockChange(to, before, this.#rules, this.#here);
-      const next = before.changed(to, order, { rules: this.#rules, number: this.#here.number, here: this.#here });
+      const next = change.build(order, { number: this.#here.number, here: this.#here });
       this.#division.checkChange(before, next);
       if (isRevised(this.#here, 'map-edits')) checkMapEdits(before, next, this.#rules);
       checkReachableBags(before, next);
@@ -664,8 +670,7 @@ class FeatureMachine implements StateMachine {
     // The former rules may not have reported these rows to the archive.
     for (const { feature, featureVersion, state } of this.#parts.all) {
       const isKnown =
-        before.featureVersions.some((known) => isSameRule(known, featureVersion)) ||
-        before.handsOver(feature, to, this.#rules);
+        before.featureVersions.some((known) => isSameRule(known, featureVersion)) || change.handsOver(feature);
       if (!isKnown && !this.#division.isSummed(feature)) noteAllFacts({ feature, state }, this.#factsFailed);
     }
     const formerCodes = before.featureVersions.filter(isStudiosCode).map(({ code }) => code);

@@ -1,6 +1,6 @@
 // Hands a state of tables over to the next rules of its log. The rows go over in memory, however many there are.
 //
-// `running-features.ts` calls it when the rules change, and beforehand for what can be built until then. Nothing of the
+// `next-features.ts` calls it when the rules change, and beforehand for what can be built until then. Nothing of the
 // former state changes, so a log that refuses the rules goes on with it.
 //
 // A studio's tables are matched by `matched-tables.ts`. Stock features, and entries that releases before 0.2.0 wrote,

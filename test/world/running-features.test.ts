@@ -13,6 +13,7 @@ import {
 import type { Feature } from '../../src/world/feature.ts';
 import { query } from '../../src/world/feature.ts';
 import { RunningFeatures, RulesRefused } from '../../src/world/running-features.ts';
+import { foundedFeatures, NextFeatures } from '../../src/world/next-features.ts';
 
 interface Purse {
   gold: number;
@@ -80,9 +81,9 @@ const reread = (parts: RunningFeatures, rules: FeatureRegistry): RunningFeatures
 
 test('a feature that comes later is created beside those that have lived on', () => {
   const rules = rulesOf([purse as Feature], lender as Feature);
-  const before = RunningFeatures.founded(rules, 1);
+  const before = foundedFeatures(rules, 1);
   (stateOf(before, 'purse') as Purse).gold = 12;
-  const after = before.changed(to(purse as Feature, lender as Feature), 40, { rules, number: 1 });
+  const after = new NextFeatures(before, to(purse as Feature, lender as Feature), rules).build(40, { number: 1 });
   assert.equal(stateOf(after, 'purse'), stateOf(before, 'purse'));
   assert.deepEqual(stateOf(after, 'lender'), { purse: { gold: 12 } });
   assert.deepEqual(
@@ -93,8 +94,8 @@ test('a feature that comes later is created beside those that have lived on', ()
 
 test('a state of an older version becomes one of the new version, and whoever needs it works on the new one', () => {
   const rules = rulesOf([purse as Feature, lender as Feature], wallet as Feature);
-  const before = RunningFeatures.founded(rules, 1);
-  const after = before.changed(to(wallet as Feature, lender as Feature), 9, { rules, number: 1 });
+  const before = foundedFeatures(rules, 1);
+  const after = new NextFeatures(before, to(wallet as Feature, lender as Feature), rules).build(9, { number: 1 });
   assert.deepEqual(stateOf(after, 'purse'), { coins: 700, owner: 'nobody' });
   assert.equal((stateOf(after, 'lender') as { purse: unknown }).purse, stateOf(after, 'purse'));
   assert.deepEqual(stateOf(before, 'purse'), { gold: 7 });
@@ -102,14 +103,14 @@ test('a state of an older version becomes one of the new version, and whoever ne
 
 test('what was saved before any change is what the first release wrote, and reads the same', () => {
   const rules = rulesOf([purse as Feature], wallet as Feature);
-  const founded = RunningFeatures.founded(rules, 1);
+  const founded = foundedFeatures(rules, 1);
   assert.deepEqual([...founded.save()], [1, 1, 5, ...Buffer.from('purse'), 1, 1, 0, 0, 0, 7]);
   assert.deepEqual(reread(founded, rules).featureVersions, founded.featureVersions);
 });
 
 test('a changed log is read back with the rules that it had, and its slices are its bytes', () => {
   const rules = rulesOf([purse as Feature], wallet as Feature, lender as Feature);
-  const changed = RunningFeatures.founded(rules, 1).changed(to(wallet as Feature), 9, { rules, number: 1 });
+  const changed = new NextFeatures(foundedFeatures(rules, 1), to(wallet as Feature), rules).build(9, { number: 1 });
   const read = reread(changed, rules);
   assert.deepEqual(read.all, changed.all);
   assert.deepEqual(Buffer.concat(atOnce(changed.slices())), Buffer.from(changed.save()));
@@ -118,24 +119,23 @@ test('a changed log is read back with the rules that it had, and its slices are 
 test('a feature that was taken out sleeps with its state, also on disk, and wakes with it', () => {
   const rules = rulesOf([purse as Feature, lender as Feature], wallet as Feature);
   const gone = to(lender as Feature).map((featureVersion) => ({ ...featureVersion, isAsleep: true }));
-  const without = RunningFeatures.founded(rules, 1).changed([...to(purse as Feature), ...gone], 5, {
-    rules,
+  const without = new NextFeatures(foundedFeatures(rules, 1), [...to(purse as Feature), ...gone], rules).build(5, {
     number: 1,
   });
   assert.equal(stateOf(without, 'lender'), undefined);
   const all = to(purse as Feature).map((featureVersion) => ({ ...featureVersion, isAsleep: true }));
-  const asleep = reread(without, rules).changed([...all, ...gone], 6, { rules, number: 1 });
+  const asleep = new NextFeatures(reread(without, rules), [...all, ...gone], rules).build(6, { number: 1 });
   assert.equal(asleep.query('purse.look'), undefined);
-  const awake = reread(asleep, rules).changed(to(wallet as Feature), 7, { rules, number: 1 });
+  const awake = new NextFeatures(reread(asleep, rules), to(wallet as Feature), rules).build(7, { number: 1 });
   assert.deepEqual(stateOf(awake, 'purse'), { coins: 700, owner: 'nobody' });
 });
 
 test('a renamed feature keeps its state, and its former calls go on', () => {
   const chest = { ...purse, name: 'chest', formerly: 'purse' } as Feature;
   const rules = rulesOf([purse as Feature], chest);
-  const before = RunningFeatures.founded(rules, 1);
+  const before = foundedFeatures(rules, 1);
   (stateOf(before, 'purse') as Purse).gold = 3;
-  const after = before.changed(to(chest), 5, { rules, number: 1 });
+  const after = new NextFeatures(before, to(chest), rules).build(5, { number: 1 });
   assert.deepEqual(stateOf(after, 'chest'), { gold: 3 });
   assert.equal(after.query('purse.look')?.part, after.query('chest.look')?.part);
 });
@@ -144,7 +144,7 @@ test('a version that nothing leads from is refused, with the missing piece', () 
   const jump = { ...wallet, version: 3, migrate: {} } as Feature;
   const rules = rulesOf([purse as Feature], jump);
   assert.throws(
-    () => RunningFeatures.founded(rules, 1).changed(to(jump), 5, { rules, number: 1 }),
+    () => new NextFeatures(foundedFeatures(rules, 1), to(jump), rules).build(5, { number: 1 }),
     new RulesRefused('"purse" is at version 1 in this world: add migrate[1]'),
   );
 });
@@ -160,9 +160,9 @@ test('a migration that throws changes nothing, though it has spoilt what it was 
     },
   } as unknown as Feature;
   const rules = rulesOf([purse as Feature], spoiling);
-  const before = RunningFeatures.founded(rules, 1);
+  const before = foundedFeatures(rules, 1);
   assert.throws(
-    () => before.changed(to(spoiling), 5, { rules, number: 1 }),
+    () => new NextFeatures(before, to(spoiling), rules).build(5, { number: 1 }),
     /purse, migrate\[1\]: lot 7 has no seller/,
   );
   assert.deepEqual(stateOf(before, 'purse'), { gold: 7 });

@@ -9,7 +9,7 @@ export const inRules: readonly PlantedFault[] = [
     what: 'a state that was migrated is migrated once more',
     changes: [
       {
-        file: 'world/running-features.ts',
+        file: 'world/next-features.ts',
         from: `    const next = migrated(loadWhole(former.feature, former.bytes, former.needed));`,
         to: `    const next = migrated(migrated(loadWhole(former.feature, former.bytes, former.needed)));`,
       },
@@ -72,9 +72,9 @@ let copies = 0;`,
     what: 'a feature that was renamed does not find its state',
     changes: [
       {
-        file: 'world/running-features.ts',
-        from: `    const former = o.former ?? this.#sleeperOf(feature);`,
-        to: `    const former = o.former?.featureVersion.name === feature.name ? o.former : this.#sleeperOf(feature);`,
+        file: 'world/next-features.ts',
+        from: `    const former = o.former ?? this.#disabledAs(feature);`,
+        to: `    const former = o.former?.featureVersion.name === feature.name ? o.former : this.#disabledAs(feature);`,
       },
     ],
   },
@@ -96,7 +96,7 @@ let copies = 0;`,
     what: 'a migration is handed the living state, so that one that fails has changed it',
     changes: [
       {
-        file: 'world/running-features.ts',
+        file: 'world/next-features.ts',
         from: `      bytes,
       featureVersion: former.featureVersion,`,
         to: `      bytes,
@@ -104,7 +104,7 @@ let copies = 0;`,
       featureVersion: former.featureVersion,`,
       },
       {
-        file: 'world/running-features.ts',
+        file: 'world/next-features.ts',
         from: `    const next = migrated(loadWhole(former.feature, former.bytes, former.needed));`,
         to: `    const next = migrated(former.living ?? loadWhole(former.feature, former.bytes, former.needed));`,
       },

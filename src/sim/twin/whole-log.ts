@@ -14,7 +14,7 @@ import type { NestedCommandContext } from '../../world/nested-context.ts';
 import { editRow, holderOf } from '../../world/personal/edit-rows.ts';
 import { RETIRED } from '../../world/personal/find-rows.ts';
 import { REVISION, withRevision } from '../../world/revision.ts';
-import { type RunningFeature, RunningFeatures } from '../../world/running-features.ts';
+import type { RunningFeature, RunningFeatures } from '../../world/running-features.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
 import { type Effects, EffectWatch, noEffects, type WrittenRow } from './effects.ts';
@@ -24,6 +24,7 @@ import { chanceBy, type Choices, noChoices, type RuleContext, type RuleRun } fro
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
 import { lendSanctions } from '../../world/player-status.ts';
 import type { SanctionList } from '../../world/sanctions.ts';
+import { foundedFeatures } from '../../world/next-features.ts';
 
 /** A rule that makes more rows than its divided run gets IDs from here on, which no log of a test reaches. */
 const SPARE_IDS = 1_000_000;
@@ -42,7 +43,7 @@ export class WholeLog {
   #inner: Decision<unknown> | undefined;
 
   constructor(features: readonly Feature[], { shard: _shard, hub: _hub, ...here }: Surroundings) {
-    this.features = RunningFeatures.founded(onlyThese(features), here.number);
+    this.features = foundedFeatures(onlyThese(features), here.number);
     const { all } = this.features;
     const sanctions = all.find(({ feature }) => feature.stockName === SANCTIONS)?.state as SanctionList | undefined;
     this.#here = withRunningFeatures(

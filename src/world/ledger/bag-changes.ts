@@ -1,6 +1,6 @@
 // Keeps the bags of rows safe through a change of rules.
 //
-// `handed-over.ts` and `running-features.ts` call it in the entry that changes the rules. So a publish's trial finds a
+// `handed-over.ts` and `next-features.ts` call it in the entry that changes the rules. So a publish's trial finds a
 // refusal too. `reachable-bags.ts` checks removed features and edited maps.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Bag } from '../../wire/economy/bags.ts';

@@ -1,6 +1,6 @@
 // Checks a new catalogue against the goods that players hold, and records it in the ledger.
 //
-// `running-features.ts` calls it when a log is founded, and in the entry that changes the log's rules. So no command
+// `next-features.ts` calls it when a log is founded, and in the entry that changes the log's rules. So no command
 // can come between the check and the change.
 //
 // Shards must all take a catalogue or all refuse it, so they don't look at their goods. The trial before a publish does.
