@@ -14,7 +14,7 @@ import { settlePlayer, whereLives } from '../src/wire/economy/shard-calls.ts';
 import { decodeWith, encodeWith } from '../src/wire/schema.ts';
 import type { Feature } from '../src/world/feature.ts';
 import type { HomeState } from '../src/world/homes/home-state.ts';
-import { joinRules, RULES_JOIN } from '../src/world/joined-features.ts';
+import { joinRules, RULES_JOIN } from '../src/world/feature-versions.ts';
 import { callOf } from '../src/world/named-calls.ts';
 import type { RunningFeature } from '../src/world/running-features.ts';
 import type { AnyRow } from '../src/world/tables/row-form.ts';

@@ -15,8 +15,14 @@ import { describePlan, type Plan } from '../sim/plan/plan.ts';
 import { digestOf, type Note, runPlan, type Verdict } from '../sim/run.ts';
 import { drawSvg, drawText, type Mark } from '../sim/timeline.ts';
 import type { WorldUnderTest } from '../sim/play/worlds.ts';
-import { addActivity, describeItems, describeRequests, describeStacks } from '../world/checks/economy-activity.ts';
-import { type EconomyActivity, economyScopeOf } from '../world/checks/economy-replay.ts';
+import {
+  addActivity,
+  describeItems,
+  describeRequests,
+  describeStacks,
+  type EconomyActivity,
+} from '../world/checks/economy-activity.ts';
+import { economyScopeOf } from '../world/checks/economy-replay.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import { troubleOf } from './all-cores.ts';
 import { ignoreKilledPromises } from './killed-promises.ts';

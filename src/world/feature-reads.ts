@@ -13,7 +13,7 @@ import { ELSEWHERE, SHARDS } from '../wire/economy/journeys.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
 import { FIND_PLAYED } from '../wire/accounts/played.ts';
 import { PREVIEW } from '../wire/calls/preview.ts';
-import { trafficOf } from './rows/rows-under-way.ts';
+import { trafficOf, hasRowsUnderWay } from './rows/rows-under-way.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { AWAKE } from './duties.ts';
 import { needsBudget } from './budgeted-calls.ts';
@@ -126,7 +126,8 @@ export class FeatureReads {
     if (query.call === FIND_PERSONAL)
       return personalReply(query, holdersIn(parts, this.#o.rules), index, trafficOf(parts.all));
     if (query.call === FIND_ROWS) return searchReply(query, parts.all, index);
-    if (query.call === FIND_PLAYED) return playedReply(query, holdersIn(parts, this.#o.rules), index);
+    if (query.call === FIND_PLAYED)
+      return playedReply(query, holdersIn(parts, this.#o.rules), index, (guest) => hasRowsUnderWay(parts.all, guest));
     if (query.call === HELD_GOODS && query.player === 0)
       return valueReply(heldGoods.value, done(goodsOfRemoved(parts, this.#o.rules)), index);
     const found = parts.query(query.call);

@@ -231,3 +231,14 @@ export function isStudiosCode({ code, isAsleep }: FeatureVersion): boolean {
 export function studioCodeOf(versions: FeatureVersions): string {
   return versions.find(isStudiosCode)?.code ?? '';
 }
+
+export const RULES_JOIN = 'rules.join';
+
+/** Adds one of `joined-features.ts` to the log, by its name. Asking twice changes nothing. */
+export const joinRules: Shape<string, { readonly isChanged: boolean }, 'rules-refused'> = shape(
+  text(1, 64),
+  object({ isChanged: boolean() }),
+  ['rules-refused'],
+);
+
+export const JOIN = { name: RULES_JOIN, shape: joinRules };

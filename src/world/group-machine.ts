@@ -46,6 +46,7 @@ import {
   onlyThese,
   RULES_CHANGE,
   studioCodeOf,
+  RULES_JOIN,
 } from './feature-versions.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { deliversEarly } from './early-events.ts';
@@ -54,7 +55,7 @@ import { Faults, throwIfStock } from './faults.ts';
 import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './feature.ts';
 import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts';
-import { RULES_JOIN, rulesAskedBy, wantedOf } from './joined-features.ts';
+import { rulesAskedBy, wantedOf } from './joined-features.ts';
 import { withRunningFeatures } from './log-features.ts';
 import { LogScopes } from './log-scopes.ts';
 import { checkMapEdits } from './maps/map-edits.ts';

@@ -4,15 +4,15 @@
 // worlds that don't need them keep their bytes. A release before 0.2.0 refuses a log that has one, and names the
 // feature.
 import { InvalidInputError } from '../base/errors.ts';
-import { type Shape, shape } from '../wire/calls/call-shape.ts';
 import type { CommandEnvelope } from '../wire/calls/command.ts';
-import { boolean, object, text } from '../wire/schema.ts';
 import {
   changeRules,
   type FeatureVersions,
   versionOfFeature,
   type FeatureVersion,
   LOG_RULES,
+  RULES_JOIN,
+  joinRules,
 } from './feature-versions.ts';
 import type { Feature } from './feature.ts';
 import { topologyFeature } from './topology-feature.ts';
@@ -22,17 +22,6 @@ import { zonesFeature } from './zones/zones-feature.ts';
 import { issuedKeysFeature } from './issued-keys-feature.ts';
 import { homesFeature } from './homes/homes-feature.ts';
 import { routesFeature } from './homes/routes-feature.ts';
-
-export const RULES_JOIN = 'rules.join';
-
-/** Adds the named feature to the log. Asking twice changes nothing. */
-export const joinRules: Shape<string, { readonly isChanged: boolean }, 'rules-refused'> = shape(
-  text(1, 64),
-  object({ isChanged: boolean() }),
-  ['rules-refused'],
-);
-
-export const JOIN = { name: RULES_JOIN, shape: joinRules };
 
 export const joinedFeatures: readonly Feature[] = [
   hubMark,

@@ -32,8 +32,7 @@ import type { Table } from './tables/table.ts';
 import { UndoLog } from './tables/undo-log.ts';
 import { callHandler } from './visit-handler.ts';
 import { playerTable, TableZoning } from './zones/table-zoning.ts';
-import { playerSubject } from './zones/waiting-rules.ts';
-import { ABSENT_MS, attempt, zoneGuardOf } from './zones/zone-guard.ts';
+import { ABSENT_MS, attempt, zoneGuardOf, playerSubject } from './zones/zone-guard.ts';
 
 /** A player may be missing for this long before they count as gone. */
 export const RETURN_MS = 5_000;

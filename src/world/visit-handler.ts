@@ -4,13 +4,17 @@ import { visitor, VISITS } from '../wire/accounts/visit-calls.ts';
 import type { EntryContext } from './feature.ts';
 import type { NestedCommandContext } from './nested-context.ts';
 import type { RunningFeature } from './running-features.ts';
-import type { ZoneGuard } from './zones/zoning.ts';
 
 /**
  * Calls one feature's handler. If it throws, only that call rolls back, and the log continues. Returns `false` if it
- * needed a player whom another zone has. The caller must then undo it.
+ * needed a player whom another log has. The caller must then undo it.
  */
-export function callHandler(within: NestedCommandContext, call: string, player: number, guard?: ZoneGuard): boolean {
+export function callHandler(
+  within: NestedCommandContext,
+  call: string,
+  player: number,
+  guard?: { wasAbsent(): boolean },
+): boolean {
   const takeBack = within.mark();
   try {
     within.decide({ session: 0, number: 0, player: 0, call, args: encodeWith(visitor, { player }) });

@@ -28,7 +28,7 @@ import {
   ZONES,
   zoneStanding,
 } from '../../wire/zones/zones.ts';
-import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
+import { joinRules, RULES_JOIN } from '../../world/feature-versions.ts';
 import { PLOT_SHIFT, plotShiftAt } from '../../world/maps/plot-grid.ts';
 import type { Terrain } from '../../world/maps/terrain.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';

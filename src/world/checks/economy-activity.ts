@@ -1,7 +1,10 @@
 // Adds up and describes what happened to goods and requests in fault tests.
 //
 // The verdicts of `sim` and `chaos` print it, so that a pass claims no more than the runs have shown.
-import type { EconomyActivity } from './economy-replay.ts';
+import type { GoodsActivity } from './audit-trail.ts';
+import type { RequestActivity } from './request-trail.ts';
+
+export type EconomyActivity = GoodsActivity & RequestActivity;
 
 export function addActivity(sum: EconomyActivity | undefined, more: EconomyActivity): EconomyActivity {
   if (sum === undefined) return more;

@@ -11,15 +11,14 @@ import { createVersionedMachine, type VersionedMachine } from '../group-machine.
 import { ItemLedger } from '../ledger/item-ledger.ts';
 import { nestedContextOf } from '../nested-context.ts';
 import { catalogueOf } from '../world-setup.ts';
-import { AuditTrail, type GoodsActivity } from './audit-trail.ts';
-import { type RequestActivity, RequestTrail } from './request-trail.ts';
+import { AuditTrail } from './audit-trail.ts';
+import { RequestTrail } from './request-trail.ts';
 import { homeHooksOf } from '../homes/home-hooks.ts';
 import { GOODS, ORDERS, type SentOrder } from '../../wire/economy/orders.ts';
+import type { EconomyActivity } from './economy-activity.ts';
 
 /** A few sentences show what is wrong. */
 const FAULTS_MAX = 10;
-
-export type EconomyActivity = GoodsActivity & RequestActivity;
 
 /** What the replay checks in a world. */
 export interface EconomyScope {

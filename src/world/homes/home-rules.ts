@@ -6,11 +6,10 @@ import { serviceCommand } from '../../wire/calls/command.ts';
 import { type AcceptedLoss, BEGIN_HOMES, COMPARE_DEALS, HOMES, learnShards } from '../../wire/economy/homes.ts';
 import { HUB_MARK } from '../../wire/economy/journeys.ts';
 import type { Feature, Surroundings } from '../feature.ts';
-import { JOIN } from '../joined-features.ts';
 import { type RunningFeature, type RunningFeatures, RulesRefused } from '../running-features.ts';
 import { guardedFeatures, unguardedAdvice, unguardedFeatures } from './home-features.ts';
 import type { HomeState } from './home-state.ts';
-import type { FeatureRegistry } from '../feature-versions.ts';
+import { type FeatureRegistry, JOIN } from '../feature-versions.ts';
 
 /** A node tells a shard's log these facts besides its rules. */
 export interface HomeRegistry extends FeatureRegistry {

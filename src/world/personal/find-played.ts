@@ -8,7 +8,6 @@ import type { PersonalPlace, RowValues } from '../../wire/personal.ts';
 import { findPlayed, type PlayedPage } from '../../wire/accounts/played.ts';
 import { isOwnFeature } from '../stock-mark.ts';
 import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
-import { zoneStateIn } from '../zones/zoned-rule-changes.ts';
 import {
   type HeldFeature,
   type MarkedTable,
@@ -30,21 +29,26 @@ export function playedReply(
   { player, args: bytes }: Pick<QueryEnvelope, 'player' | 'args'>,
   parts: readonly HeldFeature[],
   index: number,
+  isUnderWay: (player: number) => boolean,
 ): Uint8Array {
   if (!mayAsk('service', player > 0)) return refusal('not-allowed', index);
   const args = argsOf(findPlayed.args, bytes);
   if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
-  return valueReply(findPlayed.value, done(playedPage(parts, args.guests, args.from)), index);
+  return valueReply(findPlayed.value, done(playedPage(parts, args.guests, args.from, isUnderWay)), index);
 }
 
-function playedPage(parts: readonly HeldFeature[], guests: readonly number[], from: PersonalPlace | null): PlayedPage {
+function playedPage(
+  parts: readonly HeldFeature[],
+  guests: readonly number[],
+  from: PersonalPlace | null,
+  isUnderWay: (player: number) => boolean,
+): PlayedPage {
   const inEvents = (): readonly number[] =>
     openedSkipped(parts).flatMap(({ opened }) => playersNamedIn(opened.marks, opened.values));
   const places = [...parts.flatMap((part) => placesOf(part, guests)), wholePlace(SKIPPED_ROWS, inEvents)];
   const first = places.findIndex(({ of }) => of === from?.of);
   // The rows of a player in a zone may be under way while both logs are searched.
-  const zones = zoneStateIn({ all: parts });
-  const named = new Set(guests.filter((guest) => zones?.away.has(guest) || zones?.kept.count('player', guest)));
+  const named = new Set(guests.filter(isUnderWay));
   const page = (next: PersonalPlace | null): PlayedPage => ({ played: guests.filter((each) => named.has(each)), next });
   for (const place of places.slice(Math.max(0, first))) {
     const found = place.read(place.of === from?.of ? from.after : null);

@@ -38,6 +38,12 @@ export function trafficOf(parts: readonly HeldFeature[]): RowTraffic | undefined
   };
 }
 
+/** Returns whether another zone has a player's rows, or whether they wait here outside the tables. */
+export function hasRowsUnderWay(parts: readonly HeldFeature[], player: number): boolean {
+  const { zones } = statesIn(parts);
+  return zones !== undefined && (zones.away.has(player) || zones.kept.count('player', player) > 0);
+}
+
 /**
  * Puts a feature's travelling rows into the tables of their receivers. The logs must fit together, and be copies that
  * take no further entry. Throws `InvalidInputError` for a row that doesn't fit, as during a publish.

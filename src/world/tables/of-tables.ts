@@ -2,7 +2,6 @@
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { type Loading, savedTogether, type Slices } from '../../base/slices.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
-import type { Feature, NeededStates } from '../feature.ts';
 import type { SingleRow } from './single-row.ts';
 import { Table } from './table.ts';
 import type { Changed, UndoLog } from './undo-log.ts';
@@ -17,9 +16,20 @@ export interface TablesState {
   readonly tables: readonly Pick<Table, 'save' | 'slices' | 'load' | 'dueMs' | 'touchAll' | 'factOf' | 'name'>[];
 }
 
-type OfTables<State> = Required<
-  Pick<Feature<State>, 'create' | 'save' | 'slices' | 'load' | 'due' | 'undoLog' | 'facts' | 'noteAll'>
->;
+/** It's the same as `NeededStates` of `feature.ts`, which tables don't know. */
+type NeededStates = ReadonlyMap<string, unknown>;
+
+/** These members of a `Feature` follow from its tables. */
+interface OfTables<State> {
+  create(needed: NeededStates): State;
+  save(state: State, writer: ByteWriter): void;
+  slices(state: State): Slices;
+  load(reader: ByteReader, needed: NeededStates): Loading<State>;
+  due(state: State): number | undefined;
+  undoLog(state: State): UndoLog;
+  facts(state: State): readonly Fact[];
+  noteAll(state: State): void;
+}
 
 const NO_FACTS: readonly Fact[] = [];
 

@@ -8,16 +8,13 @@ import { post } from './letters.ts';
 import { rowId } from './pointers.ts';
 import { ANY_HOLD, type WaitingRule } from './zone-state.ts';
 import type { Zone } from './zone.ts';
+import { playerSubject } from './zone-guard.ts';
 
 /** Each try renews a timer's note. So this time passes only if the timer no longer runs, as after a publish. */
 const HOLDS_MS = 5_000;
 /** The note of another rule ends after this time. A player may never come near its row again. */
 const SEED_MS = 600_000;
 const EXPIRED_PER_ENTRY_MAX = 256;
-
-export function playerSubject(player: number): string {
-  return `player ${player}`;
-}
 
 /** Returns the ID of a waiting event's note. */
 export function eventSubject(id: number): string {

@@ -92,3 +92,8 @@ export function zoneHooksOf(context: {
 export function attempt(context: Parameters<typeof zoneHooksOf>[0], work: RepeatedWork, run: () => boolean): boolean {
   return zoneHooksOf(context)?.reruns.attempt(work, run) ?? run();
 }
+
+/** Returns the `subject` of work for one player. */
+export function playerSubject(player: number): string {
+  return `player ${player}`;
+}

@@ -17,7 +17,7 @@ import { shape } from '../../../src/wire/calls/call-shape.ts';
 import { done } from '../../../src/base/errors.ts';
 import { type Feature, query } from '../../../src/world/feature.ts';
 import { createGroupMachine } from '../../../src/world/group-machine.ts';
-import { joinRules, RULES_JOIN } from '../../../src/world/joined-features.ts';
+import { joinRules, RULES_JOIN } from '../../../src/world/feature-versions.ts';
 import { inAllShards } from '../../../src/world/shards/feature.ts';
 import { hubMark } from '../../../src/world/shards/hub-mark.ts';
 import { untilNight } from '../../support/nightly.ts';

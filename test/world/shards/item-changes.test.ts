@@ -12,7 +12,7 @@ import { itemShapes, type ItemsView } from '../../../src/wire/economy/goods.ts';
 import { CARRY, carry, HUB_MARK } from '../../../src/wire/economy/journeys.ts';
 import { decodeWith, encodeWith, octets } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
-import { joinRules, RULES_JOIN } from '../../../src/world/joined-features.ts';
+import { joinRules, RULES_JOIN } from '../../../src/world/feature-versions.ts';
 import { piece } from '../../../src/world/shards/item-events.ts';
 import { serviceCommand } from '../../support/asked-group.ts';
 import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';

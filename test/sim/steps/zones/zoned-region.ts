@@ -17,10 +17,16 @@ import { deliverEvents, type EventBatch, pendingEvents, trimEvents } from '../..
 import { decodeWith, encodeWith } from '../../../../src/wire/schema.ts';
 import { ZONES } from '../../../../src/wire/zones/zones.ts';
 import { NEW_SECRET, newSecret } from '../../../../src/world/chance.ts';
-import { changeRules, onlyThese, RULES_CHANGE, versionOfFeature } from '../../../../src/world/feature-versions.ts';
+import {
+  changeRules,
+  onlyThese,
+  RULES_CHANGE,
+  versionOfFeature,
+  joinRules,
+  RULES_JOIN,
+} from '../../../../src/world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../../../src/world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../../src/world/group-machine.ts';
-import { joinRules, RULES_JOIN } from '../../../../src/world/joined-features.ts';
 import { REVISION } from '../../../../src/world/revision.ts';
 import { zonedFeatures } from '../../../../src/world/zones/zoned-features.ts';
 
