@@ -3,7 +3,7 @@
 // Each log has one `Division`, which `log-division.ts` chooses. In a whole log, it simply runs each rule. In a divided
 // log, a rule may need rows that another log has. The division then undoes the rule, fetches them, and runs it again.
 // Every entry passes through here, so callers hand over functions that exist already, and never a new closure.
-import type { CommandEnvelope } from '../wire/calls/command.ts';
+import type { CommandEnvelope, QueryEnvelope } from '../wire/calls/command.ts';
 import type { EntryChance, Seed } from './chance.ts';
 import type { Command, CommandContext, Feature, Surroundings, Tell } from './feature.ts';
 import type { NestedCommand, NestedCommandContext } from './nested-context.ts';
@@ -16,6 +16,13 @@ export type Decide = (asked: LocatedCall<Command>, command: CommandEnvelope) => 
 
 /** Notes a session of the player in `context`. */
 export type NoteSession = (session: number, context: CommandContext) => void;
+
+export interface QueryGuard {
+  /** Whether the query under way has lacked rows. Its exception is then no fault of its feature. */
+  readonly isLacking: boolean;
+  /** Returns the reply of `read`, or the refusal that says where to ask. */
+  read(query: QueryEnvelope, read: () => Uint8Array, index: number, timeMs: number): Uint8Array;
+}
 
 export interface Division extends EventDivision {
   /** The division's own feature, if it has work in the scope that was entered last. */
@@ -44,6 +51,13 @@ export interface Division extends EventDivision {
   waitsForGoods(asked: LocatedCall<Command>, command: NestedCommand, args: unknown): boolean;
   /** Returns whether this call or event only carries another log's command. That command's name then stands in reports. */
   carriesCommand(work: string): boolean;
+
+  /** It's set if a query may need rows that another log has. */
+  readonly queryGuard: QueryGuard | undefined;
+  /** It's set if a feature's due work may wait for rows. Such work needs no entry, though it's overdue. */
+  readonly dueGuard: { isPaused(feature: Feature): boolean } | undefined;
+  /** Returns the log to ask for a query about this player, if it's another one and no `queryGuard` finds it. */
+  logOf(player: number, parts: readonly RunningFeature[]): number | undefined;
 }
 
 /** `entry-work.ts` offers these to a division, for the entry under way. */

@@ -9,7 +9,7 @@ import { useStepLimits, withinBudget } from '../base/step-budget.ts';
 import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/calls/command.ts';
 import { callerOf } from '../wire/calls/query-caller.ts';
 import { HELD_GOODS, heldGoods } from '../wire/economy/held-goods.ts';
-import { ELSEWHERE, SHARDS } from '../wire/economy/journeys.ts';
+import { ELSEWHERE } from '../wire/economy/journeys.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
 import { FIND_PLAYED } from '../wire/accounts/played.ts';
 import { PREVIEW } from '../wire/calls/preview.ts';
@@ -29,19 +29,17 @@ import { holdersIn } from './personal/retired-rows.ts';
 import { previewOf } from './preview.ts';
 import { goodsOfRemoved } from './removed-goods.ts';
 import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './replies.ts';
-import { homeElsewhere, type Shards } from './shards/state.ts';
 import { LocalLimits, predateBudgets } from './step-limits.ts';
-import { zoneHooksOf } from './zones/zone-guard.ts';
 import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts';
 import { noteCall } from '../base/rule-call.ts';
 import { undoOutput } from '../base/rule-output.ts';
-import { homeHooksOf } from './homes/home-hooks.ts';
 import { FIND_ROWS } from '../wire/staff/row-search.ts';
 import type { SessionMachine } from '../protocols/sessions.ts';
 import { WENT_BACK } from '../wire/staff/staff-calls.ts';
 import { rewindMark } from './region-rewinds.ts';
 import { searchReply } from './rows/search-rows.ts';
 import { PLACE_NEEDED, PLACE_NEEDED_REPLY } from './query-place.ts';
+import type { Division, QueryGuard } from './division.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
 const UNSAID_DUE_MS = 1_000;
@@ -50,6 +48,7 @@ const UNSAID_DUE_MS = 1_000;
 export interface FeatureReadsOptions {
   readonly here: Surroundings;
   readonly work: EntryWork;
+  readonly division: { readonly current: Division };
   readonly rules: Pick<FeatureRegistry, 'find' | 'allKept' | 'forcedEpoch'>;
   readonly sessions: () => Pick<SessionMachine, 'remembered'>;
   readonly parts: () => RunningFeatures;
@@ -74,26 +73,18 @@ export class FeatureReads {
       const mark = rewindMark(this.#o.sessions(), this.#o.rules.forcedEpoch?.());
       return valueReply(WENT_BACK.shape.value, done(mark), index);
     }
-    const homes = homeHooksOf(this.#o);
-    if (homes !== undefined)
-      return this.#tried(query, { index, timeMs }, (read) => homes.read(query, read, index, timeMs));
-    const zones = zoneHooksOf(this.#o);
-    return zones === undefined
-      ? this.#readOrRefuse(query, index, timeMs)
-      : this.#tried(query, { index, timeMs }, (read) => zones.read(query, read, index));
+    const guard = this.#o.division.current.queryGuard;
+    return guard === undefined ? this.#readOrRefuse(query, index, timeMs) : this.#tried(guard, query, index, timeMs);
   }
 
   /** The guard may send the caller to another log. The rule then runs again there, so its output here is dropped. */
-  #tried(
-    query: QueryEnvelope,
-    { index, timeMs }: { readonly index: number; readonly timeMs: number },
-    guard: (read: () => Uint8Array) => Uint8Array,
-  ): Uint8Array {
+  #tried(guard: QueryGuard, query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
     let own: Uint8Array | undefined;
-    const reply = guard(() => {
+    const read = (): Uint8Array => {
       undoOutput(0);
       return (own = this.#readOrRefuse(query, index, timeMs));
-    });
+    };
+    const reply = guard.read(query, read, index, timeMs);
     if (reply !== own) undoOutput(0);
     return reply;
   }
@@ -108,7 +99,7 @@ export class FeatureReads {
         undoOutput(0);
         return PLACE_NEEDED_REPLY;
       }
-      if ((zoneHooksOf(this.#o) ?? homeHooksOf(this.#o))?.isLacking === true) return refusal('faulty-call', index);
+      if (this.#o.division.current.queryGuard?.isLacking === true) return refusal('faulty-call', index);
       this.#report(callerOf(query).call, cause, this.#o.parts().query(query.call)?.part);
       const lacksCode = [FIND_PERSONAL, FIND_PLAYED].includes(query.call) && cause instanceof ForeignDataError;
       return refusal('faulty-call', index, lacksCode ? cause.message : undefined);
@@ -138,8 +129,8 @@ export class FeatureReads {
     if (!mayAsk(call.by, query.player > 0)) return refusal('not-allowed', index);
     const args = argsOf(call.args, query.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
-    const home = call.isAtHome === true ? this.#homeOf(query.player) : undefined;
-    if (home !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(home)), order: index });
+    const other = call.isAtHome === true ? this.#o.division.current.logOf(query.player, parts.all) : undefined;
+    if (other !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(other)), order: index });
     const context = { player: playerId(query.player), nowMs: timeMs, order: index, here: this.#o.here, at: query.at };
     noteCall(query.call, query.player, args, call.args);
     const decision = runQueryRule(caller, () => call.read(part.state, args, context));
@@ -149,8 +140,8 @@ export class FeatureReads {
   /** The earliest time at which a feature has work. `lastMs` is the time of the last entry. */
   dueMs(lastMs: number): number | undefined {
     const earliestMs = this.#o.faults().idle.size === 0 ? this.#dueOfAwake(lastMs) : this.#dueOfAll(lastMs);
-    // Overdue work may be waiting for slots, and then needs no entry.
-    const mayWait = earliestMs <= lastMs && homeHooksOf(this.#o) !== undefined;
+    // Overdue work may be waiting for rows, and then needs no entry.
+    const mayWait = earliestMs <= lastMs && this.#o.division.current.dueGuard !== undefined;
     const dueMs = mayWait ? this.#dueOfAll(lastMs) : earliestMs;
     return dueMs === Infinity ? undefined : dueMs;
   }
@@ -171,18 +162,10 @@ export class FeatureReads {
     return Math.min(...this.#o.parts().all.map((part) => this.#dueOf(part, lastMs) ?? Infinity));
   }
 
-  /** The shard in which a player lives, unless it is this one. */
-  #homeOf(player: number): number | undefined {
-    const { here, parts } = this.#o;
-    if (here.hub === undefined || homeHooksOf(this.#o) !== undefined) return undefined;
-    const shards = parts().all.find(({ featureVersion }) => featureVersion.name === SHARDS);
-    return shards === undefined ? undefined : homeElsewhere(shards.state as Shards, player, here);
-  }
-
   /** An `advance` without parameters sees neither state nor time, so it never has work. */
   #dueOf(part: RunningFeature, lastMs: number): number | undefined {
     const { feature, state } = part;
-    if (homeHooksOf(this.#o)?.isPaused(feature) === true) return undefined;
+    if (this.#o.division.current.dueGuard?.isPaused(feature) === true) return undefined;
     const idleUntilMs = this.#o.faults().idleUntilMs(feature.name);
     if (idleUntilMs !== undefined) return idleUntilMs;
     const unsaidMs = feature.advance.length === 0 ? undefined : lastMs + UNSAID_DUE_MS;

@@ -270,7 +270,17 @@ class FeatureMachine implements StateMachine {
     });
     this.moves = this.#work.moves.last;
     const [parts, scopes] = [() => this.#parts, () => this.#scopes];
-    this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed, sessions });
+    this.#reads = new FeatureReads({
+      here: decided,
+      work: this.#work,
+      division: this.#division,
+      rules,
+      parts,
+      scopes,
+      faults,
+      failed,
+      sessions,
+    });
     this.#rules = this.#division.founded(withSessionRule(this.#work.taking(rules)), here);
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = foundedFeatures(this.#rules, here.number);

@@ -6,7 +6,7 @@ import { isHomePiece } from '../wire/economy/home-letters.ts';
 import { homeFound, isRouted } from '../wire/economy/homes.ts';
 import { isLetterPiece } from '../wire/zones/zone-letters.ts';
 import { finish } from './budgeted-calls.ts';
-import type { Decide, Division, EntryMeans, NoteSession } from './division.ts';
+import type { Decide, Division, EntryMeans, NoteSession, QueryGuard } from './division.ts';
 import type { BoundTaker } from './event-division.ts';
 import type { Command, CommandContext, EventContext, Feature } from './feature.ts';
 import type { NestedCommand } from './nested-context.ts';
@@ -78,5 +78,17 @@ export class Undivided implements Division {
   /** A restore may have taken `$routes` away, and its hints come again. */
   comesAgain(event: string): boolean {
     return event === homeFound.name;
+  }
+
+  get queryGuard(): QueryGuard | undefined {
+    return undefined;
+  }
+
+  get dueGuard(): Division['dueGuard'] {
+    return undefined;
+  }
+
+  logOf(_player: number, _parts: readonly RunningFeature[]): number | undefined {
+    return undefined;
   }
 }

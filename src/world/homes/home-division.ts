@@ -96,4 +96,16 @@ export class HomeDivision extends ShardDivision {
     const event = { feature: bound.feature.name, taker: bound.taker, origin: context.origin, body };
     return homes.take(event, run.bind(undefined, bound, body, context));
   }
+
+  override get queryGuard(): HomeLog | undefined {
+    return this.#holder.hooks;
+  }
+
+  override get dueGuard(): HomeLog | undefined {
+    return this.#holder.hooks;
+  }
+
+  override logOf(player: number, parts: readonly RunningFeature[]): number | undefined {
+    return this.#holder.hooks === undefined ? super.logOf(player, parts) : undefined;
+  }
 }

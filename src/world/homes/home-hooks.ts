@@ -2,7 +2,6 @@
 //
 // `log-division.ts` attaches one holder to its surroundings. The holder has hooks while homes are on in the log.
 import type { Decision } from '../../base/errors.ts';
-import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import type { LATER } from '../../wire/economy/journeys.ts';
 import type { EventTaker, Feature, Surroundings } from '../feature.ts';
 import type { NestedCommand } from '../nested-context.ts';
@@ -41,18 +40,12 @@ export interface HomeHooks {
   readonly isLacking: boolean;
   /** It's true while work that waits for an absent shard has left its line. Later events may then overtake it. */
   readonly hasLateWork: boolean;
-  /** Returns `false` while too much work waits. The log then takes only the events of other shards. */
-  takesFrom(origin: number): boolean;
   /** Returns whether this log has exchanged letters with another shard of that number. */
   isShard(log: number): boolean;
   /** Returns whether the guard watches this feature's rules. */
   watches(feature: string): boolean;
-  /** Returns the reply of `read`, or the refusal that says where to ask. */
-  read(query: QueryEnvelope, read: () => Uint8Array, index: number, timeMs: number): Uint8Array;
   /** Decides the call inside a `shards.carry`. */
   carry(command: NestedCommand): Decision<Uint8Array, typeof LATER>;
-  /** Runs an event's handler. Returns `undefined` if the event waits, or runs in another shard. */
-  take<Result>(event: TakenEvent, run: () => Result): Result | undefined;
   /** Takes the reply of the request under way. The shard that got the request sends it to the region. */
   replies(reply: Uint8Array): void;
   /** Runs a `joined` or `left` now or later. Returns `false` inside another rule, where the caller runs it. */

@@ -66,6 +66,7 @@ export class HomeLog implements HomeHooks {
     return new Map(Object.entries({ [HOMES]: state.undoLog, $directory: ledger.undoLog }));
   }
 
+  /** Returns `false` while too much work waits. The log then takes only the events of other shards. */
   takesFrom(origin: number): boolean {
     return this.shard.state.jobs.size < JOBS_MAX / 2 || this.isShard(origin);
   }
@@ -119,6 +120,7 @@ export class HomeLog implements HomeHooks {
     this.#serial = 0;
   }
 
+  /** Runs an event's handler. Returns `undefined` if the event waits, or runs in another shard. */
   take<Result>({ feature, taker, origin, body }: TakenEvent, run: () => Result): Result | undefined {
     // Only the hub has the state of a feature that the guard doesn't watch.
     const isForHub = this.#serial > 0 && !this.shard.isHub;

@@ -6,21 +6,32 @@ import type { Command } from '../feature.ts';
 import type { NestedCommand } from '../nested-context.ts';
 import type { LocatedCall } from '../rollback-scope.ts';
 import { Undivided } from '../undivided.ts';
-import type { Shards } from './state.ts';
+import { type Shards, homeElsewhere } from './state.ts';
 import { waitsForGoods } from './transfers.ts';
+import type { RunningFeature } from '../running-features.ts';
 
 export class ShardDivision extends Undivided {
   /** A service or an operator may spend the goods of a player who lives in another shard. The log fetches them first. */
   override waitsForGoods({ part, call }: LocatedCall<Command>, command: NestedCommand, args: unknown): boolean {
     const { here } = this.means;
     if (call.travels === undefined || here.hub === undefined) return false;
-    const shards = this.means.parts().find(({ featureVersion }) => featureVersion.name === SHARDS);
+    const shards = shardsIn(this.means.parts());
     if (shards === undefined) return false;
     const { index: order, timeMs: nowMs } = this.means.step();
-    return waitsForGoods(shards.state as Shards, call.travels(args, part.state), command, { order, nowMs, here });
+    return waitsForGoods(shards, call.travels(args, part.state), command, { order, nowMs, here });
   }
 
   override carriesCommand(work: string): boolean {
     return work.startsWith(`${SHARDS}.`);
   }
+
+  override logOf(player: number, parts: readonly RunningFeature[]): number | undefined {
+    const { here } = this.means;
+    const shards = here.hub === undefined ? undefined : shardsIn(parts);
+    return shards && homeElsewhere(shards, player, here);
+  }
+}
+
+function shardsIn(parts: readonly RunningFeature[]): Shards | undefined {
+  return parts.find(({ featureVersion }) => featureVersion.name === SHARDS)?.state as Shards | undefined;
 }

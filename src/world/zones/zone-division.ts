@@ -55,4 +55,8 @@ export class ZoneDivision extends Undivided {
   ): Result | undefined {
     return this.#log.take(bound.feature.name, context.origin, body, run.bind(undefined, bound, body, context));
   }
+
+  override get queryGuard(): ZoneLog {
+    return this.#log;
+  }
 }

@@ -2,7 +2,6 @@
 //
 // `log-division.ts` attaches one holder to its surroundings, and fills it while the log has `$zones`.
 import type { TileOwners } from '../../base/zone-tiles.ts';
-import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import type { Surroundings } from '../feature.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneGuard, ZoneLink } from './zoning.ts';
@@ -51,12 +50,6 @@ export interface ZoneHooks {
   readonly undoLog: UndoLog;
   /** Whether the rule under way will be undone. An exception is then no fault of its feature. */
   readonly isLacking: boolean;
-  /** Returns the reply of `read`, or the refusal that says where to ask. */
-  read(query: QueryEnvelope, read: () => Uint8Array, index: number): Uint8Array;
-  /** Whether the log takes the next event of this origin now. */
-  takesFrom(origin: number): boolean;
-  /** Runs a feature's handler. Returns `undefined` if it was undone, and the event goes on or waits. */
-  take<Result>(feature: string, origin: number, body: Uint8Array, run: () => Result): Result | undefined;
   /** Stores the reply in the player's partition, which the rule under way then needs. */
   answerLate(late: LateReply): void;
 }

@@ -137,10 +137,12 @@ export class ZoneLog implements ZoneHooks {
     endEntry(this.zone, this.#watch, this.#events);
   }
 
+  /** Returns whether the log takes the next event of this origin now. */
   takesFrom(origin: number): boolean {
     return hasRoomForEvents(this.zone, origin);
   }
 
+  /** Runs a feature's handler. Returns `undefined` if it was undone, and the event goes on or waits. */
   take<Result>(feature: string, origin: number, body: Uint8Array, run: () => Result): Result | undefined {
     const part = this.zone.zoned.find((each) => each.feature.name === feature);
     return part === undefined ? run() : this.#events.take(part, origin, body, run);
