@@ -1,6 +1,6 @@
 // Chance in the rules of features: the same on every copy, and nobody can work it out beforehand.
 //
-// `entry-work` hands it to calls, events and due work with their context. Each draw is a keyed hash of the entry's place
+// `entry-contexts` hands it to calls, events and due work with their context. Each draw is a keyed hash of the entry's place
 // and of how much was drawn in it. The key is the log's secret, which no player ever sees.
 import { type ByteReader, ByteWriter, isEqual } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';

@@ -1,6 +1,6 @@
 // Finds events that reach a log before the rules that can take them.
 //
-// `group-machine.ts` asks before the leader appends a delivery. A log skips an event that its rules can't read, and the sender
+// `rules-goal.ts` asks before the leader appends a delivery. A log skips an event that its rules can't read, and the sender
 // then forgets it. So the leader answers `unavailable`, and the event stays in the sender's outbox until the rules change.
 // The delivery never enters the log, so replays and older nodes decide as before.
 import { InvalidInputError } from '../base/errors.ts';

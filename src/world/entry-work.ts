@@ -6,32 +6,26 @@
 // Both ways end in the same states. Stock features rarely throw, so a scope of them alone sets one mark for the whole entry.
 // Each rule runs by way of the log's division (`division.ts`).
 import { type Decision, InvalidInputError, invariant, rejected } from '../base/errors.ts';
-import { playerId } from '../base/id.ts';
 import { useStepLimits, withinBudget } from '../base/step-budget.ts';
-import type { Notice } from '../protocols/state-machine.ts';
-import { type CommandEnvelope, encodeReply } from '../wire/calls/command.ts';
-import { encodeEvent, encodeExactEvent, type EventShape } from '../wire/events/events.ts';
-import { LATER, numberOf } from '../wire/economy/journeys.ts';
-import { mustBeNotice } from '../wire/peers/peer.ts';
+import { encodeReply } from '../wire/calls/command.ts';
+import { LATER } from '../wire/economy/journeys.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { AWAITS_REPLY } from '../wire/events/requests.ts';
 import { Blame } from './blame.ts';
 import { isRevised } from './revision.ts';
 import { isOwnFeature } from './stock-mark.ts';
-import { EntryChance } from './chance.ts';
 import type { Duties } from './duties.ts';
 import { EntryEffects, EntryMarks, type Mark } from './entry-marks.ts';
 import type { FeatureVersion, FeatureRegistry } from './feature-versions.ts';
 import type { EventState, TakerFailure } from './events.ts';
 import type { Faults } from './faults.ts';
-import type { Command, CommandContext, Emit, EventTaker, Feature, Surroundings, Tell, TellRegion } from './feature.ts';
+import type { Command, CommandContext, EventTaker, Feature, Surroundings } from './feature.ts';
 import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
 import { argsOf, refusal, replyOf, sendable } from './replies.ts';
 import { OwnerRestrictions } from './owner-restrictions.ts';
 import type { RunningFeature } from './running-features.ts';
 import type { SanctionList } from './sanctions.ts';
-import { SHOWN_PUSH } from './shown-rows.ts';
-import { type NestedCommand, type NestedCommandContext, nestedContext } from './nested-context.ts';
+import type { NestedCommand, NestedCommandContext } from './nested-context.ts';
 import { predateBudgets, ReducingLimits } from './step-limits.ts';
 import { welcomeOwner } from './visit-handler.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
@@ -47,6 +41,7 @@ import type { WantedRules } from './hand-written-bytes.ts';
 import { HOLDINGS } from '../wire/economy/goods.ts';
 import { EntryMoves } from './space/entry-moves.ts';
 import type { Decide, Division, EntryMeans, NoteSession } from './division.ts';
+import { EntryContexts } from './entry-contexts.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -116,13 +111,7 @@ export class EntryWork {
   repeatedRevision: number | undefined;
   /** It's set while a scope repeats a step, which must get the same numbers again. */
   repeatedRewindMs: number | undefined;
-  /** Lists the logs to which the watched command has sent events that might take a held player's goods. */
-  #emittedTo: number[] | undefined;
-  readonly #notify: Tell = (player, push, value) => this.#queuePush({ player, push, value });
-  readonly #notifyRegion: TellRegion = (push, value) =>
-    this.#queuePush({ player: 0, region: this.#o.here.number, push, value });
-  readonly #emit: Emit = (event, args, { to, keep, heedsOwners }) =>
-    this.#queueEvent(event, args, { to, keep, heedsOwners, isAnswer: false });
+  readonly #contexts: EntryContexts;
 
   readonly #within: Omit<NestedCommandContext, 'session' | 'number'> = {
     decide: (command) => this.#decideWithin(command),
@@ -142,7 +131,10 @@ export class EntryWork {
     answerLate: (late) => void this.effects.late.push(late),
     undo: () => void (this.effects.isUndone = true),
     emitSurely: (event, args, to) =>
-      invariant(this.#queueEvent(event, args, { to, keep: 'always', isAnswer: true }), 'an answer always finds room'),
+      invariant(
+        this.#contexts.queueEvent(event, args, { to, keep: 'always', isAnswer: true }),
+        'an answer always finds room',
+      ),
     mark: () => this.#marks.mark().takeBack,
     changed: () => this.#scope?.changeCount ?? 0,
     failed: (at, cause, againMs) => {
@@ -178,12 +170,15 @@ export class EntryWork {
   constructor(options: EntryWorkOptions) {
     this.#o = options;
     this.editor = options.editor;
-    this.means = this.#newMeans();
     this.moves = new EntryMoves(options.here, () => ({
       step: this.#step as Step,
       run: this.#isRepeating ? 'repeated' : this.#scope?.isReloaded === true ? 'first' : 'only',
     }));
     this.#marks = new EntryMarks(this.effects, this.moves);
+    const { here, events } = options;
+    const { effects, moves } = this;
+    this.#contexts = new EntryContexts({ here, events, within: this.#within, effects, marks: this.#marks, moves });
+    this.means = this.#newMeans();
     this.#limits.isLacking = () => this.#division.isJobLacking;
     this.#limits.hasSpare = () => isRevised(options.here, 'spare-steps') && predateBudgets(this.#parts);
     this.#blame = new Blame({ faults: options.faults, report: (...failure) => this.#report(...failure) });
@@ -193,12 +188,12 @@ export class EntryWork {
     return {
       ...this.#within,
       here: this.#o.here,
-      tell: this.#notify,
+      tell: this.#contexts.tell,
       step: () => this.#step as Step,
       parts: () => this.#parts,
-      context: () => this.#contextOf(this.#step as Step, NO_COMMAND),
-      chance: () => this.#chanceOf(this.#step as Step),
-      seeded: (seed, run) => this.#chanceOf(this.#step as Step).seeded(seed, run),
+      context: () => this.#contexts.of(this.#step as Step, NO_COMMAND),
+      chance: () => this.#contexts.chanceOf(this.#step as Step),
+      seeded: (seed, run) => this.#contexts.chanceOf(this.#step as Step).seeded(seed, run),
       answer: (command, asked) => this.#answerJob(command, asked),
       countFault: (command) =>
         this.#isRepeating ? undefined : this.#o.faults().callFailed(command, this.#step?.timeMs ?? 0),
@@ -288,8 +283,8 @@ export class EntryWork {
     undoEffects();
   }
 
-  /** Whether pushes and events get checked against their schemas. A studio's feature may pass any value. */
-  get #isChecked(): boolean {
+  /** Whether the scope has a studio's code, which may throw anywhere. */
+  get #hasStudioCode(): boolean {
     return this.#scope?.hasStudioCode === true;
   }
 
@@ -317,7 +312,7 @@ export class EntryWork {
     const name = isOwnFeature(feature) ? event.name : '';
     const handler = `${feature.name} on ${event.name}`;
     const failed = (...words: Parameters<typeof take>): TakerFailure | undefined => {
-      if (spoiled === undefined) return this.#isChecked ? 'threw' : 'stock-threw';
+      if (spoiled === undefined) return this.#hasStudioCode ? 'threw' : 'stock-threw';
       spoiled(...words);
       return undefined;
     };
@@ -352,9 +347,7 @@ export class EntryWork {
     this.#blame.begin();
     this.#eventsTaken = 0;
     this.#marks.decidedWithin = 0;
-    this.#marks.chance = undefined;
-    // A command that threw has left it.
-    this.#emittedTo = undefined;
+    this.#contexts.begin(this.#scope, step);
   }
 
   #attempt(scope: RollbackScope, step: Step): Uint8Array {
@@ -376,7 +369,7 @@ export class EntryWork {
         continue;
       this.#blame.finishing = part.feature;
       this.#enter(part.feature, part.feature.name, NO_CALLER);
-      this.#division.after(part, this.#contextOf(step, NO_COMMAND));
+      this.#division.after(part, this.#contexts.of(step, NO_COMMAND));
     }
     return reply;
   }
@@ -414,7 +407,7 @@ export class EntryWork {
   #advance({ part, isRolledBack, takesContext }: Duties, step: Step): void {
     this.#enter(part.feature, part.feature.name, NO_CALLER);
     if (!isRolledBack) this.#marks.notUndone += 1;
-    this.#division.advance(part, step.timeMs, takesContext ? this.#contextOf(step, NO_COMMAND) : undefined);
+    this.#division.advance(part, step.timeMs, takesContext ? this.#contexts.of(step, NO_COMMAND) : undefined);
   }
 
   /** Names the work for the watchdog. Throws if an operator has skipped it. */
@@ -442,7 +435,9 @@ export class EntryWork {
 
   /** Work gets a mark of its own only where a studio's code runs for the first time, or as a division's job. */
   #guard(): Mark | undefined {
-    return (this.#isChecked && !this.#isRepeating) || this.#division.job !== undefined ? this.#marks.mark() : undefined;
+    return (this.#hasStudioCode && !this.#isRepeating) || this.#division.job !== undefined
+      ? this.#marks.mark()
+      : undefined;
   }
 
   #leaveOut(mark: Mark | undefined, cause: unknown): void {
@@ -524,7 +519,7 @@ export class EntryWork {
     if (barred !== undefined) return refusal(barred.reason, step.index, barred.detail);
     if (call.travels !== undefined && isForOthers(call.by) && this.#division.waitsForGoods(asked, command, args))
       return encodeReply({ ...rejected(LATER), order: step.index });
-    const context = this.#contextOf(step, command, place);
+    const context = this.#contexts.of(step, command, place);
     if (call.by !== 'player')
       return sendable(replyOf(asked, applyCall(asked, command.call, args, context), step.index), context.here);
     const goods: GoodsAsked = { list, player, session, call: command.call, nowMs: step.timeMs };
@@ -551,9 +546,9 @@ export class EntryWork {
     if (refused !== undefined) return refused;
     if (!isUndone) return apply();
     const [mark, moved, emitted] = [this.#marks.mark(), this.#moved(), new Array<number>()];
-    this.#emittedTo = emitted;
+    this.#contexts.emittedTo = emitted;
     const decision = apply();
-    this.#emittedTo = undefined;
+    this.#contexts.emittedTo = undefined;
     if (decision === AWAITS_REPLY) emitted.pop(); // The other log judges the request by the goods that it moves.
     else if (decision.kind === 'rejected') return decision;
     const moves = (this.#scope?.moving ?? [])
@@ -568,46 +563,6 @@ export class EntryWork {
     return taken ?? decision;
   }
 
-  #chanceOf(step: Step): EntryChance {
-    return (this.#marks.chance ??= new EntryChance(step, this.#parts[0]?.featureVersion.name ?? ''));
-  }
-
-  #contextOf(
-    step: Step,
-    command: Pick<CommandEnvelope, 'player' | 'session' | 'number' | 'at' | 'others'>,
-    place = 0,
-  ): CommandContext {
-    const { player, session, number } = command;
-    const isCorrected = (command.at ?? command.others) !== undefined && this.moves.isUsed;
-    const { at, others } = isCorrected ? this.moves.placesIn(command) : command;
-    const { here } = this.#o;
-    const context: CommandContext & { readonly within: NestedCommandContext } = {
-      order: numberOf(here.shard ?? 0, step.index, place),
-      nowMs: step.timeMs,
-      here,
-      chance: this.#chanceOf(step),
-      tell: this.#notify,
-      tellRegion: this.#notifyRegion,
-      emit: this.#emit,
-      player: playerId(player),
-      within: nestedContext(this.#within, session, number),
-    };
-    if (others !== undefined) Object.assign(context, { others });
-    return at === undefined ? context : Object.assign(context, { at });
-  }
-
-  /** Queues an event until the entry is committed. That goes by the entry's index, not by the `order` that features see. */
-  #queueEvent<Args>(
-    event: EventShape<Args>,
-    args: Args,
-    { to, keep, heedsOwners, isAnswer }: Parameters<Emit>[2] & { readonly isAnswer: boolean },
-  ): boolean {
-    const { index: order = 0, timeMs: nowMs = 0 } = this.#step ?? {};
-    if (heedsOwners !== true) this.#emittedTo?.push(to);
-    const body = this.#isChecked ? encodeExactEvent(event, args, to) : encodeEvent(event, args);
-    return this.#o.events().outboxes.emit(to, body, { keep, isAnswer, order, nowMs });
-  }
-
   /** Reports an exception to the node. A command from another log fails under its own name. */
   #report(work: string, cause: unknown, againMs?: number): void {
     const nested = this.#division.carriesCommand(work) ? this.#nestedFault : undefined;
@@ -617,13 +572,7 @@ export class EntryWork {
     if (this.#division.job === undefined) keepOutputOfCall();
     // An `after` may fail the command when other work has run since.
     if (at === command?.call && failedCall(at, cause) === undefined) noteCall(at, command.player);
-    this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#isChecked, againMs });
-  }
-
-  #queuePush(notice: Notice): void {
-    // Rows that players see don't travel as notices, and an entry may change more of them than one has room for.
-    if (this.#isChecked && notice.push !== SHOWN_PUSH) mustBeNotice(notice);
-    this.effects.notices.push(notice);
+    this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#hasStudioCode, againMs });
   }
 }
 

@@ -20,10 +20,7 @@ import {
   type CommandHead,
   decodeCommand,
   decodeCommandHead,
-  decodeQuery,
   decodeReply,
-  encodeCommand,
-  OF_A_SERVICE,
   SERVICE_OUTSTANDING_MAX,
   SERVICE_SESSIONS,
 } from '../wire/calls/command.ts';
@@ -32,15 +29,13 @@ import { RELEASE_GOODS } from '../wire/economy/held-goods.ts';
 import { LATE_PUSH } from '../wire/economy/journeys.ts';
 import { editRows } from '../wire/personal.ts';
 import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
-import { encodeWith, isTextOfJson, nothing } from '../wire/schema.ts';
+import { isTextOfJson, nothing } from '../wire/schema.ts';
 import {
   areSameVersions,
   changeRules,
   type FeatureRegistry,
   type FeatureVersions,
   type KnownRewind,
-  isAskedAlike,
-  isRuledAlike,
   isSameRule,
   isStudiosCode,
   onlyThese,
@@ -49,7 +44,6 @@ import {
   RULES_JOIN,
 } from './feature-versions.ts';
 import { isOwnFeature } from './stock-mark.ts';
-import { deliversEarly } from './early-events.ts';
 import { EntryWork, type EntryWorkOptions, type Fault } from './entry-work.ts';
 import { Faults, throwIfStock } from './faults.ts';
 import { FeatureReads } from './feature-reads.ts';
@@ -63,7 +57,7 @@ import { type Chore, type RunningFeature, RunningFeatures, RulesRefused } from '
 import { editsIn, editRow, holderOf } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
-import { checkStockChange, returnsStockGoods, takenOverBy, withStockRule } from './removed-stock.ts';
+import { checkStockChange, returnsStockGoods, takenOverBy } from './removed-stock.ts';
 import {
   isRevised,
   reviseTo,
@@ -80,7 +74,7 @@ import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts'
 import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './shown-rows.ts';
 import { statesOf, type Step } from './rollback-scope.ts';
-import { limitsBy, withLogRules, withSessionRule, withWideLimits } from './session-limits.ts';
+import { limitsBy, withSessionRule, withWideLimits } from './session-limits.ts';
 import { beginRun, endRun, enterCall, markCode } from '../base/running-rule.ts';
 import { SkippedRules, TOGGLE_RULES } from './skipped-rules.ts';
 import type { HomeRegistry } from './homes/home-rules.ts';
@@ -94,7 +88,7 @@ import { afterRewind, givesNumbers, NO_REWINDS, rewindCommand, rewindIn, REWOUND
 import { checkReachableBags } from './reachable-bags.ts';
 import { LogDivision } from './log-division.ts';
 import { foundedFeatures, NextFeatures } from './next-features.ts';
-import { renewals } from './handed-over.ts';
+import { RulesGoal } from './rules-goal.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -162,7 +156,7 @@ export function createVersionedMachine(
     limits: () => inner.sessionLimits,
     widening() {
       rules.crowded?.(inner.sessionLimits !== WIDE_LIMITS && rules.mayChange?.() === false);
-      return inner.changeTo(withWideLimits(inner.featureVersions));
+      return inner.goal.changeTo(withWideLimits(inner.featureVersions));
     },
   });
   return {
@@ -178,7 +172,7 @@ export function createVersionedMachine(
     facts: () => inner.allFacts(),
     space: inner.space,
     moves: inner.moves,
-    chores: () => inner.chores(),
+    chores: () => inner.goal.chores(),
   };
 }
 
@@ -228,12 +222,7 @@ class FeatureMachine implements StateMachine {
   /** The time of the last entry. */
   #timeMs = 0;
   #rewinds = NO_REWINDS;
-  /** `undefined` while the rules in force are those that the world wants. */
-  #wanted: FeatureVersions | undefined;
-  /** Whether this log has refused the wanted rules. */
-  #isRefused = false;
-  /** Numbers the offers of refused rules that the world wants again. A leader appends equal bytes only once a term. */
-  #offers = 0;
+  readonly goal: RulesGoal;
   /** The facts that the entry reports before those of its features, such as rows that former rules have changed. */
   #factsBefore = NO_FACTS;
   /** The command that `headOf` has decoded last. `apply` needs it again. */
@@ -282,6 +271,7 @@ class FeatureMachine implements StateMachine {
       sessions,
     });
     this.#rules = this.#division.founded(withSessionRule(this.#work.taking(rules)), here);
+    this.goal = new RulesGoal({ rules: this.#rules, parts, division: this.#division, skipped: this.#skipped });
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = foundedFeatures(this.#rules, here.number);
     this.#scopes = LogScopes.founded(this.#parts.all);
@@ -289,7 +279,7 @@ class FeatureMachine implements StateMachine {
     let { wanted } = rules;
     rules.watchSkips?.(() => this.#skipped.learn(rules.skips?.() ?? []));
     rules.watch?.(() => {
-      if (this.#isRefused && rules.wanted !== wanted) this.#offers += 1;
+      if (this.goal.isRefused && rules.wanted !== wanted) this.goal.offers += 1;
       ({ wanted } = rules);
       this.#settle();
     });
@@ -298,19 +288,6 @@ class FeatureMachine implements StateMachine {
   allFacts(): readonly Fact[] {
     for (const part of this.#parts.all) noteAllFacts(part, this.#factsFailed);
     return this.#parts.all.flatMap((part) => takeFacts(part, this.#factsFailed) ?? []);
-  }
-
-  chores(): Chore | undefined {
-    // Refused rules are wanted until others come.
-    const next =
-      this.#wanted === undefined || this.#isRefused
-        ? (this.#unlessInForce(this.#division.goal.coming) ?? this.#wanted)
-        : this.#wanted;
-    const chores =
-      next === undefined
-        ? this.#parts.all.flatMap(renewals)
-        : new NextFeatures(this.#parts, next, this.#rules).preparations();
-    return chores.length === 0 ? undefined : oneByOne(chores);
   }
 
   get featureVersions(): FeatureVersions {
@@ -381,50 +358,21 @@ class FeatureMachine implements StateMachine {
     const first = this.#firstEntry;
     if (first !== undefined) return first;
     const ofDivision = this.#division.opening();
-    const ofRules = this.changeTo(this.#wanted);
+    const ofRules = this.goal.changeTo(this.goal.wanted);
     // The wanted rules come first, because the former ones may not fit the division.
-    const change = this.#isRefused ? (ofDivision ?? ofRules) : (ofRules ?? ofDivision);
+    const change = this.goal.isRefused ? (ofDivision ?? ofRules) : (ofRules ?? ofDivision);
     return change ?? (this.#drawsChance ? this.#offer.commandFor(this.#secret, this.#timeMs) : undefined);
   }
 
-  /** Returns the command that changes to these rules, unless some node may not know them yet. */
-  changeTo(to: FeatureVersions | undefined): Uint8Array | undefined {
-    if (to === undefined || this.#rules.mayChange?.() === false) return undefined;
-    const args = encodeWith(changeRules.args, to);
-    return encodeCommand({ ...OF_A_SERVICE, number: this.#offers, call: RULES_CHANGE, args });
-  }
-
-  /**
-   * Returns whether a request must wait, because its caller knows only the wanted rules. During an upgrade, or after
-   * a refusal, that wait could be long. The rules in force then decide each call that both rules understand.
-   */
+  /** Returns whether a request must wait until the log is ready for it. */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
     if (kind === 'command' && this.#firstEntry !== undefined) return true;
-    if (this.#division.isPreparing(this.#wanted !== undefined && !this.#isRefused)) return true;
+    if (this.#division.isPreparing(this.goal.wanted !== undefined && !this.goal.isRefused)) return true;
     if (kind === 'command' && this.#division.isPaused && this.#division.holdsBack(this.#commandIn(request)))
       return true;
-    const wanted = this.#wanted;
     if (this.#drawsChance && this.#secret === undefined && this.#offer.isMade && this.#mayDraw(request, kind))
       return true;
-    if (wanted === undefined) return false;
-    const asked = readable<Pick<CommandEnvelope, 'call' | 'args' | 'player'>>(
-      request,
-      kind === 'query' ? decodeQuery : decodeCommand,
-    );
-    if (asked === undefined) return false;
-    const both = [wanted, this.featureVersions] as const;
-    if (deliversEarly(asked, both, this.#rules)) return true;
-    const isLong = this.#rules.mayChange?.() === false || (this.#isRefused && this.#isOfTables(asked.call));
-    if (isLong) return !isAskedAlike(asked.call, both, this.#rules);
-    if (kind === 'command' && this.#skipped.awaitsCode) return true;
-    // A log that passes commands on can't tell whether the other log's features change too.
-    if (kind === 'command' && !this.#isRefused && this.#division.relayFor(asked.player) !== undefined) return true;
-    const [feature = ''] = asked.call.split('.');
-    return !isRuledAlike(feature, both, this.#rules);
-  }
-
-  #isOfTables(call: string): boolean {
-    return (this.#parts.command(call) ?? this.#parts.query(call))?.part.feature.tables !== undefined;
+    return this.goal.wanted !== undefined && this.goal.holdsBack(request, kind);
   }
 
   /** Returns the session of a command that is about to be applied. It decodes the whole command, which `apply` reuses. */
@@ -671,11 +619,10 @@ class FeatureMachine implements StateMachine {
       for (const scope of this.#scopes.all) scope.replaced();
     } catch (cause) {
       if (!(cause instanceof RulesRefused)) throw cause;
-      this.#isRefused = true;
-      this.#settleSkips();
+      this.goal.refuse();
       this.#rules.refused?.(cause.message, to);
       // A replay refuses earlier code again, which says nothing about the code that is wanted now.
-      if (studioCodeOf(to) !== studioCodeOf(this.#wanted ?? this.featureVersions)) this.#settle();
+      if (studioCodeOf(to) !== studioCodeOf(this.goal.wanted ?? this.featureVersions)) this.#settle();
       return valueReply(changeRules.value, rejected('rules-refused', cause.message), order);
     }
     // The former rules may not have reported these rows to the archive.
@@ -725,7 +672,6 @@ class FeatureMachine implements StateMachine {
   }
 
   #settle(): void {
-    this.#isRefused = false;
     this.sessionLimits = limitsBy(this.#parts.all);
     this.#sanctions = this.#parts.all.find(({ feature }) => feature.name === SANCTIONS && !isOwnFeature(feature));
     this.#drawsChance = this.#parts.all.some(({ feature }) => feature.drawsChance === true);
@@ -735,32 +681,10 @@ class FeatureMachine implements StateMachine {
     this.#own = this.#code === '' ? undefined : this.#rules.allBy?.(this.#code);
     this.#neededRevision = revisionNeededBy(this.#own ?? this.features);
     for (const { state } of this.#parts.all) if (state instanceof SagaStates) state.knows(this.#rules);
-    this.#wanted = this.#unlessInForce(this.#division.goal.wanted);
-    this.#settleSkips();
-    this.#rules.settled?.(this.#wanted === undefined);
-  }
-
-  /** A log that has refused the wanted rules keeps its code, maybe for long. */
-  #settleSkips(): void {
-    const since = this.#parts.all.find(({ featureVersion }) => isStudiosCode(featureVersion))?.since ?? 0;
-    const next = this.#isRefused ? undefined : this.#wanted;
-    this.#skipped.settle({ code: this.#code, since, wanted: studioCodeOf(next ?? this.featureVersions) });
-  }
-
-  /** Returns this log's next rules in a world that wants these, or `undefined` if they're in force already. */
-  #unlessInForce(wanted: FeatureVersions | undefined): FeatureVersions | undefined {
-    if (wanted === undefined) return undefined;
-    const formerly = takenOverBy(wanted, this.#parts, this.#rules);
-    const target = wantedOf(wanted, formerly, this.featureVersions);
-    if (areSameVersions(target, this.featureVersions)) return undefined;
-    return withLogRules(withStockRule(target, this.featureVersions, this.#rules), this.#parts.all, this.#rules);
+    this.goal.settle();
   }
 
   #commandIn(bytes: Uint8Array): CommandEnvelope | undefined {
     return this.#read?.bytes === bytes ? this.#read.command : readable(bytes, decodeCommand);
   }
-}
-
-function* oneByOne(chores: readonly Chore[]): Chore {
-  for (const chore of chores) yield* chore;
 }

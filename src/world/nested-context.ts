@@ -1,6 +1,6 @@
 // What an entry offers to a command that it runs within itself: shards of an economy decide commands of other logs so.
 //
-// `entry-work` hands them to every feature with its context; `world/shards` and `world/events` use them, and
+// `entry-contexts` hands them to every feature with its context; `world/shards` and `world/events` use them, and
 // features of the stock world that name a command for the audit log.
 import { invariant } from '../base/errors.ts';
 import type { LateAnswer } from '../protocols/state-machine.ts';

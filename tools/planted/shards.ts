@@ -51,7 +51,7 @@ export const inShards: readonly PlantedFault[] = [
     what: 'what a shard tells another leaves when the log is as long as the number by which features know the entry',
     changes: [
       {
-        file: 'world/entry-work.ts',
+        file: 'world/entry-contexts.ts',
         from: `{ keep, isAnswer, order, nowMs }`,
         to: `{ keep, isAnswer, order: numberOf(this.#o.here.shard ?? 0, order, 0), nowMs }`,
       },
