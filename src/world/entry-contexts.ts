@@ -11,7 +11,7 @@ import { EntryChance } from './chance.ts';
 import type { EntryEffects, EntryMarks } from './entry-marks.ts';
 import type { EventState } from './events.ts';
 import type { CommandContext, Emit, Surroundings, Tell, TellRegion } from './feature.ts';
-import type { RollbackScope, Step } from './rollback-scope.ts';
+import type { Step } from './rollback-scope.ts';
 import { SHOWN_PUSH } from './shown-rows.ts';
 import { type NestedCommandContext, nestedContext } from './nested-context.ts';
 import type { EntryMoves } from './space/entry-moves.ts';
@@ -27,6 +27,8 @@ export interface EntryContextsOptions {
 }
 
 export class EntryContexts {
+  /** The step under way. */
+  step: Step | undefined;
   /** Lists the logs to which the watched command has sent events that might take a held player's goods. */
   emittedTo: number[] | undefined;
   readonly tell: Tell = (player, push, value) => this.#queuePush({ player, push, value });
@@ -35,24 +37,13 @@ export class EntryContexts {
   readonly #emit: Emit = (event, args, { to, keep, heedsOwners }) =>
     this.queueEvent(event, args, { to, keep, heedsOwners, isAnswer: false });
   readonly #o: EntryContextsOptions;
-  #scope: RollbackScope | undefined;
-  #step: Step | undefined;
 
   constructor(options: EntryContextsOptions) {
     this.#o = options;
   }
 
-  /** An attempt at a step begins. */
-  begin(scope: RollbackScope | undefined, step: Step): void {
-    this.#scope = scope;
-    this.#step = step;
-    this.#o.marks.chance = undefined;
-    // A command that threw has left it.
-    this.emittedTo = undefined;
-  }
-
   chanceOf(step: Step): EntryChance {
-    return (this.#o.marks.chance ??= new EntryChance(step, this.#scope?.parts[0]?.featureVersion.name ?? ''));
+    return (this.#o.marks.chance ??= new EntryChance(step, this.#o.marks.scope?.parts[0]?.featureVersion.name ?? ''));
   }
 
   /** `place` counts the commands that the entry has decided before this one. */
@@ -86,15 +77,16 @@ export class EntryContexts {
     args: Args,
     { to, keep, heedsOwners, isAnswer }: Parameters<Emit>[2] & { readonly isAnswer: boolean },
   ): boolean {
-    const { index: order = 0, timeMs: nowMs = 0 } = this.#step ?? {};
+    const { index: order = 0, timeMs: nowMs = 0 } = this.step ?? {};
     if (heedsOwners !== true) this.emittedTo?.push(to);
-    const body = this.#scope?.hasStudioCode === true ? encodeExactEvent(event, args, to) : encodeEvent(event, args);
+    const body =
+      this.#o.marks.scope?.hasStudioCode === true ? encodeExactEvent(event, args, to) : encodeEvent(event, args);
     return this.#o.events().outboxes.emit(to, body, { keep, isAnswer, order, nowMs });
   }
 
   #queuePush(notice: Notice): void {
     // Rows that players see don't travel as notices, and an entry may change more of them than one has room for.
-    if (this.#scope?.hasStudioCode === true && notice.push !== SHOWN_PUSH) mustBeNotice(notice);
+    if (this.#o.marks.scope?.hasStudioCode === true && notice.push !== SHOWN_PUSH) mustBeNotice(notice);
     this.#o.effects.notices.push(notice);
   }
 }

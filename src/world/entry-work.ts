@@ -347,7 +347,10 @@ export class EntryWork {
     this.#blame.begin();
     this.#eventsTaken = 0;
     this.#marks.decidedWithin = 0;
-    this.#contexts.begin(this.#scope, step);
+    this.#marks.chance = undefined;
+    this.#contexts.step = step;
+    // A command that threw has left it.
+    this.#contexts.emittedTo = undefined;
   }
 
   #attempt(scope: RollbackScope, step: Step): Uint8Array {

@@ -379,7 +379,7 @@ class FeatureMachine implements StateMachine {
   headOf(bytes: Uint8Array): CommandHead | undefined {
     const command = readable(bytes, decodeCommand);
     this.#read = { bytes, command };
-    if (command !== undefined && this.#division.keepsAnswer(command)) return undefined;
+    if (command !== undefined && this.#division.answers?.keepsAnswer(command) === true) return undefined;
     return command ?? readable(bytes, decodeCommandHead);
   }
 
@@ -399,7 +399,7 @@ class FeatureMachine implements StateMachine {
     try {
       const applied = this.#apply(entry);
       if (this.#division.follow()) this.#settle();
-      return this.#division.completed(applied, entry.index);
+      return this.#division.answers?.completed(applied, entry.index) ?? applied;
     } finally {
       endRun();
     }

@@ -2,7 +2,6 @@
 //
 // `group-machine.ts` has one, and so needs no branch for zones or homes. A region's log may have `$zones`, and a shard of the
 // economy may have `$homes`. No log has both.
-import type { Applied } from '../protocols/state-machine.ts';
 import type { CommandEnvelope } from '../wire/calls/command.ts';
 import { HOLDINGS } from '../wire/economy/goods.ts';
 import { SHARDS } from '../wire/economy/journeys.ts';
@@ -28,7 +27,7 @@ import { strandedGoodsIn } from './shards/stranded-goods.ts';
 import { Undivided } from './undivided.ts';
 import { ZoneDivision } from './zones/zone-division.ts';
 import { withGuard } from './zones/zone-guard.ts';
-import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
+import { withZonesFounded, ZoneHolder, type ZoneLog } from './zones/zone-log.ts';
 import { checkZonedChange, prepareZones } from './zones/zoned-rule-changes.ts';
 
 type Call = LocatedCall<Command>;
@@ -36,6 +35,8 @@ type Call = LocatedCall<Command>;
 export class LogDivision {
   /** `settle` sets it before the first entry. */
   current!: Division;
+  /** It's set if the division keeps some answers in place of the log's sessions, and adds to what entries return. */
+  answers: Pick<ZoneLog, 'keepsAnswer' | 'completed'> | undefined;
   readonly zones: ZoneHolder = new ZoneHolder();
   readonly #homes = new HomeHolder();
   readonly #rules: HomeRegistry;
@@ -68,6 +69,7 @@ export class LogDivision {
     this.zones.settle(means.here, parts, means);
     this.#homes.settle(means.here, parts.all, means);
     this.#hadHomes = this.#homes.hooks !== undefined;
+    this.answers = this.zones.hooks;
     this.current = this.#choose(features, means);
   }
 
@@ -84,11 +86,6 @@ export class LogDivision {
     const hadHomes = this.#hadHomes;
     this.#hadHomes = this.#homes.hooks !== undefined;
     return this.#hadHomes && !hadHomes;
-  }
-
-  /** Adds what the division has to say of an entry. */
-  completed(applied: Applied, index: number): Applied {
-    return this.zones.hooks?.completed(applied, index) ?? applied;
   }
 
   /** The log's own state chooses a home's features, because a node's topology may be outdated. */
@@ -131,11 +128,6 @@ export class LogDivision {
     const { paused } = this.#homes;
     if (paused === undefined || command === undefined) return false;
     return waitsForSwitch(paused, command, this.#parts().command(command.call)?.call);
-  }
-
-  /** Returns whether the division remembers this command's answer, in place of the log's sessions. */
-  keepsAnswer(command: CommandEnvelope): boolean {
-    return this.zones.hooks?.keepsAnswer(command) === true;
   }
 
   /** Returns the call that passes a player's command on, if this log lacks its feature. */
