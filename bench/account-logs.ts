@@ -12,11 +12,11 @@ import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../src/wi
 import { HOMES } from '../src/wire/economy/homes.ts';
 import { settlePlayer, whereLives } from '../src/wire/economy/shard-calls.ts';
 import { decodeWith, encodeWith } from '../src/wire/schema.ts';
-import type { Feature } from '../src/world/feature.ts';
+import type { Feature } from '../src/world/core/feature.ts';
 import type { HomeState } from '../src/world/homes/home-state.ts';
-import { joinRules, RULES_JOIN } from '../src/world/feature-versions.ts';
-import { callOf } from '../src/world/named-calls.ts';
-import type { RunningFeature } from '../src/world/running-features.ts';
+import { joinRules, RULES_JOIN } from '../src/world/core/feature-versions.ts';
+import { callOf } from '../src/world/core/named-calls.ts';
+import type { RunningFeature } from '../src/world/core/running-features.ts';
 import type { AnyRow } from '../src/world/tables/row-form.ts';
 import type { Table } from '../src/world/tables/table.ts';
 import { mustApply, mustBeDone, mustEqual, prove } from './proof.ts';

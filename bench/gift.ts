@@ -4,9 +4,9 @@
 import { PARTS_MAX, PlayerSet } from '../src/wire/player-sets.ts';
 import { encodeCommand, OF_A_SERVICE, serviceQuery, serviceValue } from '../src/wire/calls/command.ts';
 import { encodeWith } from '../src/wire/schema.ts';
-import type { Feature } from '../src/world/feature.ts';
+import type { Feature } from '../src/world/core/feature.ts';
 import { gifts } from '../src/system/gifts.ts';
-import { callOf } from '../src/world/named-calls.ts';
+import { callOf } from '../src/world/core/named-calls.ts';
 import { mustApply, mustEqual } from './proof.ts';
 import { realLog } from './real-log.ts';
 import { spread, table } from './spread.ts';

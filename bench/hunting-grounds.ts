@@ -5,9 +5,9 @@ import type { Random } from '../src/base/random.ts';
 import { feature, t, table, takes, tilemaps, world } from '../src/index.ts';
 import type { Place } from '../src/wire/calls/calls.ts';
 import { serviceCommand } from '../src/wire/calls/command.ts';
-import type { Feature } from '../src/world/feature.ts';
-import type { Terrain } from '../src/world/maps/terrain.ts';
-import { callOf } from '../src/world/named-calls.ts';
+import type { Feature } from '../src/world/core/feature.ts';
+import type { Terrain } from '../src/world/terrain/terrain.ts';
+import { callOf } from '../src/world/core/named-calls.ts';
 
 const TOWN_METRES = 60;
 const UNITS_PER_METRE = 90;

@@ -5,7 +5,7 @@ import { feature, t, table, takes, tilemaps, world } from '../src/index.ts';
 import { TIME_ENTRY } from '../src/runtime/applied-state.ts';
 import { commandsOf } from '../test/sim/steps/group.ts';
 import { createVersionedMachine } from '../src/world/group-machine.ts';
-import { onlyThese } from '../src/world/feature-versions.ts';
+import { onlyThese } from '../src/world/core/feature-versions.ts';
 import { heapBytes } from './heap.ts';
 import { mustEqual } from './proof.ts';
 import { spread, table as printed } from './spread.ts';

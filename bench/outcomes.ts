@@ -12,7 +12,7 @@ import { CheckedLog } from '../src/runtime/outcomes/checked-log.ts';
 import { encodeCommand } from '../src/wire/calls/command.ts';
 import { readRun, writeRun } from '../src/wire/peers/outcomes.ts';
 import { decodeWith, encodeWith } from '../src/wire/schema.ts';
-import type { Command } from '../src/world/feature.ts';
+import type { Command } from '../src/world/core/feature.ts';
 import { mustApply, mustEqual, prove } from './proof.ts';
 import { realLog } from './real-log.ts';
 import { table } from './spread.ts';

@@ -21,7 +21,7 @@ import type { Answer, Question } from '../src/host/supervisor/questions.ts';
 import type { NodeView, RegionView, WorldView } from '../src/host/status/view.ts';
 import { seedTopology, type Topology } from '../src/services/topology/topology.ts';
 import { SAY_PACE } from '../src/stock/chat.ts';
-import { playerCalls } from '../src/world/named-calls.ts';
+import { playerCalls } from '../src/world/core/named-calls.ts';
 import { type Flow, flowing, gapAround, Kept, readWords } from './gaps.ts';
 import { mustEqual, prove, untilDone } from './proof.ts';
 import { type Row, table, tail } from './spread.ts';

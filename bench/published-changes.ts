@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../src/client/index.ts';
 import { TRIED } from '../src/dev/rehearsal.ts';
 import { readWorldFile } from '../src/host/core/world-file.ts';
-import { playerCalls } from '../src/world/named-calls.ts';
+import { playerCalls } from '../src/world/core/named-calls.ts';
 import { player, valueOf } from '../test/support/players.ts';
 import { allUp, until, up } from '../test/support/real-world.ts';
 import { smallTopology } from '../test/support/small-topology.ts';

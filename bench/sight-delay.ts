@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client } from '../src/client/index.ts';
-import { playerCalls } from '../src/world/named-calls.ts';
+import { playerCalls } from '../src/world/core/named-calls.ts';
 import { player, valueOf } from '../test/support/players.ts';
 import { smallTopology } from '../test/support/small-topology.ts';
 import features from './larks.ts';

@@ -6,7 +6,7 @@ import { loadModule } from '../src/adapters/node/code/module-file.ts';
 import type { StateMachine } from '../src/protocols/state-machine.ts';
 import { decodeReply, encodeCommand, encodeQuery } from '../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../src/wire/schema.ts';
-import type { Feature } from '../src/world/feature.ts';
+import type { Feature } from '../src/world/core/feature.ts';
 import { withChangedSources } from '../tools/changed-sources.ts';
 import { mustApply, mustBeDone, mustEqual, prove } from './proof.ts';
 import { realLog } from './real-log.ts';

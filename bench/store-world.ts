@@ -10,7 +10,7 @@ import { type Client, connect } from '../src/client/index.ts';
 import type { Answer, Question } from '../src/host/supervisor/questions.ts';
 import { type NodePlan, seedTopology } from '../src/services/topology/topology.ts';
 import type { NodeStatus, StoreStatus } from '../src/wire/status/status.ts';
-import { playerCalls } from '../src/world/named-calls.ts';
+import { playerCalls } from '../src/world/core/named-calls.ts';
 import { processorMsOf } from './processes.ts';
 import features from './store-features.ts';
 

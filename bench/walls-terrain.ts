@@ -3,9 +3,9 @@ import type { Random } from '../src/base/random.ts';
 import { gridOf } from '../src/base/tile-grid.ts';
 import { UNITS_PER_TILE } from '../test/support/drawn-terrain.ts';
 import { boolean, integer, object } from '../src/wire/schema.ts';
-import { type PlacedTable, plotIndexes } from '../src/world/maps/placed-rows.ts';
+import { type PlacedTable, plotIndexes } from '../src/world/terrain/placed-rows.ts';
 import { Plots } from '../src/world/maps/plots.ts';
-import type { Visitors } from '../src/world/region-visits.ts';
+import type { Visitors } from '../src/world/visits/region-visits.ts';
 import { createTable } from '../src/world/tables/of-tables.ts';
 import { UndoLog } from '../src/world/tables/undo-log.ts';
 

@@ -12,7 +12,7 @@ import { BatchedSender } from '../src/services/calls/batched-sender.ts';
 import { Spaces } from '../src/services/space/spaces.ts';
 import { UNITS_PER_TILE } from '../test/support/drawn-terrain.ts';
 import { encodeCorrection } from '../src/wire/space/motion.ts';
-import type { Terrain } from '../src/world/maps/terrain.ts';
+import type { Terrain } from '../src/world/terrain/terrain.ts';
 import { VirtualClock } from '../test/support/virtual-clock.ts';
 import { mustEqual } from './proof.ts';
 import { spread, table } from './spread.ts';

@@ -49,7 +49,7 @@ export type {
   Known,
   KnownGoods,
   KnownThing,
-} from './world/deed.ts';
+} from './world/test-players/deed.ts';
 export {
   acknowledgedAt,
   atPace,
@@ -78,15 +78,15 @@ export {
   type Travel,
   travelling,
   travelling as spends,
-} from './world/feature.ts';
+} from './world/core/feature.ts';
 export { bookedAs, commandIn } from './world/ledger/booked.ts';
 export type { Account, HeldItem, Holder, Ledger } from './world/ledger/ledger.ts';
 export type { Locks } from './stock/locks.ts';
 export { rewardOnce, rewardPaid } from './stock/rewards.ts';
 export type { Fact } from './wire/staff/audit-log.ts';
-export { RowChanges as Facts } from './world/row-changes.ts';
-export { isIdle } from './world/idle-promise.ts';
-export { playerCalls } from './world/named-calls.ts';
+export { RowChanges as Facts } from './world/tables/row-changes.ts';
+export { isIdle } from './world/core/idle-promise.ts';
+export { playerCalls } from './world/core/named-calls.ts';
 export { type OutsideCall, type SagaEnded, type SagaFeature, sagaFeature } from './world/sagas/feature.ts';
 export {
   type Known as KnownToSaga,
@@ -96,4 +96,4 @@ export {
   type StepCall,
   type StepOptions,
 } from './world/sagas/saga.ts';
-export { Timers } from './world/timers.ts';
+export { Timers } from './world/sagas/timers.ts';

@@ -39,7 +39,7 @@ export {
   type Stake,
 } from './authoring/holdings.ts';
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';
-export type { Deal } from './world/trade-limits.ts';
+export type { Deal } from './world/ledger/trade-limits.ts';
 export type { MoveOptions, Owner } from './authoring/bags/goods-moves.ts';
 export type { Bag, BagOptions } from './wire/economy/bags.ts';
 export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';
@@ -63,7 +63,7 @@ export type { Mirrorable } from './authoring/mirrors/mirror-source.ts';
 export type { MirroredGoods } from './authoring/mirrors/mirrored-goods.ts';
 export type { MirroredTable } from './authoring/mirrors/mirrored-table.ts';
 export { playerStatus, type PlayerStatuses } from './authoring/player-status.ts';
-export type { PlayerStatus } from './world/player-status.ts';
+export type { PlayerStatus } from './world/core/player-status.ts';
 export { type PlayerNames, playerNames } from './authoring/player-names.ts';
 export { type Positions, positions } from './authoring/positions.ts';
 export { type Event, event, eventTo, type Push, push } from './authoring/push.ts';
@@ -144,5 +144,5 @@ export type { Call, FeatureOffer, Offering, Rejection } from './wire/calls/offer
 export { placeAt, type Spot, type Way } from './wire/spot.ts';
 export type { NodeStatus } from './wire/status/status.ts';
 export { stockFeatures } from './presets/registry.ts';
-export type { Feature } from './world/feature.ts';
-export type { ListedFeature, NewPlayers } from './world/world-setup.ts';
+export type { Feature } from './world/core/feature.ts';
+export type { ListedFeature, NewPlayers } from './world/core/world-setup.ts';

@@ -7,7 +7,7 @@ import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 import type { CallUnderWay } from './capability.ts';
 import { ownerIn } from './item-owners.ts';
 import type { Bag } from '../wire/economy/bags.ts';

@@ -2,8 +2,8 @@
 //
 // No call can be added to a feature that was released: while a world is upgraded, copies of two releases would decide differently.
 // So a younger feature beside it has the new calls. It saves nothing, since all that they change belongs to the other one.
-import type { Feature } from '../world/feature.ts';
-import { describedVersion } from '../world/feature-versions.ts';
+import type { Feature } from '../world/core/feature.ts';
+import { describedVersion } from '../world/core/feature-versions.ts';
 import type { FeatureState } from './feature-state.ts';
 import type { SomeFeature } from './plan.ts';
 import { type StockFeature, stockFeature } from './stock-feature.ts';

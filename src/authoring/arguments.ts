@@ -4,7 +4,7 @@ import type { Shape } from '../wire/calls/call-shape.ts';
 import { saidSchema } from '../wire/columns.ts';
 import { parcelsIn } from '../wire/calls/parcel-arguments.ts';
 import { formOf, nothing, type Schema } from '../wire/schema.ts';
-import { type Command, surveyed } from '../world/feature.ts';
+import { type Command, surveyed } from '../world/core/feature.ts';
 import { anything, plain } from './answer.ts';
 import type { Run } from './plan.ts';
 import { isRejection } from './reject.ts';

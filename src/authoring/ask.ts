@@ -4,7 +4,7 @@
 // The command's changes, the open request and its event belong to one entry. So all of them happen, or none.
 import { type Decision, InvalidInputError } from '../base/errors.ts';
 import { AWAITS_REPLY } from '../wire/events/requests.ts';
-import type { CommandContext } from '../world/feature.ts';
+import type { CommandContext } from '../world/core/feature.ts';
 import { type RuleOptions, runRule } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
 import type { Run, SomeFeature } from './plan.ts';

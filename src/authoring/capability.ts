@@ -1,7 +1,7 @@
 // What a feature can do with a stock feature of its log: typed methods, and no state to break.
 import type { EventShape } from '../wire/events/events.ts';
-import type { EntryContext, Surroundings } from '../world/feature.ts';
-import type { HeldTable } from '../world/held-rows.ts';
+import type { EntryContext, Surroundings } from '../world/core/feature.ts';
+import type { HeldTable } from '../world/goods/held-rows.ts';
 import type { Restriction } from '../wire/economy/restriction-calls.ts';
 import type { Decision } from '../base/errors.ts';
 import type { DroppedBag } from './bags/row-bags.ts';

@@ -1,6 +1,6 @@
 // What a call gets first: the parts of its feature by name, the player who asks, the time, and chance.
 import type { Shown } from '../wire/columns.ts';
-import type { Surroundings } from '../world/feature.ts';
+import type { Surroundings } from '../world/core/feature.ts';
 import type { Capability } from './capability.ts';
 import type { ChangingCopy, Crdt } from './crdt.ts';
 import type { Layer, Tiles, TilesToRead } from './layers/layer-api.ts';

@@ -2,7 +2,7 @@
 //
 // `world.ts` calls it before it builds the features.
 import { InvalidInputError } from '../base/errors.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { extended } from '../world/findings/checked-feature.ts';
 import { Findings } from '../world/findings/findings.ts';
 import type { SomeFeature } from './plan.ts';

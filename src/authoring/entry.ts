@@ -8,10 +8,10 @@ import { playerId } from '../base/id.ts';
 import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import { callWatcher } from '../base/rule-call.ts';
 import type { EventShape } from '../wire/events/events.ts';
-import type { EntryContext, Surroundings } from '../world/feature.ts';
+import type { EntryContext, Surroundings } from '../world/core/feature.ts';
 import { type CheckedRule, reach } from '../world/findings/rule-reach.ts';
 import { commandIn } from '../world/ledger/booked.ts';
-import { nestedContextOf } from '../world/nested-context.ts';
+import { nestedContextOf } from '../world/core/nested-context.ts';
 import { refusalOf, type Restriction } from '../wire/economy/restriction-calls.ts';
 import { plain } from './answer.ts';
 import type { Answered } from './call.ts';
@@ -24,13 +24,13 @@ import { decide } from './rule.ts';
 import { EntryStandIn } from './rule-stand-ins.ts';
 import { type Reach, type Seen, sightWithin } from './sight.ts';
 import type { ZonedRules } from './zones/zoned-rules.ts';
-import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { homeHooksOf } from '../world/division/home-hooks.ts';
 import { emitToHomes } from './homes/owned-events.ts';
 import { BAG_NOT_EMPTY } from '../wire/economy/bags.ts';
 import type { DroppedBag } from './bags/row-bags.ts';
 import type { Place } from '../wire/calls/calls.ts';
-import { isRevised } from '../world/revision.ts';
-import { movesOf } from '../world/space/entry-moves.ts';
+import { isRevised } from '../world/core/revision.ts';
+import { movesOf } from '../world/core/entry-moves.ts';
 
 export interface RuleOptions extends CheckedRule {
   /** `feature.call`, for messages. */

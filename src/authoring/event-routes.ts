@@ -3,8 +3,8 @@
 // `logged-calls.ts` makes one route for each event. An event travels once to each log, however many handlers it has there.
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import type { Surroundings } from '../world/feature.ts';
-import { MAPS_ORIGIN } from '../world/maps/terrain.ts';
+import type { Surroundings } from '../world/core/feature.ts';
+import { MAPS_ORIGIN } from '../world/terrain/terrain.ts';
 import type { FeaturePlan } from './plan.ts';
 import type { Route } from './push.ts';
 import { regionOf, whereaboutsIn } from './whereabouts.ts';

@@ -6,7 +6,7 @@ import { loadingApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import type { Call, FeatureOffer, Rejection } from '../wire/calls/offer.ts';
-import type { Deal } from '../world/trade-limits.ts';
+import type { Deal } from '../world/ledger/trade-limits.ts';
 import type { Faults, Fitting, Supported } from './fitting.ts';
 import type {
   CommandContext,

@@ -4,7 +4,7 @@
 import type { Stacks } from '../wire/economy/goods.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
-import { GOLD, heldKey, type HeldRow, type HeldTable, isAmount, STACKS } from '../world/held-rows.ts';
+import { GOLD, heldKey, type HeldRow, type HeldTable, isAmount, STACKS } from '../world/goods/held-rows.ts';
 
 interface WholeStake {
   readonly gold: number;

@@ -4,7 +4,7 @@
 // `t.id`, the progress of each `.at`, the rows to try again, and the names that tables and columns had before.
 // The former state never changes: a log that refuses the new rules goes on with it.
 import { InvalidInputError } from '../base/errors.ts';
-import { END_OF_PASS, type HeldTable } from '../world/held-rows.ts';
+import { END_OF_PASS, type HeldTable } from '../world/goods/held-rows.ts';
 import type { MovedNames, Renaming } from '../world/tables/renaming.ts';
 import type { Table } from '../world/tables/table.ts';
 import type { AgainRow, ReachedRow } from './due-rows.ts';

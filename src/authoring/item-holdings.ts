@@ -4,7 +4,7 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { type StackCounts, stackCounts, stackList, type Stacks } from '../wire/economy/goods.ts';
 import type { Props } from '../wire/economy/item-catalogue.ts';
-import type { HeldTable } from '../world/held-rows.ts';
+import type { HeldTable } from '../world/goods/held-rows.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../world/ledger/item-ledger.ts';
 import { wholeIfRevised } from '../world/shards/whole-goods.ts';
 import { AbsentGoods } from './absent-goods.ts';

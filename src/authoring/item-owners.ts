@@ -2,7 +2,7 @@
 //
 // The methods of `holdings` call it. Without an owner, the item must be set aside, or the rule must have touched its owner.
 import type { HeldItem, Ledger } from '../world/ledger/ledger.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 import type { CallUnderWay } from './capability.ts';
 import { type Bag, isBag } from '../wire/economy/bags.ts';
 

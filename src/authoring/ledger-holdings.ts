@@ -3,7 +3,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Holder, Ledger } from '../world/ledger/ledger.ts';
-import type { HeldTable } from '../world/held-rows.ts';
+import type { HeldTable } from '../world/goods/held-rows.ts';
 import { AbsentGoods } from './absent-goods.ts';
 import type { CallUnderWay } from './capability.ts';
 import { noteHeld } from './held-record.ts';

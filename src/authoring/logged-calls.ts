@@ -17,17 +17,17 @@ import {
   type QueryContext,
   taker,
   travelling,
-} from '../world/feature.ts';
+} from '../world/core/feature.ts';
 import { type CheckedRule, reach } from '../world/findings/rule-reach.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
-import { callName } from '../world/named-calls.ts';
-import { nestedContextOf } from '../world/nested-context.ts';
-import { isRevised } from '../world/revision.ts';
+import { callName } from '../world/core/named-calls.ts';
+import { nestedContextOf } from '../world/core/nested-context.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { waitsForSpending } from '../world/shards/event-spending.ts';
 import { rowId } from '../world/zones/pointers.ts';
-import { keyText } from '../world/zones/table-zoning.ts';
-import { ABSENT_MS, attempt, zoneHooksOf } from '../world/zones/zone-guard.ts';
-import type { ZoneGuard } from '../world/zones/zoning.ts';
+import { keyText } from '../world/partitions/table-zoning.ts';
+import { ABSENT_MS, attempt, zoneHooksOf } from '../world/division/zone-guard.ts';
+import type { ZoneGuard } from '../world/partitions/zoning.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
 import { applyAsking } from './ask.ts';
 import { type DueRow, DueRows, type DueWork } from './due-rows.ts';

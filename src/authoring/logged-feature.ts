@@ -1,13 +1,13 @@
 // A feature whose calls stand in a log, `linearizable` or `regional`, as the `Feature` that groups and regions run.
 import { supports } from '../base/api-level.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
-import type { Correctable } from '../world/corrections.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Correctable } from '../world/rows/corrections.ts';
+import type { Feature } from '../world/core/feature.ts';
 import type { HasFindings } from '../world/findings/findings.ts';
-import { isIdle, vouched } from '../world/idle-promise.ts';
-import { PLOTS } from '../world/maps/terrain.ts';
+import { isIdle, vouched } from '../world/core/idle-promise.ts';
+import { PLOTS } from '../world/terrain/terrain.ts';
 import type { KnowsItsSpending } from '../world/shards/missing-spends.ts';
-import { SHOWN_PUSH } from '../world/shown-rows.ts';
+import { SHOWN_PUSH } from '../world/hooks/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, TablePlans } from './feature-state.ts';
 import { renamingOf } from './hidden-names.ts';
@@ -37,7 +37,7 @@ import { HOLDINGS } from '../wire/economy/goods.ts';
 import { lookingRules, turnCommands } from './turns.ts';
 import { forVisitors, hearing, outsideTest, visitNeeds } from './visits.ts';
 import { watchedQueries } from './watched.ts';
-import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { homeHooksOf } from '../world/division/home-hooks.ts';
 import { rowTimers } from './homes/row-timers.ts';
 import { tableSlots } from './homes/table-slots.ts';
 import { endLateRows } from './bags/late-rows.ts';

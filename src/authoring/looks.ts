@@ -5,8 +5,8 @@
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { LOCATED_MAX, NEAR_MAX, WIDE_NEAR_MAX } from '../wire/space/turns.ts';
-import type { Command } from '../world/feature.ts';
-import type { WantedPlayers } from '../world/looking.ts';
+import type { Command } from '../world/core/feature.ts';
+import type { WantedPlayers } from '../world/hooks/looking.ts';
 import type { Call } from './entry.ts';
 import { decide } from './rule.ts';
 

@@ -15,7 +15,7 @@ import {
 } from '../world/convergent/feature.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import { ERASE_PLAYER, erasePlayer, FIND_PERSONAL, findMerged } from '../wire/personal.ts';
-import { type Command, type EventTaker, type Query, query, type QueryContext } from '../world/feature.ts';
+import { type Command, type EventTaker, type Query, query, type QueryContext } from '../world/core/feature.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
 import { mustAllowIndexes } from './compound-indexes.ts';
 import type { Crdt, PersonalCopy } from './crdt.ts';
@@ -28,7 +28,7 @@ import { pushesOf, type SentPushes, sentPushes } from './push.ts';
 import { tablesShown } from './shown-tables.ts';
 import type { Table } from './table.ts';
 import { watchedQueries } from './watched.ts';
-import { sanctionsLentTo } from '../world/player-status.ts';
+import { sanctionsLentTo } from '../world/core/player-status.ts';
 import {
   CORRECT,
   correctRow,

@@ -4,8 +4,8 @@
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Spot } from '../wire/spot.ts';
-import { CLOSE_METRES, type MetRow, type MetRows, type MetRule } from '../world/looking.ts';
-import type { ResetRows } from '../world/maps/reset-rows.ts';
+import { CLOSE_METRES, type MetRow, type MetRows, type MetRule } from '../world/hooks/looking.ts';
+import type { ResetRows } from '../world/terrain/reset-rows.ts';
 import type { Table } from '../world/tables/table.ts';
 import type { FeatureState } from './feature-state.ts';
 import { type Described, dueRules } from './logged-calls.ts';

@@ -11,7 +11,7 @@ import {
 } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { standIn } from '../base/sealing/stand-in.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { checkedFeature, withWrappedHooks } from '../world/findings/checked-feature.ts';
 import type { SomeFeature } from './plan.ts';
 import { sealedFeature, sealedPlan } from './sealed-features.ts';

@@ -7,12 +7,12 @@
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { NO_STACKS } from '../wire/economy/goods.ts';
-import { GOLD, heldKey, type HeldTable, isAmount, STACKS } from '../world/held-rows.ts';
+import { GOLD, heldKey, type HeldTable, isAmount, STACKS } from '../world/goods/held-rows.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger, Stake } from '../world/ledger/ledger.ts';
 import { type Claim, claimedBy, stockClaims } from '../world/ledger/locks.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
-import { isRevised } from '../world/revision.ts';
+import { runningFeaturesOf } from '../world/core/log-features.ts';
+import { isRevised } from '../world/core/revision.ts';
 import type { CallUnderWay } from './capability.ts';
 import { lockedAmount, noteFreed } from './held-record.ts';
 

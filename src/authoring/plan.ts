@@ -3,7 +3,7 @@
 // `feature.ts` collects it step by step, `world.ts` makes today's `Feature` of it.
 import type { ArgumentShape } from '../base/rule-call.ts';
 import type { EventShape } from '../wire/events/events.ts';
-import type { NeededStates } from '../world/feature.ts';
+import type { NeededStates } from '../world/core/feature.ts';
 import type { Findings } from '../world/findings/findings.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import type { Fields, Plan } from '../world/tables/plan.ts';

@@ -3,8 +3,8 @@
 // It reads the sanctions, of which every log has a copy. So it needs no other log, in a shard or a zone either.
 import { InvalidInputError } from '../base/errors.ts';
 import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
-import { exclusionAmong, type PlayerStatus, statusBy } from '../world/player-status.ts';
-import type { SanctionList } from '../world/sanctions.ts';
+import { exclusionAmong, type PlayerStatus, statusBy } from '../world/core/player-status.ts';
+import type { SanctionList } from '../world/core/sanctions.ts';
 import type { Capability } from './capability.ts';
 import type { Parts } from './context.ts';
 

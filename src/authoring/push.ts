@@ -4,7 +4,7 @@ import { type Columns, keptSchema, schemaOf, type ValueOf } from '../wire/column
 import type { EventShape } from '../wire/events/events.ts';
 import type { Schema } from '../wire/schema.ts';
 import { shortPushes } from '../wire/calls/stock-pushes.ts';
-import type { Keep, Surroundings } from '../world/feature.ts';
+import type { Keep, Surroundings } from '../world/core/feature.ts';
 import { mustBeColumns } from './table.ts';
 import type { Handler } from './homes/owned-events.ts';
 

@@ -1,13 +1,13 @@
 // Gives a player's query of a regional feature `isNear` and `standsAt`.
 //
-// `logged-calls.ts` uses it for plain queries, and `watched.ts` for live ones. See `world/query-place.ts`.
+// `logged-calls.ts` uses it for plain queries, and `watched.ts` for live ones. See `world/space/query-place.ts`.
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { addOutput } from '../base/rule-output.ts';
 import type { Place } from '../wire/calls/calls.ts';
-import type { QueryContext } from '../world/feature.ts';
-import { PLACE_NEEDED } from '../world/query-place.ts';
-import { zoneGuardOf } from '../world/zones/zone-guard.ts';
+import type { QueryContext } from '../world/core/feature.ts';
+import { PLACE_NEEDED } from '../world/space/query-place.ts';
+import { zoneGuardOf } from '../world/division/zone-guard.ts';
 import type { Call, Entry } from './entry.ts';
 import type { FeaturePlan } from './plan.ts';
 import { lacksPositions } from './positions.ts';

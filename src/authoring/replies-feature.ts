@@ -31,20 +31,20 @@ import {
   type EventContext,
   type Feature,
   taker,
-} from '../world/feature.ts';
-import { isIdle, vouched } from '../world/idle-promise.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
-import { nestedContextOf } from '../world/nested-context.ts';
-import { ANSWERED_EVENTS_MAX } from '../world/outboxes.ts';
-import { isRevised } from '../world/revision.ts';
-import type { RunningFeature } from '../world/running-features.ts';
+} from '../world/core/feature.ts';
+import { isIdle, vouched } from '../world/core/idle-promise.ts';
+import { runningFeaturesOf } from '../world/core/log-features.ts';
+import { nestedContextOf } from '../world/core/nested-context.ts';
+import { ANSWERED_EVENTS_MAX } from '../world/core/outboxes.ts';
+import { isRevised } from '../world/core/revision.ts';
+import type { RunningFeature } from '../world/core/running-features.ts';
 import { type Answer, answered } from '../world/shards/events.ts';
 import { createTable, ofTables } from '../world/tables/of-tables.ts';
 import type { RowOf } from '../world/tables/plan.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
-import { playerTable, TableZoning } from '../world/zones/table-zoning.ts';
-import { type LateReply, zoneHooksOf } from '../world/zones/zone-guard.ts';
+import { playerTable, TableZoning } from '../world/partitions/table-zoning.ts';
+import { type LateReply, zoneHooksOf } from '../world/division/zone-guard.ts';
 import { anything } from './answer.ts';
 import { OutcomeShape } from './argument-shapes.ts';
 import { type RuleOptions, runRule } from './entry.ts';

@@ -7,9 +7,9 @@
 import { type Decision, done, InvalidInputError } from '../base/errors.ts';
 import { type Request, REQUEST_BYTES_MAX, requested, REQUESTS } from '../wire/events/requests.ts';
 import { decodeWith, encodeExactly, encodeWith, nothing } from '../wire/schema.ts';
-import { type Command, type EventContext, type Feature, taker } from '../world/feature.ts';
-import { isIdle, vouched } from '../world/idle-promise.ts';
-import { nestedContextOf } from '../world/nested-context.ts';
+import { type Command, type EventContext, type Feature, taker } from '../world/core/feature.ts';
+import { isIdle, vouched } from '../world/core/idle-promise.ts';
+import { nestedContextOf } from '../world/core/nested-context.ts';
 import { answerRequest, carryRequest } from '../world/shards/remote-commands.ts';
 import { refused } from '../world/shards/state.ts';
 import { ofTables, type TablesState } from '../world/tables/of-tables.ts';
@@ -17,7 +17,7 @@ import { UndoLog } from '../world/tables/undo-log.ts';
 import { anything, fittingJson, plain } from './answer.ts';
 import type { FeatureState } from './feature-state.ts';
 import { readArgs, type Requests } from './requests.ts';
-import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { homeHooksOf } from '../world/division/home-hooks.ts';
 
 export function requestsFeature(requests: Requests): Feature<TablesState> {
   const isUnderstood = (request: Request): boolean => {

@@ -6,7 +6,7 @@ import { personalMarks } from '../wire/columns.ts';
 import { exactDecimals } from '../wire/decimals.ts';
 import type { PersonalMark } from '../wire/personal-marks.ts';
 import { formOf } from '../wire/schema.ts';
-import type { Correctable, Correction } from '../world/corrections.ts';
+import type { Correctable, Correction } from '../world/rows/corrections.ts';
 import type { Parts } from './context.ts';
 import type { Table } from './table.ts';
 

@@ -2,7 +2,7 @@
 //
 // `logged-feature.ts` hands it to the engine. A rule of `.at` may send goods without writing its row. Only the hidden
 // tables then show that the rule has run.
-import type { RowKeeping, TimedRow } from '../world/row-keeping.ts';
+import type { RowKeeping, TimedRow } from '../world/hooks/row-keeping.ts';
 import type { Value } from '../world/tables/slots.ts';
 import type { FeatureState } from './feature-state.ts';
 import { EARLIER } from './hidden-names.ts';

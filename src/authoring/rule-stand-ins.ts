@@ -4,9 +4,9 @@
 import { supports } from '../base/api-level.ts';
 import { seededFractions, type StandIn, withStandIn } from '../base/sealing/stand-in.ts';
 import { addReadSteps, STEPS_OF } from '../base/step-budget.ts';
-import type { EntryContext } from '../world/feature.ts';
+import type { EntryContext } from '../world/core/feature.ts';
 import type { TileToGenerate } from '../world/layers/generated-tiles.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 
 type Code = { readonly apiLevel: number };
 export type DrawingContext = Partial<Pick<EntryContext, 'nowMs' | 'chance' | 'here'>> & { readonly player?: number };

@@ -3,10 +3,10 @@
 // `named-level.ts` calls it from API level 4. A later check reports whatever is malformed, so that passes unchanged.
 import { entryTimeMs } from '../base/running-rule.ts';
 import { type StandIn, withStandIn } from '../base/sealing/stand-in.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { extended, withWrappedHooks } from '../world/findings/checked-feature.ts';
 import { isSagaFeature } from '../world/sagas/feature.ts';
-import { isOwnFeature } from '../world/stock-mark.ts';
+import { isOwnFeature } from '../world/core/stock-mark.ts';
 import type { FeaturePlan, Run } from './plan.ts';
 import { type DrawingContext, EntryStandIn, readingStandIn, timeless } from './rule-stand-ins.ts';
 import type { Table } from './table.ts';

@@ -7,7 +7,7 @@ import type { Trait } from '../wire/columns.ts';
 import { type Form, formOf } from '../wire/schema.ts';
 import type { Spot } from '../wire/spot.ts';
 import { SEEN_ROW_MAX } from '../wire/space/things.ts';
-import type { ShownRow } from '../world/shown-rows.ts';
+import type { ShownRow } from '../world/hooks/shown-rows.ts';
 import type { Changed } from '../world/tables/undo-log.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import type { Audience } from '../wire/space/audiences.ts';

@@ -7,7 +7,7 @@ import { formOf, type Infer, integer, nothing, nullable, object, type Schema, te
 import type { Trait } from '../wire/columns.ts';
 import { checkedKeyOrColumns, parsedJson } from '../wire/json-checks.ts';
 import { SHOWN_ROWS, type ShownTable } from '../wire/calls/world-description.ts';
-import { type Query, query } from '../world/feature.ts';
+import { type Query, query } from '../world/core/feature.ts';
 import { anything, plain } from './answer.ts';
 import type { Parts } from './context.ts';
 import type { FeatureState } from './feature-state.ts';

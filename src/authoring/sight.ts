@@ -7,10 +7,10 @@ import { playerId } from '../base/id.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../wire/spot.ts';
 import type { NearPlayer } from '../wire/space/turns.ts';
-import type { Surroundings, Tell } from '../world/feature.ts';
-import { isRevised } from '../world/revision.ts';
-import { MOVED_PUSH } from '../world/shown-rows.ts';
-import type { EntryMoves } from '../world/space/entry-moves.ts';
+import type { Surroundings, Tell } from '../world/core/feature.ts';
+import { isRevised } from '../world/core/revision.ts';
+import { MOVED_PUSH } from '../world/hooks/shown-rows.ts';
+import type { EntryMoves } from '../world/core/entry-moves.ts';
 import { mustBeSpeed, straightWalk } from '../world/space/straight-walk.ts';
 import { lacksPositions } from './positions.ts';
 

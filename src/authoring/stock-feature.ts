@@ -4,7 +4,7 @@
 import { FIRST_API_LEVEL } from '../base/api-level.ts';
 import type { Offering } from '../wire/calls/offer.ts';
 import type { ConvergentFeature } from '../world/convergent/feature.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import type { Merging, ReadParts } from './context.ts';
 import type { OfferedBy } from './feature.ts';
 import type { FeatureState } from './feature-state.ts';

@@ -1,11 +1,11 @@
 // Turns a feature's `.trading` and `.endOffers` rules into the hooks that other features of the economy call.
 //
-// `logged-feature.ts` adds the hooks. `world/trade-limits.ts` and `bags/studio-holds.ts` call them.
+// `logged-feature.ts` adds the hooks. `world/ledger/trade-limits.ts` and `bags/studio-holds.ts` call them.
 // Invariant: such a feature needs `holdings`. So it shares a log and a rollback scope with its callers.
 import { FIRST_LEVELS, supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { reach } from '../world/findings/rule-reach.ts';
-import type { GuardsTrade } from '../world/trade-limits.ts';
+import type { GuardsTrade } from '../world/ledger/trade-limits.ts';
 import type { EndsOffers } from './bags/studio-holds.ts';
 import { type Call, runInnerRule } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';

@@ -16,9 +16,9 @@ import {
   WIDE_TURN,
   wideTurn,
 } from '../wire/space/turns.ts';
-import { type Command, command, type CommandContext } from '../world/feature.ts';
-import type { LookingRules, WantedLook } from '../world/looking.ts';
-import { isRevised } from '../world/revision.ts';
+import { type Command, command, type CommandContext } from '../world/core/feature.ts';
+import type { LookingRules, WantedLook } from '../world/hooks/looking.ts';
+import { isRevised } from '../world/core/revision.ts';
 import type { Value } from '../world/tables/slots.ts';
 import type { DueRow } from './due-rows.ts';
 import type { FeatureState } from './feature-state.ts';
@@ -28,9 +28,9 @@ import { metRows, metRules } from './met-rules.ts';
 import type { DueRun } from './plan.ts';
 import type { Row } from './rows.ts';
 import { partWith } from './shown-parts.ts';
-import { movesOf } from '../world/space/entry-moves.ts';
+import { movesOf } from '../world/core/entry-moves.ts';
 import { lookAfter } from './sight.ts';
-import { zoneHooksOf } from '../world/zones/zone-guard.ts';
+import { zoneHooksOf } from '../world/division/zone-guard.ts';
 import { withOwnerSeen } from './zones/owners-turn.ts';
 
 /** Rows that one look finds for each rule: more than a tenth of a second suffices for. */

@@ -13,18 +13,18 @@ import { done } from '../base/errors.ts';
 import { firstOf } from '../base/slices.ts';
 import { boolean, integer, list, oneOf } from '../wire/schema.ts';
 import { JOINED, LEFT, tellVisits, VISITS, type VisitNews } from '../wire/accounts/visit-calls.ts';
-import { command, type EntryContext, type Feature } from '../world/feature.ts';
-import { isIdle, vouched } from '../world/idle-promise.ts';
+import { command, type EntryContext, type Feature } from '../world/core/feature.ts';
+import { isIdle, vouched } from '../world/core/idle-promise.ts';
 import { createTable, ofTables, withLaterTables } from '../world/tables/of-tables.ts';
 import type { RowOf } from '../world/tables/plan.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
-import { nestedContextOf } from '../world/nested-context.ts';
+import { nestedContextOf } from '../world/core/nested-context.ts';
 import { Ledger } from '../world/ledger/ledger.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
-import { isRevised } from '../world/revision.ts';
-import { type AwaitingHoldings, callHandler } from '../world/visit-handler.ts';
-import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { runningFeaturesOf } from '../world/core/log-features.ts';
+import { isRevised } from '../world/core/revision.ts';
+import { type AwaitingHoldings, callHandler } from '../world/core/visit-handler.ts';
+import { homeHooksOf } from '../world/division/home-hooks.ts';
 
 /** A gateway has missed three heartbeats after this time. */
 export const SILENT_MS = 15_000;

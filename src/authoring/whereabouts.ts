@@ -4,9 +4,9 @@
 // So a row keeps one stay for each region that has the player. If none has, it keeps the stay that ended last.
 import { boolean, integer, list, object, type Infer } from '../wire/schema.ts';
 import { visitsChanged, WHEREABOUTS, zoneVisitsChanged } from '../wire/accounts/region-visits.ts';
-import { type Feature, type Surroundings, taker } from '../world/feature.ts';
-import { isIdle, vouched } from '../world/idle-promise.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
+import { type Feature, type Surroundings, taker } from '../world/core/feature.ts';
+import { isIdle, vouched } from '../world/core/idle-promise.ts';
+import { runningFeaturesOf } from '../world/core/log-features.ts';
 import { createTable, ofTables } from '../world/tables/of-tables.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';

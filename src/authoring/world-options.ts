@@ -4,7 +4,7 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { CHARACTERS_MAX } from '../wire/accounts/character-calls.ts';
 import { type Catalogue, CatalogueIndex } from '../wire/economy/item-catalogue.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 import {
   type ListedFeature,
@@ -13,7 +13,7 @@ import {
   setupFeature,
   type TradeLimits,
   withCharacters,
-} from '../world/world-setup.ts';
+} from '../world/core/world-setup.ts';
 import type { MadeStock } from './made-stock.ts';
 import { isTopologyName, type TopologyName } from '../wire/topology/topology-names.ts';
 import { FIRST_LEVELS, supports } from '../base/api-level.ts';

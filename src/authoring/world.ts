@@ -2,9 +2,9 @@
 import { InvalidInputError } from '../base/errors.ts';
 import type { Catalogued, PropsOf } from '../wire/economy/goods.ts';
 import type { Listing, Offering } from '../wire/calls/offer.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
-import { bareSetup, type ListedFeature } from '../world/world-setup.ts';
+import { bareSetup, type ListedFeature } from '../world/core/world-setup.ts';
 import { refuseSteps } from './declared-steps.ts';
 import { asIndivisible, takeDivisible, withFindings } from './divisible.ts';
 import type { Taker } from './event-routes.ts';

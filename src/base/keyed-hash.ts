@@ -1,6 +1,6 @@
 // SipHash-2-4: a hash that nobody can foresee without its key.
 //
-// `world/chance.ts` draws from it. Unlike the seeds of `random.ts`, a key can't be worked out from what was drawn with it.
+// `world/core/chance.ts` draws from it. Unlike the seeds of `random.ts`, a key can't be worked out from what was drawn with it.
 // Source: Aumasson and Bernstein, "SipHash: a fast short-input PRF" (2012); 64 bits in halves of 32.
 import { invariant } from './errors.ts';
 
@@ -42,7 +42,10 @@ export function keyedHash(key: Uint8Array, message: Uint8Array): { readonly low:
 /** Little-endian; missing bytes are zeros. */
 function wordAt(bytes: Uint8Array, at: number): Word {
   const half = (from: number): number =>
-    (bytes[from] ?? 0) | ((bytes[from + 1] ?? 0) << 8) | ((bytes[from + 2] ?? 0) << 16) | ((bytes[from + 3] ?? 0) << 24);
+    (bytes[from] ?? 0) |
+    ((bytes[from + 1] ?? 0) << 8) |
+    ((bytes[from + 2] ?? 0) << 16) |
+    ((bytes[from + 3] ?? 0) << 24);
   return [half(at), half(at + 4)];
 }
 

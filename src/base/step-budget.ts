@@ -2,7 +2,7 @@
 //
 // `adapters/node/code/counted-source.ts` makes each loop round and each function of a studio's code call `countStep`.
 // No clock is involved, so all copies of a log end the same rule at the same step.
-// Logs replay by these figures. Change one only together with the revision (`world/revision.ts`).
+// Logs replay by these figures. Change one only together with the revision (`world/core/revision.ts`).
 import { stackFrom } from './errors.ts';
 import { isSealed } from './sealing/stand-in.ts';
 import { RuleError, ruleUnderWay } from './rule-guard.ts';

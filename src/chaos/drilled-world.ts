@@ -3,10 +3,10 @@
 // `drill-players.ts` chooses its players by this. The verdict lists what the drill left out.
 import { worldFeatures } from '../presets/registry.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { hasMaps } from '../world/maps/plots.ts';
-import { includesStock, studioFeatures } from '../world/stock-mark.ts';
-import { allowsGifts } from '../world/trade-limits.ts';
+import { includesStock, studioFeatures } from '../world/core/stock-mark.ts';
+import { allowsGifts } from '../world/ledger/trade-limits.ts';
 
 /** Describes what a drill checks with each of these stock features. */
 const CHECKED_WITH: Readonly<Record<string, string>> = {

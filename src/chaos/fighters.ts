@@ -15,7 +15,7 @@ import type { Place } from '../wire/calls/calls.ts';
 import { worldFeatures } from '../presets/registry.ts';
 import { wilds } from '../demo/wilds.ts';
 import { regionAt } from '../world/space/region-map.ts';
-import { includesStock } from '../world/stock-mark.ts';
+import { includesStock } from '../world/core/stock-mark.ts';
 import { check, type Check } from './check.ts';
 import { fightIn, type LoggedFight } from './fight-log.ts';
 import { openOwnBook, writeTruth } from './own-drill.ts';

@@ -4,8 +4,8 @@
 import type { Point } from '../base/tile-grid.ts';
 import type { Client } from '../client/index.ts';
 import { pause } from '../crowd/insist.ts';
-import { nearestFirst, standingPoint } from '../world/checks/test-sight.ts';
-import type { Known } from '../world/deed.ts';
+import { nearestFirst, standingPoint } from '../world/test-players/test-sight.ts';
+import type { Known } from '../world/test-players/deed.ts';
 
 const STEP_MS = 100;
 /** After so long the player makes their call from wherever they are, so that a far goal doesn't silence them. */

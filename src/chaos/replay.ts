@@ -6,7 +6,7 @@
 import { isEqual } from '../base/bytes.ts';
 import type { LateAnswer, StateMachine } from '../protocols/state-machine.ts';
 import type { TapRecord } from '../wire/status/tap.ts';
-import type { FeatureVersions } from '../world/feature-versions.ts';
+import type { FeatureVersions } from '../world/core/feature-versions.ts';
 import type { VersionedMachine } from '../world/group-machine.ts';
 
 /** How often the second machine is saved and loaded, at even distances. */

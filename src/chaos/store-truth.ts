@@ -16,8 +16,8 @@ import type { TapRecord, TappedQuery } from '../wire/status/tap.ts';
 import { decodeRecord } from '../world/convergent/records.ts';
 import { Seen, seenIn, stateIn } from '../world/convergent/seen.ts';
 import { ConvergentStates } from '../world/convergent/states.ts';
-import type { Feature } from '../world/feature.ts';
-import { namedCalls } from '../world/named-calls.ts';
+import type { Feature } from '../world/core/feature.ts';
+import { namedCalls } from '../world/core/named-calls.ts';
 import { plain, type Taken } from './own-truth.ts';
 
 /** More than a replica makes in a drill. */

@@ -11,7 +11,7 @@ import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { HoldingsView } from '../wire/calls/calls.ts';
 import { giveGold, giveItem, learn } from '../presets/stock-deeds.ts';
-import type { Known } from '../world/deed.ts';
+import type { Known } from '../world/test-players/deed.ts';
 import { Party } from './party.ts';
 import type { Recorder } from './recorder.ts';
 import type { Timeline } from './timeline.ts';

@@ -22,7 +22,7 @@ import {
   describeStacks,
   type EconomyActivity,
 } from '../world/checks/economy-activity.ts';
-import { economyScopeOf } from '../world/checks/economy-replay.ts';
+import { economyScopeOf } from '../world/economy-replay.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import { troubleOf } from './all-cores.ts';
 import { ignoreKilledPromises } from './killed-promises.ts';

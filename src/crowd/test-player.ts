@@ -10,7 +10,7 @@ import { connect, type LogIn, type SeenThing } from '../client/index.ts';
 import { type HoldingsView } from '../wire/calls/calls.ts';
 import type { Job, Workshop } from '../wire/calls/regional-calls.ts';
 import { giveGold, giveItem, makeOffer, settleOffer, type Trader } from '../presets/stock-deeds.ts';
-import type { Deed } from '../world/deed.ts';
+import type { Deed } from '../world/test-players/deed.ts';
 import { findKinds } from '../demo/wilds.ts';
 import { type Gift, myOffers, type Offer, type OfferNumber, type TradePushes } from '../system/trade.ts';
 import type { Birth } from './birth.ts';

@@ -6,7 +6,7 @@ import type { Outcome } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
 import type { HoldingsView } from '../wire/calls/calls.ts';
 import type { Job, Workshop } from '../wire/calls/regional-calls.ts';
-import type { Deed } from '../world/deed.ts';
+import type { Deed } from '../world/test-players/deed.ts';
 import { countOf } from '../demo/materials.ts';
 import { gathered, type Recipe, recipes } from '../demo/recipes.ts';
 import { retryUntilDecided, pause } from './insist.ts';

@@ -29,7 +29,7 @@ import {
   lastWordSaid,
   makeItem,
 } from '../system/events/crafting-events.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { type CraftingRules, gathered, type Recipe, stockRules } from './recipes.ts';
 import { countOf, withMore } from './materials.ts';
 import { goodsInRows, returningGoods, rightToReturn } from '../stock/held-goods.ts';

@@ -31,10 +31,10 @@ import {
   RECOUNTED_AT_ONCE,
   recountWanted,
 } from './freight-events.ts';
-import { tableNamed } from '../world/counting.ts';
+import { tableNamed } from '../world/core/counting.ts';
 import { type HeldItem, wireKind } from '../world/ledger/ledger.ts';
 import { goodsInRows, returningGoods, rightToReturn } from '../stock/held-goods.ts';
-import { dealRefusal } from '../world/trade-limits.ts';
+import { dealRefusal } from '../world/ledger/trade-limits.ts';
 
 const name = column(text(1, 32));
 const item = { item: t.int(1), kind: name };

@@ -20,7 +20,7 @@ import { GOLD_MAX } from '../wire/calls/calls.ts';
 import { type ObjectOf, schemaOf, t } from '../wire/columns.ts';
 import { CLAIM_GOLD, DAY_MS } from '../wire/calls/land-calls.ts';
 import { integer, type Schema } from '../wire/schema.ts';
-import { dealRefusal, giftRefusal, noTradeRefusal } from '../world/trade-limits.ts';
+import { dealRefusal, giftRefusal, noTradeRefusal } from '../world/ledger/trade-limits.ts';
 
 /** An owner pays this for each parcel every day. */
 export const TAX_GOLD = 5;

@@ -5,7 +5,7 @@
 import { distanceMm, LAT_MAX, normalPlace, UNITS_PER_METRE } from '../base/earth.ts';
 import type { Random } from '../base/random.ts';
 import type { Place } from '../wire/calls/calls.ts';
-import type { TaskCommand, TaskRegion } from '../world/region-task.ts';
+import type { TaskCommand, TaskRegion } from '../world/hooks/region-task.ts';
 
 export const findKinds = ['herb', 'wood', 'stone', 'hide', 'fang', 'claw'] as const;
 export const beastKinds = ['deer', 'wolf', 'bear', 'guard'] as const;

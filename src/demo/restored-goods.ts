@@ -4,7 +4,7 @@
 import { consumeItem, makeItem } from '../system/events/crafting-events.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import type { Job } from '../wire/calls/regional-calls.ts';
-import type { OutlivesRestore } from '../world/stock-traits.ts';
+import type { OutlivesRestore } from '../world/hooks/stock-traits.ts';
 import type { Table } from '../world/tables/table.ts';
 import { itemLeaves } from './freight-events.ts';
 import { thingLeft, thingPicked } from './wilds-events.ts';

@@ -19,12 +19,12 @@ import {
 import { HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { column, type ObjectOf, t } from '../wire/columns.ts';
 import { text } from '../wire/schema.ts';
-import type { Surroundings } from '../world/feature.ts';
+import type { Surroundings } from '../world/core/feature.ts';
 import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } from './freight-events.ts';
-import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
+import { PLAYER_MARK } from '../world/hooks/personal-rules.ts';
 import { goodsInRows, returningGoods, rightToReturn } from '../stock/held-goods.ts';
 import { keptStashes } from './restored-goods.ts';
-import { giftRefusal } from '../world/trade-limits.ts';
+import { giftRefusal } from '../world/ledger/trade-limits.ts';
 
 /** After a restore, a stash may hold stale items on top of the most that a player can own. */
 const STASHED_MAX = 1_000_000;

@@ -7,7 +7,7 @@ import { holdersOf } from '../services/topology/growth.ts';
 import { MOVES_MAX } from '../services/topology/growth-fields.ts';
 import { storeCopies } from '../services/topology/store-plan.ts';
 import type { RegionPlan, Topology } from '../services/topology/topology.ts';
-import type { FeatureVersions } from '../world/feature-versions.ts';
+import type { FeatureVersions } from '../world/core/feature-versions.ts';
 
 const MEMBERS = 3;
 /** The copied log has the real topology. The simulated nodes write theirs over it, because that has a later revision. */

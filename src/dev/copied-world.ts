@@ -19,15 +19,15 @@ import { placement } from '../system/placement.ts';
 import { SHARDS } from '../wire/economy/journeys.ts';
 import { TOPOLOGY_FEATURE } from '../wire/topology/topology-calls.ts';
 import { ZONES } from '../wire/zones/zones.ts';
-import { isOwnFeature } from '../world/stock-mark.ts';
-import type { KnownValues } from '../world/drawn-calls.ts';
-import type { FeatureRegistry, FeatureVersions } from '../world/feature-versions.ts';
-import type { Feature, Surroundings } from '../world/feature.ts';
+import { isOwnFeature } from '../world/core/stock-mark.ts';
+import type { KnownValues } from '../world/test-players/drawn-calls.ts';
+import type { FeatureRegistry, FeatureVersions } from '../world/core/feature-versions.ts';
+import type { Feature, Surroundings } from '../world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
 import type { Table } from '../world/tables/table.ts';
 import { haveSameMoves, letterCountsIn } from '../world/zones/lost-moves.ts';
 import { copiedTopology } from './copied-topology.ts';
-import { eventStateIn } from '../world/events.ts';
+import { eventStateIn } from '../world/core/events.ts';
 
 /** Of one log: a larger one is thinned out. A simulated world with so much takes about two seconds of a processor. */
 const STATE_BYTES_MAX = 2_000_000;

@@ -30,7 +30,7 @@ import type { IncarnationStore } from '../services/topology/incarnations.ts';
 import { STORE_NAME } from '../services/topology/store-plan.ts';
 import { type NodePlan, seedTopology, type Topology } from '../services/topology/topology.ts';
 import type { LogIns } from '../wire/accounts/log-ins.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 
 import { type NodeId, nodeId } from '../base/id.ts';
 import { trackedLogIns } from '../adapters/node/processes/stray-faults.ts';

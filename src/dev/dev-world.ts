@@ -26,8 +26,8 @@ import { SavedCode } from '../services/topology/saved-code.ts';
 import { logFeaturesOf, type NodePlan, type Topology } from '../services/topology/topology.ts';
 import { worldFeatures } from '../presets/registry.ts';
 import { checkedFeature } from '../world/findings/checked-feature.ts';
-import type { Fault } from '../world/entry-work.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Fault } from '../world/core/entry-work.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.ts';
 
 const LOOK_MS = 5;

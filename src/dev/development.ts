@@ -2,8 +2,8 @@
 //
 // `cli/dev.ts` runs it until Ctrl-C. Only the first file of a new world must be right: later the world goes on as it was.
 import { shellWord } from '../base/shell-word.ts';
-import type { Fault } from '../world/entry-work.ts';
-import { callClause, type CallFacts, reportOf } from '../world/fault-report.ts';
+import type { Fault } from '../world/core/entry-work.ts';
+import { callClause, type CallFacts, reportOf } from '../world/core/fault-report.ts';
 import { cellOf, PARCEL_RESOLUTION } from '../adapters/earth/land.ts';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openHttp } from '../adapters/node/http/http.ts';

@@ -9,7 +9,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { type LinkFault, linkFault } from '../wire/peers/link-faults.ts';
 import { type LockedName, locks as lockKeeper } from '../stock/locks.ts';
-import { callOf } from '../world/named-calls.ts';
+import { callOf } from '../world/core/named-calls.ts';
 import { findSaga, type NamedSaga, type SagaSources, sagasIn, type ShardView, shardsIn } from './status/audits.ts';
 import type { ChangeableWorld } from './repair/changeable-world.ts';
 import type { Machines } from './machines/machines.ts';

@@ -39,7 +39,7 @@ import { Incarnations } from '../services/topology/incarnations.ts';
 import { lostSentence } from '../services/topology/lineage.ts';
 import { networkOf } from '../services/topology/network.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
-import { setupOf } from '../world/world-setup.ts';
+import { setupOf } from '../world/core/world-setup.ts';
 import { ReplayWatch } from './audit/line-positions.ts';
 import { backupPorts } from './backup/node-uploads.ts';
 import { awaitOwedErasures } from './backup/owed-erasures.ts';

@@ -6,7 +6,7 @@
 import { type Child, type ChildListener, startChild } from '../adapters/node/processes/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { NEWEST_API_LEVEL } from '../base/api-level.ts';
-import { type RevisedBehaviour, revisionHas } from '../world/revision.ts';
+import { type RevisedBehaviour, revisionHas } from '../world/core/revision.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
 import { isOfRules } from '../services/core/open-rules.ts';

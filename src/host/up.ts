@@ -13,7 +13,7 @@ import { contradictionsOf, withGatewaysOf } from '../services/topology/file-edit
 import { wasChanged } from '../services/topology/growth.ts';
 import { withHistory } from '../services/topology/lineage.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { EXIT_USAGE } from './core/commands.ts';
 import { onceBooted, requireHosts } from './machines/booting.ts';
 import {

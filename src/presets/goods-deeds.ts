@@ -5,10 +5,10 @@
 import type { Random } from '../base/random.ts';
 import { LOT_MS_MIN } from '../stock/auctions.ts';
 import type { ItemsView, Stacks } from '../wire/economy/goods.ts';
-import type { Deed, DrawDeed, KnownGoods } from '../world/deed.ts';
-import type { Feature } from '../world/feature.ts';
-import { includesStock } from '../world/stock-mark.ts';
-import { catalogueOf } from '../world/world-setup.ts';
+import type { Deed, DrawDeed, KnownGoods } from '../world/test-players/deed.ts';
+import type { Feature } from '../world/core/feature.ts';
+import { includesStock } from '../world/core/stock-mark.ts';
+import { catalogueOf } from '../world/core/world-setup.ts';
 import { worldFeatures } from './registry.ts';
 
 /** Small amounts keep players from giving all away at once. */

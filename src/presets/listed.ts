@@ -1,7 +1,7 @@
 // Describes a stock feature so that a world can list it. `stock.ts` calls it once for each feature.
 import { isSystemName } from '../system/system-features.ts';
-import type { Feature } from '../world/feature.ts';
-import type { ListedFeature } from '../world/world-setup.ts';
+import type { Feature } from '../world/core/feature.ts';
+import type { ListedFeature } from '../world/core/world-setup.ts';
 
 /**
  * `features` holds the feature and its internal helpers. `partners` names further features that a world must list.

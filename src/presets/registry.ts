@@ -7,9 +7,9 @@ import { characters } from '../system/characters.ts';
 import { defaultFeatureNames } from '../system/frozen/released-features.ts';
 import { systemFeatures } from '../system/system-features.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
-import type { Feature } from '../world/feature.ts';
-import { asOwn } from '../world/stock-mark.ts';
-import { isSetup, type ListedFeature, setupOf } from '../world/world-setup.ts';
+import type { Feature } from '../world/core/feature.ts';
+import { asOwn } from '../world/core/stock-mark.ts';
+import { isSetup, type ListedFeature, setupOf } from '../world/core/world-setup.ts';
 import { catalogueVersions, withCatalogue } from './catalogue-versions.ts';
 import * as stock from './stock.ts';
 

@@ -1,7 +1,7 @@
 // Refuses a studio's features if no world could run them. The host and the simulator call it for each world file.
 import { InvalidInputError } from '../base/errors.ts';
 import { featureFaults } from '../services/topology/feature-faults.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { worldFeatures } from './registry.ts';
 
 /** Throws `InvalidInputError` with all faults. */

@@ -7,7 +7,7 @@ import type { Lock } from '../stock/locks.ts';
 import type { OfferNumber } from '../system/trade.ts';
 import type { ItemsView } from '../wire/economy/goods.ts';
 import type { Job } from '../wire/calls/regional-calls.ts';
-import type { Deed, Known, KnownGoods } from '../world/deed.ts';
+import type { Deed, Known, KnownGoods } from '../world/test-players/deed.ts';
 
 const OFFERS_MAX = 64;
 const GUILDS_MAX = 4;

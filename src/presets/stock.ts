@@ -25,7 +25,7 @@ import { reports as reportsFeature } from '../stock/reports.ts';
 import { rewards as rewardsFeature } from '../stock/rewards.ts';
 import { roster as rosterFeature } from '../stock/roster.ts';
 import { succession } from '../stock/succession.ts';
-import type { ListedFeature } from '../world/world-setup.ts';
+import type { ListedFeature } from '../world/core/world-setup.ts';
 import { listed } from './listed.ts';
 import type { Mirrorable } from '../authoring/mirrors/mirror-source.ts';
 import { type GuildMirror, guildMirror } from '../stock/guild-mirror.ts';
@@ -34,7 +34,7 @@ export { type Parties, parties, type PartyMirror } from '../stock/parties.ts';
 export type { GuildMembership, GuildMirror } from '../stock/guild-mirror.ts';
 export type { PartyOptions } from '../stock/party-options.ts';
 // A studio's declarations name the type of `party.nextAction`.
-export type { DrawDeed } from '../world/deed.ts';
+export type { DrawDeed } from '../world/test-players/deed.ts';
 
 /** Players sell items to the highest bidder. */
 export const auctions: ListedFeature<'auctions'> = listed('auctions', [auctionsFeature]);

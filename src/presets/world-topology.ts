@@ -9,9 +9,9 @@ import {
   seedTopology,
   type Topology,
 } from '../services/topology/topology.ts';
-import type { Feature } from '../world/feature.ts';
-import { isOwnFeature } from '../world/stock-mark.ts';
-import { SETUP, setupOf, topologyNameOf } from '../world/world-setup.ts';
+import type { Feature } from '../world/core/feature.ts';
+import { isOwnFeature } from '../world/core/stock-mark.ts';
+import { SETUP, setupOf, topologyNameOf } from '../world/core/world-setup.ts';
 import { findFeature, worldFeatures } from './registry.ts';
 import { onThreeNodes, withoutUnusedRegions } from '../services/topology/small-topology.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';

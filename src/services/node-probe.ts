@@ -5,7 +5,7 @@
 import type { NodeId, PlayerId } from '../base/id.ts';
 import type { Clock, Peers } from '../runtime/ports.ts';
 import type { PeerMessage } from '../wire/peers/peer.ts';
-import type { Fault } from '../world/entry-work.ts';
+import type { Fault } from '../world/core/entry-work.ts';
 import type { ShippingLimits } from './backup/shipment.ts';
 import type { Route, RouteAnswer } from './calls/route.ts';
 import type { Gateway } from './gateway/gateway.ts';

@@ -7,7 +7,7 @@ import type { PlayerId } from '../base/id.ts';
 import type { Cache } from '../runtime/ports.ts';
 import { PLACEMENT_PUSH } from '../wire/topology/placement.ts';
 import { STORE } from '../wire/calls/levels.ts';
-import { MOVED_PUSH } from '../world/shown-rows.ts';
+import { MOVED_PUSH } from '../world/hooks/shown-rows.ts';
 import { lookMetresOf } from '../world/space-rules.ts';
 import { hasMaps, needsLayers } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';

@@ -28,9 +28,9 @@ import { decodeReply, encodeQuery, serviceQuery, serviceValue } from '../wire/ca
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { type Guild, GUILD_MEMBERS_MAX, type GuildMember, guilds } from '../stock/guilds.ts';
 import { storeCopies } from '../services/topology/store-plan.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
-import { includesStock } from '../world/stock-mark.ts';
+import { includesStock } from '../world/core/stock-mark.ts';
 import { startingGoodsOf } from '../system/holdings.ts';
 import { StoreInvariants } from './checks/store-invariants.ts';
 import { StoreLevels } from './checks/store-levels.ts';

@@ -3,7 +3,7 @@
 // Guarantee: regional. Calls change heights and poses, because these rarely change. Positions travel in their own
 // frames.
 import { call, feature, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 
 /** An unrevised region has this limit. Otherwise the limit of accounts bounds the rows. */
 const UNREVISED_AVATARS_MAX = 1_000_000;

@@ -25,7 +25,7 @@ import {
   type SentMessage,
 } from '../wire/calls/regional-calls.ts';
 import { type Infer, integer, list, object } from '../wire/schema.ts';
-import { RowChanges } from '../world/row-changes.ts';
+import { RowChanges } from '../world/tables/row-changes.ts';
 import {
   atPace,
   command,
@@ -34,9 +34,9 @@ import {
   type Feature,
   query,
   taker,
-} from '../world/feature.ts';
-import { isIdle, vouched } from '../world/idle-promise.ts';
-import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
+} from '../world/core/feature.ts';
+import { isIdle, vouched } from '../world/core/idle-promise.ts';
+import { PLAYER_MARK, TEXT_MARK } from '../world/hooks/personal-rules.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
 import { Speakers } from './chat-speakers.ts';
 

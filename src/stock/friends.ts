@@ -19,7 +19,7 @@ import {
 } from '../authoring/index.ts';
 import { mapOf, type ORMap } from '../protocols/crdt/or-map.ts';
 import { LWWRegister } from '../protocols/crdt/registers.ts';
-import { isGone } from '../world/player-status.ts';
+import { isGone } from '../world/core/player-status.ts';
 
 /** A player can have this many friends and sent requests together. */
 export const FRIENDS_MAX = 1_000;

@@ -2,7 +2,7 @@
 //
 // `guilds`, `registrar` and `succession` ask here.
 import { DELETED_GUILD_KEPT_MS, GUILD_KEPT_MS } from '../system/moderation.ts';
-import { exclusionOf, type RuleMoment, statusBy } from '../world/player-status.ts';
+import { exclusionOf, type RuleMoment, statusBy } from '../world/core/player-status.ts';
 
 const KEPT_MS = { active: Infinity, banned: GUILD_KEPT_MS, deleted: DELETED_GUILD_KEPT_MS, erased: 0 };
 

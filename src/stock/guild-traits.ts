@@ -1,6 +1,6 @@
 // Declares the personal rows, the giving command and the staff roles of `guilds`.
-import { keyedRow, type PersonalRules, PLAYER_MARK } from '../world/personal/personal-rules.ts';
-import type { StockTraits } from '../world/stock-traits.ts';
+import { keyedRow, type PersonalRules, PLAYER_MARK } from '../world/hooks/personal-rules.ts';
+import type { StockTraits } from '../world/hooks/stock-traits.ts';
 import { goodsInRows, rightToReturn } from './held-goods.ts';
 import { sumOf, type Treasury } from './guild-treasury.ts';
 

@@ -1,6 +1,6 @@
 // Defines a guild's treasury, and adds up all guilds for `guilds.audit`.
 import { type ObjectOf, t } from '../wire/columns.ts';
-import { type Counting, eachInSlices, overFrozen, tableNamed, type WithTables } from '../world/counting.ts';
+import { type Counting, eachInSlices, overFrozen, tableNamed, type WithTables } from '../world/core/counting.ts';
 
 /** `gold` can be withdrawn. `arriving` counts pending deposits, and `leaving` counts pending withdrawals. */
 export const treasury = { gold: t.int, arriving: t.int, leaving: t.int };

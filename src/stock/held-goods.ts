@@ -1,8 +1,8 @@
 // Lets a stock feature say which of its rows hold players' gold or items, and lets staff return them.
 //
-// A log asks before it removes the feature (`world/removed-stock.ts`). The count reads the whole table, but only once.
-import { tableNamed, type WithTables } from '../world/counting.ts';
-import type { HeldGoods, StaffRight } from '../world/stock-traits.ts';
+// A log asks before it removes the feature (`world/changes/removed-stock.ts`). The count reads the whole table, but only once.
+import { tableNamed, type WithTables } from '../world/core/counting.ts';
+import type { HeldGoods, StaffRight } from '../world/hooks/stock-traits.ts';
 import { call, type DescribedCall } from '../authoring/call.ts';
 import { t } from '../wire/columns.ts';
 

@@ -19,7 +19,7 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import { isActive } from '../world/player-status.ts';
+import { isActive } from '../world/core/player-status.ts';
 
 /** One lock can cover this many names. */
 const LOCK_NAMES_MAX = 8;

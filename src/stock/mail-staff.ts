@@ -7,7 +7,7 @@ import { actingFeature, call, feature, reject, type StockFeature, t } from '../a
 import { type CarriedGoods, catalogueGoods, PLAIN_GOODS, type PlainFeature } from '../system/carried-goods.ts';
 import { mintGoods } from '../system/new-goods.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
-import { describedVersion } from '../world/feature-versions.ts';
+import { describedVersion } from '../world/core/feature-versions.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 import { LETTER_MS, LETTERS_MAX, mailParts, TEXT_MAX, withKinds } from './mail.ts';

@@ -24,13 +24,13 @@ import {
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
-import { tableNamed } from '../world/counting.ts';
+import { tableNamed } from '../world/core/counting.ts';
 import { stillLocked } from '../world/ledger/locks.ts';
-import type { Lock } from '../world/ledger/stake.ts';
-import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
+import type { Lock } from '../world/goods/stake.ts';
+import { PLAYER_MARK, TEXT_MARK } from '../world/hooks/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
-import { isGone } from '../world/player-status.ts';
-import { type DealMoment, dealRefusal, hasUsedShare, tradeLimitsOf } from '../world/trade-limits.ts';
+import { isGone } from '../world/core/player-status.ts';
+import { type DealMoment, dealRefusal, hasUsedShare, tradeLimitsOf } from '../world/ledger/trade-limits.ts';
 
 export const TEXT_MAX = 400;
 /** A letterbox holds this many letters, and a player can have as many sent letters waiting. */

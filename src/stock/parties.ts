@@ -13,7 +13,7 @@ import type { SomeFeature } from '../authoring/plan.ts';
 import type { Event } from '../authoring/push.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Call, FeatureOffer } from '../wire/calls/offer.ts';
-import type { DrawDeed } from '../world/deed.ts';
+import type { DrawDeed } from '../world/test-players/deed.ts';
 import { partyDeeds } from './party-deeds.ts';
 import { isOpen, memberCommands, noteAbsence, noteReturn, RECEIVED_MAX, SENT_MAX } from './party-members.ts';
 import { type PartyOptions, type PartySizes, readPartyOptions } from './party-options.ts';

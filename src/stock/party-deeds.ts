@@ -1,5 +1,5 @@
 // Draws what the test players of `sim` and `chaos` do with parties. `parties()` offers it as `nextAction`.
-import type { DrawDeed } from '../world/deed.ts';
+import type { DrawDeed } from '../world/test-players/deed.ts';
 import type { PartySizes } from './party-options.ts';
 
 export function partyDeeds({ queues }: PartySizes): DrawDeed {

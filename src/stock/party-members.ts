@@ -4,7 +4,7 @@
 import { call, reject, t } from '../authoring/index.ts';
 import { PARTY_MEMBERS_MAX, type PartySizes } from './party-options.ts';
 import { formParty, leaderOf, type PartyContext, partyOf, removeMember, reviewLeader } from './party-tables.ts';
-import { isActive } from '../world/player-status.ts';
+import { isActive } from '../world/core/player-status.ts';
 
 const INVITATION_OPEN_MS = 60_000;
 /** A player sees at most this many invitations. Declining one makes room. */

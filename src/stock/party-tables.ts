@@ -5,7 +5,7 @@
 import { type ContextOf, event, feature, t, table } from '../authoring/index.ts';
 import type { Column } from '../wire/columns.ts';
 import { PARTY_MEMBERS_MAX, type PartySizes, QUEUE_NAME_MAX } from './party-options.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 
 export const playerList = t.list(t.player, PARTY_MEMBERS_MAX);
 export const queueName = t.text(1, QUEUE_NAME_MAX);

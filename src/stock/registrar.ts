@@ -23,7 +23,7 @@ import {
   type WishToDecide,
   wishToDecide,
 } from './roster-events.ts';
-import { isActive } from '../world/player-status.ts';
+import { isActive } from '../world/core/player-status.ts';
 import { heirOf } from './guild-heirs.ts';
 
 const calls = feature('linearizable', {

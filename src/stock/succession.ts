@@ -4,15 +4,15 @@
 // linearizable. It picks the successor as `registrar` does when a leader leaves, but skips banned players. A banned
 // leader stays as an officer, and a deleted character leaves the guild.
 import { feature, stockFeature } from '../authoring/index.ts';
-import { describedVersion } from '../world/feature-versions.ts';
+import { describedVersion } from '../world/core/feature-versions.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { bannedForLong } from '../system/events/succession-events.ts';
 import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
-import type { Feature, NeededStates } from '../world/feature.ts';
-import { inForce, type SanctionList } from '../world/sanctions.ts';
+import type { Feature, NeededStates } from '../world/core/feature.ts';
+import { inForce, type SanctionList } from '../world/core/sanctions.ts';
 import { type Guilds, guildsDefinition, makeLeader, memberOf, rules } from './guilds.ts';
 import { heirOf } from './guild-heirs.ts';
-import { isGone } from '../world/player-status.ts';
+import { isGone } from '../world/core/player-status.ts';
 
 interface State {
   readonly guilds: FeatureState;

@@ -6,8 +6,8 @@ import type { FeatureState } from '../authoring/feature-state.ts';
 import { reject } from '../authoring/index.ts';
 import { CHARACTERS } from '../wire/accounts/character-calls.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
-import type { Surroundings } from '../world/feature.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
+import type { Surroundings } from '../world/core/feature.ts';
+import { runningFeaturesOf } from '../world/core/log-features.ts';
 
 /** The context of a stock command or query. */
 export interface InLog {

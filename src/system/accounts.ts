@@ -24,7 +24,7 @@ import { shape } from '../wire/calls/call-shape.ts';
 import { loginName, type OpenedSession } from '../wire/calls/calls.ts';
 import { NAMED_MAX } from '../wire/player-sets.ts';
 import { integer, nothing, octets, type Schema } from '../wire/schema.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import {
   jumpParts,
   JUMPS_MAX,
@@ -34,7 +34,7 @@ import {
   playerRanges,
   sessionAt,
 } from './account-numbers.ts';
-import { keyedRow, type PersonalRules, PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
+import { keyedRow, type PersonalRules, PLAYER_MARK, TEXT_MARK } from '../world/hooks/personal-rules.ts';
 
 /** A session lasts this long from the log-in, by the log's time. Then the player logs in again. */
 export const SESSION_OPEN_MS: number = 24 * 60 * 60 * 1000;

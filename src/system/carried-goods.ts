@@ -9,7 +9,7 @@ import type { Column } from '../wire/columns.ts';
 import { type Props, propsSchema, type Stacks, stacksColumn } from '../wire/economy/goods.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { Offering, Rejection } from '../wire/calls/offer.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 
 /** The types are those of a world with a catalogue. Without one, `stacks` is `undefined` in rows and arguments. */
 export interface CarriedGoods {

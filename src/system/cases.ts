@@ -23,7 +23,7 @@ import type { PersonalMark } from '../wire/personal-marks.ts';
 import { CHAT_TEXT_MAX } from '../wire/calls/regional-calls.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
-import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
+import { PLAYER_MARK } from '../world/hooks/personal-rules.ts';
 import { rewinds } from './rewinds.ts';
 
 const DAY_MS = 86_400_000;

@@ -18,8 +18,8 @@ import {
   type NeededStates,
   query,
   travelling,
-} from '../world/feature.ts';
-import { vouched } from '../world/idle-promise.ts';
+} from '../world/core/feature.ts';
+import { vouched } from '../world/core/idle-promise.ts';
 import { type ItemLedger, itemLedgerOf } from '../world/ledger/item-ledger.ts';
 import { KIND_MAX, type RoomRefusal, type Stake, type StakeRefusal } from '../world/ledger/ledger.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';

@@ -22,10 +22,10 @@ import {
 import { shape } from '../wire/calls/call-shape.ts';
 import { characterCalls, CHARACTERS, CHARACTERS_EVER_MAX, CHARACTERS_MAX } from '../wire/accounts/character-calls.ts';
 import { nothing } from '../wire/schema.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
-import { hasEnded, inForce } from '../world/sanctions.ts';
-import type { StockTraits } from '../world/stock-traits.ts';
-import { setupOf } from '../world/world-setup.ts';
+import { runningFeaturesOf } from '../world/core/log-features.ts';
+import { hasEnded, inForce } from '../world/core/sanctions.ts';
+import type { StockTraits } from '../world/hooks/stock-traits.ts';
+import { setupOf } from '../world/core/world-setup.ts';
 import { accountOf, charactersOf, type InLog } from './account-characters.ts';
 import { accountBook } from './accounts.ts';
 import { characterSanctions, type CharacterSanctions, sessionOpener } from './character-rights.ts';

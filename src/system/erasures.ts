@@ -26,7 +26,7 @@ import { STORE } from '../wire/calls/levels.ts';
 import { schemaOf } from '../wire/columns.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { LOGS_MAX } from '../wire/topology/topology-calls.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { charactersOf, refusalOfCharacter } from './account-characters.ts';
 
 const DAY_MS = 86_400_000;

@@ -39,7 +39,7 @@ import {
 } from './carried-goods.ts';
 import { mintGoods, sortByCatalogue } from './new-goods.ts';
 import { WrittenRows } from '../authoring/rows.ts';
-import { lostNumbers } from '../world/lost-numbers.ts';
+import { lostNumbers } from '../world/rewinds/lost-numbers.ts';
 
 const DAY_MS = 86_400_000;
 /** An unopened gift is deleted after this time, so a second person has this long to confirm it. */

@@ -6,8 +6,8 @@ import type { ReadRows } from '../authoring/rows.ts';
 import { CHARACTERS } from '../wire/accounts/character-calls.ts';
 import type { ObjectOf } from '../wire/columns.ts';
 import { SEARCHED_AT_ONCE, type searchedPage, type searchStart } from '../wire/staff/sanction-calls.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
-import { isOwnFeature } from '../world/stock-mark.ts';
+import { runningFeaturesOf } from '../world/core/log-features.ts';
+import { isOwnFeature } from '../world/core/stock-mark.ts';
 import type { InLog } from './account-characters.ts';
 
 /** No erasure and no account has this number. */

@@ -17,7 +17,7 @@ import {
   openHoldings,
 } from '../wire/calls/calls.ts';
 import type { EventShape } from '../wire/events/events.ts';
-import type { CountedQuery } from '../world/counting.ts';
+import type { CountedQuery } from '../world/core/counting.ts';
 import {
   command,
   type CommandContext,
@@ -26,14 +26,14 @@ import {
   query,
   taker,
   travelling,
-} from '../world/feature.ts';
-import { isIdle, vouched } from '../world/idle-promise.ts';
+} from '../world/core/feature.ts';
+import { isIdle, vouched } from '../world/core/idle-promise.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
+import { runningFeaturesOf } from '../world/core/log-features.ts';
 import { Shards } from '../world/shards/state.ts';
 import { openAtHome } from '../world/shards/transfers.ts';
-import { setupOf } from '../world/world-setup.ts';
+import { setupOf } from '../world/core/world-setup.ts';
 import {
   ALREADY_MADE,
   consumeItem,
@@ -46,10 +46,10 @@ import {
 import { type Holder, Ledger, type RoomRefusal, wireKind } from '../world/ledger/ledger.ts';
 import { type AskedGold, collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
 import { ledgerRowsOf } from '../world/ledger/personal-rows.ts';
-import { isRevised } from '../world/revision.ts';
-import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { isRevised } from '../world/core/revision.ts';
+import { homeHooksOf } from '../world/division/home-hooks.ts';
 import { SERVICE_SESSIONS } from '../wire/calls/command.ts';
-import { dealRefusal, guardRefusal } from '../world/trade-limits.ts';
+import { dealRefusal, guardRefusal } from '../world/ledger/trade-limits.ts';
 
 /** In a world whose file has no options, every player starts with this gold and these items. */
 export const FIRST_GOLD = 1_000;

@@ -13,8 +13,8 @@ import { type AccountBook, accountBook, isKept } from './accounts.ts';
 import { erasureList, type ErasureList } from './erasures.ts';
 import { FORGOTTEN_AFTER_MS, NEVER, type ProofTables } from './proofs.ts';
 import { rejected } from '../base/errors.ts';
-import type { Command } from '../world/feature.ts';
-import { isRevised } from '../world/revision.ts';
+import type { Command } from '../world/core/feature.ts';
+import { isRevised } from '../world/core/revision.ts';
 
 const DAY_MS = 86_400_000;
 /** A guest's first session is over by then. */

@@ -12,14 +12,14 @@ import { call, feature, ledger, type StockFeature, stockFeature } from '../autho
 import { SHARDS } from '../wire/economy/journeys.ts';
 import { guestNumbers } from '../wire/accounts/played.ts';
 import type { Shards } from '../world/shards/state.ts';
-import type { Surroundings } from '../world/feature.ts';
-import { runningFeaturesOf } from '../world/log-features.ts';
-import { isOwnFeature } from '../world/stock-mark.ts';
+import type { Surroundings } from '../world/core/feature.ts';
+import { runningFeaturesOf } from '../world/core/log-features.ts';
+import { isOwnFeature } from '../world/core/stock-mark.ts';
 import { type StartingGoods, startingGoodsOf } from './holdings.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
 import type { Trade } from './trade.ts';
-import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { homeHooksOf } from '../world/division/home-hooks.ts';
 
 interface Ties {
   has(player: number): boolean;

@@ -18,7 +18,7 @@ import {
 } from '../wire/economy/goods.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { Schema } from '../wire/schema.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 import type { WideTravel } from '../world/shards/transfers.ts';

@@ -40,14 +40,14 @@ import {
   sanctionsPage,
 } from '../wire/staff/sanction-calls.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
-import { describedVersion } from '../world/feature-versions.ts';
-import { isRevised } from '../world/revision.ts';
-import { hasEnded, inForce } from '../world/sanctions.ts';
+import { describedVersion } from '../world/core/feature-versions.ts';
+import { isRevised } from '../world/core/revision.ts';
+import { hasEnded, inForce } from '../world/core/sanctions.ts';
 import { type InLog, otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { appealCommands, appealParts, appealQueries, decideAppeal, decision, ownAppeals } from './appeals.ts';
 import { changesAfter, lastChange } from './sanctions.ts';
-import { type PersonalRules, PLAYER_MARK } from '../world/personal/personal-rules.ts';
+import { type PersonalRules, PLAYER_MARK } from '../world/hooks/personal-rules.ts';
 import { bannedForLong, SUCCESSION } from './events/succession-events.ts';
 import { isBagNumber } from '../wire/economy/bags.ts';
 import { departureOf, searchGone } from './gone-players.ts';

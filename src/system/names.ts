@@ -30,11 +30,11 @@ import {
   tableNamed,
   withCountedAudit,
   type WithTables,
-} from '../world/counting.ts';
+} from '../world/core/counting.ts';
 import type { Names1 } from './frozen/names-1.ts';
 import { formsOf, isSpelledAlike, namesAlike } from '../world/names/name-forms.ts';
 import { NAME_BYTES_MAX, worldName } from '../world/names/world-name.ts';
-import { keyedRow, PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
+import { keyedRow, PLAYER_MARK, TEXT_MARK } from '../world/hooks/personal-rules.ts';
 
 /** Accepts a name that any version's rule has granted. */
 const name = t.text(1, NAME_BYTES_MAX);

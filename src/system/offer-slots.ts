@@ -4,10 +4,10 @@
 // 2. Accepting or withdrawing needs both slots. Each side expires by itself, so the giver's side decides if they differ.
 // 3. The recipient's side has copies of the offered items, because it shows them.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
-import type { SlotPart } from '../world/homes/slot-part.ts';
+import type { SlotPart } from '../world/partitions/slot-part.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
 import type { ItemCopy } from '../world/ledger/slot-book.ts';
-import type { Stake } from '../world/ledger/stake.ts';
+import type { Stake } from '../world/goods/stake.ts';
 import type { Table } from '../world/tables/table.ts';
 
 interface Offer {

@@ -43,7 +43,7 @@ import {
   takeRegion,
   testify,
 } from '../wire/topology/placement-groups.ts';
-import { type Caller, type Command, command, type CommandContext, type Feature, query } from '../world/feature.ts';
+import { type Caller, type Command, command, type CommandContext, type Feature, query } from '../world/core/feature.ts';
 import { copiesNeeded, isCopyStep, isRecount, promisersOf, stepBetween } from '../world/placement/copy-steps.ts';
 import { dismissFormerPanels, enlistWitness } from '../world/placement/panels.ts';
 import { recalled } from '../world/placement/recall.ts';
@@ -51,7 +51,7 @@ import { placedRegion, Placement } from '../world/placement/state.ts';
 import { isChosenByOperator, promised, search, succeeded } from '../world/placement/succession.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 import { TOPOLOGY_CHANGES } from '../wire/topology/topology-calls.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 
 /** Pushes to player 0 go to the nodes themselves. */
 const NODES = playerId(0);

@@ -34,13 +34,13 @@ import { loginName } from '../wire/calls/calls.ts';
 import { shape } from '../wire/calls/call-shape.ts';
 import { BOUND_SESSIONS } from '../wire/calls/command.ts';
 import { nothing, octets } from '../wire/schema.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { accountOf, refusalUnlessAccount } from './account-characters.ts';
 import { type Account, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { bannedOwnerOf, barIfBanned, barParts, type Bars, checkBar, type Identity, unbar } from './identity-bans.ts';
 import { sessionEnder } from './moderation.ts';
-import { vouched } from '../world/idle-promise.ts';
+import { vouched } from '../world/core/idle-promise.ts';
 
 const DAY_MS = 86_400_000;
 /** A player can have this many devices. One more replaces the least recently used. */

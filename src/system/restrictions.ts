@@ -10,7 +10,7 @@ import { call, feature, holdings, type StockFeature, stockFeature, t, table } fr
 import { isBoundSession, sessionPlace } from '../wire/calls/command.ts';
 import { type BoundOwners, noteSession, RESTRICTIONS, sessionNote } from '../wire/economy/restriction-calls.ts';
 import { SESSION_OPEN_MS } from './accounts.ts';
-import { vouched } from '../world/idle-promise.ts';
+import { vouched } from '../world/core/idle-promise.ts';
 import { storedAs } from '../authoring/stock-feature.ts';
 
 /** Staff may remove a guest. Their row is then deleted within this time. */

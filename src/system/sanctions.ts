@@ -17,7 +17,7 @@ import {
   sanctionsPage,
   sanctionsUpTo,
 } from '../wire/staff/sanction-calls.ts';
-import type { SanctionList } from '../world/sanctions.ts';
+import type { SanctionList } from '../world/core/sanctions.ts';
 
 /** Pushes to player 0 go to the gateways themselves. */
 const GATEWAYS = 0;

@@ -5,7 +5,7 @@
 // It's a separate feature so that no log sees such a sanction before every node can read it.
 import { call, feature, type StockFeature, stockFeature } from '../authoring/index.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
-import { EVERYBODY } from '../world/sanctions.ts';
+import { EVERYBODY } from '../world/core/sanctions.ts';
 import { sessionEnder } from './moderation.ts';
 
 const calls = feature('linearizable', { sessions: sessionEnder }).commandsBy('operator', {

@@ -12,7 +12,7 @@ import { KEY_BYTES, keyedHash } from '../base/keyed-hash.ts';
 import { octets } from '../wire/schema.ts';
 import { type RewindStamp, stampIn, withStamp } from '../wire/staff/rewind-stamp.ts';
 import { REFUSED_BEFORE, type StaffOutcome, type WantedCall } from '../wire/staff/staff-calls.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 
 const DAY_MS = 86_400_000;
 const BUCKETS = 65_536;

@@ -45,7 +45,7 @@ import {
   staffSteps,
   type WantedCall,
 } from '../wire/staff/staff-calls.ts';
-import { describedVersion } from '../world/feature-versions.ts';
+import { describedVersion } from '../world/core/feature-versions.ts';
 import {
   actsOnOwn,
   callerCommands,
@@ -61,11 +61,11 @@ import {
 import { keepReceipt, outcomeInReceipt, receiptParts, type Remembered } from './staff-receipts.ts';
 import { stampIn, withStamp } from '../wire/staff/rewind-stamp.ts';
 import { RESTORE } from '../wire/staff/row-search.ts';
-import { isRevised } from '../world/revision.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { departureOf } from './gone-players.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Schema } from '../wire/schema.ts';
-import { argsOf } from '../world/replies.ts';
+import { argsOf } from '../world/core/replies.ts';
 import { GOES_ON, nextHopKey } from '../wire/staff/hop-keys.ts';
 import { ELSEWHERE } from '../wire/zones/zones.ts';
 

@@ -1,7 +1,7 @@
 // Lists the features that every world has, because nodes and staff tools call them.
 //
 // `presets/registry.ts` adds the stock features that a world lists. A world with options can't use these names.
-import type { Feature } from '../world/feature.ts';
+import type { Feature } from '../world/core/feature.ts';
 import { shards } from '../world/shards/feature.ts';
 import { accounts } from './accounts.ts';
 import { attendance } from './attendance.ts';

@@ -29,8 +29,8 @@ import {
   type Surroundings,
   type Tell,
   travelling,
-} from '../world/feature.ts';
-import { isIdle, vouched } from '../world/idle-promise.ts';
+} from '../world/core/feature.ts';
+import { isIdle, vouched } from '../world/core/idle-promise.ts';
 import { createTable } from '../world/tables/of-tables.ts';
 import type { Table } from '../world/tables/table.ts';
 import type { UndoLog } from '../world/tables/undo-log.ts';
@@ -45,12 +45,12 @@ import {
   stakeRefusals,
 } from '../world/ledger/ledger.ts';
 import { isIntact, stillLocked } from '../world/ledger/locks.ts';
-import type { Lock } from '../world/ledger/stake.ts';
-import { isRevised } from '../world/revision.ts';
+import type { Lock } from '../world/goods/stake.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { forgetOffer, isHere, offerSlots } from './offer-slots.ts';
-import type { Guests, Withdrawal } from '../world/stock-traits.ts';
-import { isGone } from '../world/player-status.ts';
-import { dealRefusal, hasUsedShare, tradeLimitsOf } from '../world/trade-limits.ts';
+import type { Guests, Withdrawal } from '../world/hooks/stock-traits.ts';
+import { isGone } from '../world/core/player-status.ts';
+import { dealRefusal, hasUsedShare, tradeLimitsOf } from '../world/ledger/trade-limits.ts';
 
 /** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;

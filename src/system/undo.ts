@@ -26,10 +26,10 @@ import type { Stacks } from '../wire/economy/goods.ts';
 import { CARRIED_ITEMS_MAX } from '../wire/economy/journeys.ts';
 import { verdicts } from './taint/verdicts.ts';
 import type { Holder, Stake } from '../world/ledger/ledger.ts';
-import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { homeHooksOf } from '../world/division/home-hooks.ts';
 import type { WideTravel } from '../world/shards/transfers.ts';
 import { WrittenRows } from '../authoring/rows.ts';
-import { lostNumbers } from '../world/lost-numbers.ts';
+import { lostNumbers } from '../world/rewinds/lost-numbers.ts';
 
 export const PLANS_MAX = 100;
 /** All plans together hold this many losses. One staff call for each takes some minutes in total. */

@@ -6,7 +6,7 @@ import type { GroupRefusal } from '../wire/calls/command.ts';
 import { ELSEWHERE } from '../wire/economy/journeys.ts';
 import type { LookResult } from '../wire/clients/live-queries.ts';
 import { decodeWith, encodeWith, type Schema } from '../wire/schema.ts';
-import type { Query } from '../world/feature.ts';
+import type { Query } from '../world/core/feature.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { homeElsewhere, Shards } from '../world/shards/state.ts';
 import { watchQueries } from '../world/watched/watch-queries.ts';

@@ -1,6 +1,6 @@
 // Lists the schemas whose `decode` reads every answer as `encode` got it, so that nobody needs to check that.
 //
-// `world/replies.ts` asks. The mark is no field of a schema: a copy with another `encode` would inherit a field.
+// `world/core/replies.ts` asks. The mark is no field of a schema: a copy with another `encode` would inherit a field.
 import { nothing, type Schema } from './schema.ts';
 
 const exactSchemas = new Set<Schema<unknown>>([nothing]);

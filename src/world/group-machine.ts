@@ -42,22 +42,22 @@ import {
   RULES_CHANGE,
   studioCodeOf,
   RULES_JOIN,
-} from './feature-versions.ts';
-import { isOwnFeature } from './stock-mark.ts';
-import { EntryWork, type EntryWorkOptions, type Fault } from './entry-work.ts';
-import { Faults, throwIfStock } from './faults.ts';
+} from './core/feature-versions.ts';
+import { isOwnFeature } from './core/stock-mark.ts';
+import { EntryWork, type EntryWorkOptions, type Fault } from './core/entry-work.ts';
+import { Faults, throwIfStock } from './core/faults.ts';
 import { FeatureReads } from './feature-reads.ts';
-import type { Feature, Surroundings } from './feature.ts';
-import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts';
-import { rulesAskedBy, wantedOf } from './joined-features.ts';
-import { withRunningFeatures } from './log-features.ts';
-import { LogScopes } from './log-scopes.ts';
+import type { Feature, Surroundings } from './core/feature.ts';
+import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './core/chance.ts';
+import { rulesAskedBy, wantedOf } from './built-in/joined-features.ts';
+import { withRunningFeatures } from './core/log-features.ts';
+import { LogScopes } from './core/log-scopes.ts';
 import { checkMapEdits } from './maps/map-edits.ts';
-import { type Chore, type RunningFeature, RunningFeatures, RulesRefused } from './running-features.ts';
+import { type Chore, type RunningFeature, RunningFeatures, RulesRefused } from './core/running-features.ts';
 import { editsIn, editRow, holderOf } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
-import { releaseIn } from './removed-goods.ts';
-import { checkStockChange, returnsStockGoods, takenOverBy } from './removed-stock.ts';
+import { releaseIn } from './changes/removed-goods.ts';
+import { checkStockChange, returnsStockGoods, takenOverBy } from './changes/removed-stock.ts';
 import {
   isRevised,
   reviseTo,
@@ -67,27 +67,35 @@ import {
   revisionNeededBy,
   revisionRaisedBy,
   withRevision,
-} from './revision.ts';
+} from './core/revision.ts';
 import { SagaStates } from './sagas/saga-states.ts';
-import type { SanctionList } from './sanctions.ts';
-import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
+import type { SanctionList } from './core/sanctions.ts';
+import { argsOf, mayCommand, readable, refusal, valueReply } from './core/replies.ts';
 import { SpaceRules } from './space-rules.ts';
-import { shownNotice } from './shown-rows.ts';
-import { statesOf, type Step } from './rollback-scope.ts';
-import { limitsBy, withSessionRule, withWideLimits } from './session-limits.ts';
+import { shownNotice } from './hooks/shown-rows.ts';
+import { statesOf, type Step } from './core/rollback-scope.ts';
+import { limitsBy, withSessionRule, withWideLimits } from './built-in/session-limits.ts';
 import { beginRun, endRun, enterCall, markCode } from '../base/running-rule.ts';
-import { SkippedRules, TOGGLE_RULES } from './skipped-rules.ts';
+import { SkippedRules, TOGGLE_RULES } from './core/skipped-rules.ts';
 import type { HomeRegistry } from './homes/home-rules.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
-import { lendSanctions } from './player-status.ts';
-import { noteAllFacts, savedWhole, takeFacts } from './hand-written-bytes.ts';
+import { lendSanctions } from './core/player-status.ts';
+import { noteAllFacts, savedWhole, takeFacts } from './core/hand-written-bytes.ts';
 import { ARRIVED } from '../wire/space/moves.ts';
-import { lendMoves } from './space/entry-moves.ts';
+import { lendMoves } from './core/entry-moves.ts';
 import type { LastMoves } from './space/last-moves.ts';
-import { afterRewind, givesNumbers, NO_REWINDS, rewindCommand, rewindIn, REWOUND, withRewind } from './lost-numbers.ts';
-import { checkReachableBags } from './reachable-bags.ts';
+import {
+  afterRewind,
+  givesNumbers,
+  NO_REWINDS,
+  rewindCommand,
+  rewindIn,
+  REWOUND,
+  withRewind,
+} from './rewinds/lost-numbers.ts';
+import { checkReachableBags } from './changes/reachable-bags.ts';
 import { LogDivision } from './log-division.ts';
-import { foundedFeatures, NextFeatures } from './next-features.ts';
+import { foundedFeatures, NextFeatures } from './changes/next-features.ts';
 import { RulesGoal } from './rules-goal.ts';
 
 export interface VersionedMachine {

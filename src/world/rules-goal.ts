@@ -20,17 +20,17 @@ import {
   isStudiosCode,
   RULES_CHANGE,
   studioCodeOf,
-} from './feature-versions.ts';
-import { deliversEarly } from './early-events.ts';
-import { wantedOf } from './joined-features.ts';
-import type { Chore, RunningFeatures } from './running-features.ts';
-import { takenOverBy, withStockRule } from './removed-stock.ts';
-import { readable } from './replies.ts';
-import { withLogRules } from './session-limits.ts';
-import type { SkippedRules } from './skipped-rules.ts';
+} from './core/feature-versions.ts';
+import { deliversEarly } from './changes/early-events.ts';
+import { wantedOf } from './built-in/joined-features.ts';
+import type { Chore, RunningFeatures } from './core/running-features.ts';
+import { takenOverBy, withStockRule } from './changes/removed-stock.ts';
+import { readable } from './core/replies.ts';
+import { withLogRules } from './built-in/session-limits.ts';
+import type { SkippedRules } from './core/skipped-rules.ts';
 import type { LogDivision } from './log-division.ts';
-import { NextFeatures } from './next-features.ts';
-import { renewals } from './handed-over.ts';
+import { NextFeatures } from './changes/next-features.ts';
+import { renewals } from './changes/handed-over.ts';
 
 export interface RulesGoalOptions {
   readonly rules: FeatureRegistry;

@@ -2,10 +2,10 @@
 //
 // `group-machine.ts` calls it. A section that the log doesn't use takes no bytes.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
-import { Faults } from './faults.ts';
-import { loadSecret, type LogSecret, saveSecret } from './chance.ts';
-import { NO_REWINDS, type RecordedRewinds, recordedRewinds } from './lost-numbers.ts';
-import { loadRevision, saveRevision } from './revision.ts';
+import { Faults } from './core/faults.ts';
+import { loadSecret, type LogSecret, saveSecret } from './core/chance.ts';
+import { NO_REWINDS, type RecordedRewinds, recordedRewinds } from './rewinds/lost-numbers.ts';
+import { loadRevision, saveRevision } from './core/revision.ts';
 import { type KeptMove, savedMoves } from '../wire/space/moves.ts';
 
 /** These marks stand before the formats of features, in this order. */

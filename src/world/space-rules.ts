@@ -4,17 +4,17 @@
 import { InvalidInputError } from '../base/errors.ts';
 import type { TileOwners } from '../base/zone-tiles.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/calls/command.ts';
-import type { Feature } from './feature.ts';
-import type { LookingRules, MetRow, MetRows, MetRule, WantedLook, WantedPlayers } from './looking.ts';
+import type { Feature } from './core/feature.ts';
+import type { LookingRules, MetRow, MetRows, MetRule, WantedLook, WantedPlayers } from './hooks/looking.ts';
 import { type Plots, terrainOf } from './maps/plots.ts';
-import { ResetRows } from './maps/reset-rows.ts';
-import type { Stay, Terrain } from './maps/terrain.ts';
-import { type LogSight, logSightOf } from './player-sight.ts';
-import type { RunningFeatures } from './running-features.ts';
-import { argsOf, mayCommand, readable } from './replies.ts';
-import type { ShownRow } from './shown-rows.ts';
-import type { GuardHolder } from './zones/zone-guard.ts';
-import type { ZoneLink } from './zones/zoning.ts';
+import { ResetRows } from './terrain/reset-rows.ts';
+import type { Stay, Terrain } from './terrain/terrain.ts';
+import { type LogSight, logSightOf } from './hooks/player-sight.ts';
+import type { RunningFeatures } from './core/running-features.ts';
+import { argsOf, mayCommand, readable } from './core/replies.ts';
+import type { ShownRow } from './hooks/shown-rows.ts';
+import type { GuardHolder } from './division/zone-guard.ts';
+import type { ZoneLink } from './partitions/zoning.ts';
 
 /** A feature with rules that look around, and the rows that wait for a look. */
 export interface Looking {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, reject, t, table, takes, world } from '../../src/index.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 
 const shop = feature('linearizable', {
@@ -45,5 +45,8 @@ test('a call for operators knows no player, and copies that are changed apart ha
   const notes = feature('convergent', { notes: table({ player: t.player.key, text: t.text(20) }) });
   // @ts-expect-error: operators and services call linearizable and regional features only.
   const called = notes.commandsBy('operator', { wipe: () => null });
-  assert.throws(() => world({ called }), /"called" is convergent: operators and services call linearizable and regional features only/);
+  assert.throws(
+    () => world({ called }),
+    /"called" is convergent: operators and services call linearizable and regional features only/,
+  );
 });

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, t, table, takes, world } from '../../src/index.ts';
 import { encodeCommand, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };

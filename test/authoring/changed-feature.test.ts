@@ -4,8 +4,8 @@ import test from 'node:test';
 import { feature, holdings, reject, removed, t, table, takes, world } from 'bluemarble';
 import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
-import { versionOfFeature } from '../../src/world/feature-versions.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import { versionOfFeature } from '../../src/world/core/feature-versions.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { holdings as holdingsOfStock } from '../../src/system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 

@@ -8,7 +8,7 @@ import ladderWorld from '../../examples/ladder.ts';
 import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { nodeId } from '../../src/base/id.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 import { Stores } from '../support/stores.ts';

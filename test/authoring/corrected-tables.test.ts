@@ -5,7 +5,7 @@ import { feature, t, table, takes, world } from 'bluemarble';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import type { AnyColumn } from '../../src/wire/columns.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { AskedCopies } from '../support/asked-copies.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { unrevisedMachine } from '../support/unrevised-machine.ts';

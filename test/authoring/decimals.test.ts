@@ -16,7 +16,7 @@ import { seedTopology } from '../../src/services/topology/topology.ts';
 import { describedWorld } from '../../src/services/calls/described-world.ts';
 import { type AnyColumn, type Column, schemaOf } from '../../src/wire/columns.ts';
 import { decodeWith, encodeWith, integer, isWrittenAlike } from '../../src/wire/schema.ts';
-import { argsFor } from '../../src/world/drawn-calls.ts';
+import { argsFor } from '../../src/world/test-players/drawn-calls.ts';
 import { RowFilter } from '../../src/world/rows/row-filter.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { ChangingLog } from '../support/changing-log.ts';

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, t, table, takes, world } from 'bluemarble';
 import { addReadSteps, addSteps, countStep } from '../../src/base/step-budget.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
-import { REVISE } from '../../src/world/revision.ts';
+import { REVISE } from '../../src/world/core/revision.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { ALONE } from '../support/unrevised-machine.ts';
 

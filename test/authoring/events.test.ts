@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, eventTo, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import { type EventShape, integer, object, text } from 'bluemarble/feature';
-import type { Surroundings } from '../../src/world/feature.ts';
-import { ALWAYS_EVENTS_MAX } from '../../src/world/outboxes.ts';
+import type { Surroundings } from '../../src/world/core/feature.ts';
+import { ALWAYS_EVENTS_MAX } from '../../src/world/core/outboxes.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { LogLinks } from '../support/log-links.ts';
 
@@ -15,10 +15,13 @@ const hunt = feature('regional', {
   shot: event({ player: t.player, gold: t.int }),
 })
   .commands({
-    shoot: takes({ gold: t.int(0, 100), times: t.int.default(1) }, ({ trophies, player, now, send }, { gold, times }) => {
-      for (let time = 0; time < times; time++) send('shot', { player, gold });
-      return trophies.add(player, { count: 1, restsAt: now + 1_000 });
-    }),
+    shoot: takes(
+      { gold: t.int(0, 100), times: t.int.default(1) },
+      ({ trophies, player, now, send }, { gold, times }) => {
+        for (let time = 0; time < times; time++) send('shot', { player, gold });
+        return trophies.add(player, { count: 1, restsAt: now + 1_000 });
+      },
+    ),
   })
   .queries({ mine: ({ trophies, player }) => trophies.get(player)?.count ?? 0 })
   .at('trophies.restsAt', ({ send }, { player }) => send('shot', { player, gold: 1 }));
@@ -44,9 +47,24 @@ function linked() {
     homeOf: (feature) => (feature === 'hunt' ? undefined : ECONOMY),
     regionNamed: (region) => (region === 'eu' ? EU : undefined),
   });
-  const economy = new AuthoredGroup(features.filter(({ promise }) => promise === 'linearizable'), here(ECONOMY, 'economy'));
-  const eu = new AuthoredGroup(features.filter(({ promise }) => promise === 'regional'), here(EU, 'eu'));
-  return { economy, eu, links: new LogLinks(new Map([[ECONOMY, economy], [EU, eu]])) };
+  const economy = new AuthoredGroup(
+    features.filter(({ promise }) => promise === 'linearizable'),
+    here(ECONOMY, 'economy'),
+  );
+  const eu = new AuthoredGroup(
+    features.filter(({ promise }) => promise === 'regional'),
+    here(EU, 'eu'),
+  );
+  return {
+    economy,
+    eu,
+    links: new LogLinks(
+      new Map([
+        [ECONOMY, economy],
+        [EU, eu],
+      ]),
+    ),
+  };
 }
 
 test('what happens in a region is paid in gold that the whole world agrees on', () => {
@@ -79,7 +97,8 @@ test('where too many events wait, a call is refused and sends none of its own', 
   const { eu, links } = linked();
   const ask = eu.player(1);
   const waiting = (): number => links.pending(EU, ECONOMY)?.events.length ?? 0;
-  while (ask('hunt.shoot', { gold: 1, times: 100 }) !== 'too-many-events-wait') assert.ok(waiting() <= ALWAYS_EVENTS_MAX);
+  while (ask('hunt.shoot', { gold: 1, times: 100 }) !== 'too-many-events-wait')
+    assert.ok(waiting() <= ALWAYS_EVENTS_MAX);
   const shots = ask('hunt.mine');
   assert.equal(ask('hunt.shoot', { gold: 1, times: 100 }), 'too-many-events-wait');
   assert.equal(ask('hunt.mine'), shots);
@@ -94,21 +113,46 @@ test('events of features that were written by hand are sent and taken by their s
     ring: ({ trySend, player }) => trySend('rung', { player, command: 'louder' }),
   });
   const tower = feature('linearizable', {
-    rings: table({ ring: t.id, player: t.player, origin: t.int, command: t.text(9) }).foundBy({ parity: ({ player }) => [player % 2] }),
+    rings: table({ ring: t.id, player: t.player, origin: t.int, command: t.text(9) }).foundBy({
+      parity: ({ player }) => [player % 2],
+    }),
   })
     .onEvent(rung, ({ rings, origin }, event) => void rings.insert({ ...event, origin }))
-    .queries({ odd: ({ rings }) => ({ count: rings.countBy('parity', 1), heard: rings.by('parity', 1).map(({ origin, command }) => `${origin} ${command}`) }) });
+    .queries({
+      odd: ({ rings }) => ({
+        count: rings.countBy('parity', 1),
+        heard: rings.by('parity', 1).map(({ origin, command }) => `${origin} ${command}`),
+      }),
+    });
   const features = world({ bells, tower });
   const groupOf = (promise: string, number: number, home: number | undefined): AuthoredGroup =>
-    new AuthoredGroup(features.filter((each) => each.promise === promise), { number, name: promise, otherRegions: [], homeOf: () => home });
-  const [economy, eu, cutOff] = [groupOf('linearizable', ECONOMY, ECONOMY), groupOf('regional', EU, ECONOMY), groupOf('regional', EU, undefined)];
-  const links = new LogLinks(new Map([[ECONOMY, economy], [EU, eu]]));
-  assert.deepEqual([1, 2, 3].map((player) => eu.player(player)('bells.ring')), [true, true, true]);
+    new AuthoredGroup(
+      features.filter((each) => each.promise === promise),
+      { number, name: promise, otherRegions: [], homeOf: () => home },
+    );
+  const [economy, eu, cutOff] = [
+    groupOf('linearizable', ECONOMY, ECONOMY),
+    groupOf('regional', EU, ECONOMY),
+    groupOf('regional', EU, undefined),
+  ];
+  const links = new LogLinks(
+    new Map([
+      [ECONOMY, economy],
+      [EU, eu],
+    ]),
+  );
+  assert.deepEqual(
+    [1, 2, 3].map((player) => eu.player(player)('bells.ring')),
+    [true, true, true],
+  );
   links.settle();
   assert.deepEqual(economy.player(9)('tower.odd'), { count: 2, heard: [`${EU} louder`, `${EU} louder`] });
   assert.equal(cutOff.player(1)('bells.ring'), false, 'nobody can take it');
 });
 
 test('a feature that works with one of another world is refused with its name', () => {
-  assert.throws(() => world({ bounty }), /"bounty" works with a feature that is not in this world: add that feature to world/);
+  assert.throws(
+    () => world({ bounty }),
+    /"bounty" works with a feature that is not in this world: add that feature to world/,
+  );
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, t, takes, world } from 'bluemarble';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { holdings as stockHoldings } from '../../src/system/holdings.ts';
 import { trade } from '../../src/system/trade.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { RELEASE_GOODS, releaseGoods } from '../../src/wire/economy/held-goods.ts';
-import { RELEASED_MAX } from '../../src/world/removed-goods.ts';
+import { RELEASED_MAX } from '../../src/world/changes/removed-goods.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 
 const [ANN, BOB] = [1, 2];

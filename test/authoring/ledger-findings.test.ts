@@ -6,7 +6,7 @@ import { simulate } from 'bluemarble/test';
 import { done } from '../../src/base/errors.ts';
 import { worldFeatures } from '../../src/presets/registry.ts';
 import { integer, nothing } from '../../src/wire/schema.ts';
-import { type Feature, query } from '../../src/world/feature.ts';
+import { type Feature, query } from '../../src/world/core/feature.ts';
 import { type Ledger, ledgerOf } from '../../src/world/ledger/ledger.ts';
 import { TailedLog, ZonedRegion } from '../sim/steps/zones/zoned-region.ts';
 import { by, text } from '../support/zoned-logs.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { atApiLevel, FIRST_API_LEVEL, NAMED_API_LEVEL } from '../../src/base/api-level.ts';
 import { feature, holdings, reject, t, takes, world } from '../../src/index.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
-import { REVISE } from '../../src/world/revision.ts';
+import { REVISE } from '../../src/world/core/revision.ts';
 import { reasonOf } from '../support/asked-group.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 import { LinkedShards } from '../support/linked-shards.ts';

@@ -7,9 +7,9 @@ import { decodeReply, serviceCommand, serviceQuery, serviceValue } from '../../s
 import { EDIT_ROWS, editRows, findPersonal } from '../../src/wire/personal.ts';
 import { reportVisits } from '../../src/wire/accounts/region-visits.ts';
 import { skippedEvents } from '../../src/wire/events/skipped-events.ts';
-import type { FeatureVersion } from '../../src/world/feature-versions.ts';
+import type { FeatureVersion } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
-import { changesToReport } from '../../src/world/region-visits.ts';
+import { changesToReport } from '../../src/world/visits/region-visits.ts';
 import { type Answer, AskedGroup } from '../support/asked-group.ts';
 import { LogLinks } from '../support/log-links.ts';
 

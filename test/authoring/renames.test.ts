@@ -5,7 +5,7 @@ import { feature, removed, t, table, world } from 'bluemarble';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { winsFile } from '../sim/worlds/wins.ts';
 import type { Columns } from '../../src/wire/columns.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 
 const ANN = 7;

@@ -9,7 +9,7 @@ import { outcomeOf } from '../../src/services/calls/group-calls.ts';
 import { logsOfTable, searchTable } from '../../src/services/outside/table-search.ts';
 import { serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
 import { FIND_ROWS, findRows, unpackedResults } from '../../src/wire/staff/row-search.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { placeIn } from '../sim/steps/zones/zone-game.ts';
 import { EAST, REGION, WEST, ZonedRegion } from '../sim/steps/zones/zoned-region.ts';
 import { bankOptions, goods } from '../support/bank-world.ts';

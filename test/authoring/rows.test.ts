@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, t, table, takes, world } from 'bluemarble';
 import { plain } from '../../src/authoring/answer.ts';
 import { longList } from '../../src/authoring/rows.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 
 test('an answer that is too long is refused once its first rows have been read', () => {
@@ -46,8 +46,15 @@ test('a query counts, filters and pages a large table, and its players get a pag
     })
     .queries({
       all: ({ pages }) => pages.all(),
-      counts: ({ pages }) => [pages.count, pages.all().length, [...pages].length, pages.all().filter(({ gold }) => gold > 10_030).length],
-      richest: takes({ max: t.int }, ({ pages }, { max }) => pages.range('gold', { max, descending: true }).map(({ gold }) => gold)),
+      counts: ({ pages }) => [
+        pages.count,
+        pages.all().length,
+        [...pages].length,
+        pages.all().filter(({ gold }) => gold > 10_030).length,
+      ],
+      richest: takes({ max: t.int }, ({ pages }, { max }) =>
+        pages.range('gold', { max, descending: true }).map(({ gold }) => gold),
+      ),
       last: ({ pages }) => pages.all(10_038),
     });
   const ann = new AuthoredGroup(world({ notes }) as readonly Feature[]).player(1);
@@ -55,20 +62,34 @@ test('a query counts, filters and pages a large table, and its players get a pag
   assert.equal(ann('notes.all'), 'faulty-call');
   assert.deepEqual(ann('notes.counts'), [10_040, 10_040, 10_040, 9]);
   assert.deepEqual(ann('notes.richest', { max: 2 }), [10_039, 10_038]);
-  assert.deepEqual(ann('notes.last'), [{ page: 10_039, gold: 10_038 }, { page: 10_040, gold: 10_039 }]);
+  assert.deepEqual(ann('notes.last'), [
+    { page: 10_039, gold: 10_038 },
+    { page: 10_040, gold: 10_039 },
+  ]);
 });
 
 test('a row with several keys is changed by all of them', () => {
-  const board = feature('linearizable', { fields: table({ x: t.int.key, y: t.int.key, stones: t.counter, note: t.text(9) }) })
+  const board = feature('linearizable', {
+    fields: table({ x: t.int.key, y: t.int.key, stones: t.counter, note: t.text(9) }),
+  })
     .commands({
       lay: takes({ x: t.int, y: t.int }, ({ fields }, { x, y }) => void fields.put({ x, y, note: 'new' })),
-      name: takes({ x: t.int, y: t.int, note: t.text(9) }, ({ fields }, { note, ...at }) => fields.update(at, { note }).note),
+      name: takes(
+        { x: t.int, y: t.int, note: t.text(9) },
+        ({ fields }, { note, ...at }) => fields.update(at, { note }).note,
+      ),
       add: takes({ x: t.int, y: t.int }, ({ fields }, at) => fields.add(at, { stones: 2, note: 'more' }).stones),
     })
     .queries({ all: ({ fields }) => fields.all() });
   const ann = new AuthoredGroup(world({ board }) as readonly Feature[]).player(1);
   ann('board.lay', { x: 1, y: 2 });
   assert.equal(ann('board.name', { x: 1, y: 2, note: 'home' }), 'home');
-  assert.deepEqual([ann('board.add', { x: 1, y: 2 }), ann('board.add', { x: 2, y: 1 }), ann('board.add', { x: 2, y: 1 })], [2, 2, 4]);
-  assert.deepEqual(ann('board.all'), [{ x: 1, y: 2, stones: 2, note: 'more' }, { x: 2, y: 1, stones: 4, note: 'more' }]);
+  assert.deepEqual(
+    [ann('board.add', { x: 1, y: 2 }), ann('board.add', { x: 2, y: 1 }), ann('board.add', { x: 2, y: 1 })],
+    [2, 2, 4],
+  );
+  assert.deepEqual(ann('board.all'), [
+    { x: 1, y: 2, stones: 2, note: 'more' },
+    { x: 2, y: 1, stones: 4, note: 'more' },
+  ]);
 });

@@ -7,7 +7,7 @@ import { effect, feature, layer, t, table, takes, tilemaps, world } from 'bluema
 import { type AnyCalls, simulate } from 'bluemarble/test';
 import { asStudioWork } from '../../src/adapters/node/processes/stray-faults.ts';
 import { sealMachine } from '../../src/base/sealing/seal.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { type Tolls, tollWorld } from '../support/toll-feature.ts';
 

@@ -7,7 +7,7 @@ import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { deliverEvents } from '../../src/wire/events/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { retryEvents } from '../../src/wire/events/skipped-events.ts';
-import { ALWAYS_EVENTS_MAX } from '../../src/world/outboxes.ts';
+import { ALWAYS_EVENTS_MAX } from '../../src/world/core/outboxes.ts';
 import { serviceCommand } from '../support/asked-group.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { LogLinks } from '../support/log-links.ts';

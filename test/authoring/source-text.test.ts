@@ -4,7 +4,7 @@ import test from 'node:test';
 import { type ContextOf, feature, holdings, positions, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { nothing } from '../../src/wire/schema.ts';
-import { command, type Feature } from '../../src/world/feature.ts';
+import { command, type Feature } from '../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
 import { missingSpends } from '../../src/world/shards/missing-spends.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';

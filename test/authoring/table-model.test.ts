@@ -5,7 +5,7 @@ import { feature, t, table, world } from 'bluemarble';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { Random } from '../../src/base/random.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { AskedCopies } from '../support/asked-copies.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import {

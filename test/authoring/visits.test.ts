@@ -6,7 +6,7 @@ import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
 import { decodeReply, encodeQuery } from '../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { tellVisits } from '../../src/wire/accounts/visit-calls.ts';
-import { type FeatureRegistry, type FeatureVersions, versionOfFeature } from '../../src/world/feature-versions.ts';
+import { type FeatureRegistry, type FeatureVersions, versionOfFeature } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { serviceCommand } from '../support/asked-group.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';

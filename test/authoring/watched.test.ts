@@ -6,8 +6,8 @@ import { decodeReply, encodeQuery } from '../../src/wire/calls/command.ts';
 import { type News, news, type RunResult } from '../../src/wire/clients/live-news.ts';
 import { topicName, topicNamed } from '../../src/world/watched/topics.ts';
 import { decodeWith, encodeWith, nothing } from '../../src/wire/schema.ts';
-import { versionOfFeature } from '../../src/world/feature-versions.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import { versionOfFeature } from '../../src/world/core/feature-versions.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 

@@ -6,7 +6,7 @@ import { type Feature, nothing, saga, sagaFeature } from 'bluemarble/feature';
 import { chat, freight, guilds, mail, quests, reports, rewards, roster, wilds } from 'bluemarble/stock';
 import { refuseUnsound } from '../../src/presets/sound-features.ts';
 import type { StockOf } from '../../src/wire/calls/offer.ts';
-import { setupOf } from '../../src/world/world-setup.ts';
+import { setupOf } from '../../src/world/core/world-setup.ts';
 
 const empty = () => feature('linearizable', {});
 const [post] = world({ post: empty() }) as readonly Feature[] as [Feature];

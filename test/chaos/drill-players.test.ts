@@ -10,7 +10,7 @@ import { Timeline } from '../../src/chaos/timeline.ts';
 import { type DrawnWorldFile, readHoldings } from '../../src/host/core/world-file.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import { drawnCalls } from '../../src/world/drawn-calls.ts';
+import { drawnCalls } from '../../src/world/test-players/drawn-calls.ts';
 import bare from '../sim/worlds/bare.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import empty, { nextAction } from './worlds/empty.ts';

@@ -7,7 +7,7 @@ import { noFightIn } from '../../src/chaos/fighters.ts';
 import { playedBy, tryDeeds } from '../../src/chaos/own-player.ts';
 import { Random } from '../../src/base/random.ts';
 import { startingGoodsOf } from '../../src/system/holdings.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import bare from '../sim/worlds/bare.ts';
 import ownChat from '../sim/worlds/own-chat.ts';
 import withoutOptions from './worlds/purses.ts';

@@ -9,7 +9,7 @@ import { feature, t, table, world } from '../../src/index.ts';
 import { worldFeatures } from '../../src/presets/registry.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 
 function planned(features: readonly Feature[], seed: number) {
   const topology = withAllFeatures(seedTopology({ world: 'grown' }), features);

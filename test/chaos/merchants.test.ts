@@ -8,7 +8,7 @@ import type { Playing } from '../../src/chaos/party.ts';
 import type { CallOptions, Client } from '../../src/client/index.ts';
 import { type Note, Player } from '../../src/crowd/player.ts';
 import { type AnyCalls, type PlayerSession, simulate } from '../../src/sim/simulate/index.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { purse } from '../support/purse-feature.ts';
 
 const REGIONS = ['na-east', 'na-west', 'eu', 'asia'] as const;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { mustShow } from '../../src/chaos/own-drill.ts';
-import type { Deed } from '../../src/world/deed.ts';
+import type { Deed } from '../../src/world/test-players/deed.ts';
 import features from '../sim/worlds/forgetful-feature.ts';
 
 function refusalOf(deed: Deed): string | undefined {

@@ -7,7 +7,7 @@ import { ownBooks, playedBy, playOwn } from '../../src/chaos/own-player.ts';
 import type { Entry } from '../../src/chaos/recorder.ts';
 import type { CallOptions, Client } from '../../src/client/index.ts';
 import { Player } from '../../src/crowd/player.ts';
-import type { Deed } from '../../src/world/deed.ts';
+import type { Deed } from '../../src/world/test-players/deed.ts';
 import features from './worlds/purses.ts';
 
 const PLAYER = 7;

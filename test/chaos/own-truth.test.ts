@@ -11,8 +11,8 @@ import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/calls/c
 import { encodeWith, integer, nothing, object, text } from '../../src/wire/schema.ts';
 import type { TapRecord, TappedQuery } from '../../src/wire/status/tap.ts';
 import { stockFeatures, worldFeatures } from '../../src/presets/registry.ts';
-import { changeRules, RULES_CHANGE } from '../../src/world/feature-versions.ts';
-import { type Feature, query } from '../../src/world/feature.ts';
+import { changeRules, RULES_CHANGE } from '../../src/world/core/feature-versions.ts';
+import { type Feature, query } from '../../src/world/core/feature.ts';
 import { createGroupMachine, createVersionedMachine } from '../../src/world/group-machine.ts';
 import { addition, type Purse, purse } from '../support/purse-feature.ts';
 import before from './worlds/market/1.ts';

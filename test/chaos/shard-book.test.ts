@@ -6,7 +6,7 @@ import { ShardBook } from '../../src/chaos/shard-book.ts';
 import { encodeReply } from '../../src/wire/calls/command.ts';
 import { carryReply } from '../../src/wire/economy/journeys.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
-import { namedCalls } from '../../src/world/named-calls.ts';
+import { namedCalls } from '../../src/world/core/named-calls.ts';
 import { purse } from '../support/purse-feature.ts';
 
 const features = [purse()];

@@ -5,7 +5,7 @@ import { Random } from '../../src/base/random.ts';
 import { DeviceKeys } from '../../src/client/device-keys.ts';
 import { memoryStore } from '../../src/client/device-store.ts';
 import type { DeviceProof, NewDevice } from '../../src/wire/calls/calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import { LATE_KEY_MS, proofs } from '../../src/system/proofs.ts';

@@ -13,7 +13,7 @@ import { MotionLane } from '../../src/client/motion.ts';
 import type { KnownMap } from '../../src/client/player-map.ts';
 import { CLIENT_STRAY_MM, decodeUpdate, type MotionUpdate } from '../../src/wire/space/motion.ts';
 import type { SeenThing } from '../../src/wire/space/things.ts';
-import type { OpenMap, Terrain } from '../../src/world/maps/terrain.ts';
+import type { OpenMap, Terrain } from '../../src/world/terrain/terrain.ts';
 import { MapRegion } from '../../src/world/space/walking/map-region.ts';
 import { untilNight } from '../support/nightly.ts';
 

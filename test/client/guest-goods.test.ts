@@ -7,7 +7,7 @@ import { connect } from '../../src/client/index.ts';
 import { formatCode } from '../../src/wire/accounts/access-code.ts';
 import { encodeCommand, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { proofs } from '../../src/system/proofs.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { TinyWorld } from '../support/tiny-world.ts';

@@ -6,10 +6,10 @@ import { connect, type Player } from '../../src/client/index.ts';
 import { KEPT_MS } from '../../src/services/gateway/log-in-line.ts';
 import { formatCode } from '../../src/wire/accounts/access-code.ts';
 import { serviceCommand } from '../../src/wire/calls/command.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { RESET_RESTRICTION_MS, CODE_MS, proofs } from '../../src/system/proofs.ts';
 import { sessions } from '../../src/system/sessions.ts';
-import { callOf } from '../../src/world/named-calls.ts';
+import { callOf } from '../../src/world/core/named-calls.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { TinyWorld } from '../support/tiny-world.ts';
 

@@ -3,7 +3,7 @@ import type { Outcome } from '../../src/base/errors.ts';
 import type { Entrance } from '../../src/client/entrance.ts';
 import type { Player } from '../../src/client/player.ts';
 import type { IssuerLogIn, StoreLogIn } from '../../src/wire/accounts/log-ins.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import type { OfferedWorld } from './offered-world.ts';
 import type { Player as SimulatedPlayer } from '../../src/sim/simulate/index.ts';
 import type world from '../support/auction-world.ts';

@@ -14,7 +14,7 @@ import { connect, type Player } from '../../src/client/index.ts';
 import type { PlayerLink } from '../../src/runtime/ports.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
 
 /** `entries` counts each copy that applies one. Frames for one player in one millisecond are one of `playerWrites`. */

@@ -12,8 +12,8 @@ import { MapFeed, type MapPage } from '../../src/host/page/map-feed.ts';
 import { mapViewsOf } from '../../src/services/space/map-views.ts';
 import { PlacedThings } from '../../src/services/space/placed-things.ts';
 import { encodeMapViews, parseMapsQuery, SCENE_THINGS_MAX } from '../../src/wire/page/map-views.ts';
-import { originOf, plotAt } from '../../src/world/maps/plot-grid.ts';
-import type { OpenMap, Terrain } from '../../src/world/maps/terrain.ts';
+import { originOf, plotAt } from '../../src/world/terrain/plot-grid.ts';
+import type { OpenMap, Terrain } from '../../src/world/terrain/terrain.ts';
 import { Things } from '../../src/world/space/things.ts';
 
 const TOWN = gridOf(['#####', '#.~.#', '#####']);

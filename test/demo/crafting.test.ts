@@ -3,7 +3,7 @@ import test from 'node:test';
 import type { Audit, HoldingsView } from '../../src/wire/calls/calls.ts';
 import { HELD_ITEMS_MAX } from '../../src/wire/calls/calls.ts';
 import { CRAFT_JOBS_MAX, type Job, STOCK_MAX, type Workshop } from '../../src/wire/calls/regional-calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { crafting, craftingBy, GATHERED_AT_ONCE } from '../../src/demo/crafting.ts';
 import { stockRules } from '../../src/demo/recipes.ts';
 import { answersOf } from '../support/asked-copies.ts';

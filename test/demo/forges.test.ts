@@ -4,7 +4,7 @@ import test from 'node:test';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import type { HoldingsView, Place } from '../../src/wire/calls/calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { forges } from '../../src/demo/forges.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { spoils } from '../../src/demo/spoils.ts';

@@ -5,7 +5,7 @@ import { holdings } from '../../src/system/holdings.ts';
 import { land, type ParcelView, PARCELS_OF_A_PLAYER_MAX, TAX_GOLD } from '../../src/demo/land.ts';
 import { landStaff } from '../../src/demo/land-staff.ts';
 import { DAY_MS, type Parcel } from '../../src/wire/calls/land-calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 

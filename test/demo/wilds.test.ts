@@ -10,11 +10,11 @@ import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { placeAt } from '../../src/wire/spot.ts';
 import { TURN, turn, turnsOf } from '../../src/wire/space/turns.ts';
 import { wilds } from '../../src/demo/wilds.ts';
-import type { Feature, Surroundings } from '../../src/world/feature.ts';
+import type { Feature, Surroundings } from '../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
-import { callOf } from '../../src/world/named-calls.ts';
-import { MOVED_PUSH } from '../../src/world/shown-rows.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
+import { callOf } from '../../src/world/core/named-calls.ts';
+import { MOVED_PUSH } from '../../src/world/hooks/shown-rows.ts';
 import { ARRIVED } from '../../src/wire/space/moves.ts';
 
 const PARIS: Place = { lat: 488_566_000, lon: 23_522_000 };

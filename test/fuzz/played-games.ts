@@ -12,8 +12,8 @@ import { SimulatedGame } from '../../src/sim/simulate/game.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { playTwin, type TwinSeed } from '../../src/sim/simulate/twin-play.ts';
 import { formOf } from '../../src/wire/schema.ts';
-import type { Deed } from '../../src/world/deed.ts';
-import { isForClients, namedCalls } from '../../src/world/named-calls.ts';
+import type { Deed } from '../../src/world/test-players/deed.ts';
+import { isForClients, namedCalls } from '../../src/world/core/named-calls.ts';
 import { anyOf, extremeOf } from '../support/odd-values.ts';
 
 /** Neighbouring seeds share a game, so a short run plays only one. */

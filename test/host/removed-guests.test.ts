@@ -8,7 +8,7 @@ import { erasePlayer } from '../../src/host/staff/erasures.ts';
 import { exportPlayer } from '../../src/host/staff/export-player.ts';
 import { type AskWorld, removeGuests, sweepGuests } from '../../src/host/staff/remove-guests.ts';
 import { showPlayer } from '../../src/host/staff/who.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { chat } from '../../src/stock/chat.ts';
 import { names } from '../../src/system/names.ts';
 import { READ_MAX } from '../../src/world/personal/find-rows.ts';

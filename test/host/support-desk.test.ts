@@ -12,7 +12,7 @@ import { answerSupport } from '../../src/host/page/support-desk.ts';
 import { findWorld } from '../../src/host/core/world-folder.ts';
 import { encodeLine } from '../../src/wire/staff/audit-log.ts';
 import type { SupportQuestion } from '../../src/wire/staff/support-questions.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { StaffedWorld } from '../support/staffed-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 

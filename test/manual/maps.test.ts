@@ -4,7 +4,7 @@ import test from 'node:test';
 import type { Pending } from '../../src/client/world-calls.ts';
 import { type Position, simulate } from '../../src/sim/simulate/index.ts';
 import type { Plots } from '../../src/world/maps/plots.ts';
-import { PLOTS } from '../../src/world/maps/terrain.ts';
+import { PLOTS } from '../../src/world/terrain/terrain.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 import { listedFeatures } from '../support/listed-features.ts';
 

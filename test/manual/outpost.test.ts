@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import outpost from '../../examples/outpost.ts';
 import { LinkedHomes } from '../support/linked-homes.ts';
-import { EconomyReplay, economyScopeOf } from '../../src/world/checks/economy-replay.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import { EconomyReplay, economyScopeOf } from '../../src/world/economy-replay.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 
 test('a player of another shard chops, builds and stores without waiting for the first answer', () => {
   const homes = new LinkedHomes(outpost);

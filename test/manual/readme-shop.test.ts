@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { type AnyCalls, simulate } from 'bluemarble/test';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 test("the README's shop sells each player 20 torches on eight shards", async (context) => {

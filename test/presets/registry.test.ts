@@ -14,11 +14,11 @@ import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { validateTopology } from '../../src/services/topology/topology-rules.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { systemFeatures } from '../../src/system/system-features.ts';
-import { versionOfFeature } from '../../src/world/feature-versions.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import { versionOfFeature } from '../../src/world/core/feature-versions.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
-import { isOwnFeature } from '../../src/world/stock-mark.ts';
-import { type ListedFeature, SETUP } from '../../src/world/world-setup.ts';
+import { isOwnFeature } from '../../src/world/core/stock-mark.ts';
+import { type ListedFeature, SETUP } from '../../src/world/core/world-setup.ts';
 
 const SEED = seedTopology({ world: 'chosen' });
 const FULL = withAllFeatures(SEED, []);

@@ -6,7 +6,7 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { simulate } from 'bluemarble/test';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { playCastle } from '../support/agreement/castle-script.ts';
 import castle from '../support/agreement/castle-world.ts';
 import { playMeadow } from '../support/agreement/meadow-script.ts';

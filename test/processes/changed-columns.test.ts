@@ -11,7 +11,7 @@ import { remembered, todaysStock } from '../../src/host/core/kept-code.ts';
 import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { parseTopology } from '../../src/services/topology/topology.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { Fleet } from '../support/fleet.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';

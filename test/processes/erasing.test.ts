@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import type { PersonalRow } from '../../src/wire/personal.ts';
 import { mail } from '../../src/stock/mail.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { type Ran, runCommand } from '../support/program.ts';

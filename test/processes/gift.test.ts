@@ -6,7 +6,7 @@ import test from 'node:test';
 import type { Client } from '../../src/client/index.ts';
 import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { gifts, type SentGift } from '../../src/system/gifts.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { fromBase64Url } from '../../src/base/base64url.ts';
 import { dayOf } from '../../src/wire/accounts/attendance-calls.ts';
 import { countPlayers } from '../../src/wire/player-sets.ts';

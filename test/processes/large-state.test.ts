@@ -15,7 +15,7 @@ import { RAFT_DEFAULTS } from '../../src/protocols/raft/state.ts';
 import { slicesOf } from '../../src/protocols/state-machine.ts';
 import { Checkpoints } from '../../src/runtime/checkpoints.ts';
 import { emptyRecovered } from '../../src/runtime/journal.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
 import { untilNight } from '../support/nightly.ts';
 

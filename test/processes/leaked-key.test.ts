@@ -13,7 +13,7 @@ import { replaceKey } from '../../src/host/staff/replace-key.ts';
 import { KEY_FILE, publishWorld } from '../../src/host/core/world-folder.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { untilNight } from '../support/nightly.ts';
 import { folderOf } from '../support/real-world.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';

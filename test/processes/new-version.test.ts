@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { Client } from '../../src/client/index.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { GATEWAYS, player, valueOf } from '../support/players.ts';
@@ -65,7 +65,11 @@ test('a feature gets a new version, and the same players find their things in it
   assert.match(logOf(second, 'global-1'), /"rules-changed".*"economy"/);
 });
 
-function both(t: TestContext, basePort: number, calls: ReturnType<typeof playerCalls>): Promise<readonly [Client, Client]> {
+function both(
+  t: TestContext,
+  basePort: number,
+  calls: ReturnType<typeof playerCalls>,
+): Promise<readonly [Client, Client]> {
   const ports = [basePort + GATEWAYS.eu, basePort + GATEWAYS.asia];
   return Promise.all([player(t, { name: 'ann', ports, calls }), player(t, { name: 'bob', ports, calls })]);
 }

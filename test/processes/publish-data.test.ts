@@ -4,7 +4,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { readWorldFile } from '../../src/host/core/world-file.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { runCommand } from '../support/program.ts';

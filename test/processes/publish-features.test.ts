@@ -9,7 +9,7 @@ import test from 'node:test';
 import { connect } from '../../src/client/index.ts';
 import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { feature, t as type, table, takes, world as inWorld } from '../../src/index.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, urlOf, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';

@@ -8,7 +8,7 @@ import { checkTypes } from '../../src/adapters/node/code/studio-project.ts';
 import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { tryChange } from '../../src/host/publish/change-trial.ts';
 import { findWorld } from '../../src/host/core/world-folder.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { Computer, TODAY, whyNoLoopbackMachines as skip } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';

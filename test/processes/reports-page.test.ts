@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import test from 'node:test';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import { reports } from '../../src/stock/reports.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { untilNight } from '../support/nightly.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
 import { addressOf } from '../support/page-player.ts';

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { cases, type FoundCase, type ShownCase } from '../../src/system/cases.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import { reports } from '../../src/stock/reports.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
+import { playerCalls } from '../../src/world/core/named-calls.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { type Ran, runCommand } from '../support/program.ts';

@@ -12,7 +12,7 @@ import auction from '../../examples/auction.ts';
 import potions from '../../examples/potions.ts';
 import trainer from '../../examples/trainer.ts';
 import { NEWEST_API_LEVEL } from '../../src/base/api-level.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { PAGES, readPage } from '../support/manual.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import shop from '../manual/shop.ts';

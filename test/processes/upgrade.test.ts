@@ -11,7 +11,7 @@ import { planChange, type FormerWorld } from '../../src/host/core/world-change.t
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { withOlderShards } from '../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
-import { REVISION } from '../../src/world/revision.ts';
+import { REVISION } from '../../src/world/core/revision.ts';
 import { filesOf, packageOf, sourcesOf } from '../released/archive.ts';
 import { Fleet } from '../support/fleet.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

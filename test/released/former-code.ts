@@ -3,7 +3,7 @@
 // Tests play the same calls on both. `README.md` says how a release's node is packed.
 import { join } from 'node:path';
 import type * as catalogue from '../../src/presets/registry.ts';
-import type * as featureVersions from '../../src/world/feature-versions.ts';
+import type * as featureVersions from '../../src/world/core/feature-versions.ts';
 import type * as groupMachine from '../../src/world/group-machine.ts';
 import { sourcesOf } from './archive.ts';
 

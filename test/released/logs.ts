@@ -16,7 +16,7 @@ import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { decodeCommand, encodeCommand } from '../../src/wire/calls/command.ts';
 import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
-import { type FeatureVersions, RULES_CHANGE, RULES_JOIN } from '../../src/world/feature-versions.ts';
+import { type FeatureVersions, RULES_CHANGE, RULES_JOIN } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import { type Files, filesOf } from './archive.ts';
 import { codeOfWorld } from './world-code.ts';

@@ -8,7 +8,7 @@ import { parseTopology } from '../../src/services/topology/topology.ts';
 import { STORE } from '../../src/wire/calls/levels.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
 import { decodeRecord, decodeUpdate } from '../../src/world/convergent/records.ts';
-import type { FeatureVersions } from '../../src/world/feature-versions.ts';
+import type { FeatureVersions } from '../../src/world/core/feature-versions.ts';
 import type { VersionedMachine } from '../../src/world/group-machine.ts';
 import { type Files, filesOf, worldNames } from './archive.ts';
 import { journalIn, logsOf, type ReleasedLog } from './logs.ts';

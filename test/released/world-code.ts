@@ -8,8 +8,8 @@ import { keptDigests, keptFeatures } from '../../src/host/core/kept-code.ts';
 import type { StudioCode, WorldCode } from '../../src/services/topology/log-rules.ts';
 import type { GroupPlan, RegionPlan } from '../../src/services/topology/topology.ts';
 import { findOtherVersion, worldFeatures } from '../../src/presets/registry.ts';
-import { asOwn } from '../../src/world/stock-mark.ts';
-import { type FeatureVersions, versionOfFeature } from '../../src/world/feature-versions.ts';
+import { asOwn } from '../../src/world/core/stock-mark.ts';
+import { type FeatureVersions, versionOfFeature } from '../../src/world/core/feature-versions.ts';
 import { type Files, unpackFiles } from './archive.ts';
 
 interface Remembered {

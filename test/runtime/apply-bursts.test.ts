@@ -4,7 +4,7 @@ import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { BURST_ENTRIES_MAX, BURST_MS, BUSY_TICKS } from '../../src/runtime/apply-bursts.ts';
 import type { GroupAnswer } from '../../src/wire/peers/peer.ts';
-import { SHOWN_PUSH } from '../../src/world/shown-rows.ts';
+import { SHOWN_PUSH } from '../../src/world/hooks/shown-rows.ts';
 import { OWNERS_PUSH } from '../../src/world/zones/owner-notices.ts';
 import { Copies, sumIn, summing } from '../support/copies.ts';
 

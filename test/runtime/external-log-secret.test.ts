@@ -9,7 +9,7 @@ import { ExternalLogGroup } from '../../src/runtime/external-log-group.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { decodeReply } from '../../src/wire/calls/command.ts';
 import { encodeWith, nothing } from '../../src/wire/schema.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { serviceCommand } from '../support/asked-group.ts';
 import { NOWHERE } from '../support/entry-context.ts';

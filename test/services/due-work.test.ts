@@ -1,7 +1,7 @@
 // What is due in a world in which nobody does anything.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { candle } from '../support/candle-feature.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
 import type { TestLink } from '../support/tiny-world.ts';
@@ -43,7 +43,10 @@ for (const promise of ['linearizable', 'regional'] as const) {
     world.clock.advance(3_000);
     assert.ok(knowsOfTheEnd(link));
     world.clock.advance(60_000);
-    assert.deepEqual(ends(), before.map((last) => last + 1));
+    assert.deepEqual(
+      ends(),
+      before.map((last) => last + 1),
+    );
     assert.deepEqual(world.failures, []);
   });
 

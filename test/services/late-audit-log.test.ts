@@ -10,7 +10,7 @@ import { AuditLogReader, openAuditLog } from '../../src/adapters/node/audit/audi
 import { Projector } from '../../src/host/archive/projector.ts';
 import { lateAuditLog } from '../../src/services/groups/group-opener.ts';
 import { markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { guilds } from '../../src/stock/guilds.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { names } from '../../src/system/names.ts';

@@ -8,7 +8,7 @@ import { featuresNamed } from '../../src/services/topology/surroundings.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { withOwnFeatures } from '../../src/services/topology/own-features.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { type DrawnPlan, drawPlan } from '../support/changing-plans.ts';
 import { SeedWorld } from '../support/seed-world.ts';
 import { shopFeature } from '../support/shop-feature.ts';

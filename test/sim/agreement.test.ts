@@ -6,7 +6,7 @@ import test from 'node:test';
 import type { Position as WalkingPosition } from 'bluemarble/client';
 import { type Game, type Position, simulate } from 'bluemarble/test';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { playCastle } from '../support/agreement/castle-script.ts';
 import castle from '../support/agreement/castle-world.ts';
 import { playMeadow } from '../support/agreement/meadow-script.ts';

@@ -4,8 +4,8 @@ import test from 'node:test';
 import { drawPlan } from '../../src/sim/plan/faults.ts';
 import { worldOf } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
-import type { DrawDeed } from '../../src/world/deed.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { DrawDeed } from '../../src/world/test-players/deed.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { faultyWays, fragile } from '../support/fragile-feature.ts';
 
 const features = [fragile(), { ...fragile({ promise: 'regional' }), name: 'brittle' }] as Feature[];

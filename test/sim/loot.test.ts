@@ -16,8 +16,8 @@ import { seedTopology } from '../../src/services/topology/topology.ts';
 import { simulatedWith } from '../../src/sim/play/worlds.ts';
 import { runPlan, type Verdict } from '../../src/sim/run.ts';
 import { rehearse } from '../../src/sim/simulate/rehearse.ts';
-import type { DrawDeed } from '../../src/world/deed.ts';
-import { drawnCalls } from '../../src/world/drawn-calls.ts';
+import type { DrawDeed } from '../../src/world/test-players/deed.ts';
+import { drawnCalls } from '../../src/world/test-players/drawn-calls.ts';
 import { untilNight } from '../support/nightly.ts';
 
 const LOOT = fileURLToPath(new URL('../../examples/loot.ts', import.meta.url));

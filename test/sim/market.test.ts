@@ -8,7 +8,7 @@ import { swords } from '../../src/sim/play/shop.ts';
 import { stockWorld, worldOf } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
 import { nothing, text } from '../../src/wire/schema.ts';
-import { command, type Feature } from '../../src/world/feature.ts';
+import { command, type Feature } from '../../src/world/core/feature.ts';
 import { sagaFeature } from '../../src/world/sagas/feature.ts';
 import { saga } from '../../src/world/sagas/saga.ts';
 import { listedFeatures } from '../support/listed-features.ts';

@@ -8,7 +8,7 @@ import { hasNewCode, type Plan } from '../../src/sim/plan/plan.ts';
 import { hoard, type Hoard } from '../../src/sim/play/hoards.ts';
 import { changingWorld, readyForShards, stockWorld, worldOf, type WorldUnderTest } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 
 const { topology } = stockWorld;
 const planOf = (seed: number): Plan => drawPlan({ seed, topology, codeChanges: 'always', chaosMs: 3_000 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { avatars } from '../../src/stock/avatars.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { ZonedRegion } from '../sim/steps/zones/zoned-region.ts';
 import { by, text } from '../support/zoned-logs.ts';
 

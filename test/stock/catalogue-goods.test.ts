@@ -13,8 +13,8 @@ import { shape } from '../../src/wire/calls/call-shape.ts';
 import type { ItemsView } from '../../src/wire/economy/goods.ts';
 import { PlayerSet } from '../../src/wire/player-sets.ts';
 import { nothing } from '../../src/wire/schema.ts';
-import { command, type Feature } from '../../src/world/feature.ts';
-import { traitsOf } from '../../src/world/stock-mark.ts';
+import { command, type Feature } from '../../src/world/core/feature.ts';
+import { traitsOf } from '../../src/world/core/stock-mark.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 
 const kinds = [

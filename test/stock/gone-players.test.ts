@@ -18,11 +18,11 @@ import { sanctions } from '../../src/system/sanctions.ts';
 import { GOLD_MAX } from '../../src/wire/calls/calls.ts';
 import { nothing } from '../../src/wire/schema.ts';
 import { TOMBSTONE_SESSION } from '../../src/wire/staff/sanction-calls.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
-import { command, type Feature } from '../../src/world/feature.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
+import { command, type Feature } from '../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
-import type { PlayerStatus } from '../../src/world/player-status.ts';
-import { REVISE } from '../../src/world/revision.ts';
+import type { PlayerStatus } from '../../src/world/core/player-status.ts';
+import { REVISE } from '../../src/world/core/revision.ts';
 import { type Answer, AskedGroup } from '../support/asked-group.ts';
 
 const [ANN, BEN, CAT] = [1, 2, 3];

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { takeReachedLimits } from '../../src/base/reached-limits.ts';
 import { boss } from '../../src/sim/play/boss.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { type Lock, locks } from '../../src/stock/locks.ts';
 import { AskedGroup, reasonOf, START_MS } from '../support/asked-group.ts';
 import { listedFeatures } from '../support/listed-features.ts';

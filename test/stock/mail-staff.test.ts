@@ -6,7 +6,7 @@ import { holdings } from '../../src/system/holdings.ts';
 import { holdingsStaff } from '../../src/system/holdings-staff.ts';
 import { LETTER_MS, mail } from '../../src/stock/mail.ts';
 import { mailStaff } from '../../src/stock/mail-staff.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 

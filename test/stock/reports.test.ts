@@ -1,7 +1,7 @@
 // Reports of messages and players, with what was said around them, in the logs of two regions.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { CASE_MS } from '../../src/system/cases.ts';
 import { chat } from '../../src/stock/chat.ts';
 import { AROUND_MAX, EVIDENCE_MS, reports, REPORTS_A_DAY_MAX } from '../../src/stock/reports.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { guilds } from '../../src/stock/guilds.ts';
 import { GUILD_KEPT_MS, moderation } from '../../src/system/moderation.ts';

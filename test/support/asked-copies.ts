@@ -3,11 +3,11 @@ import type { Notice } from '../../src/protocols/state-machine.ts';
 import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
 import { deliverEvents, encodeEvent, type EventBatch, type EventShape } from '../../src/wire/events/events.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
-import type { Caller, Feature } from '../../src/world/feature.ts';
+import type { Caller, Feature } from '../../src/world/core/feature.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
 import { type OutboxTask, pendingTasks, settleTasks } from '../../src/world/convergent/outbox-tasks.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
-import { callName, type NamedCall, namedCalls } from '../../src/world/named-calls.ts';
+import { callName, type NamedCall, namedCalls } from '../../src/world/core/named-calls.ts';
 import { type Answer, serviceCommand, SESSION_END_MS, START_MS } from './asked-group.ts';
 import { NOWHERE } from './entry-context.ts';
 

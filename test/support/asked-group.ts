@@ -10,9 +10,9 @@ import {
   type Reply,
 } from '../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
-import type { Feature, Surroundings } from '../../src/world/feature.ts';
+import type { Feature, Surroundings } from '../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
-import { type NamedCall, namedCalls } from '../../src/world/named-calls.ts';
+import { type NamedCall, namedCalls } from '../../src/world/core/named-calls.ts';
 
 export const START_MS = 1_700_000_000_000;
 export const SESSION_END_MS: number = START_MS + 86_400_000;

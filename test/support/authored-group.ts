@@ -1,5 +1,5 @@
 // One log with authored features beside `holdings`: asked as gateways ask, which check what players say.
-import type { Feature, Surroundings } from '../../src/world/feature.ts';
+import type { Feature, Surroundings } from '../../src/world/core/feature.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { trade } from '../../src/system/trade.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';

@@ -2,8 +2,13 @@
 import { done, rejected } from '../../src/base/errors.ts';
 import { playerId } from '../../src/base/id.ts';
 import { LWWRegister, mapOf, type ORMap } from '../../src/protocols/crdt/index.ts';
-import { type ConvergentFeature, convergentFeature, type ConvergentPromise, update } from '../../src/world/convergent/feature.ts';
-import { query } from '../../src/world/feature.ts';
+import {
+  type ConvergentFeature,
+  convergentFeature,
+  type ConvergentPromise,
+  update,
+} from '../../src/world/convergent/feature.ts';
+import { query } from '../../src/world/core/feature.ts';
 import { integer, list, nothing, object, text } from '../../src/wire/schema.ts';
 
 const player = integer(1, Number.MAX_SAFE_INTEGER);
@@ -43,7 +48,12 @@ export function bondsFeature(promise: ConvergentPromise = 'convergent'): Converg
         'player',
         { args: object({ player }), value: list(object({ to: player, note: text(0, 40) }), 1_000), refusals: [] },
         (bonds: Bonds, { player: from }) =>
-          done(bonds.at(from).keys().map((to) => ({ to, note: String(bonds.at(from).at(to).value) }))),
+          done(
+            bonds
+              .at(from)
+              .keys()
+              .map((to) => ({ to, note: String(bonds.at(from).at(to).value) })),
+          ),
       ),
     },
   });

@@ -5,12 +5,12 @@ import { encodeEvent } from '../../src/wire/events/events.ts';
 import { nothing } from '../../src/wire/schema.ts';
 import { TELL_VISITS } from '../../src/wire/accounts/visit-calls.ts';
 import { findFeature } from '../../src/presets/registry.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { sagaFeature } from '../../src/world/sagas/feature.ts';
 import { saga } from '../../src/world/sagas/saga.ts';
 import { candle } from './candle-feature.ts';
 import { fragile } from './fragile-feature.ts';
-import { isIdle } from '../../src/world/idle-promise.ts';
+import { isIdle } from '../../src/world/core/idle-promise.ts';
 
 const PLAYERS = 4;
 const CURSED = 3;

@@ -8,18 +8,18 @@ import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { slicesOf } from '../../src/protocols/state-machine.ts';
 import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
-import type { Fault } from '../../src/world/entry-work.ts';
+import type { Fault } from '../../src/world/core/entry-work.ts';
 import {
   changeRules,
   type FeatureRegistry,
   type FeatureVersions,
   RULES_CHANGE,
   versionOfFeature,
-} from '../../src/world/feature-versions.ts';
-import type { Feature } from '../../src/world/feature.ts';
+} from '../../src/world/core/feature-versions.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
-import { catalogueOf } from '../../src/world/world-setup.ts';
+import { catalogueOf } from '../../src/world/core/world-setup.ts';
 import { catalogueVersions, withCatalogue } from '../../src/presets/catalogue-versions.ts';
 import type { LostValues } from '../../src/world/tables/renaming.ts';
 

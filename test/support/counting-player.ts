@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { feature, t, table, world } from 'bluemarble';
 
 import type { NodeId } from '../../src/base/id.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import type { SeedWorld } from './seed-world.ts';
 import type { TestLink } from './tiny-world.ts';
 

@@ -6,7 +6,7 @@ import { gridOf, type Point } from '../../src/base/tile-grid.ts';
 import { TileMap } from '../../src/base/tile-map.ts';
 import type { Place } from '../../src/wire/calls/calls.ts';
 import type { DoorColumn } from '../../src/wire/space/map-calls.ts';
-import type { OpenMap, SavedStay, Stay, Terrain } from '../../src/world/maps/terrain.ts';
+import type { OpenMap, SavedStay, Stay, Terrain } from '../../src/world/terrain/terrain.ts';
 
 /** A tile is one metre wide. */
 export const UNITS_PER_TILE = 90;

@@ -6,7 +6,7 @@ import { unfinishedChanges } from '../../src/services/changes/unfinished-changes
 import { type TopologyChange, withChange } from '../../src/services/changes/changes.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { Place } from '../../src/wire/calls/calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { ChangingWorld } from './changing-world.ts';
 import type { TestLink } from './tiny-world.ts';
 import { METRE, PARIS } from './world-walker.ts';

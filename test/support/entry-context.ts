@@ -1,6 +1,6 @@
 // What a feature's call is handed besides its arguments, for tests that call one without a log.
-import { EntryChance } from '../../src/world/chance.ts';
-import type { EntryContext, Surroundings } from '../../src/world/feature.ts';
+import { EntryChance } from '../../src/world/core/chance.ts';
+import type { EntryContext, Surroundings } from '../../src/world/core/feature.ts';
 
 export const NOWHERE: Surroundings = {
   number: 0,

@@ -14,7 +14,7 @@ import {
   type EventShape,
 } from '../../src/wire/events/events.ts';
 import { integer, object, octets } from '../../src/wire/schema.ts';
-import { type Feature, taker } from '../../src/world/feature.ts';
+import { type Feature, taker } from '../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
 import { NOWHERE } from './entry-context.ts';
 

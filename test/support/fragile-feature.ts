@@ -3,7 +3,7 @@ import { done } from '../../src/base/errors.ts';
 import { playerId } from '../../src/base/id.ts';
 import type { EventShape } from '../../src/wire/events/events.ts';
 import { boolean, integer, list, nothing, object, oneOf, type Schema } from '../../src/wire/schema.ts';
-import { command, type CommandContext, type Feature, query, taker } from '../../src/world/feature.ts';
+import { command, type CommandContext, type Feature, query, taker } from '../../src/world/core/feature.ts';
 import { Ledger } from '../../src/world/ledger/ledger.ts';
 import { createTable } from '../../src/world/tables/of-tables.ts';
 import { SingleRow } from '../../src/world/tables/single-row.ts';

@@ -1,7 +1,7 @@
 // A process that loads a studio's code as nodes do, and asks it. `test/processes/rule-guard.test.ts` reads what it prints.
 import { join } from 'node:path';
 import { readWorldFile } from '../../src/host/core/world-file.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { ALONE } from './unrevised-machine.ts';
 import { AuthoredGroup } from './authored-group.ts';

@@ -8,7 +8,7 @@ import {
   guilds,
   GUILDS_MAX,
 } from '../../src/stock/guilds.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import type { Answer } from './asked-group.ts';
 import type { Seen } from './seen-refusals.ts';
 

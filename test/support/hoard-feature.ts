@@ -7,7 +7,7 @@ import { loadedInSlices, savedMap } from '../../src/base/slices.ts';
 import type { Shape } from '../../src/wire/calls/call-shape.ts';
 import { encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
 import { encodeWith, integer, nothing, object, type Schema } from '../../src/wire/schema.ts';
-import { command, type Feature, query } from '../../src/world/feature.ts';
+import { command, type Feature, query } from '../../src/world/core/feature.ts';
 
 interface Entity {
   readonly value: number;

@@ -6,7 +6,7 @@ import { linesInOrder, type ReadMore } from '../../src/host/audit/lines-in-order
 import { feature, holdings, t, table, takes, world } from '../../src/index.ts';
 import type { Archive } from '../../src/runtime/ports.ts';
 import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { inAllShards } from '../../src/world/shards/feature.ts';
 import { LinkedHomes, type Loose, type WatchedLog } from './linked-homes.ts';

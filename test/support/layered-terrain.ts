@@ -4,7 +4,7 @@ import { CHUNK_TILES, STOPS_STEPS } from '../../src/base/tile-layers.ts';
 import { TileMap } from '../../src/base/tile-map.ts';
 import { chunkUnder, tileInChunk } from '../../src/wire/space/chunks.ts';
 import { WrittenChunks } from '../../src/world/layers/written-chunks.ts';
-import type { ChunkAddress, ChunkChanges, MapLayers, OpenMap } from '../../src/world/maps/terrain.ts';
+import type { ChunkAddress, ChunkChanges, MapLayers, OpenMap } from '../../src/world/terrain/terrain.ts';
 import { drawnMap, DrawnTerrain } from './drawn-terrain.ts';
 
 const SIDE = 16_384;

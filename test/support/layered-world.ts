@@ -13,7 +13,7 @@ import {
   world,
 } from 'bluemarble';
 import type { Plots } from '../../src/world/maps/plots.ts';
-import { PLOTS } from '../../src/world/maps/terrain.ts';
+import { PLOTS } from '../../src/world/terrain/terrain.ts';
 import { ChangingLog } from './changing-log.ts';
 
 const objects = [{ type: 'spawn', x: 1.5, y: 1.5 }];

@@ -14,19 +14,19 @@ import {
   onlyThese,
   RULES_CHANGE,
   versionOfFeature,
-} from '../../src/world/feature-versions.ts';
-import { wantedOf } from '../../src/world/joined-features.ts';
+} from '../../src/world/core/feature-versions.ts';
+import { wantedOf } from '../../src/world/built-in/joined-features.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import { homeFeatures } from '../../src/world/homes/home-features.ts';
 import { homesFeature } from '../../src/world/homes/homes-feature.ts';
 import { AskedGroup } from './asked-group.ts';
 import { LogLinks } from './log-links.ts';
 import type { AppliedEntry } from '../../src/protocols/state-machine.ts';
-import type { Fault } from '../../src/world/entry-work.ts';
-import type { Feature, Surroundings } from '../../src/world/feature.ts';
+import type { Fault } from '../../src/world/core/entry-work.ts';
+import type { Feature, Surroundings } from '../../src/world/core/feature.ts';
 import type { Fact } from '../../src/wire/staff/audit-log.ts';
 import { routesFeature } from '../../src/world/homes/routes-feature.ts';
-import { isOwnFeature } from '../../src/world/stock-mark.ts';
+import { isOwnFeature } from '../../src/world/core/stock-mark.ts';
 import { nearbyShards } from '../../src/services/topology/homes.ts';
 
 const ROUNDS_MAX = 2_000;

@@ -9,7 +9,7 @@ import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { Place } from '../../src/wire/calls/calls.ts';
 import { MAP_PUSH, type MapNews } from '../../src/wire/space/map-calls.ts';
 import { decodeServerMotion, encodeUpdate } from '../../src/wire/space/motion.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { ChangingWorld } from './changing-world.ts';
 import type { TestLink } from './tiny-world.ts';
 import { zonedMapsWorld } from './zoned-maps-world.ts';

@@ -9,7 +9,7 @@ import { EDIT_ROWS, FIND_PERSONAL } from '../../src/wire/personal.ts';
 import { positionCalls } from '../../src/wire/space/position-calls.ts';
 import { formOf, type Schema } from '../../src/wire/schema.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
-import { type NamedCall, namedCalls } from '../../src/world/named-calls.ts';
+import { type NamedCall, namedCalls } from '../../src/world/core/named-calls.ts';
 import { anyOf, extremeOf, spoiled } from './odd-values.ts';
 import type { SeedWorld } from './seed-world.ts';
 

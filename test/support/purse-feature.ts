@@ -2,7 +2,7 @@
 import { done } from '../../src/base/errors.ts';
 import type { AckLevel } from '../../src/wire/calls/levels.ts';
 import { integer, nothing, object, type Schema } from '../../src/wire/schema.ts';
-import { acknowledgedAt, command, type Feature, query } from '../../src/world/feature.ts';
+import { acknowledgedAt, command, type Feature, query } from '../../src/world/core/feature.ts';
 
 export interface Purse {
   sum: number;

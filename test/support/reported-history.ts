@@ -1,5 +1,5 @@
 // What the books of an economy say after gifts, offers, lots and letters, some of which came back.
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { auctions } from '../../src/stock/auctions.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { mail } from '../../src/stock/mail.ts';

@@ -4,7 +4,7 @@ import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { ChatMessage } from '../../src/wire/calls/regional-calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { cases } from '../../src/system/cases.ts';
 import { chat, SAY_PACE } from '../../src/stock/chat.ts';

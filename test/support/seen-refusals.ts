@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { playerId } from '../../src/base/id.ts';
 import { NEWS, RUN } from '../../src/wire/clients/live-news.ts';
 import { logBackedFeatures } from '../../src/presets/registry.ts';
-import type { CommandContext, Feature } from '../../src/world/feature.ts';
+import type { CommandContext, Feature } from '../../src/world/core/feature.ts';
 import { type Answer, AskedGroup, reasonOf } from './asked-group.ts';
 import { entryContext, NOWHERE } from './entry-context.ts';
 

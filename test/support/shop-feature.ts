@@ -2,8 +2,8 @@
 import { done, rejected } from '../../src/base/errors.ts';
 import { shape } from '../../src/wire/calls/call-shape.ts';
 import { integer, nothing, object, text } from '../../src/wire/schema.ts';
-import { describedVersion } from '../../src/world/feature-versions.ts';
-import { command, type Feature, query } from '../../src/world/feature.ts';
+import { describedVersion } from '../../src/world/core/feature-versions.ts';
+import { command, type Feature, query } from '../../src/world/core/feature.ts';
 import { ofTables, type TablesState } from '../../src/world/tables/of-tables.ts';
 import { Table } from '../../src/world/tables/table.ts';
 import { UndoLog } from '../../src/world/tables/undo-log.ts';

@@ -1,9 +1,9 @@
 // Every refusal of the features for things, creatures and places.
 import type { Place } from '../../src/wire/calls/calls.ts';
 import { TURN, turnsOf } from '../../src/wire/space/turns.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { avatars } from '../../src/stock/avatars.ts';
-import { withRevision } from '../../src/world/revision.ts';
+import { withRevision } from '../../src/world/core/revision.ts';
 import { forges } from '../../src/demo/forges.ts';
 import { spawns } from '../../src/system/spawns.ts';
 import { wilds } from '../../src/demo/wilds.ts';

@@ -26,7 +26,7 @@ import { seedTopology, type Topology } from '../../src/services/topology/topolog
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { encodeLine } from '../../src/wire/staff/audit-log.ts';
 import type { OutsideCall, StaffAnswer } from '../../src/wire/staff/outside-call.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { openCopyStorage } from './copy-storage.ts';
 import { REGION, SeedWorld } from './seed-world.ts';
 import { memoryLogger, plainSecrets } from './tiny-world.ts';

@@ -10,7 +10,7 @@ import { SavedCode } from '../../src/services/topology/saved-code.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { logFeaturesOf, seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { decodeReply } from '../../src/wire/calls/command.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedGroup } from './asked-group.ts';
 import { LogLinks } from './log-links.ts';

@@ -4,7 +4,7 @@ import { mapOf, ORSet, type ORMap } from '../../src/protocols/crdt/index.ts';
 import type { EventShape } from '../../src/wire/events/events.ts';
 import { integer, list, nothing, object } from '../../src/wire/schema.ts';
 import { type ConvergentFeature, convergentFeature, update, updateBy } from '../../src/world/convergent/feature.ts';
-import { query } from '../../src/world/feature.ts';
+import { query } from '../../src/world/core/feature.ts';
 
 type Tasks = ORMap<ORSet<number>>;
 

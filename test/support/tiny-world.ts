@@ -21,7 +21,7 @@ import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peers/peer.t
 import type { LogIns } from '../../src/wire/accounts/log-ins.ts';
 import type { GroupStatus } from '../../src/wire/status/status.ts';
 import { worldFeatures } from '../../src/presets/registry.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
 import { bornIn } from './incarnations.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';

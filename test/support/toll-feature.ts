@@ -2,7 +2,7 @@
 import { done, rejected } from '../../src/base/errors.ts';
 import type { Call, FeatureOffer, Offering, Rejection } from '../../src/wire/calls/offer.ts';
 import { integer, nothing, object } from '../../src/wire/schema.ts';
-import { command, type Feature, query } from '../../src/world/feature.ts';
+import { command, type Feature, query } from '../../src/world/core/feature.ts';
 
 export interface Tolls {
   paid: number;

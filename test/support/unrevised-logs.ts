@@ -1,5 +1,5 @@
 // Logs that decide as release 0.2.0 does, until a test appends the entry that revises them.
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { type createGroupMachine, createVersionedMachine } from '../../src/world/group-machine.ts';
 
 const ECONOMY = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { feature, t, table, world } from 'bluemarble';
 import { eraseInLog } from '../../src/services/erasures/erase-in-log.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { guilds } from '../../src/stock/guilds.ts';
 import { holdings } from '../../src/system/holdings.ts';

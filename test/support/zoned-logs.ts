@@ -3,7 +3,7 @@ import { QUARTERS } from '../sim/steps/zones/zone-game.ts';
 import { EAST, type Said, START_MS, ZonedRegion } from '../sim/steps/zones/zoned-region.ts';
 import { EDIT_ROWS, editRows } from '../../src/wire/personal.ts';
 import type { ZoneStanding } from '../../src/wire/zones/zones.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 
 export const SEAL = { ...QUARTERS[0], to: EAST, players: [] };
 export const text = (said: Said): string =>

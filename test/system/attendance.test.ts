@@ -4,7 +4,7 @@ import test from 'node:test';
 import { fromBase64Url } from '../../src/base/base64url.ts';
 import { dayOf } from '../../src/wire/accounts/attendance-calls.ts';
 import { PARTS_MAX, playersIn, PlayerSet } from '../../src/wire/player-sets.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { attendance, DAYS_KEPT } from '../../src/system/attendance.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { AskedGroup } from '../support/asked-group.ts';

@@ -14,8 +14,8 @@ import type { OpenedSession } from '../../src/wire/calls/calls.ts';
 import { CHARACTERS_EVER_MAX } from '../../src/wire/accounts/character-calls.ts';
 import { isBoundSession } from '../../src/wire/calls/command.ts';
 import type { Sanction } from '../../src/wire/staff/sanction-calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
-import { hasEnded } from '../../src/world/sanctions.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
+import { hasEnded } from '../../src/world/core/sanctions.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,7 +1,7 @@
 // What a region knows of erasures.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { erased } from '../../src/system/erased.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { AskedGroup } from '../support/asked-group.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { GOLD_MAX, type HoldingsView } from '../../src/wire/calls/calls.ts';
 import { PlayerSet } from '../../src/wire/player-sets.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { ADDRESSED_MS, gifts, GIFTS_MAX, type SentGift } from '../../src/system/gifts.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { answersOf } from '../support/asked-copies.ts';

@@ -8,7 +8,7 @@ import { encodeWith } from '../../src/wire/schema.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { holdingsStaff } from '../../src/system/holdings-staff.ts';
 import { trade } from '../../src/system/trade.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { LinkedShards, SECOND } from '../support/linked-shards.ts';

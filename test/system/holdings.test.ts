@@ -6,7 +6,7 @@ import { playerId } from '../../src/base/id.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { nothing, object, text } from '../../src/wire/schema.ts';
-import { command, type Feature } from '../../src/world/feature.ts';
+import { command, type Feature } from '../../src/world/core/feature.ts';
 import { auctions } from '../../src/stock/auctions.ts';
 import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../src/system/holdings.ts';
 import { Ledger } from '../../src/world/ledger/ledger.ts';

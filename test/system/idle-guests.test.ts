@@ -7,9 +7,9 @@ import { idleGuests } from '../../src/system/idle-guests.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { DAY_MS, digestOf, IdleWorld, valueIn } from '../support/idle-world.ts';
 import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
-import { versionOfFeature } from '../../src/world/feature-versions.ts';
+import { versionOfFeature } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
-import { REVISE } from '../../src/world/revision.ts';
+import { REVISE } from '../../src/world/core/revision.ts';
 import { reasonOf } from '../support/asked-group.ts';
 
 const REMOVAL = { days: 30, why: 'a program made them' };

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, holdings, t, world } from 'bluemarble';
 import { worldFeatures } from '../../src/presets/registry.ts';
 import { type ItemsView, STACK_MAX } from '../../src/wire/economy/goods.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 import { takeReachedLimits } from '../../src/base/reached-limits.ts';
 import { timesReached } from '../support/reached-limits.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { accounts } from '../../src/system/accounts.ts';
 import { looks } from '../../src/system/looks.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { AskedGroup } from '../support/asked-group.ts';
 

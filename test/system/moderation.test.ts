@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Sanction } from '../../src/wire/staff/sanction-calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts, SESSION_OPEN_MS } from '../../src/system/accounts.ts';
 import { APPEAL_MS } from '../../src/system/appeals.ts';
 import { BAN_MS_MAX, moderation } from '../../src/system/moderation.ts';

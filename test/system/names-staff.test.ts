@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { names } from '../../src/system/names.ts';
 import { namesStaff } from '../../src/system/names-staff.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 

@@ -4,8 +4,8 @@ import test from 'node:test';
 import { takeReachedLimits } from '../../src/base/reached-limits.ts';
 import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
 import { BOUND_SESSIONS, sessionPlace } from '../../src/wire/calls/command.ts';
-import type { Feature } from '../../src/world/feature.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
+import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { accounts, ACCOUNTS_MAX } from '../../src/system/accounts.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import {

@@ -5,7 +5,7 @@ import { call, event, feature, holdings, reject, t, table, world } from 'bluemar
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { BOUND_SESSIONS } from '../../src/wire/calls/command.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { restrictions } from '../../src/system/restrictions.ts';
 import { sanctions } from '../../src/system/sanctions.ts';
 import { answersOf } from '../support/asked-copies.ts';

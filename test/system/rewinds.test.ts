@@ -1,7 +1,7 @@
 // Numbers that staff write down don't name another player's report or appeal after a restore.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import { AskedGroup } from '../support/asked-group.ts';

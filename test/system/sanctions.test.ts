@@ -6,7 +6,7 @@ import { decodeReply, encodeCommand } from '../../src/wire/calls/command.ts';
 import { encodeWith, type Schema } from '../../src/wire/schema.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
 import { sanctionKeyOf, type Sanction } from '../../src/wire/staff/sanction-calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { chat, REGION_CHANNEL } from '../../src/stock/chat.ts';
 import { friends } from '../../src/stock/friends.ts';
 import { guilds } from '../../src/stock/guilds.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
 import type { staffSteps } from '../../src/wire/staff/staff-calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { SELF_CONFIRM_AFTER_MS, CALLS_MAX, REMEMBERED_MS, staff, WAITING_MAX } from '../../src/system/staff.ts';
 import { CALLERS_MAX, RENEWING_MS } from '../../src/system/staff-callers.ts';

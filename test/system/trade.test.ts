@@ -5,7 +5,7 @@ import { CorruptionError, rejected } from '../../src/base/errors.ts';
 import { playerId } from '../../src/base/id.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView, OPEN_OFFERS_MAX } from '../../src/wire/calls/calls.ts';
-import type { CommandContext } from '../../src/world/feature.ts';
+import type { CommandContext } from '../../src/world/core/feature.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { Ledger, type Stake } from '../../src/world/ledger/ledger.ts';
 import { OFFER_OPEN_MS, type Trade, trade } from '../../src/system/trade.ts';

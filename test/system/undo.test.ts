@@ -4,7 +4,7 @@ import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
 import { takeReachedLimits } from '../../src/base/reached-limits.ts';
 import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls/calls.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { Ledger } from '../../src/world/ledger/ledger.ts';
 import { mail } from '../../src/stock/mail.ts';

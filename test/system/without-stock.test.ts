@@ -10,7 +10,7 @@ import { hasStore } from '../../src/services/topology/store-plan.ts';
 import { featuresNamed, homeIn, surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { GUILD_KEPT_MS } from '../../src/system/moderation.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { LogLinks } from '../support/log-links.ts';
 

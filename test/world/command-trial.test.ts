@@ -8,7 +8,7 @@ import { limitUntilAnswered } from '../../src/services/calls/limit-until-answere
 import { decodeReply, encodeCommand } from '../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { POISON } from '../support/hanging-world.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { storeFeatures } from '../../src/services/topology/store-plan.ts';

@@ -5,7 +5,7 @@ import { done } from '../../src/base/errors.ts';
 import { EWFlag, gmapOf } from '../../src/protocols/crdt/index.ts';
 import { boolean, nothing } from '../../src/wire/schema.ts';
 import { type ConvergentFeature, convergentFeature, updateBy } from '../../src/world/convergent/feature.ts';
-import { query } from '../../src/world/feature.ts';
+import { query } from '../../src/world/core/feature.ts';
 import { quests } from '../../src/demo/quests.ts';
 import { rewardPaid } from '../../src/stock/rewards.ts';
 import { AskedCopies } from '../support/asked-copies.ts';

@@ -13,7 +13,7 @@ import { decodeWith, encodeWith, integer, nothing } from '../../src/wire/schema.
 import { type ConvergentFeature, convergentFeature, update } from '../../src/world/convergent/feature.ts';
 import { encodeUpdate } from '../../src/world/convergent/records.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
-import { query } from '../../src/world/feature.ts';
+import { query } from '../../src/world/core/feature.ts';
 
 type Moods = ORMap<LWWRegister>;
 const NOWHERE = { number: 0, name: 'store', otherRegions: [], homeOf: () => undefined };

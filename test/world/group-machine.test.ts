@@ -5,7 +5,7 @@ import { crc32c } from '../../src/base/crc32c.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError, InvariantError } from '../../src/base/errors.ts';
 import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
 import { findFeature, logBackedFeatures } from '../../src/presets/registry.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { names } from '../../src/system/names.ts';

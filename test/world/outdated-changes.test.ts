@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, t, table, world } from '../../src/index.ts';
 import { serviceCommand } from '../../src/wire/calls/command.ts';
-import { changeRules, RULES_CHANGE } from '../../src/world/feature-versions.ts';
+import { changeRules, RULES_CHANGE } from '../../src/world/core/feature-versions.ts';
 import { LinkedHomes, type WatchedLog } from '../support/linked-homes.ts';
 
 const farm = feature('linearizable', { fields: table({ id: t.id }) }).commands({

@@ -7,7 +7,7 @@ import { playerId } from '../../src/base/id.ts';
 import { GOLD_MAX, HELD_ITEMS_MAX, OPEN_OFFERS_MAX } from '../../src/wire/calls/calls.ts';
 import { groupRefusals } from '../../src/wire/calls/command.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { CLAIM_GOLD, type Parcel } from '../../src/wire/calls/land-calls.ts';
 import { auctions, LOTS_MAX } from '../../src/stock/auctions.ts';
 import { JUMPS_MAX } from '../../src/system/account-numbers.ts';

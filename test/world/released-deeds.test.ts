@@ -8,7 +8,7 @@ import { deliverEvents, encodeEvent, type EventShape } from '../../src/wire/even
 import { encodeWith } from '../../src/wire/schema.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
-import type { Emit, Feature, Surroundings } from '../../src/world/feature.ts';
+import type { Emit, Feature, Surroundings } from '../../src/world/core/feature.ts';
 import { itemConsumed, itemMade, lastWordSaid } from '../../src/system/events/crafting-events.ts';
 import { achievements } from '../../src/demo/feats.ts';
 import { killsCounted, quarries } from '../../src/demo/hunting.ts';

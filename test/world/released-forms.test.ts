@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { formOf, type Schema } from '../../src/wire/schema.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { formerCode } from '../released/former-code.ts';
 
 const FORMER = await formerCode('05569ab');

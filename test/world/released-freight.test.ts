@@ -4,7 +4,7 @@ import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
 import { deliverEvents, encodeEvent, type EventShape } from '../../src/wire/events/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
-import type { Surroundings } from '../../src/world/feature.ts';
+import type { Surroundings } from '../../src/world/core/feature.ts';
 import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } from '../../src/demo/freight-events.ts';
 import { formerCode } from '../released/former-code.ts';
 import { ComparedLogs } from '../support/compared-logs.ts';

@@ -9,7 +9,7 @@ import test from 'node:test';
 import { filesOf, worldNames, WORLDS } from '../released/archive.ts';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { nextSector, recordAt, writeRecord } from '../../src/runtime/journal-record.ts';
-import { REVISE, REVISION } from '../../src/world/revision.ts';
+import { REVISE, REVISION } from '../../src/world/core/revision.ts';
 import { journalEnd } from '../released/journal-end.ts';
 import { changesOf, logEndsOf, logsOf } from '../released/logs.ts';
 

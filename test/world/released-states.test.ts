@@ -8,9 +8,9 @@ import { type ByteReader, ByteReader as Reader, ByteWriter } from '../../src/bas
 import { atOnce } from '../../src/base/slices.ts';
 import { formerFeatures } from '../../src/system/frozen/released-features.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
-import { isDescribed } from '../../src/world/feature-versions.ts';
-import { Faults } from '../../src/world/faults.ts';
-import type { NeededStates } from '../../src/world/feature.ts';
+import { isDescribed } from '../../src/world/core/feature-versions.ts';
+import { Faults } from '../../src/world/core/faults.ts';
+import type { NeededStates } from '../../src/world/core/feature.ts';
 import { SendWindows } from '../../src/world/sagas/send-windows.ts';
 import { UndoLog } from '../../src/world/tables/undo-log.ts';
 import { filesOf, worldNames, WORLDS } from '../released/archive.ts';

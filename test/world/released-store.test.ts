@@ -5,7 +5,7 @@ import { Random } from '../../src/base/random.ts';
 import type { EventShape } from '../../src/wire/events/events.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import {
   guildCounted,
   guildRanks,

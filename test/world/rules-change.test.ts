@@ -9,8 +9,8 @@ import {
   type FeatureVersions,
   onlyThese,
   versionOfFeature,
-} from '../../src/world/feature-versions.ts';
-import { command, type Feature } from '../../src/world/feature.ts';
+} from '../../src/world/core/feature-versions.ts';
+import { command, type Feature } from '../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 
 interface Count {

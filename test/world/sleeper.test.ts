@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ByteReader } from '../../src/base/bytes.ts';
 import { atOnce, type Slices } from '../../src/base/slices.ts';
-import { DisabledFeature } from '../../src/world/disabled-feature.ts';
+import { DisabledFeature } from '../../src/world/core/disabled-feature.ts';
 
 test('whoever asks for a sleeping state while a checkpoint saves it gets all of it, and so does the checkpoint', () => {
   function* saving(): Slices {

@@ -9,7 +9,7 @@ import { worldFeatures } from '../../src/presets/registry.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { t } from '../../src/wire/columns.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 import { type ZonedFeatures, zonedFeatures } from '../../src/world/zones/zoned-features.ts';
 
 function zonesOf(own: readonly Feature[]): ZonedFeatures {

@@ -19,12 +19,16 @@ export const inRealm: readonly PlantedFault[] = [
     name: 'second-taker-left-out',
     what: 'only the first feature of a log gets an event that several take',
     changes: [
-      { file: 'world/events.ts', from: `for (const bound of all) {`, to: `for (const bound of all.slice(0, 1)) {` },
+      {
+        file: 'world/core/events.ts',
+        from: `for (const bound of all) {`,
+        to: `for (const bound of all.slice(0, 1)) {`,
+      },
     ],
   },
   {
     name: 'joined-after-a-blink',
     what: 'a player who was missing for a moment joins again without having left',
-    changes: [{ file: 'world/region-visits.ts', from: `!isAmong(known?.told ?? [], feature)`, to: `true` }],
+    changes: [{ file: 'world/visits/region-visits.ts', from: `!isAmong(known?.told ?? [], feature)`, to: `true` }],
   },
 ];

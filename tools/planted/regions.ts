@@ -221,7 +221,7 @@ export const inService: readonly PlantedFault[] = [
     what: 'a checkpoint does not say which events were taken',
     changes: [
       {
-        file: 'world/events.ts',
+        file: 'world/core/events.ts',
         from: `      cursors.save(writer);`,
         to: `      writer.varint(0);`,
       },

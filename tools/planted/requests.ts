@@ -27,6 +27,6 @@ export const inRequests: readonly PlantedFault[] = [
   {
     name: 'request-called-directly',
     what: 'a log lets a player call a request, past the rule of the region',
-    changes: [{ file: 'world/command-rights.ts', from: ` && !call.isRequest;`, to: `;` }],
+    changes: [{ file: 'world/core/command-rights.ts', from: ` && !call.isRequest;`, to: `;` }],
   },
 ];

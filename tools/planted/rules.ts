@@ -9,7 +9,7 @@ export const inRules: readonly PlantedFault[] = [
     what: 'a state that was migrated is migrated once more',
     changes: [
       {
-        file: 'world/next-features.ts',
+        file: 'world/changes/next-features.ts',
         from: `    const next = migrated(loadWhole(former.feature, former.bytes, former.needed));`,
         to: `    const next = migrated(migrated(loadWhole(former.feature, former.bytes, former.needed)));`,
       },
@@ -72,7 +72,7 @@ let copies = 0;`,
     what: 'a feature that was renamed does not find its state',
     changes: [
       {
-        file: 'world/next-features.ts',
+        file: 'world/changes/next-features.ts',
         from: `    const former = o.former ?? this.#disabledAs(feature);`,
         to: `    const former = o.former?.featureVersion.name === feature.name ? o.former : this.#disabledAs(feature);`,
       },
@@ -83,7 +83,7 @@ let copies = 0;`,
     what: 'the state of a feature that was taken out is in no checkpoint',
     changes: [
       {
-        file: 'world/running-features.ts',
+        file: 'world/core/running-features.ts',
         from: `    const parts = [new ByteWriter().varint(this.#disabled.length).finish()];
     for (const sleeper of this.#disabled) {`,
         to: `    const parts = [new ByteWriter().varint(0).finish()];
@@ -96,7 +96,7 @@ let copies = 0;`,
     what: 'a migration is handed the living state, so that one that fails has changed it',
     changes: [
       {
-        file: 'world/next-features.ts',
+        file: 'world/changes/next-features.ts',
         from: `      bytes,
       featureVersion: former.featureVersion,`,
         to: `      bytes,
@@ -104,7 +104,7 @@ let copies = 0;`,
       featureVersion: former.featureVersion,`,
       },
       {
-        file: 'world/next-features.ts',
+        file: 'world/changes/next-features.ts',
         from: `    const next = migrated(loadWhole(former.feature, former.bytes, former.needed));`,
         to: `    const next = migrated(former.living ?? loadWhole(former.feature, former.bytes, former.needed));`,
       },
@@ -115,7 +115,7 @@ let copies = 0;`,
     what: 'a state that was saved by former rules is restored by those that the world wants',
     changes: [
       {
-        file: 'world/running-features.ts',
+        file: 'world/core/running-features.ts',
         from: `      const { featureVersion, since } = isFounded ? foundedHead(reader, rules) : changedHead(reader);`,
         to: `      const { featureVersion: saved, since } = isFounded ? foundedHead(reader, rules) : changedHead(reader);
       const featureVersion = rules.wanted?.find(({ name }) => name === saved.name) ?? saved;`,

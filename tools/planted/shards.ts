@@ -51,7 +51,7 @@ export const inShards: readonly PlantedFault[] = [
     what: 'what a shard tells another leaves when the log is as long as the number by which features know the entry',
     changes: [
       {
-        file: 'world/entry-contexts.ts',
+        file: 'world/core/entry-contexts.ts',
         from: `{ keep, isAnswer, order, nowMs }`,
         to: `{ keep, isAnswer, order: numberOf(this.#o.here.shard ?? 0, order, 0), nowMs }`,
       },
@@ -65,7 +65,7 @@ export const betweenShards: readonly PlantedFault[] = [
     what: 'a shard takes what follows a batch that was lost on its way',
     changes: [
       {
-        file: 'world/events.ts',
+        file: 'world/core/events.ts',
         from: `if (cursorOf(state, origin) < after)`,
         to: `if (cursorOf(state, origin) < 0)`,
       },

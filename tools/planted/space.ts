@@ -34,7 +34,7 @@ export const inHandOver: readonly PlantedFault[] = [
     what: 'a region that has him takes him again under a lower epoch',
     changes: [
       {
-        file: 'world/space/residents.ts',
+        file: 'world/space/residents/residents.ts',
         from: `    if (epoch < this.#newest(player) || epoch <= this.#lastEnded(player)) return`,
         to: `    if (epoch <= this.#lastEnded(player)) return`,
       },
@@ -45,7 +45,7 @@ export const inHandOver: readonly PlantedFault[] = [
     what: 'the beginning of a stay is obeyed after its end',
     changes: [
       {
-        file: 'world/space/residents.ts',
+        file: 'world/space/residents/residents.ts',
         from: `    if (epoch < this.#newest(player) || epoch <= this.#lastEnded(player)) return`,
         to: `    if (epoch < this.#newest(player)) return`,
       },
@@ -56,7 +56,7 @@ export const inHandOver: readonly PlantedFault[] = [
     what: 'the end of an earlier stay ends the one that goes on',
     changes: [
       {
-        file: 'world/space/residents.ts',
+        file: 'world/space/residents/residents.ts',
         from: `    if (epoch < this.#newest(player)) return;`,
         to: `    if (epoch <= 0) return;`,
       },
@@ -67,7 +67,7 @@ export const inHandOver: readonly PlantedFault[] = [
     what: 'a region takes what was reported to it under an earlier epoch',
     changes: [
       {
-        file: 'world/space/residents.ts',
+        file: 'world/space/residents/residents.ts',
         from: `    if (here?.epoch !== epoch || here.gateway !== gateway) return this.#unknown(message);
     const motion`,
         to: `    if (here?.gateway !== gateway) return this.#unknown(message);
@@ -102,7 +102,7 @@ export const inHandOver: readonly PlantedFault[] = [
     what: 'whom no gateway names any more stays in the region for ever',
     changes: [
       {
-        file: 'world/space/residents.ts',
+        file: 'world/space/residents/residents.ts',
         from: `      if (nowMs - namedAtMs >= UNNAMED_MS_MAX) this.#end(player, epoch, nowMs);`,
         to: `      if (namedAtMs - nowMs >= UNNAMED_MS_MAX) this.#end(player, epoch, nowMs);`,
       },

@@ -24,6 +24,6 @@ export const inStays: readonly PlantedFault[] = [
   {
     name: 'plots-are-in-sight',
     what: 'plots lie so close that players could see into the next one',
-    changes: [{ file: 'world/maps/plot-grid.ts', from: `PLOT_SHIFT = 20;`, to: `PLOT_SHIFT = 19;` }],
+    changes: [{ file: 'world/terrain/plot-grid.ts', from: `PLOT_SHIFT = 20;`, to: `PLOT_SHIFT = 19;` }],
   },
 ];

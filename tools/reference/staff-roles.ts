@@ -3,7 +3,7 @@ import { stockFeatures } from '../../src/presets/registry.ts';
 import { staffRights } from '../../src/services/outside/staff-roles.ts';
 import { characters } from '../../src/system/characters.ts';
 import { staffRoles } from '../../src/wire/staff/staff-calls.ts';
-import type { StaffRight } from '../../src/world/stock-traits.ts';
+import type { StaffRight } from '../../src/world/hooks/stock-traits.ts';
 
 /** Joins the rights of the system and of the stock features. Rights with the same text share a row. */
 function allRights(): readonly StaffRight[] {

@@ -5,7 +5,7 @@ import { GOLD_MAX } from '../../src/wire/calls/calls.ts';
 import type { ShownCall, ShownForm, WorldDescription } from '../../src/wire/calls/world-description.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import { fromUnits } from '../../src/wire/decimals.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import type { Feature } from '../../src/world/core/feature.ts';
 
 /** By `calls of FEATURE`. */
 export function callTables(): readonly [string, string][] {

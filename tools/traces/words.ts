@@ -42,8 +42,8 @@ export const wordsOfOne: Words = {
     start: 'takes the bricks, and notes the job',
     claimed: 'begins to work on the job',
   },
-  'src/world/outboxes.ts': { emit: 'puts an event for the other log into the outbox' },
-  'src/world/events.ts': { takeAll: 'takes the event, unless it is a repeat' },
+  'src/world/core/outboxes.ts': { emit: 'puts an event for the other log into the outbox' },
+  'src/world/core/events.ts': { takeAll: 'takes the event, unless it is a repeat' },
   'src/services/events/event-outbox.ts': { publish: 'sends the event to the other log, as a command' },
 
   'src/world/convergent/states.ts': { decide: 'decides the command on its own copy' },

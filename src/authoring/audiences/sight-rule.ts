@@ -4,9 +4,9 @@
 // zones, and the key of a changed row names the one player whom it concerns.
 import { InvalidInputError } from '../../base/errors.ts';
 import { GROUP_BYTES_MAX, GROUPS_MAX, NO_GROUPS, SHOWN_TO_MAX } from '../../wire/space/audiences.ts';
-import type { Feature } from '../../world/feature.ts';
-import { isIdle } from '../../world/idle-promise.ts';
-import type { PlayerSight } from '../../world/player-sight.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { isIdle } from '../../world/core/idle-promise.ts';
+import type { PlayerSight } from '../../world/hooks/player-sight.ts';
 import type { Parts } from '../context.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { FeaturePlan } from '../plan.ts';

@@ -3,7 +3,7 @@
 // `logged-feature.ts` gives these hooks to each feature with a bag column. A region answers from its copies.
 import { FIRST_LEVELS } from '../../base/api-level.ts';
 import { type Bag, bagNumber } from '../../wire/economy/bags.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { FeatureState } from '../feature-state.ts';
 import { readItems } from '../item-holdings.ts';

@@ -5,7 +5,7 @@ import { GOLD_MAX, TRADE_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { t } from '../../wire/columns.ts';
 import { BAG_STAFF, isBagNumber } from '../../wire/economy/bags.ts';
 import { stacksColumn } from '../../wire/economy/goods.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { bagRefusals, giveRefusals } from '../../world/ledger/item-ledger.ts';
 import { actingFeature } from '../acting-feature.ts';
 import { call } from '../call.ts';

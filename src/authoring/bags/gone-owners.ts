@@ -4,10 +4,10 @@
 import { type Decision, done, rejected } from '../../base/errors.ts';
 import { bagNumber, isBag, playerOfBag } from '../../wire/economy/bags.ts';
 import { type Infer, nullable, object, text } from '../../wire/schema.ts';
-import { tableNamed } from '../../world/counting.ts';
-import type { Query, QueryContext } from '../../world/feature.ts';
+import { tableNamed } from '../../world/core/counting.ts';
+import type { Query, QueryContext } from '../../world/core/feature.ts';
 import { READ_MAX, rowsBehind } from '../../world/personal/find-rows.ts';
-import { isGone } from '../../world/player-status.ts';
+import { isGone } from '../../world/core/player-status.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { anything } from '../answer.ts';

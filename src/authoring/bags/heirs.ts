@@ -6,7 +6,7 @@
 // 3. A bag leaves that list when its row comes back. Its heir then gets nothing more.
 // 4. A deleted or erased heir gets nothing, as with gifts. Staff hear of the bag, and a restored character gets it.
 import { noteLimit } from '../../base/reached-limits.ts';
-import { isGone } from '../../world/player-status.ts';
+import { isGone } from '../../world/core/player-status.ts';
 import { HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { t } from '../../wire/columns.ts';
 import { type Bag, bagOf } from '../../wire/economy/bags.ts';

@@ -1,8 +1,8 @@
 // Ends the rows with bags that a rule puts on a map after it has closed, so that their heirs get the goods.
 //
 // `logged-feature.ts` calls it at the end of each entry. Such a row would otherwise stay until a map takes its plot.
-import type { EntryContext } from '../../world/feature.ts';
-import { zoneHooksOf } from '../../world/zones/zone-guard.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
+import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { Row } from '../rows.ts';
 

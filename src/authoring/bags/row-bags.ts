@@ -17,8 +17,8 @@ import {
   playerOfBag,
   withPlayer,
 } from '../../wire/economy/bags.ts';
-import type { Surroundings } from '../../world/feature.ts';
-import { runningFeaturesOf } from '../../world/log-features.ts';
+import type { Surroundings } from '../../world/core/feature.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { lastBagCount } from '../../world/ledger/bag-changes.ts';
 
 type Row = Readonly<Record<string, unknown>>;

@@ -7,12 +7,12 @@ import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { ruleUnderWay } from '../../base/rule-guard.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { FAILS_EARLY } from '../../world/findings/rule-reach.ts';
-import { GOLD, STACKS } from '../../world/held-rows.ts';
-import { homeHooksOf } from '../../world/homes/home-hooks.ts';
+import { GOLD, STACKS } from '../../world/goods/held-rows.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
-import { runningFeaturesOf } from '../../world/log-features.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import type { CallUnderWay } from '../capability.ts';
 import { onRecord } from '../own-locks.ts';
 

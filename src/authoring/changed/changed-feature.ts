@@ -6,15 +6,15 @@
 // 3. With shards, only the hub has this feature. Its guard fetches the slots that the rules need.
 import { InvalidInputError } from '../../base/errors.ts';
 import { noteCall } from '../../base/rule-call.ts';
-import { describedVersion } from '../../world/feature-versions.ts';
-import type { EntryContext, Feature } from '../../world/feature.ts';
-import { isIdle, vouched } from '../../world/idle-promise.ts';
+import { describedVersion } from '../../world/core/feature-versions.ts';
+import type { EntryContext, Feature } from '../../world/core/feature.ts';
+import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { holdsMaps } from '../../world/maps/plots.ts';
-import { nestedContextOf } from '../../world/nested-context.ts';
-import { withPlayer } from '../../world/region-visits.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
+import { withPlayer } from '../../world/visits/region-visits.ts';
 import { ofTables } from '../../world/tables/of-tables.ts';
-import { ABSENT_MS } from '../../world/zones/zone-guard.ts';
-import type { ZoneGuard } from '../../world/zones/zoning.ts';
+import { ABSENT_MS } from '../../world/division/zone-guard.ts';
+import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
 import { type Described, optionsOf } from '../logged-calls.ts';

@@ -3,8 +3,8 @@
 // `changed-feature.ts` compares it with what a feature's `.changed` has seen. Mirrors and `playerStatus` have feeds.
 import { digestOf, MIRRORS } from '../../wire/events/mirrors.ts';
 import { type Sanction, SANCTIONS } from '../../wire/staff/sanction-calls.ts';
-import { exclusionAmong, type PlayerStatus, statusBy } from '../../world/player-status.ts';
-import type { SanctionList } from '../../world/sanctions.ts';
+import { exclusionAmong, type PlayerStatus, statusBy } from '../../world/core/player-status.ts';
+import type { SanctionList } from '../../world/core/sanctions.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
 import type { FeatureState } from '../feature-state.ts';

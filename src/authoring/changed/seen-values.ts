@@ -6,8 +6,8 @@ import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
-import { playerTable, TableZoning } from '../../world/zones/table-zoning.ts';
-import type { CarriedRow } from '../../world/zones/zoning.ts';
+import { playerTable, TableZoning } from '../../world/partitions/table-zoning.ts';
+import type { CarriedRow } from '../../world/partitions/zoning.ts';
 import type { FeatureState } from '../feature-state.ts';
 import { type Feed, NOTHING, type OpenFeed } from './feed.ts';
 

@@ -14,9 +14,9 @@ import {
   type RowCorrection,
   type RowSearch,
 } from '../../wire/staff/row-search.ts';
-import { type Correctable, SENTENCE_MAX } from '../../world/corrections.ts';
-import { type Command, command, type CommandContext } from '../../world/feature.ts';
-import { isRevised } from '../../world/revision.ts';
+import { type Correctable, SENTENCE_MAX } from '../../world/rows/corrections.ts';
+import { type Command, command, type CommandContext } from '../../world/core/feature.ts';
+import { isRevised } from '../../world/core/revision.ts';
 import { RowFilter, visibleRow } from '../../world/rows/row-filter.ts';
 import { RowKey } from '../../world/tables/compound-key.ts';
 import { type Fields, keysOf, type Plan } from '../../world/tables/plan.ts';

@@ -3,8 +3,8 @@
 // The preview of `rows restore` asks here, and the log asks again. Goods never go back with a row. So wherever a row may
 // stand for goods, its author must allow the change.
 import { ORDERS } from '../../wire/economy/orders.ts';
-import type { Restorable } from '../../world/corrections.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Restorable } from '../../world/rows/corrections.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import type { Described } from '../logged-calls.ts';
 import { tableIn } from '../row-edits.ts';
 

@@ -17,16 +17,16 @@ import {
   type RowResult,
   type RowsRestore,
 } from '../../wire/staff/row-search.ts';
-import type { Correctable, Restorable } from '../../world/corrections.ts';
-import { type Command, command, type CommandContext, type Feature } from '../../world/feature.ts';
-import { runningFeaturesOf } from '../../world/log-features.ts';
-import { plotAt } from '../../world/maps/plot-grid.ts';
-import { isRevised } from '../../world/revision.ts';
+import type { Correctable, Restorable } from '../../world/rows/corrections.ts';
+import { type Command, command, type CommandContext, type Feature } from '../../world/core/feature.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { plotAt } from '../../world/terrain/plot-grid.ts';
+import { isRevised } from '../../world/core/revision.ts';
 import type { Table as Stored } from '../../world/tables/table.ts';
 import { birthLog, hasId } from '../../world/zones/birth-logs.ts';
 import { doubt, rowId } from '../../world/zones/pointers.ts';
-import { type Home, keyText } from '../../world/zones/table-zoning.ts';
-import { zoneHooksOf } from '../../world/zones/zone-guard.ts';
+import { type Home, keyText } from '../../world/partitions/table-zoning.ts';
+import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Zone } from '../../world/zones/zone.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';

@@ -5,7 +5,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
 import { RowKey } from '../../world/tables/compound-key.ts';
 import { type DataRow, namesWith } from './checked-rows.ts';
-import type { Atlas } from '../../world/maps/atlas.ts';
+import type { Atlas } from '../../world/terrain/atlas.ts';
 import { type DataOrigin, type Reference, referencesInColumn, referencesOnMaps, refuseBroken } from './references.ts';
 
 const NONE: readonly DataRow[] = Object.freeze([]);

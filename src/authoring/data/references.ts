@@ -3,7 +3,7 @@
 // `data-rows.ts` calls it while a world file loads. Both tables exist by then, so they can refer to each other.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
-import type { Atlas } from '../../world/maps/atlas.ts';
+import type { Atlas } from '../../world/terrain/atlas.ts';
 import { type DataRow, FAULTS_MAX, mistakesError } from './checked-rows.ts';
 import { type GivenRows, quoted } from './given-rows.ts';
 import { isMisspelling } from '../../base/misspelling.ts';

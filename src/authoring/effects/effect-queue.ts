@@ -10,8 +10,8 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import { REASON_MAX, SAGA_NAME_MAX, type StepAnswer } from '../../wire/calls/saga-calls.ts';
 import { ownerOf, type PersonalMarks } from '../../wire/personal-marks.ts';
 import { integer, nullable, type Schema, text } from '../../wire/schema.ts';
-import type { EntryContext, EventContext } from '../../world/feature.ts';
-import { PLAYER_MARK } from '../../world/personal/personal-rules.ts';
+import type { EntryContext, EventContext } from '../../world/core/feature.ts';
+import { PLAYER_MARK } from '../../world/hooks/personal-rules.ts';
 import {
   type EffectLimits,
   type EffectOutcome,

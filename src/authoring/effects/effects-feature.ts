@@ -14,8 +14,8 @@ import {
   stepsToDo,
   type StepToDo,
 } from '../../wire/calls/saga-calls.ts';
-import { command, type Feature, query, taker } from '../../world/feature.ts';
-import { isIdle, vouched } from '../../world/idle-promise.ts';
+import { command, type Feature, query, taker } from '../../world/core/feature.ts';
+import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { EFFECTS, type HasEffects, toJsonBytes } from '../../world/sagas/effects.ts';
 import { ofTables } from '../../world/tables/of-tables.ts';
 import { canRead, fieldsMark, type Started, started } from './effect-events.ts';

@@ -4,7 +4,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { ROUTED_BYTES_MAX } from '../../wire/economy/homes.ts';
 import { encodeEvent } from '../../wire/events/events.ts';
-import type { Emit, EntryContext } from '../../world/feature.ts';
+import type { Emit, EntryContext } from '../../world/core/feature.ts';
 import { routesOf } from '../../world/homes/routes-feature.ts';
 
 export interface Handler {

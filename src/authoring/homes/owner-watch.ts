@@ -2,7 +2,7 @@
 //
 // `rows.ts` calls it before each access, at any size. So a rule that would miss other shards' rows fails in `dev` too.
 import { InvalidInputError } from '../../base/errors.ts';
-import { OWNED_ROWS_MAX } from '../../world/homes/slot-part.ts';
+import { OWNED_ROWS_MAX } from '../../world/partitions/slot-part.ts';
 import { keysOf } from '../../world/tables/plan.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';

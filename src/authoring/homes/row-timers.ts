@@ -2,9 +2,9 @@
 //
 // A row that waits stays due in the feature's own state. So a publish or a shard that is away can't lose its timer.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
-import type { EntryContext } from '../../world/feature.ts';
-import type { HomeHooks } from '../../world/homes/home-hooks.ts';
-import { rowName, type RowTimers } from '../../world/homes/slot-part.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
+import type { HomeHooks } from '../../world/division/home-hooks.ts';
+import { rowName, type RowTimers } from '../../world/partitions/slot-part.ts';
 import { type DueRow, TimedRows } from '../due-rows.ts';
 import type { FeatureState } from '../feature-state.ts';
 import { type Described, duePerEntry, dueRules, seeTo } from '../logged-calls.ts';

@@ -3,10 +3,10 @@
 // `logged-feature.ts` gives one to each linearizable feature. A table is shared unless its plan names an owner.
 import { InvalidInputError } from '../../base/errors.ts';
 import { decodeWith, encodeWith, list, object, octets, text } from '../../wire/schema.ts';
-import type { SlotGuard, SlotPart } from '../../world/homes/slot-part.ts';
+import type { SlotGuard, SlotPart } from '../../world/partitions/slot-part.ts';
 import { type Fields, keyName, type Plan } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
-import { TableZoning } from '../../world/zones/table-zoning.ts';
+import { TableZoning } from '../../world/partitions/table-zoning.ts';
 import type { FeatureState } from '../feature-state.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;

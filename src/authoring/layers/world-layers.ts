@@ -4,7 +4,7 @@ import { tileGenerator } from '../rule-stand-ins.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { LAYERS_MAX } from '../../base/tile-layers.ts';
 import type { LayerCode } from '../../world/layers/region-layers.ts';
-import type { Atlas } from '../../world/maps/atlas.ts';
+import type { Atlas } from '../../world/terrain/atlas.ts';
 import type { Parts } from '../context.ts';
 import type { SomeFeature } from '../plan.ts';
 

@@ -3,8 +3,8 @@
 // `tilemaps` calls it. Invariant: its work doesn't grow with the map's area.
 import { InvalidInputError } from '../../base/errors.ts';
 import { BLANK_SIDE_TILES_MAX } from '../../base/tile-grid.ts';
-import type { Blueprint } from '../../world/maps/atlas.ts';
-import { LARGE_MAP_METRES_MAX, MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
+import type { Blueprint } from '../../world/terrain/atlas.ts';
+import { LARGE_MAP_METRES_MAX, MAP_METRES_MAX } from '../../world/terrain/plot-grid.ts';
 import { checkObjects, digestOf, editionOf, type MapUse, spawnOf } from './blueprint.ts';
 import { checkedObjects, type PlainObject } from './map-data.ts';
 

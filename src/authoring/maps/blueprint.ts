@@ -13,9 +13,9 @@ import {
   type TileGrid,
   WATER,
 } from '../../base/tile-grid.ts';
-import { type Blueprint, OBJECT_IDS } from '../../world/maps/atlas.ts';
-import { knownEditions, knownGrids } from '../../world/maps/known-grids.ts';
-import { MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
+import { type Blueprint, OBJECT_IDS } from '../../world/terrain/atlas.ts';
+import { knownEditions, knownGrids } from '../../world/terrain/known-grids.ts';
+import { MAP_METRES_MAX } from '../../world/terrain/plot-grid.ts';
 
 /** How a world uses a map. */
 export interface MapUse {

@@ -1,7 +1,7 @@
 // Shows a map on its plot to a studio's rules. All values are frozen, because later rules get the same ones.
 import type { Point } from '../../base/tile-grid.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { OBJECT_IDS } from '../../world/maps/atlas.ts';
+import { OBJECT_IDS } from '../../world/terrain/atlas.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { GameMap, MapObject } from './maps-api.ts';
 

@@ -2,7 +2,7 @@
 //
 // `world-maps.ts` gives the result to `$plots`.
 import type { Trait } from '../../wire/columns.ts';
-import type { PlacedColumns } from '../../world/maps/placed-rows.ts';
+import type { PlacedColumns } from '../../world/terrain/placed-rows.ts';
 import type { Table } from '../table.ts';
 import { having } from '../zones/table-homes.ts';
 

@@ -1,6 +1,6 @@
 // Checks the option `together` of `tilemaps()`.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Atlas } from '../../world/maps/atlas.ts';
+import type { Atlas } from '../../world/terrain/atlas.ts';
 
 /** Returns each listed map's list. Node runs world files without checking their types. */
 export function checkedTogether(

@@ -18,10 +18,10 @@ import {
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { nothing } from '../../wire/schema.ts';
 import { JOINED, LEFT, visitor } from '../../wire/accounts/visit-calls.ts';
-import { describedVersion } from '../../world/feature-versions.ts';
-import { command, type EntryContext, type Feature, taker } from '../../world/feature.ts';
-import type { Visitors } from '../../world/region-visits.ts';
-import { hasSpareRoom } from '../../world/spare-room.ts';
+import { describedVersion } from '../../world/core/feature-versions.ts';
+import { command, type EntryContext, type Feature, taker } from '../../world/core/feature.ts';
+import type { Visitors } from '../../world/visits/region-visits.ts';
+import { hasSpareRoom } from '../../world/visits/spare-room.ts';
 import { ofTables } from '../../world/tables/of-tables.ts';
 import { CopiesZoning } from './copies-zoning.ts';
 import { Copies } from './copies.ts';

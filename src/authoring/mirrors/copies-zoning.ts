@@ -3,8 +3,8 @@
 // `copies-feature.ts` offers it to `$zones`. The copies travel, so no rule waits for the source after an edge. The log
 // that they leave ends its subscription. The next log subscribes with their digests, and gets the changes that they missed.
 import { MIRRORS } from '../../wire/events/mirrors.ts';
-import { playerTable, TableZoning } from '../../world/zones/table-zoning.ts';
-import type { CarriedRow, Partition } from '../../world/zones/zoning.ts';
+import { playerTable, TableZoning } from '../../world/partitions/table-zoning.ts';
+import type { CarriedRow, Partition } from '../../world/partitions/zoning.ts';
 import { type Copies, playersPlan } from './copies.ts';
 
 const AT_ONCE = 0;

@@ -5,7 +5,7 @@ import { invariant } from '../../base/errors.ts';
 import { contentFields, MIRRORS } from '../../wire/events/mirrors.ts';
 import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import { type Infer, integer, list, nullable, object, text } from '../../wire/schema.ts';
-import type { Visitors } from '../../world/region-visits.ts';
+import type { Visitors } from '../../world/visits/region-visits.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import { deepFrozen } from '../../world/tables/row-form.ts';

@@ -2,7 +2,7 @@
 //
 // `world()` calls it. A world without a mirror gets no feature.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import type { Names } from '../names.ts';
 import type { SomeFeature } from '../plan.ts';
 import { copiesFeature } from './copies-feature.ts';

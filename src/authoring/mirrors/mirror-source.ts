@@ -1,7 +1,7 @@
 // A source tells a mirror where the rows are, when they change, and how a rule reads them.
 //
 // `mirrored-table.ts` and `mirrored-goods.ts` are sources. Any other part becomes one by the field `~mirror`.
-import type { NeededStates, Surroundings } from '../../world/feature.ts';
+import type { NeededStates, Surroundings } from '../../world/core/feature.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
 import type { Parts } from '../context.ts';
 import type { Names } from '../names.ts';

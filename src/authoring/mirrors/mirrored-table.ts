@@ -5,7 +5,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { type AnyColumn, type Columns, keptSchema } from '../../wire/columns.ts';
 import { SENDER_PREFIX } from '../../wire/events/mirrors.ts';
 import { decodeWith, encodeWith, type Schema } from '../../wire/schema.ts';
-import { describedVersion } from '../../world/feature-versions.ts';
+import { describedVersion } from '../../world/core/feature-versions.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { SomeFeature } from '../plan.ts';
 import type { ReadRows, Row } from '../rows.ts';

@@ -21,17 +21,17 @@ import {
   watchEvent,
 } from '../../wire/events/mirrors.ts';
 import { decodeWith, encodeWith, integer, list, object } from '../../wire/schema.ts';
-import { type EntryContext, type Feature, type NeededStates, taker } from '../../world/feature.ts';
-import { isIdle, vouched } from '../../world/idle-promise.ts';
-import { nestedContextOf } from '../../world/nested-context.ts';
-import { hasSpareRoom } from '../../world/spare-room.ts';
+import { type EntryContext, type Feature, type NeededStates, taker } from '../../world/core/feature.ts';
+import { isIdle, vouched } from '../../world/core/idle-promise.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
+import { hasSpareRoom } from '../../world/visits/spare-room.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { Sender } from './mirror-source.ts';
-import { homeHooksOf } from '../../world/homes/home-hooks.ts';
-import type { SlotPart } from '../../world/homes/slot-part.ts';
-import { serialAfter } from '../../world/serials.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
+import type { SlotPart } from '../../world/partitions/slot-part.ts';
+import { serialAfter } from '../../world/core/serials.ts';
 
 /** A player who can't be sent now waits this long. An absent region thus costs few entries. */
 const WAIT_MS = 3_000;

@@ -17,16 +17,16 @@ import {
   PIECE_CHARACTERS_MAX,
 } from '../../wire/economy/orders.ts';
 import { integer, text } from '../../wire/schema.ts';
-import type { EntryContext, Feature, NeededStates } from '../../world/feature.ts';
-import { isIdle, vouched } from '../../world/idle-promise.ts';
+import type { EntryContext, Feature, NeededStates } from '../../world/core/feature.ts';
+import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { type ItemLedger, itemLedgerOf } from '../../world/ledger/item-ledger.ts';
-import { nestedContextOf } from '../../world/nested-context.ts';
-import { hasSpareRoom } from '../../world/spare-room.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
+import { hasSpareRoom } from '../../world/visits/spare-room.ts';
 import { createTable, ofTables, withLaterTables } from '../../world/tables/of-tables.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { readItems } from '../item-holdings.ts';
-import { homeHooksOf } from '../../world/homes/home-hooks.ts';
-import { serialAfter } from '../../world/serials.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
+import { serialAfter } from '../../world/core/serials.ts';
 
 /** News that nobody waits for is tried again after this time, while the region's outbox is full. */
 const WAIT_MS = 3_000;

@@ -4,13 +4,13 @@
 // Invariant: if a row is gone and its bag holds goods, the economy hears of it.
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
 import { bequeathed, reviewed } from '../../wire/economy/orders.ts';
-import type { EntryContext } from '../../world/feature.ts';
-import { hasSpareRoom, NO_ROOM_MS } from '../../world/spare-room.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
+import { hasSpareRoom, NO_ROOM_MS } from '../../world/visits/spare-room.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
-import { decodeCarried } from '../../world/zones/carried-values.ts';
-import { keyText, TableZoning, type ZonedState } from '../../world/zones/table-zoning.ts';
-import type { CarriedRow, Partition } from '../../world/zones/zoning.ts';
+import { decodeCarried } from '../../world/partitions/carried-values.ts';
+import { keyText, TableZoning, type ZonedState } from '../../world/partitions/table-zoning.ts';
+import type { CarriedRow, Partition } from '../../world/partitions/zoning.ts';
 import { copiesPlan, economyOf, expectedPlan, type OrdersState, sendToEconomy } from './orders-state.ts';
 import { bagFactsOf, heirOf } from '../bags/row-bags.ts';
 import type { Parts } from '../context.ts';

@@ -23,12 +23,12 @@ import {
 } from '../../wire/economy/orders.ts';
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
 import { decodeWith, encodeWith, formOf } from '../../wire/schema.ts';
-import { describedVersion } from '../../world/feature-versions.ts';
-import type { Command, CommandContext, EntryContext } from '../../world/feature.ts';
-import { nestedContext, nestedContextOf } from '../../world/nested-context.ts';
-import { replyOf, sendable } from '../../world/replies.ts';
-import { hasSpareRoom } from '../../world/spare-room.ts';
-import { zoneHooksOf } from '../../world/zones/zone-guard.ts';
+import { describedVersion } from '../../world/core/feature-versions.ts';
+import type { Command, CommandContext, EntryContext } from '../../world/core/feature.ts';
+import { nestedContext, nestedContextOf } from '../../world/core/nested-context.ts';
+import { replyOf, sendable } from '../../world/core/replies.ts';
+import { hasSpareRoom } from '../../world/visits/spare-room.ts';
+import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import { fittingJson } from '../answer.ts';
 import type { Entry, RuleOptions } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
@@ -46,10 +46,10 @@ import {
   sendToEconomy,
 } from './orders-state.ts';
 import { callerOf, checkedStake } from './rule-orders.ts';
-import { movesOf } from '../../world/space/entry-moves.ts';
+import { movesOf } from '../../world/core/entry-moves.ts';
 import { lookAfter } from '../sight.ts';
 import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
 import type { ItemStake } from '../item-holdings.ts';
 import { demandOf } from './cost-kinds.ts';
 import type { Payment } from './order-types.ts';

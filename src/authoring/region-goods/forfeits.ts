@@ -7,7 +7,7 @@ import { bagNumber, isBag, logOfBag } from '../../wire/economy/bags.ts';
 import { stackList } from '../../wire/economy/goods.ts';
 import { type Caller, GOODS, NAME_CHARACTERS_MAX } from '../../wire/economy/orders.ts';
 import { text } from '../../wire/schema.ts';
-import { tableNamed } from '../../world/counting.ts';
+import { tableNamed } from '../../world/core/counting.ts';
 import { type ForfeitsHolds, isGift, type Owner } from '../bags/goods-moves.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { ItemStake } from '../item-holdings.ts';

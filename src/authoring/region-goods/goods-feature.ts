@@ -34,12 +34,12 @@ import {
 import { refusalOf } from '../../wire/economy/restriction-calls.ts';
 import { text } from '../../wire/schema.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
-import { type EventContext, type Feature, taker } from '../../world/feature.ts';
-import { runningFeaturesOf } from '../../world/log-features.ts';
-import { nestedContextOf } from '../../world/nested-context.ts';
-import { barredBy, type SanctionList } from '../../world/sanctions.ts';
-import { hasSpareRoom } from '../../world/spare-room.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { type EventContext, type Feature, taker } from '../../world/core/feature.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
+import { barredBy, type SanctionList } from '../../world/core/sanctions.ts';
+import { hasSpareRoom } from '../../world/visits/spare-room.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import type { CallUnderWay, Capability } from '../capability.ts';
 import { type Call, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';

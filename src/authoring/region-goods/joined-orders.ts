@@ -14,7 +14,7 @@ import type { OrderedWork, Payment } from './order-types.ts';
 import { bagsNamedBy, namesPlayer } from './order-work.ts';
 import { nextEventId, type OrdersState, sendToEconomy } from './orders-state.ts';
 import { refusalOf } from '../../wire/economy/restriction-calls.ts';
-import { nestedContextOf } from '../../world/nested-context.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { restrictedAs } from '../bags/goods-moves.ts';
 
 export interface ReadyOrder {

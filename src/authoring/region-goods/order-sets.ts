@@ -5,9 +5,9 @@
 // 2. A set's player gets one answer, with the last of its reports.
 // 3. A set that a loss has cut gets no outcome. Its region may have lost the rule, and a report would undo other rows.
 import { expectedEnded, type JoinedOrder, OTHER_REFUSED, type Refusal } from '../../wire/economy/orders.ts';
-import type { EventContext } from '../../world/feature.ts';
-import { homeHooksOf } from '../../world/homes/home-hooks.ts';
-import { nestedContextOf } from '../../world/nested-context.ts';
+import type { EventContext } from '../../world/core/feature.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { type Contents, oweOutcome } from './contents-feature.ts';
 
 export interface SetOutcome {

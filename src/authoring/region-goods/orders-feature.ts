@@ -18,10 +18,10 @@ import {
   settled,
 } from '../../wire/economy/orders.ts';
 import { integer, nothing, object } from '../../wire/schema.ts';
-import { command, type EventContext, type Feature, taker } from '../../world/feature.ts';
-import { isIdle, vouched } from '../../world/idle-promise.ts';
+import { command, type EventContext, type Feature, taker } from '../../world/core/feature.ts';
+import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { ofTables, withLaterTables } from '../../world/tables/of-tables.ts';
-import { playerTable, TableZoning } from '../../world/zones/table-zoning.ts';
+import { playerTable, TableZoning } from '../../world/partitions/table-zoning.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { ReportedRun } from '../plan.ts';

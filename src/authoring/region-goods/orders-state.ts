@@ -14,19 +14,19 @@ import {
 } from '../../wire/economy/orders.ts';
 import type { EventShape } from '../../wire/events/events.ts';
 import { boolean, type Infer, integer, list, nullable, object, oneOf, text } from '../../wire/schema.ts';
-import { eventStateIn } from '../../world/events.ts';
-import type { EntryContext } from '../../world/feature.ts';
-import { runningFeaturesOf } from '../../world/log-features.ts';
-import { nestedContextOf } from '../../world/nested-context.ts';
-import { ALWAYS_EVENTS_MAX } from '../../world/outboxes.ts';
+import { eventStateIn } from '../../world/core/events.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
+import { ALWAYS_EVENTS_MAX } from '../../world/core/outboxes.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
-import { keyText } from '../../world/zones/table-zoning.ts';
+import { keyText } from '../../world/partitions/table-zoning.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
 import type { OrderAlerts } from '../../world/findings/order-alerts.ts';
-import { serialAfter } from '../../world/serials.ts';
+import { serialAfter } from '../../world/core/serials.ts';
 
 /** The limits of bags, commands and answers keep each text far shorter. */
 const TEXT_MAX: number = 2 ** 26;

@@ -1,9 +1,9 @@
 // Gives a regional feature with tables its `Zoning`, and each of its states the means to watch its rules.
 //
 // `feature-state.ts` makes one for each such feature. It changes neither the feature's version nor its saved bytes.
-import type { NeededStates } from '../../world/feature.ts';
+import type { NeededStates } from '../../world/core/feature.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
-import { TableZoning, type ZonedTable } from '../../world/zones/table-zoning.ts';
+import { TableZoning, type ZonedTable } from '../../world/partitions/table-zoning.ts';
 import { objectPlaces } from '../maps/world-maps.ts';
 import type { FeaturePlan } from '../plan.ts';
 import type { ReadRows } from '../rows.ts';
@@ -11,7 +11,7 @@ import type { Table } from '../table.ts';
 import type { WatchedTable } from './row-watch.ts';
 import { hasId, tableHomes } from './table-homes.ts';
 import { ZonedRules } from './zoned-rules.ts';
-import type { CarriedRow, Partition } from '../../world/zones/zoning.ts';
+import type { CarriedRow, Partition } from '../../world/partitions/zoning.ts';
 import { type BagsState, copiesZoning, takeCopies } from '../region-goods/copied-bags.ts';
 
 interface PlannedTable {

@@ -3,9 +3,9 @@
 // `turns.ts` asks in a log with zones. On maps, no primary sees beyond its own maps. So while a player's rows lie in
 // another log, or the player changes logs, the timer would take them for offline.
 import type { NearPlayer } from '../../wire/space/turns.ts';
-import type { EntryContext } from '../../world/feature.ts';
-import { runningFeaturesOf } from '../../world/log-features.ts';
-import { visitorsIn } from '../../world/region-visits.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { visitorsIn } from '../../world/visits/region-visits.ts';
 import type { FeatureState } from '../feature-state.ts';
 import { mustLocate } from '../looks.ts';
 import type { DueRun } from '../plan.ts';

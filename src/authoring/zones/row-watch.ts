@@ -9,8 +9,8 @@ import { keysOf } from '../../world/tables/plan.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
-import { isPlaced, keyText } from '../../world/zones/table-zoning.ts';
-import type { ZoneGuard } from '../../world/zones/zoning.ts';
+import { isPlaced, keyText } from '../../world/partitions/table-zoning.ts';
+import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import { ground } from './rule-ground.ts';
 import type { ReachedTable, TableReach } from './table-reach.ts';
 

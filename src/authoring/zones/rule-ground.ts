@@ -3,18 +3,18 @@
 // `table-reach.ts` and the maps report here, also in a log without zones.
 // A rule is safe with one thing, or with any things on one map or on joined maps, because a zone takes those whole.
 import type { LatLon } from '../../base/earth.ts';
-import type { Surroundings } from '../../world/feature.ts';
+import type { Surroundings } from '../../world/core/feature.ts';
 import { reach, RULE_PLAYERS_MAX } from '../../world/findings/rule-reach.ts';
-import { cornerOf, plotAt } from '../../world/maps/plot-grid.ts';
-import { zoneGuardOf, zoneHooksOf } from '../../world/zones/zone-guard.ts';
+import { cornerOf, plotAt } from '../../world/terrain/plot-grid.ts';
+import { zoneGuardOf, zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Zone } from '../../world/zones/zone.ts';
 import { NAMED_PLAYERS_MAX } from '../../world/zones/zoned-calls.ts';
-import type { ZoneGuard } from '../../world/zones/zoning.ts';
+import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import { supports } from '../../base/api-level.ts';
 import type { FindingKind } from '../../world/findings/findings.ts';
 import { hasJoinedMaps, plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 import type { Plots } from '../../world/maps/plots.ts';
-import { isRevised } from '../../world/revision.ts';
+import { isRevised } from '../../world/core/revision.ts';
 
 /** A thing on the Earth has this plot, and so has a deleted one. */
 export const NO_MAP = -1;

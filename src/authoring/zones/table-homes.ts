@@ -5,7 +5,7 @@
 // before.
 // The faults say "slot" for a partition. Logs reply with these sentences, so their wording must stay.
 import type { Trait } from '../../wire/columns.ts';
-import type { Home } from '../../world/zones/table-zoning.ts';
+import type { Home } from '../../world/partitions/table-zoning.ts';
 import { storedParts } from '../layers/world-layers.ts';
 import type { FeaturePlan, SavedTable } from '../plan.ts';
 import type { Table } from '../table.ts';

@@ -4,11 +4,11 @@
 import type { LatLon } from '../../base/earth.ts';
 import type { FindingKind } from '../../world/findings/findings.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
-import { plotAt } from '../../world/maps/plot-grid.ts';
+import { plotAt } from '../../world/terrain/plot-grid.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
-import { keyText, type ZonedState, type ZonedTable } from '../../world/zones/table-zoning.ts';
+import { keyText, type ZonedState, type ZonedTable } from '../../world/partitions/table-zoning.ts';
 import { hasAllRows, hasRowsAround, isGone } from '../../world/zones/zone-knowledge.ts';
 import { NEAR_METRES_MAX } from '../near-rows.ts';
 import { ground, NO_MAP } from './rule-ground.ts';

@@ -2,11 +2,11 @@
 //
 // Each such state has one. In a log without zones, tables are watched only for findings.
 import { reach } from '../../world/findings/rule-reach.ts';
-import { runningFeaturesOf } from '../../world/log-features.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
-import { zoneGuardOf } from '../../world/zones/zone-guard.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
+import { zoneGuardOf } from '../../world/division/zone-guard.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
-import type { ZoneGuard } from '../../world/zones/zoning.ts';
+import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import type { ReadRows, Row } from '../rows.ts';
 import { type Guarded, RowWatch, touch, type WatchedTable } from './row-watch.ts';
 import { ground, type Movement, type RuleContext } from './rule-ground.ts';

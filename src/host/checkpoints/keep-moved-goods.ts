@@ -9,17 +9,17 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { AppliedEntry } from '../../protocols/state-machine.ts';
 import { decodeReply, serviceCommand } from '../../wire/calls/command.ts';
 import { openEvent } from '../../wire/events/events.ts';
-import { areSameVersions, changeRules, type FeatureVersions, RULES_CHANGE } from '../../world/feature-versions.ts';
+import { areSameVersions, changeRules, type FeatureVersions, RULES_CHANGE } from '../../world/core/feature-versions.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
-import { type RunningFeature } from '../../world/running-features.ts';
-import { isOwnFeature, studioFeatures, traitsOf } from '../../world/stock-mark.ts';
+import { type RunningFeature } from '../../world/core/running-features.ts';
+import { isOwnFeature, studioFeatures, traitsOf } from '../../world/core/stock-mark.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { shareAnswers } from '../../world/zones/answers.ts';
 import { continueZone } from '../../world/zones/restored-zone.ts';
 import { zoneStateIn } from '../../world/zones/zoned-rule-changes.ts';
-import { eventStateIn } from '../../world/events.ts';
+import { eventStateIn } from '../../world/core/events.ts';
 import { keepVisits } from './kept-visits.ts';
 import { nameOfEvent } from './later-exchanges.ts';
 import type { Replayed } from './later-history.ts';
@@ -35,8 +35,8 @@ import {
   unkeptTable,
 } from './restore-risks.ts';
 import { tiedTablesOf } from './tied-rows.ts';
-import { savedWhole } from '../../world/hand-written-bytes.ts';
-import { withoutStaffValues } from '../../world/region-rewinds.ts';
+import { savedWhole } from '../../world/core/hand-written-bytes.ts';
+import { withoutStaffValues } from '../../world/rewinds/region-rewinds.ts';
 
 /** Counts by table the rows that didn't go back. A row that stays deleted counts, too. */
 export type KeptRows = Readonly<Record<string, number>>;

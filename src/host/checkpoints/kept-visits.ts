@@ -3,9 +3,9 @@
 // `tied-rows.ts` ties all visits of a player together. If their rows stay, the log must remember that these rules ran.
 import { JOINED, LEFT } from '../../wire/accounts/visit-calls.ts';
 import { MIRRORS } from '../../wire/events/mirrors.ts';
-import { visitorsIn } from '../../world/region-visits.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
-import { studioFeatures } from '../../world/stock-mark.ts';
+import { visitorsIn } from '../../world/visits/region-visits.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
+import { studioFeatures } from '../../world/core/stock-mark.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
 

@@ -2,7 +2,7 @@
 //
 // `restoring.ts` asks once it has found a state. The other logs don't go back, so rows that have moved since would be
 // in two logs, or in none.
-import type { RunningFeature } from '../../world/running-features.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
 import { lastMoveIn } from '../../world/zones/lost-moves.ts';
 import { zoneStateIn } from '../../world/zones/zoned-rule-changes.ts';
 

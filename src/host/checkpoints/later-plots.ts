@@ -3,12 +3,12 @@
 // `tied-rows.ts` shows it each written row.
 // 1. A kept row never lies on a map that has gone back. A row that goes back never lies on a map that stays closed.
 // 2. Counters and saved places tie nothing. All players share those entries, so nearly every row would stay.
-import { plotAt } from '../../world/maps/plot-grid.ts';
+import { plotAt } from '../../world/terrain/plot-grid.ts';
 import type { PlotRow } from '../../world/maps/plot-register.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import { NEWCOMER_MOVES, type StayRow, STAYS } from '../../world/maps/stays.ts';
-import { PLOTS } from '../../world/maps/terrain.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
+import { PLOTS } from '../../world/terrain/terrain.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 
 /** `stays`: the row adds a map. Other rows may hold the IDs of its objects, so the map keeps its own ID and plot. */

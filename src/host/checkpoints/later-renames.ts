@@ -2,10 +2,10 @@
 //
 // `later-history.ts` shows it the rules after each entry. A world file names only the last rename, if any. So the
 // restored state may have to pass through earlier rules, or a renamed column would lose its values.
-import type { FeatureVersions } from '../../world/feature-versions.ts';
+import type { FeatureVersions } from '../../world/core/feature-versions.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
-import { match } from '../../world/handed-over.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
+import { match } from '../../world/changes/handed-over.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
 
 /** Maps each former path that stays to its next one. A path is `feature.table`, or goes on to a column or a field. */
 export type MovedPaths = ReadonlyMap<string, string>;

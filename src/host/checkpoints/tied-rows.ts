@@ -4,10 +4,10 @@
 // tied rows stays if one of its entries exchanged something with another log.
 // Invariant: a restore keeps all writes of an entry, or none. So goods that a rule has moved between rows exist once.
 import { REPLIES } from '../../wire/events/requests.ts';
-import { PLOTS } from '../../world/maps/terrain.ts';
-import { visitorsIn } from '../../world/region-visits.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { PLOTS } from '../../world/terrain/terrain.ts';
+import { visitorsIn } from '../../world/visits/region-visits.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';

@@ -2,9 +2,9 @@
 //
 // `publish` prints it among the changes, and in its JSON.
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { narrowedProps } from '../../world/ledger/changed-props.ts';
-import { catalogueOf } from '../../world/world-setup.ts';
+import { catalogueOf } from '../../world/core/world-setup.ts';
 import { grouped } from '../core/lines.ts';
 
 /** A first catalogue can have thousands of kinds. */

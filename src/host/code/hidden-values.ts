@@ -3,7 +3,7 @@
 // `publish.ts` calls it. These values aren't in any log, so no trial finds them. Copies store them by name and never
 // move them.
 import { isConvergent } from '../../world/convergent/feature.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 
 export function hiddenValueLines(former: readonly Feature[], next: readonly Feature[]): readonly string[] {
   return former.filter(isConvergent).flatMap(({ name, promise, shownTables = {} }) => {

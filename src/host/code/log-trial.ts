@@ -9,13 +9,13 @@ import { factsOf } from '../../services/counts/audit-facts.ts';
 import { heldByRemoved } from '../../services/counts/held-goods-fact.ts';
 import { applyToggles, replay } from '../../services/restore/past-log.ts';
 import type { HeldByFeature } from '../../wire/economy/held-goods.ts';
-import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../world/feature-versions.ts';
-import type { Feature, Surroundings } from '../../world/feature.ts';
+import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../world/core/feature-versions.ts';
+import type { Feature, Surroundings } from '../../world/core/feature.ts';
 import { holdings } from '../../system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
-import { studioFeatures } from '../../world/stock-mark.ts';
+import { studioFeatures } from '../../world/core/stock-mark.ts';
 import type { LostValues } from '../../world/tables/renaming.ts';
-import { reviseTo, REVISION } from '../../world/revision.ts';
+import { reviseTo, REVISION } from '../../world/core/revision.ts';
 import { trialRefusal } from '../../world/ledger/catalogue-change.ts';
 import { rollbackObstacles } from './rollback-obstacles.ts';
 

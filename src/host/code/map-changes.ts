@@ -1,11 +1,11 @@
 // Tells the operator which maps a change adds, edits, renames or removes.
 //
 // `publish` prints it among the changes, and in its JSON.
-import { type Atlas, blueprintFor } from '../../world/maps/atlas.ts';
-import type { Feature } from '../../world/feature.ts';
+import { type Atlas, blueprintFor } from '../../world/terrain/atlas.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { losesTiles } from '../../world/maps/map-edits.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
-import { PLOTS } from '../../world/maps/terrain.ts';
+import { PLOTS } from '../../world/terrain/terrain.ts';
 
 export interface MapChanges {
   readonly added: readonly string[];

@@ -2,7 +2,7 @@
 //
 // `publish.ts` prints it among the changes. A file that only gains options changes these goods too, which is easy to miss.
 import { type StartingGoods, startingGoodsOf } from '../../system/holdings.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { grouped } from '../core/lines.ts';
 
 /** Returns no line if new players get the same goods with both lists of features. */

@@ -4,8 +4,8 @@
 // feature that got goods after the trial. Players then need that feature's calls to take their goods out.
 import { worldFeatures } from '../../presets/registry.ts';
 import { isRefusedRules } from '../../services/core/open-rules.ts';
-import { holdersIn } from '../../world/removed-stock.ts';
-import { includesStock } from '../../world/stock-mark.ts';
+import { holdersIn } from '../../world/changes/removed-stock.ts';
+import { includesStock } from '../../world/core/stock-mark.ts';
 import type { WorldView } from '../status/view.ts';
 import type { World } from '../core/world-folder.ts';
 import { isCodeKept, keptFeatures } from '../core/kept-code.ts';

@@ -1,9 +1,9 @@
 // Finds the rows that players could write after a change, and that the previous file would refuse.
 //
 // `log-trial.ts` calls it once it has taken a change back. That trial only shows that today's rows fit.
-import { match } from '../../world/handed-over.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { match } from '../../world/changes/handed-over.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { columnFaults } from '../../world/tables/changed-columns.ts';
 import type { TablePair } from '../../world/tables/matched-tables.ts';
 

@@ -18,7 +18,7 @@ import { decodeReadings, encodeReadings, parseReadingQuery, readingQuery } from 
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { decodeShare, encodeShare, parseShareQuery, type Share, shareQuery } from '../../wire/page/share.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
-import { readable } from '../../world/replies.ts';
+import { readable } from '../../world/core/replies.ts';
 import { repeat } from './waits.ts';
 
 const ANSWER_MS_MAX = 1_000;

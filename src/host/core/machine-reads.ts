@@ -3,7 +3,7 @@
 // `up`, `dev`, `test` and `publish` ask before a world gets new code. `dev/two-processes.ts` plays what stays in doubt.
 import type { ModuleCode } from '../../adapters/node/code/module-file.ts';
 import { authoredWith } from '../../base/api-level.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 
 /** Log-ins and the clients of effects need such variables while their module loads. */
 const SECRET_ENDINGS = 'KEY SECRET TOKEN PASSWORD USER ACCOUNT CLIENT ID ISSUER URL URI DSN WEBHOOK HOST PORT'.split(

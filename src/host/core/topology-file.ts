@@ -26,7 +26,7 @@ import {
   type Topology,
 } from '../../services/topology/topology.ts';
 import { worldFeatures } from '../../presets/registry.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { orRefuse } from './refusals.ts';
 import { type NamedFeatures, refuseLost } from './world-change.ts';
 

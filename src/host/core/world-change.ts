@@ -4,7 +4,7 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import { lostFeatures, planFeatureChange, type WorldChange } from '../../presets/changes/feature-change.ts';
 import type { FormerWorld, NamedFeatures } from '../../presets/changes/former-world.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 
 export type { WorldChange } from '../../presets/changes/feature-change.ts';
 export type { FormerWorld, NamedFeatures, OwnFeatures } from '../../presets/changes/former-world.ts';

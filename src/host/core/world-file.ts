@@ -1,7 +1,7 @@
 // Reads a studio's world file, a module whose default export is a list of features.
 //
 // `up`, `node`, `chaos` and the simulator read it. The export `drawDeed` chooses the actions of simulated players (see
-// `world/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
+// `world/test-players/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
 // would be left out. Otherwise that feature's guarantee would only seem to hold.
 import { issuerPackages } from '../../adapters/issuers/known-issuer.ts';
 import {
@@ -15,10 +15,10 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { withEconomyActions } from '../../presets/goods-deeds.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
 import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
-import { type DrawDeed, nextActionIn } from '../../world/deed.ts';
-import { drawnCalls } from '../../world/drawn-calls.ts';
-import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
-import { studioFeatures } from '../../world/stock-mark.ts';
+import { type DrawDeed, nextActionIn } from '../../world/test-players/deed.ts';
+import { drawnCalls } from '../../world/test-players/drawn-calls.ts';
+import { asFeature, type Feature, type GivenFeature } from '../../world/core/feature.ts';
+import { studioFeatures } from '../../world/core/stock-mark.ts';
 import { retiredFaults, type RetiringFile, withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
 import { orRefuse } from './refusals.ts';
 import { settingsFault } from './machine-reads.ts';

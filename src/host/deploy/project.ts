@@ -4,7 +4,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { firstTopology } from '../../presets/world-topology.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { TopologyName } from '../../wire/topology/topology-names.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { readWorldFile } from '../core/world-file.ts';
 import { withKeptTopologies } from '../core/logged-topology.ts';
 import { findWorld } from '../core/world-folder.ts';

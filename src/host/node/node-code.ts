@@ -7,7 +7,7 @@ import { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { LogIns } from '../../wire/accounts/log-ins.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import type { NodeFactsOptions } from '../backup/node-facts.ts';
 import { readAsDigest, readAsKept } from '../code/code-levels.ts';
 import { isCodeKept, keptFeatures, settleCode, studioCode } from '../core/kept-code.ts';

@@ -14,7 +14,7 @@ import { loadPage, openPageServer } from '../../adapters/node/http/page-server.t
 import { playersAddress } from '../../crowd/gateways.ts';
 import type { Clock, PlayerListener } from '../../runtime/ports.ts';
 import { worldFeatures } from '../../presets/registry.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { isCodeKept, keptFeatures } from '../core/kept-code.ts';
 import { orRefuse } from '../core/refusals.ts';
 import { KEY_FILE, type World } from '../core/world-folder.ts';
@@ -33,8 +33,8 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { readHead } from '../../wire/page/story.ts';
 import { FIND_ROWS, type RowSearch } from '../../wire/staff/row-search.ts';
 import type { WorldDescription } from '../../wire/calls/world-description.ts';
-import { studioFeatures } from '../../world/stock-mark.ts';
-import { isForClients, namedCalls } from '../../world/named-calls.ts';
+import { studioFeatures } from '../../world/core/stock-mark.ts';
+import { isForClients, namedCalls } from '../../world/core/named-calls.ts';
 
 const LINE_BYTES_MAX: number = 64 * 1024 * 1024;
 const OPERATOR_KEY_FILE = 'operator.key';

@@ -21,7 +21,7 @@ import {
 import { NEWEST_PARCELS_MAX, newestParcels } from '../../demo/land.ts';
 import { nameOf, ownerOfName } from '../../system/names.ts';
 import { joinedMapAnswers } from '../../wire/page/joined-map-views.ts';
-import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
+import { MAPS_ORIGIN } from '../../world/terrain/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { worldName } from '../../world/names/world-name.ts';
 import type { NodeView, Sample } from '../status/view.ts';

@@ -9,13 +9,13 @@ import { isPlace, placesFor } from '../../wire/calls/parcel-arguments.ts';
 import { formOf } from '../../wire/schema.ts';
 import type { GroupAudit, NodeStatus } from '../../wire/status/status.ts';
 import type { CallFacts, FeatureFacts, RegionStanding, PendingWork, WorldFacts } from '../../wire/page/watch.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
 import { sagasIn } from '../status/audits.ts';
 import { leaderStatus, type Sample } from '../status/view.ts';
 import { zoneTiles } from '../status/zone-view.ts';
 import { centresOf } from '../faults/wan.ts';
-import { studioFeatures } from '../../world/stock-mark.ts';
+import { studioFeatures } from '../../world/core/stock-mark.ts';
 
 /** Where players are is no feature of a log, and waits all the same when nobody holds a region. */
 const POSITIONS: FeatureFacts = { name: 'position', promise: 'ephemeral', isOwn: false };

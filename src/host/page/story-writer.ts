@@ -5,7 +5,7 @@ import type { Clock, PlayerLink } from '../../runtime/ports.ts';
 import { crowdLine, frameLine, storyHead } from '../../wire/page/story.ts';
 import { CROWD, decodeCrowd, type Dot, type HappeningKind, type LookBody } from '../../wire/page/watch.ts';
 import type { PageBroadcaster } from './page-broadcaster.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import { viewOf } from '../status/view.ts';

@@ -12,7 +12,7 @@ import { changeOf, logsOf } from '../../services/changes/unfinished-changes.ts';
 import { isZone } from '../../services/topology/growth.ts';
 import { logFeaturesOf, type Topology } from '../../services/topology/topology.ts';
 import { worldFeatures } from '../../presets/registry.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { type ChangeableWorld, pollUntil, type WorldHome } from '../repair/changeable-world.ts';
 import {
   isCodeKept,

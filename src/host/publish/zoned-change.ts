@@ -6,7 +6,7 @@ import { worldFeatures } from '../../presets/registry.ts';
 import { isOfRules } from '../../services/core/open-rules.ts';
 import { isZone, zonesOf } from '../../services/topology/growth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { strandings, zoningFaults } from '../../world/zones/zoned-rule-changes.ts';
 import type { WorldView } from '../status/view.ts';
 

@@ -23,7 +23,7 @@ import {
   type Restored,
   restoreRegion,
 } from '../checkpoints/restoring.ts';
-import type { WaitingJobs } from '../../world/settling-calls.ts';
+import type { WaitingJobs } from '../../world/rewinds/settling-calls.ts';
 import { listed } from '../checkpoints/later-exchanges.ts';
 import {
   refusalFor,

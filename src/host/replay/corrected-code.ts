@@ -7,10 +7,10 @@ import type { LogPlace } from '../../runtime/stored-log.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { formOf, layoutOf, type Schema } from '../../wire/schema.ts';
-import type { FeatureRegistry, FeatureVersion } from '../../world/feature-versions.ts';
-import type { Feature, Surroundings } from '../../world/feature.ts';
+import type { FeatureRegistry, FeatureVersion } from '../../world/core/feature-versions.ts';
+import type { Feature, Surroundings } from '../../world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 
 export interface CorrectedCode extends WorldCode {
   /** Returns the topology after a publish of this code. Throws `StartError` if that would be refused. */

@@ -11,7 +11,7 @@ import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/to
 import { decodeCommand, decodeQuery } from '../../wire/calls/command.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
-import { readable } from '../../world/replies.ts';
+import { readable } from '../../world/core/replies.ts';
 import type { FoundCall } from './call-sources.ts';
 import { type CorrectedCode, withCorrectedCode } from './corrected-code.ts';
 import { eraseInParts } from './erased-since.ts';

@@ -13,7 +13,7 @@ import { homeIn } from '../../services/topology/surroundings.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import { erasures } from '../../system/erasures.ts';
 import { type CallName, callNameText } from '../../wire/status/call-place.ts';
-import { callClause } from '../../world/fault-report.ts';
+import { callClause } from '../../world/core/fault-report.ts';
 import { type AskOptions, EXIT_NOT_DONE } from '../core/commands.ts';
 import { describeMove } from '../audit/audit-lines.ts';
 import { studioCode, withKeptNames } from '../core/kept-code.ts';

@@ -8,9 +8,9 @@ import { decodeReply } from '../../wire/calls/command.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { showValue, withoutTexts } from '../../wire/status/hidden-values.ts';
-import type { Fault } from '../../world/entry-work.ts';
-import { argumentsOf, reportOf } from '../../world/fault-report.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Fault } from '../../world/core/entry-work.ts';
+import { argumentsOf, reportOf } from '../../world/core/fault-report.ts';
+import type { Feature } from '../../world/core/feature.ts';
 
 const TEXT_MAX = 100_000;
 

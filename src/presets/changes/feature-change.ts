@@ -10,13 +10,18 @@ import { shardsForbidden } from '../../world/findings/findings.ts';
 import { findFeature, findOtherVersion, requiredStockNames, stockFeatures, worldFeatures } from '../registry.ts';
 import { hasStacks } from '../../system/item-holdings.ts';
 import { formerFeatures, foundingVersions } from '../../system/frozen/released-features.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
-import { isHandedOver } from '../../world/handed-over.ts';
-import { areSameVersions, type FeatureVersions, isDescribed, versionOfFeature } from '../../world/feature-versions.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
+import { isHandedOver } from '../../world/changes/handed-over.ts';
+import {
+  areSameVersions,
+  type FeatureVersions,
+  isDescribed,
+  versionOfFeature,
+} from '../../world/core/feature-versions.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
-import type { Feature } from '../../world/feature.ts';
-import { PLOTS } from '../../world/maps/terrain.ts';
-import { type ListedFeature, setupOf } from '../../world/world-setup.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { PLOTS } from '../../world/terrain/terrain.ts';
+import { type ListedFeature, setupOf } from '../../world/core/world-setup.ts';
 import { retiredLine } from './retired-stock.ts';
 import { StockChange } from './stock-change.ts';
 import { type FormerWorld, type NamedFeatures, remembered } from './former-world.ts';

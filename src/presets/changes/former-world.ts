@@ -2,10 +2,10 @@
 //
 // `feature-change.ts` and `stock-change.ts` compare them.
 import type { Topology } from '../../services/topology/topology.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { hasEffects } from '../../world/sagas/effects.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
-import { setupOf } from '../../world/world-setup.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
+import { setupOf } from '../../world/core/world-setup.ts';
 import { stockFeatures, worldFeatures } from '../registry.ts';
 
 /** A world keeps this record of its studio's features. */

@@ -8,9 +8,9 @@ import { listableFeatures, worldFeatures } from '../registry.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
 import { isSystemName } from '../../system/system-features.ts';
 import { firstFeatures } from '../../wire/calls/stock-facts.ts';
-import type { Feature } from '../../world/feature.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
-import { type ListedFeature, listedWith, setupFeature, setupOf } from '../../world/world-setup.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
+import { type ListedFeature, listedWith, setupFeature, setupOf } from '../../world/core/world-setup.ts';
 
 export interface RetiringFile {
   /** The file's default export. */

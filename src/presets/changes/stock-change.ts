@@ -1,14 +1,14 @@
 // Compares the stock features that a stored world has with those that its next file chooses.
 //
 // `feature-change.ts` plans the change with it. It's pure, so it can't see goods: each log checks those itself
-// (`world/removed-stock.ts`).
+// (`world/changes/removed-stock.ts`).
 import { supports } from '../../base/api-level.ts';
 import { defaultsBeside, findFeature, listableFeatures } from '../registry.ts';
 import type { RemovedStock } from '../../services/topology/topology.ts';
 import { isSystemName } from '../../system/system-features.ts';
 import { CHARACTERS } from '../../wire/accounts/character-calls.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
-import { type ListedFeature, listedWith, setupOf } from '../../world/world-setup.ts';
+import { type ListedFeature, listedWith, setupOf } from '../../world/core/world-setup.ts';
 import { listedIn, partFault, retiredLine } from './retired-stock.ts';
 import type { FormerWorld, NamedFeatures } from './former-world.ts';
 

@@ -19,9 +19,9 @@ import type {
   ShownTable,
   WorldDescription,
 } from '../../wire/calls/world-description.ts';
-import { namedCalls } from '../../world/named-calls.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
-import type { Caller, Feature } from '../../world/feature.ts';
+import { namedCalls } from '../../world/core/named-calls.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
+import type { Caller, Feature } from '../../world/core/feature.ts';
 import type { Topology } from '../topology/topology.ts';
 import { groupCalls, refusedToPlayers } from './group-calls.ts';
 

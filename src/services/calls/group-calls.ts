@@ -13,9 +13,9 @@ import { decodeReply, encodeCommand, type Reply, serviceRequest } from '../../wi
 import { type AckLevel, type ReadBound, STORE } from '../../wire/calls/levels.ts';
 import { type CommonRefusal, parseCommandId, type PlayerFrame } from '../../wire/clients/player.ts';
 import { decodeWith, isWrittenAlike, type Schema } from '../../wire/schema.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
-import type { Feature } from '../../world/feature.ts';
-import { isForClients, type NamedCall, namedCalls } from '../../world/named-calls.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { isForClients, type NamedCall, namedCalls } from '../../world/core/named-calls.ts';
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from './route.ts';
 import type { Topology } from '../topology/topology.ts';
 import { isDeferred, SHARDS } from '../../wire/economy/journeys.ts';

@@ -4,7 +4,7 @@
 import type { LimitQuery } from '../../base/query-runner.ts';
 import { decodeCommand, decodeQuery } from '../../wire/calls/command.ts';
 import { callerOf } from '../../wire/calls/query-caller.ts';
-import { readable } from '../../world/replies.ts';
+import { readable } from '../../world/core/replies.ts';
 
 /** Starts the limit. The returned function ends it, and then calls `answer`. */
 export function limitUntilAnswered<Answer>(

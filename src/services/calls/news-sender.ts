@@ -14,7 +14,7 @@ import { STORE } from '../../wire/calls/levels.ts';
 import { isFromPlayer } from '../../wire/calls/senders.ts';
 import { hasChanges, NEWS, news, NEWS_EVERY_MS, RENEW_MS } from '../../wire/clients/live-news.ts';
 import { encodePeerMessage, type GroupAnswer } from '../../wire/peers/peer.ts';
-import { readable } from '../../world/replies.ts';
+import { readable } from '../../world/core/replies.ts';
 import type { BatchedSender } from './batched-sender.ts';
 import { outcomeOf } from './group-calls.ts';
 

@@ -12,7 +12,7 @@ import { stacksToBring } from '../../wire/economy/goods.ts';
 import { redirectOf, carriedReply, carry, firstHomeOf, shardOf } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { settlePlayer, whereLives } from '../../wire/economy/shard-calls.ts';
-import type { Travel } from '../../world/feature.ts';
+import type { Travel } from '../../world/core/feature.ts';
 import { wholeGoods } from '../../world/shards/whole-goods.ts';
 import { highestOf } from '../topology/growth.ts';
 import { shardsOf } from '../topology/surroundings.ts';

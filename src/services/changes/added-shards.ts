@@ -11,7 +11,7 @@ import { changeOf, namesOf, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
 import { featuresAgainstHomes, wantsHomes } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { unguardedAdvice } from '../../world/homes/home-features.ts';
 import { groupOfSite } from '../topology/sites.ts';
 

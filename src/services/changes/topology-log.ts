@@ -20,7 +20,7 @@ import {
   type TopologyWrite,
   writeTopology,
 } from '../../wire/topology/topology-calls.ts';
-import { JOIN } from '../../world/feature-versions.ts';
+import { JOIN } from '../../world/core/feature-versions.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { askService } from '../calls/ask-service.ts';
 import { withAdditionsOf } from '../topology/file-edits.ts';

@@ -4,11 +4,11 @@
 // after it has been made, and then changes nothing.
 import type { NodeId } from '../../base/id.ts';
 import { isInside, tileName, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
-import type { Feature } from '../../world/feature.ts';
-import type { Atlas } from '../../world/maps/atlas.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import type { Atlas } from '../../world/terrain/atlas.ts';
 import { namesJoinedWith } from '../../world/maps/joined-maps.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
-import { MAPS_ORIGIN, PLOTS } from '../../world/maps/terrain.ts';
+import { MAPS_ORIGIN, PLOTS } from '../../world/terrain/terrain.ts';
 import { within } from '../../world/space/region-map.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { zoneWithMap } from './zone-with-map.ts';

@@ -3,7 +3,7 @@
 // `zone-edits.ts` asks, so that a repeated split creates nothing. Only a region's log knows where its maps lie, so this
 // goes by the goal in each zone's nonce. It misses a map that has moved without its name.
 import type { ZoneTile } from '../../base/zone-tiles.ts';
-import { FIRST_INSTANCE_PLOT, isLargePlot, plotAt, plotShiftAt } from '../../world/maps/plot-grid.ts';
+import { FIRST_INSTANCE_PLOT, isLargePlot, plotAt, plotShiftAt } from '../../world/terrain/plot-grid.ts';
 import { tilesOf } from '../../world/zones/tile-moves.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';

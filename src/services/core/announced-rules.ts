@@ -11,8 +11,8 @@ import {
   featureVersions,
   LOG_RULES,
   versionOfFeature,
-} from '../../world/feature-versions.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+} from '../../world/core/feature-versions.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { storeFeatures } from '../topology/store-plan.ts';
 import { featuresNow, logRules, type WorldCode } from '../topology/log-rules.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';

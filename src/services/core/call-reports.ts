@@ -11,8 +11,8 @@ import { watchedMachine } from '../../runtime/watched-machine.ts';
 import { type CallPlace, callNameText, type UnloggedCall } from '../../wire/status/call-place.ts';
 import { withoutTexts } from '../../wire/status/hidden-values.ts';
 import { ConvergentStates, type ConvergentStatesOptions, type Decided } from '../../world/convergent/states.ts';
-import type { Fault } from '../../world/entry-work.ts';
-import { argumentsOf } from '../../world/fault-report.ts';
+import type { Fault } from '../../world/core/entry-work.ts';
+import { argumentsOf } from '../../world/core/fault-report.ts';
 import { failedFeatures } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
 

@@ -9,9 +9,9 @@ import { failedCall } from '../../base/rule-call.ts';
 import { SkippedRuleError } from '../../base/running-rule.ts';
 import { HIDDEN_MESSAGE } from '../../runtime/troubles.ts';
 import { STORE_NAME } from '../topology/store-plan.ts';
-import { type FaultReport, reportOf } from '../../world/fault-report.ts';
+import { type FaultReport, reportOf } from '../../world/core/fault-report.ts';
 import { ERASURES_OF, FIND_PERSONAL } from '../../wire/personal.ts';
-import type { Fault } from '../../world/entry-work.ts';
+import type { Fault } from '../../world/core/entry-work.ts';
 import type { NodeSetting } from './node-role.ts';
 
 const LOG_EVERY_MS = 10_000;

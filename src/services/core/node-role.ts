@@ -51,14 +51,14 @@ import type {
   SpaceStatus,
   StoreStatus,
 } from '../../wire/status/status.ts';
-import type { Fault } from '../../world/entry-work.ts';
+import type { Fault } from '../../world/core/entry-work.ts';
 import type { ReceiptFile } from './backup-receipt.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import type { Reconciler } from './reconciler.ts';
 import type { LogStep, LogStepDone } from '../calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
 import type { PlayerRoom } from './player-room.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
 import type { Preparations } from './preparations.ts';
 import type { Releases } from './releases.ts';
 import type { Incarnations } from '../topology/incarnations.ts';

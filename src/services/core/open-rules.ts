@@ -4,9 +4,9 @@
 // under way or refused is a trouble of the node; one that is made is a line in the node's log.
 import { HIDDEN_MESSAGE } from '../../runtime/troubles.ts';
 import { CROWDED_SESSIONS, FIRST_LIMITS } from '../../protocols/sessions.ts';
-import type { FeatureRegistry } from '../../world/feature-versions.ts';
-import { holdersIn } from '../../world/removed-stock.ts';
-import { FIRST_REVISIONS, revisionNeededBy } from '../../world/revision.ts';
+import type { FeatureRegistry } from '../../world/core/feature-versions.ts';
+import { holdersIn } from '../../world/changes/removed-stock.ts';
+import { FIRST_REVISIONS, revisionNeededBy } from '../../world/core/revision.ts';
 import { forgetFailures } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
 import { Opening } from './opening.ts';

@@ -7,7 +7,7 @@ import type { NodeId } from '../../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
 import type { Troubles } from '../../runtime/troubles.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
-import { REVISION } from '../../world/revision.ts';
+import { REVISION } from '../../world/core/revision.ts';
 import { Timers } from './timers.ts';
 import { worldGroupOf } from '../topology/sites.ts';
 import type { NodePlan, Topology } from '../topology/topology.ts';

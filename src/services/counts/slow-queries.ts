@@ -3,7 +3,7 @@
 // `auditor.ts` has one for each copy. Nobody can divide a studio's query, so a slow one runs rarely, and `status` names it.
 import type { Clock } from '../../runtime/ports.ts';
 import type { SlowQuery } from '../../wire/status/status.ts';
-import type { Query } from '../../world/feature.ts';
+import type { Query } from '../../world/core/feature.ts';
 
 /** Players notice a longer pause. */
 export const SLOW_MS = 100;

@@ -23,8 +23,8 @@ import {
   serviceValue,
 } from '../../wire/calls/command.ts';
 import { GATHER, UNDER_WAY } from '../../wire/zones/zones.ts';
-import type { Feature } from '../../world/feature.ts';
-import { traitsOf } from '../../world/stock-mark.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { traitsOf } from '../../world/core/stock-mark.ts';
 
 const FIND = { name: FIND_PERSONAL, shape: findPersonal };
 const EDIT = { name: EDIT_ROWS, shape: editRows };

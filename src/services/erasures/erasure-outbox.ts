@@ -21,7 +21,7 @@ import { erased, erasedUpTo, noteErased } from '../../system/erased.ts';
 import { erasureAfter, erasures, erasuresStanding, logErased } from '../../system/erasures.ts';
 import { moderation } from '../../system/moderation.ts';
 import { forgetIdentities, proofs, proofsOf } from '../../system/proofs.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../core/dispatcher.ts';
 import { type AskLog, eraseInLog } from './erase-in-log.ts';
 import type { StepToDo } from '../../wire/calls/saga-calls.ts';

@@ -14,7 +14,7 @@ import {
 } from '../../wire/events/events.ts';
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from '../calls/route.ts';
 import { serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
-import { eventStateIn } from '../../world/events.ts';
+import { eventStateIn } from '../../world/core/events.ts';
 import type { LedLog, LogOutbox, Pace, Recording } from '../core/dispatcher.ts';
 
 const PENDING = { name: 'events.pending', shape: pendingEvents };

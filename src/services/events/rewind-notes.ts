@@ -4,7 +4,7 @@
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
-import { forcedEpochIn, wentBackCommand } from '../../world/region-rewinds.ts';
+import { forcedEpochIn, wentBackCommand } from '../../world/rewinds/region-rewinds.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { PrimarySteps, type Steps } from './primary-steps.ts';
 

@@ -6,7 +6,7 @@ import { learnShards, ROUTES } from '../../wire/economy/homes.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
 import { learnedShards } from '../../world/homes/routes-feature.ts';
-import { joinRules, RULES_JOIN } from '../../world/feature-versions.ts';
+import { joinRules, RULES_JOIN } from '../../world/core/feature-versions.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { hasHomes, nearbyShards } from '../topology/homes.ts';
 import { findNode } from '../topology/topology.ts';

@@ -32,8 +32,8 @@ import {
   useCode,
 } from '../../system/proofs.ts';
 import type { PlayerRoom } from '../core/player-room.ts';
-import type { Feature } from '../../world/feature.ts';
-import { callOf } from '../../world/named-calls.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { callOf } from '../../world/core/named-calls.ts';
 import { AccountLog, type AccountLogOptions, type ProvesIdentities } from './account-log.ts';
 import { Characters } from './characters.ts';
 import { type Caller, LogInLine, type Turn } from './log-in-line.ts';

@@ -13,7 +13,7 @@ import { keptSchema } from '../../wire/columns.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { parsedJson } from '../../wire/json-checks.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { findNames, nameChange, nameOf } from '../../system/names.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { NAME_CHANGED } from '../links/pushes.ts';

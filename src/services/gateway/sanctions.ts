@@ -21,7 +21,7 @@ import {
   sanctionsPage,
 } from '../../wire/staff/sanction-calls.ts';
 import { schemaOf } from '../../wire/columns.ts';
-import { barredBy, EVERYBODY, hasEnded, inForce, type SanctionList } from '../../world/sanctions.ts';
+import { barredBy, EVERYBODY, hasEnded, inForce, type SanctionList } from '../../world/core/sanctions.ts';
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import { Timers } from '../core/timers.ts';
 

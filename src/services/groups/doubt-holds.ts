@@ -8,7 +8,7 @@ import { CLOSE_DOUBTS, DOUBTS_AT_ONCE, HOMES } from '../../wire/economy/homes.ts
 import { isInForce, MODERATION, type Sanction, SANCTIONS } from '../../wire/staff/sanction-calls.ts';
 import { playersOf } from '../../world/homes/doubts.ts';
 import type { Doubt, HomeState } from '../../world/homes/home-state.ts';
-import type { SanctionList } from '../../world/sanctions.ts';
+import type { SanctionList } from '../../world/core/sanctions.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import type { Task, TaskSource } from '../core/reconciler.ts';

@@ -9,7 +9,7 @@ import type { GroupLoop } from '../../runtime/group-loop.ts';
 import type { RaftGroup } from '../../runtime/raft-group.ts';
 import { encodeQuery } from '../../wire/calls/command.ts';
 import { HUB_MARK } from '../../wire/economy/journeys.ts';
-import { JOIN } from '../../world/feature-versions.ts';
+import { JOIN } from '../../world/core/feature-versions.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { askService } from '../calls/ask-service.ts';
 import { HOMES, homesStanding } from '../../wire/economy/homes.ts';

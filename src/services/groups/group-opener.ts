@@ -5,7 +5,7 @@ import type { Recovered } from '../../protocols/raft/messages.ts';
 import type { OperatedGroup } from '../../runtime/group.ts';
 import type { GroupLoop } from '../../runtime/group-loop.ts';
 import { type AuditLine, RESUMED } from '../../wire/staff/audit-log.ts';
-import type { FeatureRegistry } from '../../world/feature-versions.ts';
+import type { FeatureRegistry } from '../../world/core/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import type { LogHome } from '../calls/operation.ts';
 import type { ExternalLogGroups } from './external-log-groups.ts';

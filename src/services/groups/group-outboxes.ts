@@ -5,7 +5,7 @@ import type { OperatedGroup } from '../../runtime/group.ts';
 import type { Events } from '../../runtime/ports.ts';
 import { erasures } from '../../system/erasures.ts';
 import { STORE } from '../../wire/calls/levels.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { isSagaFeature } from '../../world/sagas/feature.ts';
 import { isFenced } from '../backup/timeline.ts';
 import type { Route } from '../calls/route.ts';

@@ -8,7 +8,7 @@ import { unguardedAdvice } from '../../world/homes/home-features.ts';
 import type { HomeState } from '../../world/homes/home-state.ts';
 import { areSameDrains, sweptPercent } from '../../world/homes/sweeps.ts';
 import { isOlderEvent } from '../../world/homes/switching.ts';
-import { JOIN } from '../../world/feature-versions.ts';
+import { JOIN } from '../../world/core/feature-versions.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import type { Task, TaskSource } from '../core/reconciler.ts';

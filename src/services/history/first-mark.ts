@@ -4,7 +4,7 @@
 import { ByteReader } from '../../base/bytes.ts';
 import { type AuditLine, RESUMED, UNRECORDED } from '../../wire/staff/audit-log.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
-import { loadRevision } from '../../world/revision.ts';
+import { loadRevision } from '../../world/core/revision.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 
 /** A checkpoint of the first release has the founding features, and no revision. One of a new world has a revision. */

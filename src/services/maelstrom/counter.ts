@@ -7,7 +7,7 @@ import type { Shape } from '../../wire/calls/call-shape.ts';
 import { fieldOf } from '../../wire/peers/maelstrom.ts';
 import { integer, nothing, object } from '../../wire/schema.ts';
 import { convergentFeature, update } from '../../world/convergent/feature.ts';
-import { query } from '../../world/feature.ts';
+import { query } from '../../world/core/feature.ts';
 import { change, read } from './handles.ts';
 import { openSharedStore } from './shared-store.ts';
 import type { OpenWorkload } from './workload.ts';

@@ -8,7 +8,7 @@ import type { Shape } from '../../wire/calls/call-shape.ts';
 import { fieldOf } from '../../wire/peers/maelstrom.ts';
 import { list, nothing, object, text } from '../../wire/schema.ts';
 import { convergentFeature, type ConvergentFeature, update } from '../../world/convergent/feature.ts';
-import { query } from '../../world/feature.ts';
+import { query } from '../../world/core/feature.ts';
 import { change, read, textOf } from './handles.ts';
 import { openSharedStore } from './shared-store.ts';
 import type { Handle, MaelstromPorts, Members, Workload } from './workload.ts';

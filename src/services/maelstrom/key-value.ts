@@ -6,7 +6,7 @@ import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, type Decision, done, rejected } from '../../base/errors.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { nothing, object, text } from '../../wire/schema.ts';
-import { command, type Feature, query } from '../../world/feature.ts';
+import { command, type Feature, query } from '../../world/core/feature.ts';
 
 const KEY_LENGTH_MAX = 1_024;
 /** Two of them and a key fit into one command, whatever their characters. */

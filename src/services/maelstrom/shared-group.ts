@@ -8,7 +8,7 @@ import type { Group } from '../../runtime/group.ts';
 import type { Peers } from '../../runtime/ports.ts';
 import { GroupLoop } from '../../runtime/group-loop.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { createGroupMachine } from '../../world/group-machine.ts';
 import { GroupRequestServer } from '../calls/group-request-server.ts';
 import { BatchedSender } from '../calls/batched-sender.ts';

@@ -1,10 +1,10 @@
 // Measures what grows with the number of players on this node, for `player-room.ts`.
 import { decodeReply, encodeQuery } from '../../wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { accounts, ACCOUNTS_MAX } from '../../system/accounts.ts';
 import { Ledger } from '../../world/ledger/ledger.ts';
-import { callOf } from '../../world/named-calls.ts';
+import { callOf } from '../../world/core/named-calls.ts';
 import type { NodeRole, NodeSetting } from '../core/node-role.ts';
 import type { NodeSizes } from '../core/player-room.ts';
 import { isWorldRevised } from '../core/releases.ts';

@@ -3,8 +3,8 @@
 // `outside-calls.ts` calls it. Such a key has a secret and the log only its digest, so no folder can make it again.
 import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { HAS_KEY, hasKey, ISSUED_KEYS, NOTE_KEY, noteKey } from '../../wire/staff/issued-keys.ts';
-import { ISSUED_KEYS_MAX } from '../../world/issued-keys-feature.ts';
-import { joinRules, RULES_JOIN } from '../../world/feature-versions.ts';
+import { ISSUED_KEYS_MAX } from '../../world/built-in/issued-keys-feature.ts';
+import { joinRules, RULES_JOIN } from '../../world/core/feature-versions.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { askWorldGroup } from '../changes/topology-log.ts';
 import type { NodeSetting } from '../core/node-role.ts';

@@ -21,7 +21,7 @@ import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { type Preview, PREVIEW, previewCall } from '../../wire/calls/preview.ts';
 import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff/staff-calls.ts';
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
-import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
+import { isOwnFeature, traitsOf } from '../../world/core/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
 import { askZones, type Gathering } from '../calls/zone-calls.ts';

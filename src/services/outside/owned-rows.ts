@@ -9,7 +9,7 @@ import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { FIND_ROWS, findRows, type LogRows } from '../../wire/staff/row-search.ts';
 import { compoundKey } from '../../world/tables/compound-key.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
-import type { NamedCall } from '../../world/named-calls.ts';
+import type { NamedCall } from '../../world/core/named-calls.ts';
 import { awaitsRows, type LogTraffic } from './table-search.ts';
 
 /** Busy shards never rest, so the answer then comes with a warning. */

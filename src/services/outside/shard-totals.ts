@@ -7,7 +7,7 @@ import type { ItemsAudit } from '../../wire/economy/goods.ts';
 import { HOMES_AUDIT, type HomesAudit } from '../../wire/economy/homes.ts';
 import { auditShards, type ShardsAudit } from '../../wire/economy/shard-calls.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
-import type { NamedCall } from '../../world/named-calls.ts';
+import type { NamedCall } from '../../world/core/named-calls.ts';
 import { inAllShards } from '../../world/shards/feature.ts';
 import { stacksInAllShards } from '../../world/shards/stack-totals.ts';
 

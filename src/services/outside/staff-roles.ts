@@ -2,7 +2,7 @@
 //
 // Gateways decide by this table (`permissions.ts`), and `npm run reference` writes the manual's table from it.
 // Logs record the role with each call, so a change here doesn't change how old entries replay.
-import type { StaffRight } from '../../world/stock-traits.ts';
+import type { StaffRight } from '../../world/hooks/stock-traits.ts';
 
 /** These stand for a kind of call, and not for one name. */
 export const AS_PLAYER = '--as';

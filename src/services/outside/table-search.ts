@@ -15,10 +15,10 @@ import {
   type LogRows,
   type RowSearch,
 } from '../../wire/staff/row-search.ts';
-import type { Correctable } from '../../world/corrections.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Correctable } from '../../world/rows/corrections.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { holdsText, RowFilter } from '../../world/rows/row-filter.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { isOfStore } from '../calls/group-calls.ts';
 import { openHomes } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';

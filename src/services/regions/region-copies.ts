@@ -4,7 +4,7 @@
 // `region-node.ts` owns one. A copy whose folder is damaged is set aside and begun anew: blank, it counts
 // for nothing until a primary has brought it level, and the other copies of this node go on. One that is
 // whole and of another program ends the node: it is all that the program that wrote it has.
-import type { Standing } from '../../world/region-visits.ts';
+import type { Standing } from '../../world/visits/region-visits.ts';
 import { ByteReader } from '../../base/bytes.ts';
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import type { Notice, StateMachine } from '../../protocols/state-machine.ts';
@@ -17,19 +17,19 @@ import { encodeCommand, serviceQuery, serviceValue } from '../../wire/calls/comm
 import type { PeerMessage } from '../../wire/peers/peer.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { CopyStatus } from '../../wire/status/status.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
-import { revisionHas } from '../../world/revision.ts';
+import { revisionHas } from '../../world/core/revision.ts';
 import { spawns } from '../../system/spawns.ts';
-import { callOf } from '../../world/named-calls.ts';
-import { shownNotice } from '../../world/shown-rows.ts';
+import { callOf } from '../../world/core/named-calls.ts';
+import { shownNotice } from '../../world/hooks/shown-rows.ts';
 import { within } from '../../world/space/region-map.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
-import { traitsOf } from '../../world/stock-mark.ts';
+import { traitsOf } from '../../world/core/stock-mark.ts';
 import { letterCountsIn } from '../../world/zones/lost-moves.ts';
 import { ownersNotice } from '../../world/zones/owner-notices.ts';
 import { Auditor } from '../counts/auditor.ts';
-import type { LogSight } from '../../world/player-sight.ts';
+import type { LogSight } from '../../world/hooks/player-sight.ts';
 import { Dispatcher, type LedLog } from '../core/dispatcher.ts';
 import { EventOutbox, toLogs } from '../events/event-outbox.ts';
 import { LostAnswers } from '../events/lost-answers.ts';
@@ -59,7 +59,7 @@ import { type RegionPlan, regionNodesOf, type Topology } from '../topology/topol
 import { RewindNotes } from '../events/rewind-notes.ts';
 import { RouteLessons } from '../events/route-lessons.ts';
 import { isWorldRevised } from '../core/releases.ts';
-import { needsPlace } from '../../world/query-place.ts';
+import { needsPlace } from '../../world/space/query-place.ts';
 import { placedQuery } from '../space/placed-query.ts';
 import type { LinkedSetting } from '../links/node-links.ts';
 

@@ -6,7 +6,7 @@ import { invariant } from '../../base/errors.ts';
 import type { Entry } from '../../protocols/state-machine.ts';
 import { erasures, erasuresStanding, REPEATED_MAX, WAIT_DAYS_MAX } from '../../system/erasures.ts';
 import { STORE } from '../../wire/calls/levels.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { logsOf } from '../changes/unfinished-changes.ts';

@@ -8,8 +8,8 @@ import { proofs, proofsOf } from '../../system/proofs.ts';
 import { sessions } from '../../system/sessions.ts';
 import { serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { isTombstone, type Sanction } from '../../wire/staff/sanction-calls.ts';
-import type { Feature } from '../../world/feature.ts';
-import { EVERYBODY } from '../../world/sanctions.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { EVERYBODY } from '../../world/core/sanctions.ts';
 import { AddedEntries, type PastLog, rowsIn } from './past-log.ts';
 
 const PROOFS_OF = { name: `${proofs.name}.of`, shape: proofsOf };

@@ -7,7 +7,7 @@ import { stateWithoutHead } from '../../runtime/copy-journal.ts';
 import { endOfState, type LogPlace, type StoredState } from '../../runtime/stored-log.ts';
 import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
 import { encodeWith } from '../../wire/schema.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import { type LogPlan, logsOf } from '../changes/unfinished-changes.ts';
 import { logRules, type WorldCode } from '../topology/log-rules.ts';

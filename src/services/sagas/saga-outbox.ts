@@ -26,7 +26,7 @@ import {
 import { withStamp } from '../../wire/staff/rewind-stamp.ts';
 import { isStaffSession, WENT_BACK } from '../../wire/staff/staff-calls.ts';
 import { UNDER_WAY } from '../../wire/zones/zones.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { hasUniqueKeys, isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import { SagaStates } from '../../world/sagas/saga-states.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';

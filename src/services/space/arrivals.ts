@@ -1,7 +1,7 @@
 // Reports to a region's log which players have come to the region, and which are missing.
 //
 // `region-copies.ts` has one for each copy. A primary compares its space with the log's table, and keeps no list of its
-// own. So a new primary continues where the last one stopped. Without `world/region-visits.ts`, it sets no timer.
+// own. So a new primary continues where the last one stopped. Without `world/visits/region-visits.ts`, it sets no timer.
 import {
   changesToReport,
   hasJoined,
@@ -9,15 +9,15 @@ import {
   type Standing,
   visitorsIn,
   waitsForJoin,
-} from '../../world/region-visits.ts';
+} from '../../world/visits/region-visits.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { QueryHold, ReplicaSet } from '../../runtime/replica-set.ts';
 import { decodeCommand, decodeQuery, decodeReply, serviceCommand } from '../../wire/calls/command.ts';
 import { callerOf } from '../../wire/calls/query-caller.ts';
 import { REPORTED_MAX, reportVisits } from '../../wire/accounts/region-visits.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
-import { readable } from '../../world/replies.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
+import { readable } from '../../world/core/replies.ts';
 
 /** A primary compares this often. A newcomer's command doesn't wait for that. */
 export const COMPARE_MS = 200;

@@ -6,11 +6,11 @@
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { BATCHES_MAX, type ChunkMessageOf } from '../../wire/space/chunk-messages.ts';
-import type { ChunkChanges } from '../../world/maps/terrain.ts';
+import type { ChunkChanges } from '../../world/terrain/terrain.ts';
 import { ChunkWindow } from '../../world/space/chunks/chunk-window.ts';
 import { lengthOf } from '../../world/space/chunks/watched-chunk.ts';
 import { WatchedChunks } from '../../world/space/chunks/watched-chunks.ts';
-import type { Residents } from '../../world/space/residents.ts';
+import type { Residents } from '../../world/space/residents/residents.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
 
 const ROUND_MS = 50;

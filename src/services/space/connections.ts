@@ -10,7 +10,7 @@ import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
 import { Quitters } from '../../world/space/quitters.ts';
-import type { Residents } from '../../world/space/residents.ts';
+import type { Residents } from '../../world/space/residents/residents.ts';
 import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
 import { Claims, type ClaimsOptions } from './claims.ts';
 import type { PlayerPlaces } from './find-players.ts';

@@ -7,7 +7,7 @@ import { firstWithin } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import { NEAR_MAX, type NearPlayer, type OtherPlayers, WIDE_NEAR_MAX } from '../../wire/space/turns.ts';
-import type { WantedPlayers } from '../../world/looking.ts';
+import type { WantedPlayers } from '../../world/hooks/looking.ts';
 
 /** A command that waits for the players of a former primary asks again after this time. */
 const AGAIN_MS = 200;

@@ -5,7 +5,7 @@ import type { Point } from '../../base/tile-grid.ts';
 import { CHUNK_SIDE, CHUNK_TILES, type LayerChunk } from '../../base/tile-layers.ts';
 import type { BlockRow, SceneMap } from '../../wire/page/map-views.ts';
 import { packPlane, planesOf, pointsIn, tileInChunk } from '../../wire/space/chunks.ts';
-import type { MapLayers, OpenMap } from '../../world/maps/terrain.ts';
+import type { MapLayers, OpenMap } from '../../world/terrain/terrain.ts';
 
 export function layersOf(map: OpenMap, row: BlockRow | undefined): Pick<SceneMap, 'layers' | 'blocks'> {
   const { layers } = map;

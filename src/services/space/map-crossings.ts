@@ -7,9 +7,9 @@ import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import { isInside, TILE_SHIFT_MIN, tileAt, type TileOwner, type TileOwners } from '../../base/zone-tiles.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { SpaceMessage } from '../../wire/space/space.ts';
-import type { Terrain } from '../../world/maps/terrain.ts';
+import type { Terrain } from '../../world/terrain/terrain.ts';
 import { REGION_PLAYERS_MAX } from '../../world/space/region.ts';
-import type { Residents } from '../../world/space/residents.ts';
+import type { Residents } from '../../world/space/residents/residents.ts';
 import { isNews } from '../../world/space/territory.ts';
 import type { MapRegion, MapZone } from '../../world/space/walking/map-region.ts';
 

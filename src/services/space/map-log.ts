@@ -3,8 +3,8 @@
 // `region-copies.ts` makes one for each copy.
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { decodeReply, serviceCommand } from '../../wire/calls/command.ts';
-import { PLOTS, saveStays, type Terrain } from '../../world/maps/terrain.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
+import { PLOTS, saveStays, type Terrain } from '../../world/terrain/terrain.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
 import type { MapLog } from './map-space.ts';
 
 const SAVE = { name: `${PLOTS}.save`, shape: saveStays };

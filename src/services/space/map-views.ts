@@ -28,7 +28,7 @@ import { placeAt } from '../../wire/spot.ts';
 import type { InstanceCount } from '../../wire/status/status.ts';
 import { type Thing, thingId } from '../../wire/space/things.ts';
 import { INSTANCES_MAX } from '../../world/maps/instances.ts';
-import type { OpenMap, Terrain } from '../../world/maps/terrain.ts';
+import type { OpenMap, Terrain } from '../../world/terrain/terrain.ts';
 import { layersOf } from './layer-views.ts';
 import type { PlacedThings } from './placed-things.ts';
 

@@ -9,7 +9,7 @@ import type { LoadStage, SpaceLoad } from '../../wire/status/status.ts';
 import { LoadStages } from '../../world/space/load-stages.ts';
 import { NewcomerLine } from '../../world/space/newcomer-line.ts';
 import { REMEMBERED_MS } from '../../world/space/region.ts';
-import type { Residents } from '../../world/space/residents.ts';
+import type { Residents } from '../../world/space/residents/residents.ts';
 import { Census } from './census.ts';
 import type { WorkTimes } from '../core/node-role.ts';
 

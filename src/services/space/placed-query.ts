@@ -5,7 +5,7 @@ import { playerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { decodeQuery, encodeQuery } from '../../wire/calls/command.ts';
 import { callerOf } from '../../wire/calls/query-caller.ts';
-import { placeAfter } from '../../world/space/entry-moves.ts';
+import { placeAfter } from '../../world/core/entry-moves.ts';
 import type { LastMoves } from '../../world/space/last-moves.ts';
 import type { PlayerPlaces } from './find-players.ts';
 

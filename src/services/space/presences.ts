@@ -13,7 +13,7 @@ import type { Entered } from '../../wire/space/position-calls.ts';
 import { decodeServerMotion, decodeUpdate, encodeCorrection, encodeUpdate } from '../../wire/space/motion.ts';
 import type { Move, MoveStamp } from '../../wire/space/moves.ts';
 import { type InRegion, PRESENT_MAX, type SpaceMessage, type StayMark } from '../../wire/space/space.ts';
-import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
+import { MAPS_ORIGIN } from '../../world/terrain/terrain.ts';
 import { type EnterRefusal, Presence, type PresenceEffect, type Unavailable } from '../../world/space/presence.ts';
 import { DEFAULT_TICK_MS, UNSEEN_MS } from '../../world/space/region.ts';
 import { TakenMoves } from '../../world/space/taken-moves.ts';

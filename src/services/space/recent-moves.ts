@@ -15,8 +15,8 @@ import { decodeCommand, decodeCommandHead } from '../../wire/calls/command.ts';
 import { LATE_PUSH } from '../../wire/economy/journeys.ts';
 import type { CommandId } from '../../wire/events/events.ts';
 import type { LastMove, Move } from '../../wire/space/moves.ts';
-import { readable } from '../../world/replies.ts';
-import { MOVED_PUSH } from '../../world/shown-rows.ts';
+import { readable } from '../../world/core/replies.ts';
+import { MOVED_PUSH } from '../../world/hooks/shown-rows.ts';
 import type { LastMoves } from '../../world/space/last-moves.ts';
 
 /** The first repeat waits this long, and each further one doubles the time so far. */

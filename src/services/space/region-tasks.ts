@@ -9,11 +9,11 @@ import type { Clock, Entropy } from '../../runtime/ports.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { decodeReply, serviceCommand } from '../../wire/calls/command.ts';
-import type { Feature } from '../../world/feature.ts';
-import { callOf } from '../../world/named-calls.ts';
-import { REGION_TASK_MS, type TaskCommand, type TaskRegion } from '../../world/region-task.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { callOf } from '../../world/core/named-calls.ts';
+import { REGION_TASK_MS, type TaskCommand, type TaskRegion } from '../../world/hooks/region-task.ts';
 import type { SeenPerson } from '../../world/space/region.ts';
-import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
+import { isOwnFeature, traitsOf } from '../../world/core/stock-mark.ts';
 import type { SeenSpace } from './turns.ts';
 import type { Thing } from '../../wire/space/things.ts';
 

@@ -8,9 +8,9 @@
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import { isSameAudience, type SightCheck, type ViewerNews, VIEWERS_NAMED_MAX } from '../../wire/space/audiences.ts';
 import type { SpaceMessage } from '../../wire/space/space.ts';
-import type { LogSight, PlayerSight } from '../../world/player-sight.ts';
+import type { LogSight, PlayerSight } from '../../world/hooks/player-sight.ts';
 import type { Region } from '../../world/space/region.ts';
-import type { Residents } from '../../world/space/residents.ts';
+import type { Residents } from '../../world/space/residents/residents.ts';
 import { CONFIRMED_MS } from './memberships.ts';
 
 /** Messages may be lost, so gateways hear of each player once a second, in this many turns. */

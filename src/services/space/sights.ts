@@ -11,7 +11,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { SharedFrame, SpaceMessage } from '../../wire/space/space.ts';
 import { encodeThings, type Thing, thingId } from '../../wire/space/things.ts';
-import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
+import { type ShownRow, SHOWN_PUSH } from '../../world/hooks/shown-rows.ts';
 import { nearestFirst, type SceneFrames } from '../../world/space/nearest-frames.ts';
 import type { PlayerAudience, SightCheck } from '../../wire/space/audiences.ts';
 import { Scenes } from '../../world/space/scenes.ts';

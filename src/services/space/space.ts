@@ -6,7 +6,7 @@
 // well. Nothing here is durable: a new primary begins with nobody, and the gateways bring theirs
 // (promise `ephemeral`). A tick is turned in phases, so that no burst of sending holds up the calls and
 // the peers of the node; what one wake-up shows goes to each gateway in one message.
-import type { Standing } from '../../world/region-visits.ts';
+import type { Standing } from '../../world/visits/region-visits.ts';
 import { normalLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type NodeId, nodeId, type PlayerId, playerId } from '../../base/id.ts';
@@ -21,11 +21,11 @@ import type { ZoneMessageOf } from '../../wire/zones/zone-space.ts';
 import { MOVED_ALLOWED_MM } from '../../world/space/footing.ts';
 import { type Found, PHASES, Region, type SeenPerson, type TickFrame } from '../../world/space/region.ts';
 import type { PlayerAudience, SightCheck } from '../../wire/space/audiences.ts';
-import { type LogSight, OPEN_SIGHT } from '../../world/player-sight.ts';
-import { Residents, UNNAMED_MS_MAX } from '../../world/space/residents.ts';
+import { type LogSight, OPEN_SIGHT } from '../../world/hooks/player-sight.ts';
+import { Residents, UNNAMED_MS_MAX } from '../../world/space/residents/residents.ts';
 import type { Territory } from '../../world/space/territory.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
-import { ZoneEdges } from '../../world/space/zone-edges.ts';
+import { ZoneEdges } from '../../world/space/residents/zone-edges.ts';
 import { type MapLog, MapSpace } from './map-space.ts';
 import { type Claim, NewcomerClaims } from './newcomer-claims.ts';
 import { Overload, type OverloadOptions, SLOW_TICK_MS } from './overload.ts';

@@ -9,7 +9,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';
 import { type LookedRow, NEAR_MAX, type NearPlayer, TURNS_MAX } from '../../wire/space/turns.ts';
-import { apartMetres, isClose, type WantedLook } from '../../world/looking.ts';
+import { apartMetres, isClose, type WantedLook } from '../../world/hooks/looking.ts';
 import type { Looking } from '../../world/space-rules.ts';
 import { Cells, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
 import { CloseMeetings, type WalkedSpace } from './close-meetings.ts';

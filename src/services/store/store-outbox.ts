@@ -21,7 +21,7 @@ import {
   pendingTasks,
   settleTasks,
 } from '../../world/convergent/outbox-tasks.ts';
-import { readable } from '../../world/replies.ts';
+import { readable } from '../../world/core/replies.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
 import type { LedLog, LogOutbox, Pace, Recording, Task } from '../core/dispatcher.ts';
 import type { TaskTargets } from './task-targets.ts';

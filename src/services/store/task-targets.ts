@@ -2,9 +2,9 @@
 //
 // `store.ts` makes one for each copy. A publish can list or retire a stock feature while the node runs. The node's
 // topology doesn't show that.
-import type { Feature } from '../../world/feature.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
-import { listedWith, unlistedIn } from '../../world/world-setup.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
+import { listedWith, unlistedIn } from '../../world/core/world-setup.ts';
 import { homeIn, homesIn } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
 

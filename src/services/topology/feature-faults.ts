@@ -8,12 +8,12 @@ import { firstFeatures } from '../../wire/calls/stock-facts.ts';
 import { isSystemName } from '../../system/system-features.ts';
 import { ERRANDS } from '../../world/convergent/outbox-tasks.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
-import { EVENTS } from '../../world/events.ts';
-import type { Feature, NeededStates } from '../../world/feature.ts';
+import { EVENTS } from '../../world/core/events.ts';
+import type { Feature, NeededStates } from '../../world/core/feature.ts';
 import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import type { Saga } from '../../world/sagas/saga.ts';
-import { traitsOf } from '../../world/stock-mark.ts';
-import { catalogueOf, listedWith, setupOf, unlistedIn } from '../../world/world-setup.ts';
+import { traitsOf } from '../../world/core/stock-mark.ts';
+import { catalogueOf, listedWith, setupOf, unlistedIn } from '../../world/core/world-setup.ts';
 import { asyncIn, isFeature, lacksOf, nameOf } from './feature-shape.ts';
 
 /** Topologies limit a name's characters, and saved states limit its bytes. */

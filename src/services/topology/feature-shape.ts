@@ -2,8 +2,8 @@
 //
 // `feature-faults` asks, and looks further at what is one.
 import { ackLevels } from '../../wire/calls/levels.ts';
-import type { Feature } from '../../world/feature.ts';
-import { isIdle } from '../../world/idle-promise.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { isIdle } from '../../world/core/idle-promise.ts';
 
 const CALLERS: readonly unknown[] = ['player', 'service', 'operator'];
 const LEVELS: readonly unknown[] = [undefined, ...ackLevels];

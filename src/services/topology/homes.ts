@@ -2,7 +2,7 @@
 //
 // Each further shard names the protocol in `homes`, so the field reaches other machines along with the shard.
 import { SHARDS } from '../../wire/economy/journeys.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { unguardedFeatures } from '../../world/homes/home-features.ts';
 import { findNode, type GroupPlan, type Topology } from './topology.ts';
 

@@ -5,7 +5,7 @@
 // each studio's file put into the logs is no matter of this: machines are upgraded one after the other.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import type { FeatureVersions } from '../../world/feature-versions.ts';
+import type { FeatureVersions } from '../../world/core/feature-versions.ts';
 import { isInLog } from './topology-mode.ts';
 import { withGatewaysOf, withReplacementsOf } from './file-edits.ts';
 import { highestOf } from './growth.ts';

@@ -2,8 +2,8 @@
 //
 // Nodes of `bluemarble up` have one for what an operator publishes, and `bluemarble dev` for saved files.
 import type { Skip } from '../../wire/status/hangs.ts';
-import type { FeatureVersions } from '../../world/feature-versions.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { FeatureVersions } from '../../world/core/feature-versions.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { featureVersionsOf, type LiveCode, type PlannedLog } from './log-rules.ts';
 import { featuresNamed } from './surroundings.ts';
 import type { LogFeatures } from './topology.ts';

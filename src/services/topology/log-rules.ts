@@ -7,15 +7,15 @@ import type { CallAnswers } from '../../wire/calls/world-description.ts';
 import { characters } from '../../system/characters.ts';
 import { formerFeatures, foundingVersions } from '../../system/frozen/released-features.ts';
 import { systemFeatures } from '../../system/system-features.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import {
   type FeatureRegistry,
   type FeatureVersion,
   type FeatureVersions,
   versionOfFeature,
-} from '../../world/feature-versions.ts';
-import type { Feature } from '../../world/feature.ts';
-import { isSetup, unlistedIn } from '../../world/world-setup.ts';
+} from '../../world/core/feature-versions.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { isSetup, unlistedIn } from '../../world/core/world-setup.ts';
 import { featuresNamed } from './surroundings.ts';
 import type { GroupPlan, LogFeatures, RegionPlan, Topology } from './topology.ts';
 import type { Skip } from '../../wire/status/hangs.ts';

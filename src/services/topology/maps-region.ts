@@ -1,7 +1,7 @@
 // Finds the region of a world's maps. All players stand there, whichever gateway they use.
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
-import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
+import { MAPS_ORIGIN } from '../../world/terrain/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import type { RegionPlan, Topology } from './topology.ts';
 

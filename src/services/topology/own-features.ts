@@ -5,8 +5,8 @@ import type { PromiseKind } from '../../wire/calls/feature-calls.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
 import { GOODS_SENDER } from '../../wire/events/mirrors.ts';
 import { firstFeatures } from '../../wire/calls/stock-facts.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
-import type { Feature } from '../../world/feature.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { inOrderOfNeeds } from './feature-faults.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 

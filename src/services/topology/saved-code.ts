@@ -2,9 +2,9 @@
 //
 // `dev/dev-world.ts` adds each saved file, a simulated world each change that is tried in it. The logs of all nodes ask here by
 // what they are to decide. Every save has a name of its own, so that a file that was refused once is tried again.
-import { isOwnFeature } from '../../world/stock-mark.ts';
-import type { FeatureVersion } from '../../world/feature-versions.ts';
-import type { Feature } from '../../world/feature.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
+import type { FeatureVersion } from '../../world/core/feature-versions.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { LiveFeatures } from './live-features.ts';
 import type { StudioCode } from './log-rules.ts';
 import type { LogFeatures } from './topology.ts';

@@ -2,7 +2,7 @@
 //
 // `validateTopology` calls it, so no change of the topology can strand a site's region either.
 import type { NodeId } from '../../base/id.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { holdersOf } from './growth.ts';
 import { groupOfSite, PLACEMENT, placementGroups } from './sites.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';

@@ -3,7 +3,7 @@
 // `presets/world-topology.ts` calls it for new worlds. Logs keep their names and numbers, so commands can grow a small
 // world into a standard one. Only the founding differs: no running node asks whether its world is small.
 import { nodeId } from '../../base/id.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { mapsRegionOf } from './maps-region.ts';
 import { COPIES_MIN } from './topology-rules.ts';
 import { HALF_GLOBE, type NodePlan, type Topology } from './topology.ts';

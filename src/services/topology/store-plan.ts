@@ -3,8 +3,8 @@
 // No topology names them: a world that gets its first one finds a place for it by itself.
 import type { NodeId } from '../../base/id.ts';
 import { type ConvergentFeature, isConvergent } from '../../world/convergent/feature.ts';
-import type { Feature } from '../../world/feature.ts';
-import { setupOf } from '../../world/world-setup.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { setupOf } from '../../world/core/world-setup.ts';
 import { namedRegions } from './growth.ts';
 import type { Topology } from './topology.ts';
 

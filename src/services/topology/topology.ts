@@ -10,7 +10,7 @@ import { COPY_DEFAULTS } from '../../protocols/primary/state.ts';
 import type { Foundation } from '../../wire/topology/placement.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts';
-import { type FeatureVersions, featureVersions } from '../../world/feature-versions.ts';
+import { type FeatureVersions, featureVersions } from '../../world/core/feature-versions.ts';
 import type { BackupPlan } from './backup-plan.ts';
 import { type Engines, engines } from './engines.ts';
 import type { Network } from './network.ts';

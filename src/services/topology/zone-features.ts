@@ -2,7 +2,7 @@
 //
 // A publish doesn't change the topology, and its host may not know every zone. So nodes never trust a zone's stored
 // list.
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { RegionPlan, Topology } from './topology.ts';
 

@@ -4,7 +4,7 @@
 // so a zone gets new instances in proportion to its share of these plots.
 // Invariant: no chosen tile is smaller than a plot, because a map has no edges.
 import { isInside, quartersOf, tileAround, tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
-import type { Atlas } from '../../world/maps/atlas.ts';
+import type { Atlas } from '../../world/terrain/atlas.ts';
 import {
   BLOCK_SHIFT,
   isPlotIn,
@@ -13,8 +13,8 @@ import {
   PLOT_COUNT,
   PLOT_SHIFT,
   plotShiftAt,
-} from '../../world/maps/plot-grid.ts';
-import type { OpenMap } from '../../world/maps/terrain.ts';
+} from '../../world/terrain/plot-grid.ts';
+import type { OpenMap } from '../../world/terrain/terrain.ts';
 import { type Ground, shareOf } from '../changes/tile-choice.ts';
 import { namesJoinedWith } from '../../world/maps/joined-maps.ts';
 

@@ -28,11 +28,11 @@ import {
   ZONES,
   zoneStanding,
 } from '../../wire/zones/zones.ts';
-import { joinRules, RULES_JOIN } from '../../world/feature-versions.ts';
-import { PLOT_SHIFT, plotShiftAt } from '../../world/maps/plot-grid.ts';
-import type { Terrain } from '../../world/maps/terrain.ts';
+import { joinRules, RULES_JOIN } from '../../world/core/feature-versions.ts';
+import { PLOT_SHIFT, plotShiftAt } from '../../world/terrain/plot-grid.ts';
+import type { Terrain } from '../../world/terrain/terrain.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
-import { traitsOf } from '../../world/stock-mark.ts';
+import { traitsOf } from '../../world/core/stock-mark.ts';
 import { askService } from '../calls/ask-service.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import type { TopologyEdit } from '../core/topology-edits.ts';

@@ -3,7 +3,7 @@
 // `run.ts` calls it at the end of a run. `world/checks` has the checks themselves.
 import { logRules } from '../../services/topology/log-rules.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
-import { type EconomyFindings, EconomyReplay, type EconomyScope } from '../../world/checks/economy-replay.ts';
+import { type EconomyFindings, EconomyReplay, type EconomyScope } from '../../world/economy-replay.ts';
 import type { EconomyActivity } from '../../world/checks/economy-activity.ts';
 import { topologyOfNodes } from '../cluster/shipped-node.ts';
 import type { RunProgress } from '../drills/run-progress.ts';

@@ -13,7 +13,7 @@ import { isRedirect } from '../../services/calls/zone-calls.ts';
 import { decodeCommand, decodeCommandHead, decodeReply, isSessionRefusal } from '../../wire/calls/command.ts';
 import type { LostRange } from '../../wire/status/status.ts';
 import { isDeferred } from '../../wire/economy/journeys.ts';
-import { readable } from '../../world/replies.ts';
+import { readable } from '../../world/core/replies.ts';
 import { EpochChain, type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
 import type { Replayed } from './replay.ts';
 import type { Invariant, Verdicts } from './violation.ts';

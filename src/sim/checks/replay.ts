@@ -7,8 +7,8 @@ import { isEqual } from '../../base/bytes.ts';
 import type { AppliedEntry, StateMachine } from '../../protocols/state-machine.ts';
 import { decodeCommand, decodeReply, encodeQuery } from '../../wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { RULES_CHANGE } from '../../world/feature-versions.ts';
-import type { Feature } from '../../world/feature.ts';
+import { RULES_CHANGE } from '../../world/core/feature-versions.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { countThings, hoardsAmong } from '../play/hoards.ts';
 import type { Verdicts } from './violation.ts';
 

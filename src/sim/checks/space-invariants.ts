@@ -6,7 +6,7 @@ import { playerId } from '../../base/id.ts';
 import { findRegion } from '../../services/topology/growth.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import type { Presence } from '../../world/space/presence.ts';
-import type { Residents, ResidentStay } from '../../world/space/residents.ts';
+import type { Residents, ResidentStay } from '../../world/space/residents/residents.ts';
 import type { Spaces } from '../../services/space/spaces.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';

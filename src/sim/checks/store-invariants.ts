@@ -15,7 +15,7 @@ import { type ConvergentFeature, isConvergent } from '../../world/convergent/fea
 import { decodeRecord } from '../../world/convergent/records.ts';
 import { Seen, seenIn, stateIn } from '../../world/convergent/seen.ts';
 import type { ConvergentStates } from '../../world/convergent/states.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { writesIn } from './log-history.ts';
 import type { FoundOn } from './region-invariants.ts';
 import { StoreAnswers } from './store-answers.ts';

@@ -3,7 +3,7 @@
 // `bluemarble sim` prints the list with its verdict, so that a pass claims no more than the runs have shown.
 import { startingGoodsOf } from '../../system/holdings.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
-import { includesStock } from '../../world/stock-mark.ts';
+import { includesStock } from '../../world/core/stock-mark.ts';
 import type { WorldUnderTest } from '../play/worlds.ts';
 
 /** The checks of these subjects also pass if nothing happens. So each run reports which ones it exercised. */

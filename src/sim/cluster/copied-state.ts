@@ -6,8 +6,8 @@
 import { decodeQuery, decodeReply, encodeQuery, encodeReply } from '../../wire/calls/command.ts';
 import { pendingEvents } from '../../wire/events/events.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { EVENTS } from '../../world/events.ts';
-import { readable } from '../../world/replies.ts';
+import { EVENTS } from '../../world/core/events.ts';
+import { readable } from '../../world/core/replies.ts';
 import type { Applied, StateMachine } from '../../protocols/state-machine.ts';
 import { watchedMachine } from '../../runtime/watched-machine.ts';
 

@@ -21,7 +21,7 @@ import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { StoreStatus } from '../../wire/status/status.ts';
-import type { SanctionList } from '../../world/sanctions.ts';
+import type { SanctionList } from '../../world/core/sanctions.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
 import { Drive } from '../machine/drive.ts';
 import type { VirtualProcess } from '../machine/process.ts';

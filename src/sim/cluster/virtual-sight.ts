@@ -3,8 +3,8 @@
 // `virtual-space.ts` asks. The answers come from the primaries' own logs, as they do in a real space.
 import type { Place } from '../../wire/calls/calls.ts';
 import { isAmong, NO_GROUPS } from '../../wire/space/audiences.ts';
-import { IN_THE_OPEN, type PlayerSight } from '../../world/player-sight.ts';
-import type { ShownRow } from '../../world/shown-rows.ts';
+import { IN_THE_OPEN, type PlayerSight } from '../../world/hooks/player-sight.ts';
+import type { ShownRow } from '../../world/hooks/shown-rows.ts';
 import type { Cluster } from './cluster.ts';
 import { isInRegionOf } from './virtual-zones.ts';
 

@@ -3,7 +3,7 @@
 // `region-host.ts` hands it to the copies of regions in place of shipped spaces, so that rules ask who is near and players see
 // things. `sim/simulate` has one. Walks, links and frames are simulated elsewhere (`loose-spaces.ts`).
 import type { Whereabouts } from '../../services/zones/open-zones.ts';
-import type { Standing } from '../../world/region-visits.ts';
+import type { Standing } from '../../world/visits/region-visits.ts';
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
@@ -14,9 +14,9 @@ import { placeAt } from '../../wire/spot.ts';
 import type { LastMove, Move } from '../../wire/space/moves.ts';
 import type { Thing } from '../../wire/space/things.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
-import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
+import { type ShownRow, SHOWN_PUSH } from '../../world/hooks/shown-rows.ts';
 import { OWNERS_PUSH } from '../../world/zones/owner-notices.ts';
-import { plotAt } from '../../world/maps/plot-grid.ts';
+import { plotAt } from '../../world/terrain/plot-grid.ts';
 import { TakenMoves } from '../../world/space/taken-moves.ts';
 import { legAt, type WalkedWay } from '../../world/space/trail.ts';
 import type { Cluster } from './cluster.ts';

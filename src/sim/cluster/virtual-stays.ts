@@ -8,7 +8,7 @@ import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { serviceCommand } from '../../wire/calls/command.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
-import { PLOTS, saveStays, type Stay } from '../../world/maps/terrain.ts';
+import { PLOTS, saveStays, type Stay } from '../../world/terrain/terrain.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
 import type { Cluster } from './cluster.ts';
 import { logAt } from './virtual-zones.ts';

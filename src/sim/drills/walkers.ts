@@ -6,7 +6,7 @@
 import { Random } from '../../base/random.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { FORGET_AFTER_MS } from '../../wire/space/motion.ts';
-import { UNNAMED_MS_MAX } from '../../world/space/residents.ts';
+import { UNNAMED_MS_MAX } from '../../world/space/residents/residents.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { RunProgress } from './run-progress.ts';
 import type { MotionPlan } from '../plan/motion-plan.ts';

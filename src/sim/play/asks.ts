@@ -10,7 +10,7 @@ import { ASK_DEADLINE_MS, type RouteAnswer } from '../../services/calls/route.ts
 import { decodeCommand, decodeQuery, decodeReply, encodeCommand, encodeQuery } from '../../wire/calls/command.ts';
 import { isDeferred } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith, type Schema } from '../../wire/schema.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { RegionHost } from '../cluster/region-host.ts';
 import type { World } from '../cluster/setting.ts';

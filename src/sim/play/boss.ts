@@ -6,7 +6,7 @@ import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, rejected } from '../../base/errors.ts';
 import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, list, nothing, object } from '../../wire/schema.ts';
-import { command, type Feature, query } from '../../world/feature.ts';
+import { command, type Feature, query } from '../../world/core/feature.ts';
 
 /** Of the blows that it remembers. */
 const BLOWS_MAX = 100;

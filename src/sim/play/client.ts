@@ -12,8 +12,8 @@ import type { Reply } from '../../wire/calls/command.ts';
 import { type AckLevel, STORE } from '../../wire/calls/levels.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { learn } from '../../presets/stock-deeds.ts';
-import { sound } from '../../world/deed.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { sound } from '../../world/test-players/deed.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { drawCraftDeed, drawLevels, drawRegionalDeed } from './deeds.ts';
 import { isStockDeed, regionalWrites } from './regional-calls.ts';
 import {

@@ -4,10 +4,10 @@
 import type { Random } from '../../base/random.ts';
 import type { AckLevel } from '../../wire/calls/levels.ts';
 import { giveGold, giveItem, jobsOf, makeOffer, settleOffer } from '../../presets/stock-deeds.ts';
-import type { Deed, DrawDeed, Known } from '../../world/deed.ts';
+import type { Deed, DrawDeed, Known } from '../../world/test-players/deed.ts';
 import { crafting, craftingBy } from '../../demo/crafting.ts';
-import type { Feature } from '../../world/feature.ts';
-import { includesStock, isOwnFeature } from '../../world/stock-mark.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { includesStock, isOwnFeature } from '../../world/core/stock-mark.ts';
 import { type CraftingRules, gathered, type Recipe } from '../../demo/recipes.ts';
 
 const NAMES: readonly string[] = ['Ada', 'Ben', 'Cy', 'Dora', 'Eve', 'Finn', 'Gus'];

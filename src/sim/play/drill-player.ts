@@ -9,7 +9,7 @@ import type { RegionPlan } from '../../services/topology/topology.ts';
 import { encodeCommand, encodeQuery } from '../../wire/calls/command.ts';
 import type { AckLevel } from '../../wire/calls/levels.ts';
 import { encodeWith } from '../../wire/schema.ts';
-import type { Deed } from '../../world/deed.ts';
+import type { Deed } from '../../world/test-players/deed.ts';
 import type { Call, RegionalPart } from '../checks/answer-checker.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { regionalReads, regionalWrites } from './regional-calls.ts';

@@ -3,8 +3,8 @@
 //
 // Runs in which code changes have it in the place of the stock world, which it is besides. Everything happens to
 // a feature of a group and to one of regions.
-import type { DrawDeed } from '../../world/deed.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { DrawDeed } from '../../world/test-players/deed.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { drawStockDeed } from './deeds.ts';
 import { hoard, type Hoard, type HoardCode } from './hoards.ts';
 import { changingWorld, type CodedWorld, worldOf, type WorldUnderTest } from './worlds.ts';
@@ -65,8 +65,6 @@ function coded(digest: string, kept: readonly Kept[]): CodedWorld {
   );
   const calls = features.map(({ name }) => `${name}.put`);
   const drawDeed: DrawDeed = (random, player, known) =>
-    random.chance(1, 2)
-      ? { call: random.pick(calls) ?? '', args: null }
-      : drawStockDeed(random, player, known);
+    random.chance(1, 2) ? { call: random.pick(calls) ?? '', args: null } : drawStockDeed(random, player, known);
   return { digest, world: worldOf(features, drawDeed) };
 }

@@ -5,7 +5,7 @@
 import { done } from '../../base/errors.ts';
 import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, nothing } from '../../wire/schema.ts';
-import { command, type Feature, query } from '../../world/feature.ts';
+import { command, type Feature, query } from '../../world/core/feature.ts';
 
 /** All answers of a version are below those of the next one. */
 const ANSWERS_MAX = 1_000_000_000;

@@ -3,8 +3,8 @@
 // `workload.ts` uses it. They don't walk, but arrive at once, even past walls.
 import type { PlayerId } from '../../base/id.ts';
 import type { Point } from '../../base/tile-grid.ts';
-import { nearestFirst, standingPoint } from '../../world/checks/test-sight.ts';
-import type { KnownThing } from '../../world/deed.ts';
+import { nearestFirst, standingPoint } from '../../world/test-players/test-sight.ts';
+import type { KnownThing } from '../../world/test-players/deed.ts';
 import type { VirtualSpace } from '../cluster/virtual-space.ts';
 
 /** Returns the things nearest first. A player who is on no map sees none. */

@@ -3,8 +3,8 @@
 // Some runs with regions have it in the place of the stock world, which it is besides.
 import { withAllFeatures } from '../../presets/world-topology.ts';
 import { seedTopology, type Topology } from '../../services/topology/topology.ts';
-import type { DrawDeed } from '../../world/deed.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { DrawDeed } from '../../world/test-players/deed.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { boss } from './boss.ts';
 import { drawStockDeed } from './deeds.ts';
 import { Bank, shopOf, swords, titles } from './shop.ts';

@@ -14,7 +14,7 @@ import type { SagaFeature } from '../../world/sagas/feature.ts';
 import type { Network } from '../machine/network.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { EventQueue } from '../machine/queue.ts';
-import { argsFor } from '../../world/drawn-calls.ts';
+import { argsFor } from '../../world/test-players/drawn-calls.ts';
 import {
   type HasEffects,
   hasEffects,

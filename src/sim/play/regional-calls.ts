@@ -4,7 +4,7 @@
 // calls instead, so that its regions are still written to and read while they fail.
 import type { Random } from '../../base/random.ts';
 import { encodeWith } from '../../wire/schema.ts';
-import { type Deed, sound } from '../../world/deed.ts';
+import { type Deed, sound } from '../../world/test-players/deed.ts';
 import type { Stage } from './stage.ts';
 
 /** A studio's regional calls may be a small share of what its players do. */

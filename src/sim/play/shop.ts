@@ -6,7 +6,7 @@ import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { type Decision, done, rejected } from '../../base/errors.ts';
 import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, nothing, object, type Schema } from '../../wire/schema.ts';
-import { command, type Feature, query } from '../../world/feature.ts';
+import { command, type Feature, query } from '../../world/core/feature.ts';
 import { type SagaFeature, type SagaFeatureDescription, sagaFeature } from '../../world/sagas/feature.ts';
 import { saga, type StepCall } from '../../world/sagas/saga.ts';
 

@@ -9,7 +9,7 @@ import type { ShardCalls } from '../../services/calls/shard-calls.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Reply } from '../../wire/calls/command.ts';
 import type { CommandId } from '../../wire/events/events.ts';
-import type { DrawDeed, Known } from '../../world/deed.ts';
+import type { DrawDeed, Known } from '../../world/test-players/deed.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { Answer, AnswerChecker, Call, RegionalPart } from '../checks/answer-checker.ts';

@@ -8,7 +8,7 @@ import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { regionAt } from '../../world/space/region-map.ts';
-import { studioFeatures } from '../../world/stock-mark.ts';
+import { studioFeatures } from '../../world/core/stock-mark.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { World } from '../cluster/setting.ts';
 import type { SplitOptions } from './growth.ts';

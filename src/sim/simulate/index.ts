@@ -8,7 +8,7 @@ import type { Characters } from '../../client/characters.ts';
 import type { Position as ClientPosition, ThingInSight } from '../../client/player.ts';
 import type { TypedThings } from '../../client/typed-things.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import type { TwinReport } from '../twin/twin-report.ts';
 import type { TwinOptions } from './game-twin.ts';
 import { SimulatedGame } from './game.ts';

@@ -11,7 +11,7 @@ import { pendingEvents } from '../../wire/events/events.ts';
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { stepsToDo } from '../../wire/calls/saga-calls.ts';
 import { isSagaFeature } from '../../world/sagas/feature.ts';
-import type { MetRow } from '../../world/looking.ts';
+import type { MetRow } from '../../world/hooks/looking.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
 import { REMEMBERED_MS } from '../../world/space/region.ts';
 import type { Cluster } from '../cluster/cluster.ts';

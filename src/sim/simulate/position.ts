@@ -9,8 +9,8 @@ import { areasOf, layerOf, type LayerSource, type TileArea } from '../../client/
 import { type Bounds, chunksAround, chunkUnder, isInBounds, pointsIn } from '../../wire/space/chunks.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { typedThings } from '../../client/typed-things.ts';
-import type { Stay } from '../../world/maps/terrain.ts';
-import type { ShownRow } from '../../world/shown-rows.ts';
+import type { Stay } from '../../world/terrain/terrain.ts';
+import type { ShownRow } from '../../world/hooks/shown-rows.ts';
 import type { VirtualSpace } from '../cluster/virtual-space.ts';
 
 /** A row that a player of a test sees. Comparisons of whole things skip `place` and `point`. */

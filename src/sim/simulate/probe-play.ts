@@ -3,12 +3,12 @@
 // `cli/probe-worker.ts` runs it. The same code and the same seed give the same notes.
 import { crc32c } from '../../base/crc32c.ts';
 import { Random } from '../../base/random.ts';
-import type { DrawDeed } from '../../world/deed.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { DrawDeed } from '../../world/test-players/deed.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { GeneratedTiles } from '../../world/layers/generated-tiles.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { hasMaps, type Plots } from '../../world/maps/plots.ts';
-import { PLOTS } from '../../world/maps/terrain.ts';
+import { PLOTS } from '../../world/terrain/terrain.ts';
 import { TwinActions } from '../twin/twin-actions.ts';
 import { FIRST_ZONE_AT } from './division.ts';
 import { SimulatedGame } from './game.ts';

@@ -4,7 +4,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { type ServiceCall, serviceRequest, serviceValue } from '../../wire/calls/command.ts';
 import { decidedSanctions, MODERATION, type Sanction, sanctionsKnown } from '../../wire/staff/sanction-calls.ts';
-import { EVERYBODY } from '../../world/sanctions.ts';
+import { EVERYBODY } from '../../world/core/sanctions.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { TestPlayer } from './player.ts';
 import type { VirtualTime } from './virtual-time.ts';

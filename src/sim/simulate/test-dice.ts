@@ -8,7 +8,7 @@ import { entryTimeMs } from '../../base/running-rule.ts';
 import { seededFractions, type StandIn, standIn } from '../../base/sealing/stand-in.ts';
 import { restoredInSlices, type StateMachine } from '../../protocols/state-machine.ts';
 import { watchedMachine } from '../../runtime/watched-machine.ts';
-import { replaceDraws } from '../../world/chance.ts';
+import { replaceDraws } from '../../world/core/chance.ts';
 
 interface EntryPlace {
   readonly log: number;

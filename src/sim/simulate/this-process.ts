@@ -6,7 +6,7 @@
 import { duringRule, guardsOf } from '../../base/rule-guard.ts';
 import { authoredWith } from '../../base/api-level.ts';
 import { sealMachine } from '../../base/sealing/seal.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { outputGuards, withoutOutput } from '../../base/rule-output.ts';
 import type { StepClock } from '../../services/sagas/step-answer.ts';
 

@@ -4,13 +4,13 @@
 // error: the log answers `faulty-call` alone.
 import type { Outcome } from '../../base/errors.ts';
 import { RuleError } from '../../base/rule-guard.ts';
-import { callClause, reportOf } from '../../world/fault-report.ts';
+import { callClause, reportOf } from '../../world/core/fault-report.ts';
 import { JOINED, LEFT } from '../../wire/accounts/visit-calls.ts';
 import type { GroupRefusal } from '../../wire/calls/command.ts';
-import type { CommandContext, Feature, QueryContext } from '../../world/feature.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
-import type { GuardsTrade } from '../../world/trade-limits.ts';
-import type { Fault } from '../../world/entry-work.ts';
+import type { CommandContext, Feature, QueryContext } from '../../world/core/feature.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
+import type { GuardsTrade } from '../../world/ledger/trade-limits.ts';
+import type { Fault } from '../../world/core/entry-work.ts';
 import { isError } from './story.ts';
 import { guarded } from './this-process.ts';
 

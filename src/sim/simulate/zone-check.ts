@@ -7,11 +7,11 @@ import { API_LEVEL } from '../../base/api-level.ts';
 import { ruleUnderWay } from '../../base/rule-guard.ts';
 import { shownTables } from '../../authoring/shown-tables.ts';
 import type { Finding } from '../../wire/status/findings.ts';
-import type { Feature, NeededStates } from '../../world/feature.ts';
+import type { Feature, NeededStates } from '../../world/core/feature.ts';
 import { checkedFeature } from '../../world/findings/checked-feature.ts';
 import { type FindingKind, withWayOut } from '../../world/findings/findings.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 
 /** `game.zoning()` returns this. `game.findings()` also covers keys of your own, and shards. */

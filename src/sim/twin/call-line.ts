@@ -6,7 +6,7 @@ import type { Outcome } from '../../base/errors.ts';
 import { type CommandEnvelope, groupRefusals } from '../../wire/calls/command.ts';
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
 import { ACROSS_ZONES } from '../../wire/zones/zones.ts';
-import { nestedContextOf } from '../../world/nested-context.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { contrasted, type Effects, textOf } from './effects.ts';
 import type { RecordedCall } from './play-record.ts';
 import type { RuleRun } from './rule-run.ts';

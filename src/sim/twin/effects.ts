@@ -5,7 +5,7 @@ import type { Decision } from '../../base/errors.ts';
 import { shortened } from '../../base/shortened.ts';
 import { type RoutedEvent, routedEvent } from '../../wire/economy/homes.ts';
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
-import type { EntryContext } from '../../world/feature.ts';
+import type { EntryContext } from '../../world/core/feature.ts';
 import type { Ledger } from '../../world/ledger/ledger.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';

@@ -3,7 +3,7 @@
 // `twin-judge.ts` calls it several times once players have stopped, because a row may be in a letter at any one moment.
 import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import { Ledger } from '../../world/ledger/ledger.ts';
-import type { RunningFeature } from '../../world/running-features.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
 import { contrasted, textOf } from './effects.ts';
 import { gameTables } from './feature-roles.ts';
 import { AT_THE_END, type TwinDifference } from './twin-report.ts';

@@ -7,7 +7,7 @@ import type { Outcome } from '../../base/errors.ts';
 import type { AppliedEntry, StateMachine } from '../../protocols/state-machine.ts';
 import { watchedMachine } from '../../runtime/watched-machine.ts';
 import { decodeQuery } from '../../wire/calls/command.ts';
-import { readable } from '../../world/replies.ts';
+import { readable } from '../../world/core/replies.ts';
 
 export interface RecordedEntry extends AppliedEntry {
   readonly log: number;

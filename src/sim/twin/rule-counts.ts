@@ -2,10 +2,10 @@
 //
 // `twin-judge.ts` reports these counts. They show which rules a twin test has left untried, and which ones fill the hub.
 import { reserve } from '../../wire/economy/orders.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
-import { isEngineCall, namedCalls } from '../../world/named-calls.ts';
-import { studioFeatures } from '../../world/stock-mark.ts';
+import { isEngineCall, namedCalls } from '../../world/core/named-calls.ts';
+import { studioFeatures } from '../../world/core/stock-mark.ts';
 import { hasEffect } from './effects.ts';
 import { hasGameRules } from './feature-roles.ts';
 import type { LogFamily } from './log-family.ts';

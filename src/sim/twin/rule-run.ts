@@ -2,8 +2,8 @@
 import type { DueRow } from '../../authoring/due-rows.ts';
 import type { Decision } from '../../base/errors.ts';
 import type { Restriction } from '../../wire/economy/restriction-calls.ts';
-import { type Chance, EntryChance } from '../../world/chance.ts';
-import type { EventContext, CommandContext } from '../../world/feature.ts';
+import { type Chance, EntryChance } from '../../world/core/chance.ts';
+import type { EventContext, CommandContext } from '../../world/core/feature.ts';
 import type { PlotRow } from '../../world/maps/plot-register.ts';
 import type { Effects } from './effects.ts';
 

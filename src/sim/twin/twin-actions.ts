@@ -6,12 +6,12 @@ import { withEconomyActions } from '../../presets/goods-deeds.ts';
 import { giveGold, giveItem, learn, makeOffer, settleOffer } from '../../presets/stock-deeds.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
-import type { Deed, DrawDeed, Known } from '../../world/deed.ts';
-import { argsFor, isDrawable, type OwnDraws } from '../../world/drawn-calls.ts';
-import type { Feature } from '../../world/feature.ts';
-import { isEngineCall, isForClients, type NamedCall, namedCalls } from '../../world/named-calls.ts';
-import { studioFeatures } from '../../world/stock-mark.ts';
-import { catalogueOf } from '../../world/world-setup.ts';
+import type { Deed, DrawDeed, Known } from '../../world/test-players/deed.ts';
+import { argsFor, isDrawable, type OwnDraws } from '../../world/test-players/drawn-calls.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { isEngineCall, isForClients, type NamedCall, namedCalls } from '../../world/core/named-calls.ts';
+import { studioFeatures } from '../../world/core/stock-mark.ts';
+import { catalogueOf } from '../../world/core/world-setup.ts';
 
 /** Players remember this many values for each field name. */
 const VALUES_MAX = 6;

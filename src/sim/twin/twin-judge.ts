@@ -5,10 +5,10 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { decodeCommand, decodeReply } from '../../wire/calls/command.ts';
-import { nestedContextOf } from '../../world/nested-context.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { editsIn } from '../../world/personal/edit-rows.ts';
-import { readable } from '../../world/replies.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { readable } from '../../world/core/replies.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { describeValue } from '../simulate/story.ts';
 import { CallLine } from './call-line.ts';
 import { type Effects, firstDifference, type SentEvent, textOf } from './effects.ts';

@@ -2,9 +2,9 @@
 //
 // `divided-log.ts` makes its state machine of such features. The rules that a feature starts itself pass its `RuleTap`.
 import { type Decision, done } from '../../base/errors.ts';
-import type { EntryContext, Feature, NeededStates } from '../../world/feature.ts';
-import { callName, isEngineCall } from '../../world/named-calls.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import type { EntryContext, Feature, NeededStates } from '../../world/core/feature.ts';
+import { callName, isEngineCall } from '../../world/core/named-calls.ts';
+import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { mapped, withLengthOf } from '../simulate/watched-rules.ts';
 import { hasGameRules, isAuthored } from './feature-roles.ts';
 import type { Rule } from './rule-run.ts';

@@ -4,17 +4,17 @@
 // or an event handler runs when the divided world has decided it.
 import { type Decision, invariant } from '../../base/errors.ts';
 import type { RowEdit } from '../../wire/personal.ts';
-import { onlyThese } from '../../world/feature-versions.ts';
-import type { Feature, Surroundings } from '../../world/feature.ts';
+import { onlyThese } from '../../world/core/feature-versions.ts';
+import type { Feature, Surroundings } from '../../world/core/feature.ts';
 import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import { type Holder, Ledger } from '../../world/ledger/ledger.ts';
-import { withRunningFeatures } from '../../world/log-features.ts';
+import { withRunningFeatures } from '../../world/core/log-features.ts';
 import { Plots } from '../../world/maps/plots.ts';
-import type { NestedCommandContext } from '../../world/nested-context.ts';
+import type { NestedCommandContext } from '../../world/core/nested-context.ts';
 import { editRow, holderOf } from '../../world/personal/edit-rows.ts';
 import { RETIRED } from '../../world/personal/find-rows.ts';
-import { REVISION, withRevision } from '../../world/revision.ts';
-import type { RunningFeature, RunningFeatures } from '../../world/running-features.ts';
+import { REVISION, withRevision } from '../../world/core/revision.ts';
+import type { RunningFeature, RunningFeatures } from '../../world/core/running-features.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
 import { type Effects, EffectWatch, noEffects, type WrittenRow } from './effects.ts';
@@ -22,9 +22,9 @@ import { isAuthored, surroundingTables, writtenTables } from './feature-roles.ts
 import { intercept } from './intercept.ts';
 import { chanceBy, type Choices, noChoices, type RuleContext, type RuleRun } from './rule-run.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
-import { lendSanctions } from '../../world/player-status.ts';
-import type { SanctionList } from '../../world/sanctions.ts';
-import { foundedFeatures } from '../../world/next-features.ts';
+import { lendSanctions } from '../../world/core/player-status.ts';
+import type { SanctionList } from '../../world/core/sanctions.ts';
+import { foundedFeatures } from '../../world/changes/next-features.ts';
 
 /** A rule that makes more rows than its divided run gets IDs from here on, which no log of a test reaches. */
 const SPARE_IDS = 1_000_000;

@@ -10,10 +10,10 @@ import type { Place } from '../../wire/calls/calls.ts';
 import { type CommandEnvelope, decodeCommand, decodeReply, type Reply } from '../../wire/calls/command.ts';
 import { placeAt } from '../../wire/spot.ts';
 import { thingId } from '../../wire/space/things.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
-import { readable } from '../../world/replies.ts';
-import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
+import { readable } from '../../world/core/replies.ts';
+import { type ShownRow, SHOWN_PUSH } from '../../world/hooks/shown-rows.ts';
 import type { KnownEntry } from '../checks/log-history.ts';
 import type { RegionHistory } from '../checks/region-history.ts';
 

@@ -4,9 +4,9 @@
 import { distanceMm } from '../../base/earth.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { turn, TURN, type Turns } from '../../wire/space/turns.ts';
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { wilds } from '../../demo/wilds.ts';
-import { callOf } from '../../world/named-calls.ts';
+import { callOf } from '../../world/core/named-calls.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { RegionHistory } from '../checks/region-history.ts';
 import type { CommittedEntry } from './committed-region.ts';

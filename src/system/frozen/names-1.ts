@@ -7,7 +7,7 @@ import { CowMap } from '../../base/cow-map.ts';
 import { CorruptionError, type Decision, done, rejected } from '../../base/errors.ts';
 import { loadedInSlices, type Loading, savedMap, type Slices } from '../../base/slices.ts';
 import { integer, nothing, nullable, object, text } from '../../wire/schema.ts';
-import { command, type CommandContext, type Feature, query } from '../../world/feature.ts';
+import { command, type CommandContext, type Feature, query } from '../../world/core/feature.ts';
 
 const latinName = text(3, 20, /^[A-Za-z0-9]+(?:[ '_-][A-Za-z0-9]+)*$/, "letters, digits, single ' _ -");
 const named = object({ name: latinName });

@@ -1,7 +1,7 @@
 // Records which features, and which versions of them, released worlds have.
 //
 // Nodes replay old entries by this record, and announce their rules as 0.3.0 does. Frozen: only add to it.
-import type { Feature } from '../../world/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
 import { accounts1 } from '../accounts.ts';
 import { hasStacks } from '../item-holdings.ts';
 import { moderation1 } from '../moderation.ts';

@@ -116,7 +116,7 @@ export function redirectOf(reply: Reply): number | undefined {
   return reply.kind === 'rejected' && reply.reason === ELSEWHERE ? Number.parseInt(reply.detail ?? '', 10) : undefined;
 }
 
-/** Where a log stands, as `Surroundings` of `world/feature` say. */
+/** Where a log stands, as `Surroundings` of `world/core/feature` say. */
 interface LogPlace {
   readonly number: number;
   readonly name: string;

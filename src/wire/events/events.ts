@@ -1,6 +1,6 @@
 // Describes the events between logs, and the three calls that carry them.
 //
-// `world/events` keeps the unacknowledged events, and a cursor for each sender. The `Events` port carries the batches.
+// `world/core/events` keeps the unacknowledged events, and a cursor for each sender. The `Events` port carries the batches.
 // Only nodes may make these calls.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { shape } from '../calls/call-shape.ts';

@@ -1,6 +1,6 @@
 // Describes the space messages that only regions with zones need.
 //
-// `space.ts` carries them among its own. All may be lost, doubled and late: `world/space/zone-edges.ts` repeats them.
+// `space.ts` carries them among its own. All may be lost, doubled and late: `world/space/residents/zone-edges.ts` repeats them.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { type Infer, integer, list, nullable, object, type Schema } from '../schema.ts';
 import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';

@@ -22,7 +22,7 @@ import {
   type Feature,
   type Query,
   taker,
-} from '../feature.ts';
+} from '../core/feature.ts';
 
 export type ConvergentPromise = Extract<PromiseKind, 'convergent' | 'tunable'>;
 

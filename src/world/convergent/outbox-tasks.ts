@@ -11,7 +11,7 @@ import { MVRegister } from '../../protocols/crdt/registers.ts';
 import type { Key } from '../../protocols/crdt/scalars.ts';
 import { shape } from '../../wire/calls/call-shape.ts';
 import { encodeExactly, type Infer, integer, list, nothing, object, octets, text } from '../../wire/schema.ts';
-import { query } from '../feature.ts';
+import { query } from '../core/feature.ts';
 import { type ConvergentFeature, convergentFeature, type ErrandCall, update, type UpdateContext } from './feature.ts';
 
 export const ERRANDS = 'errands';

@@ -14,9 +14,9 @@ import {
   type PersonalRow,
 } from '../../wire/personal.ts';
 import { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
-import type { QueryContext } from '../feature.ts';
+import type { QueryContext } from '../core/feature.ts';
 import { pageOf } from '../personal/pages.ts';
-import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
+import { argsOf, mayAsk, refusal, valueReply } from '../core/replies.ts';
 import type { Holding } from './holdings.ts';
 
 type Asked = Pick<QueryEnvelope, 'player' | 'call' | 'args'>;

@@ -1,9 +1,9 @@
 // Checks the rules of a feature that writes its own bytes and uses the ledger. Only such a feature can scan the ledger.
 //
 // `world()` calls it from API level 3. `dev` and `simulate` call it for older code, which only gets warnings.
-import type { Command, EventTaker, Feature, Query, Surroundings } from '../feature.ts';
-import { promisesIdle, vouched } from '../idle-promise.ts';
-import { studioFeatures } from '../stock-mark.ts';
+import type { Command, EventTaker, Feature, Query, Surroundings } from '../core/feature.ts';
+import { promisesIdle, vouched } from '../core/idle-promise.ts';
+import { studioFeatures } from '../core/stock-mark.ts';
 import { Findings } from './findings.ts';
 import { type CheckedRule, reach } from './rule-reach.ts';
 

@@ -4,7 +4,7 @@
 // Invariant: no decision of a log reads the counts. A node restarts them when it starts, and at each publish.
 import { entryTimeMs } from '../../base/running-rule.ts';
 import type { RefusedInLog, RefusedOrders } from '../../wire/status/order-counts.ts';
-import type { Surroundings } from '../feature.ts';
+import type { Surroundings } from '../core/feature.ts';
 import { runsAgain } from './rule-reach.ts';
 
 export interface OrderAlert {

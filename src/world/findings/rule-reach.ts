@@ -4,9 +4,9 @@
 // Invariant: the outcome depends only on the log's state, the code's API level and the world's name. So replays agree.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { ACROSS_ZONES } from '../../wire/zones/zones.ts';
-import type { Surroundings } from '../feature.ts';
-import { homeHooksOf } from '../homes/home-hooks.ts';
-import { zoneHooksOf } from '../zones/zone-guard.ts';
+import type { Surroundings } from '../core/feature.ts';
+import { homeHooksOf } from '../division/home-hooks.ts';
+import { zoneHooksOf } from '../division/zone-guard.ts';
 import { describeFinding, divisionOf, type FindingKind, type Findings, withWayOut } from './findings.ts';
 
 /** One rule may touch this many players at any size of the world. */

@@ -3,7 +3,7 @@ import { decodeReply, encodeReply } from '../../wire/calls/command.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { homeFound } from '../../wire/economy/homes.ts';
 import { carryReply } from '../../wire/economy/journeys.ts';
-import { nestedContextOf } from '../nested-context.ts';
+import { nestedContextOf } from '../core/nested-context.ts';
 import { answered } from '../shards/events.ts';
 import { refused } from '../shards/state.ts';
 import type { Job } from './home-state.ts';

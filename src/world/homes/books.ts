@@ -4,7 +4,7 @@
 // So every reader gets the order of deciding by sorting by time, however the clocks differ.
 import type { Letter } from '../../wire/economy/home-letters.ts';
 import { HOMES_FACT, type HomesAudit } from '../../wire/economy/homes.ts';
-import type { HomeTraffic } from './home-hooks.ts';
+import type { HomeTraffic } from '../division/home-hooks.ts';
 import type { Shard } from './shard.ts';
 import { playersOf, REPAIRS_MAX } from './doubts.ts';
 import { oldestCopyMs } from './moved-slots.ts';

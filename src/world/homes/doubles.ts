@@ -3,7 +3,7 @@
 // `loans.ts` asks before it takes a slot. `status` names each player whose slot was repaired.
 import type { Slot } from '../../wire/economy/home-letters.ts';
 import { post } from './letters.ts';
-import { serialMs } from '../serials.ts';
+import { serialMs } from '../core/serials.ts';
 import type { Shard } from './shard.ts';
 import { takeSlot } from './slots.ts';
 import { noteRepair } from './doubts.ts';

@@ -9,7 +9,7 @@ import type { Work } from '../../wire/economy/home-letters.ts';
 import { firstDue, type Job } from './home-state.ts';
 import type { Shard } from './shard.ts';
 import { formOf, isDescribed } from '../../wire/schema.ts';
-import { describedVersion } from '../feature-versions.ts';
+import { describedVersion } from '../core/feature-versions.ts';
 
 /** With this many late jobs, a log refuses calls that have drawn, too. Other work needs the remaining room. */
 const LATE_JOBS_MAX = 16_384;

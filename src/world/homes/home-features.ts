@@ -5,9 +5,9 @@ import { VISITS } from '../../wire/accounts/visit-calls.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
 import { RESTRICTIONS } from '../../wire/economy/restriction-calls.ts';
-import type { Feature } from '../feature.ts';
-import { isOwnFeature } from '../stock-mark.ts';
-import { SETUP } from '../world-setup.ts';
+import type { Feature } from '../core/feature.ts';
+import { isOwnFeature } from '../core/stock-mark.ts';
+import { SETUP } from '../core/world-setup.ts';
 import { HOLDINGS } from '../../wire/economy/goods.ts';
 
 /** These features hand work to the guard, and need no slot themselves. */

@@ -2,16 +2,16 @@
 //
 // `log-division.ts` has one holder. A restore, a change of rules and a reloaded scope all replace the states.
 import { HOMES } from '../../wire/economy/homes.ts';
-import type { Command, Surroundings } from '../feature.ts';
-import type { OtherShards } from '../ledger/stake.ts';
-import type { LocatedCall, RollbackScope, Step } from '../rollback-scope.ts';
-import type { RunningFeature } from '../running-features.ts';
+import type { Command, Surroundings } from '../core/feature.ts';
+import type { OtherShards } from '../goods/stake.ts';
+import type { LocatedCall, RollbackScope, Step } from '../core/rollback-scope.ts';
+import type { RunningFeature } from '../core/running-features.ts';
 import { NO_GOODS } from '../shards/state.ts';
-import type { HomeHooksHolder } from './home-hooks.ts';
+import type { HomeHooksHolder } from '../division/home-hooks.ts';
 import { HomeLog } from './home-log.ts';
 import type { HomeState } from './home-state.ts';
 import { Shard } from './shard.ts';
-import type { EntryMeans } from '../division.ts';
+import type { EntryMeans } from '../core/division.ts';
 
 /** A slot is whole, so a player has nothing in another shard, and `spends` and `bring` fetch nothing. */
 const NOTHING_ELSEWHERE: OtherShards = {

@@ -5,11 +5,11 @@
 import { serviceCommand } from '../../wire/calls/command.ts';
 import { type AcceptedLoss, BEGIN_HOMES, COMPARE_DEALS, HOMES, learnShards } from '../../wire/economy/homes.ts';
 import { HUB_MARK } from '../../wire/economy/journeys.ts';
-import type { Feature, Surroundings } from '../feature.ts';
-import { type RunningFeature, type RunningFeatures, RulesRefused } from '../running-features.ts';
+import type { Feature, Surroundings } from '../core/feature.ts';
+import { type RunningFeature, type RunningFeatures, RulesRefused } from '../core/running-features.ts';
 import { guardedFeatures, unguardedAdvice, unguardedFeatures } from './home-features.ts';
 import type { HomeState } from './home-state.ts';
-import { type FeatureRegistry, JOIN } from '../feature-versions.ts';
+import { type FeatureRegistry, JOIN } from '../core/feature-versions.ts';
 
 /** A node tells a shard's log these facts besides its rules. */
 export interface HomeRegistry extends FeatureRegistry {

@@ -8,9 +8,9 @@ import type { RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
-import { RowChanges } from '../row-changes.ts';
+import { RowChanges } from '../tables/row-changes.ts';
 import { drains } from '../../wire/economy/home-changes.ts';
-import { serialAfter } from '../serials.ts';
+import { serialAfter } from '../core/serials.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;
 const count = integer(0, MANY);

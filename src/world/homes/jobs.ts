@@ -8,7 +8,7 @@ import type { JobAnswer, Work } from '../../wire/economy/home-letters.ts';
 import { SHARD_AWAY } from '../../wire/economy/homes.ts';
 import { openEvent } from '../../wire/events/events.ts';
 import { ACROSS_SHARDS } from '../findings/rule-reach.ts';
-import { ALWAYS_EVENTS_MAX } from '../outboxes.ts';
+import { ALWAYS_EVENTS_MAX } from '../core/outboxes.ts';
 import { refused } from '../shards/state.ts';
 import type { Job } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
@@ -17,7 +17,7 @@ import { borrow, lend, notePartners, OVERDUE_MS, sendAway } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { countSent } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
-import { isOwnFeature } from '../stock-mark.ts';
+import { isOwnFeature } from '../core/stock-mark.ts';
 import { followsLateDraw, underNewRules, withDraw } from './draws.ts';
 import { awaitsHold } from './doubts.ts';
 

@@ -6,7 +6,7 @@ import { joined } from '../../base/bytes.ts';
 import { encodeLetter, type HomePiece, homePiece, type Letter } from '../../wire/economy/home-letters.ts';
 import { encodeEvent } from '../../wire/events/events.ts';
 import { PIECE_BYTES_MAX } from '../../wire/events/wide-events.ts';
-import type { EventContext } from '../feature.ts';
+import type { EventContext } from '../core/feature.ts';
 import { type HomeState, nextSerial, type Peer, placeIn } from './home-state.ts';
 import type { Shard } from './shard.ts';
 

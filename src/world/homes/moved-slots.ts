@@ -6,7 +6,7 @@
 import type { Slot } from '../../wire/economy/home-letters.ts';
 import { noteRepair } from './doubts.ts';
 import type { Shard } from './shard.ts';
-import { serialMs } from '../serials.ts';
+import { serialMs } from '../core/serials.ts';
 import { reach } from './letters.ts';
 
 /** A member that takes over rarely lags this far. A drain moves at most 77,000 slots in this time. */

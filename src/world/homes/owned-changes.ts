@@ -3,15 +3,15 @@
 // `log-division.ts` asks in the entry that changes the rules. So a publish's trial finds it before any log changes.
 // The hub judges by the code alone, because rows may lie in any home or letter.
 import { HOMES } from '../../wire/economy/homes.ts';
-import type { Surroundings } from '../feature.ts';
-import { match } from '../handed-over.ts';
-import { type RunningFeature, type RunningFeatures, RulesRefused } from '../running-features.ts';
-import { isOwnFeature } from '../stock-mark.ts';
+import type { Surroundings } from '../core/feature.ts';
+import { match } from '../changes/handed-over.ts';
+import { type RunningFeature, type RunningFeatures, RulesRefused } from '../core/running-features.ts';
+import { isOwnFeature } from '../core/stock-mark.ts';
 import { columnFaults } from '../tables/changed-columns.ts';
 import { keysOf } from '../tables/plan.ts';
 import type { AnyRow } from '../tables/row-form.ts';
 import type { Table } from '../tables/table.ts';
-import { OWNED_ROWS_MAX } from './slot-part.ts';
+import { OWNED_ROWS_MAX } from '../partitions/slot-part.ts';
 
 /** Throws `RulesRefused` with all reasons why the log can't change from `before` to `next`. */
 export function checkOwnedChange(before: RunningFeatures, next: RunningFeatures, { shard = 0 }: Surroundings): void {

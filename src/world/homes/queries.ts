@@ -10,7 +10,7 @@ import type { Shard } from './shard.ts';
 import { Needs } from './slot-watch.ts';
 import { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
 import { FIND_PERSONAL, findPersonal } from '../../wire/personal.ts';
-import { argsOf } from '../replies.ts';
+import { argsOf } from '../core/replies.ts';
 
 export function readGuarded(
   shard: Shard,

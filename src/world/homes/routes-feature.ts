@@ -14,19 +14,19 @@ import {
 } from '../../wire/economy/homes.ts';
 import { firstHomeOf } from '../../wire/economy/journeys.ts';
 import { integer } from '../../wire/schema.ts';
-import { type EventState, eventStateIn } from '../events.ts';
-import { command, type EntryContext, type Feature, taker } from '../feature.ts';
-import { isIdle } from '../idle-promise.ts';
-import { runningFeaturesOf } from '../log-features.ts';
-import type { Outboxes } from '../outboxes.ts';
-import type { RunningFeature } from '../running-features.ts';
+import { type EventState, eventStateIn } from '../core/events.ts';
+import { command, type EntryContext, type Feature, taker } from '../core/feature.ts';
+import { isIdle } from '../core/idle-promise.ts';
+import { runningFeaturesOf } from '../core/log-features.ts';
+import type { Outboxes } from '../core/outboxes.ts';
+import type { RunningFeature } from '../core/running-features.ts';
 import { createTable, ofTables } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import { HOLDINGS } from '../../wire/economy/goods.ts';
 import { AWAY_MS } from './letters.ts';
-import { serialAfter, serialMs } from '../serials.ts';
+import { serialAfter, serialMs } from '../core/serials.ts';
 
 /** Work that a shard has taken is decided after this time, or has left its line. */
 const FINISHED_MS = 30_000;

@@ -3,18 +3,18 @@
 // `home-holder.ts` makes a new one whenever the log's features or states are replaced. It stores nothing itself.
 import { HOMES } from '../../wire/economy/homes.ts';
 import { firstHomeOf, SHARDS } from '../../wire/economy/journeys.ts';
-import { EVENTS, type EventsFeature, type EventState } from '../events.ts';
-import { describedVersion } from '../feature-versions.ts';
-import type { Feature, Surroundings } from '../feature.ts';
+import { EVENTS, type EventsFeature, type EventState } from '../core/events.ts';
+import { describedVersion } from '../core/feature-versions.ts';
+import type { Feature, Surroundings } from '../core/feature.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import type { Step } from '../rollback-scope.ts';
-import type { RunningFeature } from '../running-features.ts';
+import type { Step } from '../core/rollback-scope.ts';
+import type { RunningFeature } from '../core/running-features.ts';
 import { hubOf, type Shards } from '../shards/state.ts';
 import { guardedFeatures, homeFeatures, runsAtHome } from './home-features.ts';
 import { HOLDINGS } from '../../wire/economy/goods.ts';
 import type { HomeState } from './home-state.ts';
 import { SlotWatch } from './slot-watch.ts';
-import type { EntryMeans } from '../division.ts';
+import type { EntryMeans } from '../core/division.ts';
 
 /** An entry has 256 numbers for its commands. This leaves some for the `joined` rules of a new player. */
 const COMMANDS_PER_ENTRY_MAX = 224;

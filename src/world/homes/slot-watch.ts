@@ -1,7 +1,7 @@
 // Notes what the rule under way touches, and says afterwards whether it needed something of another shard.
 //
 // It is the guard of a log with homes. It never throws, so a rule's `try` can't hide a miss.
-import { rowName, type SlotGuard } from './slot-part.ts';
+import { rowName, type SlotGuard } from '../partitions/slot-part.ts';
 import { FIRST_BAG } from '../../wire/economy/bags.ts';
 
 /** Says what one run of a rule has needed. */

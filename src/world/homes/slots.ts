@@ -5,7 +5,7 @@
 // 3. Rows that a log still has of an arriving player join the slot. So older locks and newly owned rows find their home.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CountedSlot, Deal, Slot } from '../../wire/economy/home-letters.ts';
-import type { Purse } from '../ledger/stake.ts';
+import type { Purse } from '../goods/stake.ts';
 import type { Transfer } from '../shards/events.ts';
 import type { Shard } from './shard.ts';
 import { bookDeparture } from './books.ts';

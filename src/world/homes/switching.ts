@@ -8,15 +8,15 @@ import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import { type SwitchReport, switchReport, type SwitchStep, switchStep } from '../../wire/economy/home-changes.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
 import { openEvent } from '../../wire/events/events.ts';
-import { deliveryIn } from '../early-events.ts';
-import { EVENTS, type EventState, eventStateIn } from '../events.ts';
-import type { Command, EntryContext, EventContext, Surroundings } from '../feature.ts';
-import { runningFeaturesOf } from '../log-features.ts';
-import { nestedContextOf } from '../nested-context.ts';
-import { isRevised } from '../revision.ts';
+import { deliveryIn } from '../changes/early-events.ts';
+import { EVENTS, type EventState, eventStateIn } from '../core/events.ts';
+import type { Command, EntryContext, EventContext, Surroundings } from '../core/feature.ts';
+import { runningFeaturesOf } from '../core/log-features.ts';
+import { nestedContextOf } from '../core/nested-context.ts';
+import { isRevised } from '../core/revision.ts';
 import type { Shards } from '../shards/state.ts';
 import { returnGoods } from '../shards/transfers.ts';
-import { traitsOf } from '../stock-mark.ts';
+import { traitsOf } from '../core/stock-mark.ts';
 import type { HomeState } from './home-state.ts';
 
 /** An attempt pauses calls for at most this long while the hub runs. An election takes much less. */

@@ -7,7 +7,7 @@ import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { visitor } from '../../wire/accounts/visit-calls.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { encodeWith } from '../../wire/schema.ts';
-import { refusal } from '../replies.ts';
+import { refusal } from '../core/replies.ts';
 import { runsAtHome } from './home-features.ts';
 import type { Job } from './home-state.ts';
 import { timerBefore } from './lines.ts';

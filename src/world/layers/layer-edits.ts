@@ -8,7 +8,7 @@ import { octetsOf, octetText } from '../../base/bytes.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { Point } from '../../base/tile-grid.ts';
 import type { LayerColumn } from '../../base/tile-layers.ts';
-import { cornerOf, type MapOnPlot } from '../maps/plot-grid.ts';
+import { cornerOf, type MapOnPlot } from '../terrain/plot-grid.ts';
 import type { Table } from '../tables/table.ts';
 import {
   numberAt,

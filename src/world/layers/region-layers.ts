@@ -16,9 +16,9 @@ import {
   type TileCover,
 } from '../../base/tile-layers.ts';
 import { chunkUnder } from '../../wire/space/chunks.ts';
-import type { Blueprint } from '../maps/atlas.ts';
-import type { MapOnPlot } from '../maps/plot-grid.ts';
-import type { MapLayers } from '../maps/terrain.ts';
+import type { Blueprint } from '../terrain/atlas.ts';
+import type { MapOnPlot } from '../terrain/plot-grid.ts';
+import type { MapLayers } from '../terrain/terrain.ts';
 import type { Table } from '../tables/table.ts';
 import { type GeneratedMap, GeneratedTiles, type TileToGenerate } from './generated-tiles.ts';
 import { type EditsRow, LayerEdits } from './layer-edits.ts';

@@ -3,7 +3,7 @@
 // No decision of a log reads it, and no snapshot has it.
 import type { Point } from '../../base/tile-grid.ts';
 import type { Bounds } from '../../wire/space/chunks.ts';
-import type { ChunkAddress, ChunkChanges, NewWalls } from '../maps/terrain.ts';
+import type { ChunkAddress, ChunkChanges, NewWalls } from '../terrain/terrain.ts';
 
 /** Beyond this many chunks, the older half is forgotten. A reader who is further behind rereads all their chunks. */
 const KEPT_MAX = 8_192;

@@ -4,7 +4,7 @@
 // refusal too. `reachable-bags.ts` checks removed features and edited maps.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Bag } from '../../wire/economy/bags.ts';
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../core/feature.ts';
 import type { MatchedTables } from '../tables/matched-tables.ts';
 import type { AnyRow } from '../tables/row-form.ts';
 import type { Table } from '../tables/table.ts';

@@ -2,8 +2,8 @@
 //
 // The sending feature puts the command into its event. `holdings` and `freight` name it when they handle the event.
 import type { CommandId } from '../../wire/events/events.ts';
-import type { EntryContext, EventContext } from '../feature.ts';
-import { nestedContextOf } from '../nested-context.ts';
+import type { EntryContext, EventContext } from '../core/feature.ts';
+import { nestedContextOf } from '../core/nested-context.ts';
 
 /** Returns the command that a log entry runs. */
 export function commandIn(context: EntryContext): CommandId {

@@ -7,12 +7,12 @@
 // Goods that a player gets after that trial stay theirs, like goods of a kind that no catalogue lists.
 import { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { HUB_MARK, SHARDS } from '../../wire/economy/journeys.ts';
-import type { FeatureRegistry } from '../feature-versions.ts';
-import type { Feature, Surroundings } from '../feature.ts';
-import { catalogueOf } from '../world-setup.ts';
+import type { FeatureRegistry } from '../core/feature-versions.ts';
+import type { Feature, Surroundings } from '../core/feature.ts';
+import { catalogueOf } from '../core/world-setup.ts';
 import { ItemLedger } from './item-ledger.ts';
 import { Ledger } from './ledger.ts';
-import { isRevised } from '../revision.ts';
+import { isRevised } from '../core/revision.ts';
 import { allows, narrowedProps, propFaults, withStoredProps } from './changed-props.ts';
 
 /** A refusal names at most this many faults, so that it fits into an answer. */

@@ -4,7 +4,7 @@
 // Invariant: a slot holds one item. An equipped item isn't locked, so staff and undo can take it.
 import { SLOTS_FACT } from '../../wire/economy/goods.ts';
 import { integer, text } from '../../wire/schema.ts';
-import type { RowChanges } from '../row-changes.ts';
+import type { RowChanges } from '../tables/row-changes.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';
 import type { Undoable, UndoLog } from '../tables/undo-log.ts';

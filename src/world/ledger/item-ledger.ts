@@ -21,15 +21,22 @@ import {
 } from '../../wire/economy/goods.ts';
 import { CatalogueIndex, type Props, savedCatalogue } from '../../wire/economy/item-catalogue.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
-import type { Counting } from '../counting.ts';
-import type { NeededStates } from '../feature.ts';
-import { RowChanges } from '../row-changes.ts';
+import type { Counting } from '../core/counting.ts';
+import type { NeededStates } from '../core/feature.ts';
+import { RowChanges } from '../tables/row-changes.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';
 import { Equipment } from './equipment.ts';
 import { type HeldItem, type Holder, Ledger, ledgerOf, wireKind } from './ledger.ts';
 import { StackBook } from './stack-book.ts';
-import { type Purse, type RoomRefusal, roomRefusals, type Stake, type StakeRefusal, stakeRefusals } from './stake.ts';
+import {
+  type Purse,
+  type RoomRefusal,
+  roomRefusals,
+  type Stake,
+  type StakeRefusal,
+  stakeRefusals,
+} from '../goods/stake.ts';
 import type { SlotGoods } from '../../wire/economy/home-letters.ts';
 import { type Bag, bagNumber, bagSize, isBag, isBagNumber } from '../../wire/economy/bags.ts';
 

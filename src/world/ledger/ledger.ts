@@ -17,10 +17,10 @@ import { atOnce, loadedInSlices, type Loading, savedInSlices, savedTogether, typ
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { type Audit, GOLD_MAX, HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
-import { type Counting, eachInSlices } from '../counting.ts';
-import type { NeededStates, Surroundings } from '../feature.ts';
+import { type Counting, eachInSlices } from '../core/counting.ts';
+import type { NeededStates, Surroundings } from '../core/feature.ts';
 import { reach } from '../findings/rule-reach.ts';
-import { RowChanges } from '../row-changes.ts';
+import { RowChanges } from '../tables/row-changes.ts';
 import { createTable } from '../tables/of-tables.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
@@ -34,18 +34,18 @@ import {
   HolderView,
   itemView,
 } from './holder-view.ts';
-import type { OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
+import type { OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from '../goods/stake.ts';
 import type { SlotGoods } from '../../wire/economy/home-letters.ts';
-import type { SlotGuard } from '../homes/slot-part.ts';
+import type { SlotGuard } from '../partitions/slot-part.ts';
 import { CONSECUTIVE_MAX, ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book.ts';
 import { holderWriter, loadKind } from './saved-holders.ts';
 import { type Bag, bagNumber, FIRST_BAG, isBag, isBagNumber } from '../../wire/economy/bags.ts';
-import { isRevised } from '../revision.ts';
+import { isRevised } from '../core/revision.ts';
 import { ClaimBook } from './claim-book.ts';
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
-export type { Needed, OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
-export { roomRefusals, stakeRefusals } from './stake.ts';
+export type { Needed, OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from '../goods/stake.ts';
+export { roomRefusals, stakeRefusals } from '../goods/stake.ts';
 
 /** No player has this number. Its locked gold belongs to the guilds. */
 const VAULT: PlayerId = playerId(0);

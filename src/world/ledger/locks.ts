@@ -3,14 +3,14 @@
 // The ledger stores only that something is locked. A stock feature owns what its rows name, and a studio's feature owns
 // what its record names (`held-rows.ts`). So the locks of stored worlds have owners too, and no saved byte changes.
 import { NO_STACKS, summedStacks } from '../../wire/economy/goods.ts';
-import type { Surroundings } from '../feature.ts';
-import { GOLD, STACKS } from '../held-rows.ts';
-import { runningFeaturesOf } from '../log-features.ts';
-import { isRevised } from '../revision.ts';
-import { traitsOf } from '../stock-mark.ts';
+import type { Surroundings } from '../core/feature.ts';
+import { GOLD, STACKS } from '../goods/held-rows.ts';
+import { runningFeaturesOf } from '../core/log-features.ts';
+import { isRevised } from '../core/revision.ts';
+import { traitsOf } from '../core/stock-mark.ts';
 import { ItemLedger } from './item-ledger.ts';
 import { Ledger } from './ledger.ts';
-import type { Lock, Stake } from './stake.ts';
+import type { Lock, Stake } from '../goods/stake.ts';
 
 /** A feature owns this much of a player's locked gold or stack. The amount of an item is 1. */
 export interface Claim {

@@ -7,7 +7,7 @@ import { invariant } from '../../base/errors.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { NO_STACKS, type StackAudit, type Stacks } from '../../wire/economy/goods.ts';
 import { integer, text } from '../../wire/schema.ts';
-import { type Counting, eachInSlices } from '../counting.ts';
+import { type Counting, eachInSlices } from '../core/counting.ts';
 import { compoundKey } from '../tables/compound-key.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';

@@ -7,7 +7,7 @@ import type { RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { PlotRegister } from './plot-register.ts';
-import { PLOTS } from './terrain.ts';
+import { PLOTS } from '../terrain/terrain.ts';
 
 /** This row of the register's totals says that the saved state has floors. Maps count in row 0, and zones in row 1. */
 const IN_USE = { key: 2, code: '', lastId: 0, lastPlot: 0, stamp: 0, settled: 0 };

@@ -4,8 +4,8 @@
 // In a region with zones, only the log that serves an instance's plot knows whether it's empty, and frees the plot.
 // So a floor with players regularly restarts the other floors' time without players, in all logs.
 import { noteLimit } from '../../base/reached-limits.ts';
-import type { Visitors } from '../region-visits.ts';
-import type { Blueprint } from './atlas.ts';
+import type { Visitors } from '../visits/region-visits.ts';
+import type { Blueprint } from '../terrain/atlas.ts';
 import type { Floor, Floors } from './floors.ts';
 import type { PlotCopies } from './plot-copies.ts';
 import type { PlotRegister, PlotRow } from './plot-register.ts';

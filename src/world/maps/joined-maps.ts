@@ -2,8 +2,8 @@
 //
 // `rule-ground.ts` asks for rules, and `plot-choice.ts` for splits.
 import { supports } from '../../base/api-level.ts';
-import type { Atlas } from './atlas.ts';
-import { cornerOf } from './plot-grid.ts';
+import type { Atlas } from '../terrain/atlas.ts';
+import { cornerOf } from '../terrain/plot-grid.ts';
 import type { Floors } from './floors.ts';
 import type { PlotRegister } from './plot-register.ts';
 

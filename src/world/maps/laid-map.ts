@@ -7,11 +7,11 @@ import type { TileCover } from '../../base/tile-layers.ts';
 import { type ClosedTiles, TileMap } from '../../base/tile-map.ts';
 import { coveredTiles } from '../../wire/space/map-calls.ts';
 import type { LaidLayers, RegionLayers } from '../layers/region-layers.ts';
-import type { Atlas, Blueprint } from './atlas.ts';
-import { Gates } from './gates.ts';
-import type { Door, PlacedRows } from './placed-rows.ts';
-import { originOf } from './plot-grid.ts';
-import type { OpenMap } from './terrain.ts';
+import type { Atlas, Blueprint } from '../terrain/atlas.ts';
+import { Gates } from '../terrain/gates.ts';
+import type { Door, PlacedRows } from '../terrain/placed-rows.ts';
+import { originOf } from '../terrain/plot-grid.ts';
+import type { OpenMap } from '../terrain/terrain.ts';
 
 /** A shifted grid moves the other way on its plot. So each spot of the drawing keeps its place, and no row changes. */
 export function tilesOn(plot: number, { grid, shift }: Blueprint, { unitsPerTile }: Atlas, cover?: TileCover): TileMap {

@@ -3,14 +3,14 @@
 // `group-machine.ts` asks in the entry that changes the rules, so `publish`, `dev` and `up` refuse the same files.
 // `maps-change.ts` has checked the names of the maps by then. A studio can accept each edit under `acceptedEdits`.
 import { objectLabel, type Point } from '../../base/tile-grid.ts';
-import type { FeatureRegistry } from '../feature-versions.ts';
-import { type RunningFeatures, RulesRefused } from '../running-features.ts';
-import { type Atlas, type Blueprint, blueprintFor } from './atlas.ts';
-import { editKindOf, renumberedObject } from './edit-kinds.ts';
+import type { FeatureRegistry } from '../core/feature-versions.ts';
+import { type RunningFeatures, RulesRefused } from '../core/running-features.ts';
+import { type Atlas, type Blueprint, blueprintFor } from '../terrain/atlas.ts';
+import { editKindOf, renumberedObject } from '../terrain/edit-kinds.ts';
 import { tilesOn } from './laid-map.ts';
 import type { PlotsFeature } from './maps-change.ts';
 import type { Plots } from './plots.ts';
-import { PLOTS } from './terrain.ts';
+import { PLOTS } from '../terrain/terrain.ts';
 
 /** Throws `RulesRefused` with what the studio must write. It names one edit, because an answer has no room for two. */
 export function checkMapEdits(before: RunningFeatures, next: RunningFeatures, rules: FeatureRegistry): void {

@@ -5,11 +5,11 @@
 // 2. A change keeps the size of tiles. `map-edits.ts` checks the drawings.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { LayerDescription } from '../../base/tile-layers.ts';
-import type { Feature } from '../feature.ts';
-import { type Atlas, blueprintFor } from './atlas.ts';
-import { MAP_METRES_MAX } from './plot-grid.ts';
+import type { Feature } from '../core/feature.ts';
+import { type Atlas, blueprintFor } from '../terrain/atlas.ts';
+import { MAP_METRES_MAX } from '../terrain/plot-grid.ts';
 import type { PlotRegister } from './plot-register.ts';
-import { PLOTS } from './terrain.ts';
+import { PLOTS } from '../terrain/terrain.ts';
 
 /** A refusal names at most this many faults, so that it fits into an answer. */
 const NAMED_MAX = 3;

@@ -8,13 +8,13 @@ import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
-import type { ZoneLink } from '../zones/zoning.ts';
-import type { Blueprint } from './atlas.ts';
+import type { ZoneLink } from '../partitions/zoning.ts';
+import type { Blueprint } from '../terrain/atlas.ts';
 import type { Floor } from './floors.ts';
-import { plotBeside } from './plot-beside.ts';
-import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT } from './plot-grid.ts';
+import { plotBeside } from '../terrain/plot-beside.ts';
+import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT } from '../terrain/plot-grid.ts';
 import type { PlotRegister, PlotRow } from './plot-register.ts';
-import { PLOTS } from './terrain.ts';
+import { PLOTS } from '../terrain/terrain.ts';
 
 /** A zone can open this many instances before it needs an answer from its region's log. */
 export const RESERVED_PER_ZONE = 32;

@@ -12,11 +12,11 @@ import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
-import { type Atlas, type Blueprint, blueprintFor, MAPS_MAX } from './atlas.ts';
+import { type Atlas, type Blueprint, blueprintFor, MAPS_MAX } from '../terrain/atlas.ts';
 import { LaidMap } from './laid-map.ts';
-import { PlacedRows } from './placed-rows.ts';
-import { FIRST_INSTANCE_PLOT, PLOT_COUNT, plotAt } from './plot-grid.ts';
-import { PLOTS } from './terrain.ts';
+import { PlacedRows } from '../terrain/placed-rows.ts';
+import { FIRST_INSTANCE_PLOT, PLOT_COUNT, plotAt } from '../terrain/plot-grid.ts';
+import { PLOTS } from '../terrain/terrain.ts';
 
 /** No log has more features. */
 const FEATURES_MAX = 256;

@@ -3,12 +3,12 @@
 // `$zones` calls it. `plot-copies.ts` sends the news that it takes.
 // Invariant: only the log that serves a plot runs `.opened` there. The next owner hears what has run, before it gets the plot.
 import { supports } from '../../base/api-level.ts';
-import { decodeCarried } from '../zones/carried-values.ts';
-import { playerTable, TableZoning } from '../zones/table-zoning.ts';
-import type { CarriedRow, Copying, Partition } from '../zones/zoning.ts';
+import { decodeCarried } from '../partitions/carried-values.ts';
+import { playerTable, TableZoning } from '../partitions/table-zoning.ts';
+import type { CarriedRow, Copying, Partition } from '../partitions/zoning.ts';
 import type { Moment } from './instances.ts';
 import type { PlotNews } from './plot-copies.ts';
-import { isPlotIn } from './plot-grid.ts';
+import { isPlotIn } from '../terrain/plot-grid.ts';
 import type { PlotRow } from './plot-register.ts';
 import type { Plots } from './plots.ts';
 import { STAYS, staysPlan } from './stays.ts';

@@ -6,11 +6,11 @@ import type { LatLon } from '../../base/earth.ts';
 import { isBlank, type TileGrid } from '../../base/tile-grid.ts';
 import type { LayerDescription } from '../../base/tile-layers.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
-import type { Feature, Surroundings } from '../feature.ts';
-import type { Visitors } from '../region-visits.ts';
+import type { Feature, Surroundings } from '../core/feature.ts';
+import type { Visitors } from '../visits/region-visits.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
-import type { ZoneGuard } from '../zones/zoning.ts';
+import type { ZoneGuard } from '../partitions/zoning.ts';
 import { Floors } from './floors.ts';
 import { Instances } from './instances.ts';
 import { allJoinedPlots } from './joined-maps.ts';
@@ -18,9 +18,9 @@ import type { LaidMap } from './laid-map.ts';
 import type { PlotsFeature } from './maps-change.ts';
 import { PlotCopies } from './plot-copies.ts';
 import { type MapsCode, PlotRegister } from './plot-register.ts';
-import type { ResetRows } from './reset-rows.ts';
+import type { ResetRows } from '../terrain/reset-rows.ts';
 import { type LaidStay, Stays } from './stays.ts';
-import { type ChunkChanges, MAPS_ORIGIN, PLOTS, type Terrain } from './terrain.ts';
+import { type ChunkChanges, MAPS_ORIGIN, PLOTS, type Terrain } from '../terrain/terrain.ts';
 
 /** Each call of `world()` makes one, and gives it to `$plots` and to all regional features. */
 export interface WorldMaps extends MapsCode {

@@ -1,7 +1,7 @@
 // Saves and loads the tables of `$plots`.
 //
 // A region leaves out the reservations of zones and the floors until it has any. The first table says so.
-import type { Feature, NeededStates } from '../feature.ts';
+import type { Feature, NeededStates } from '../core/feature.ts';
 import { ofTables, type TablesState } from '../tables/of-tables.ts';
 import type { Plots } from './plots.ts';
 

@@ -13,7 +13,7 @@ import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { LaidMap } from './laid-map.ts';
 import type { PlotRegister } from './plot-register.ts';
-import { PLOTS, type SavedStay, type Stay } from './terrain.ts';
+import { PLOTS, type SavedStay, type Stay } from '../terrain/terrain.ts';
 
 export const STAYS: string = `${PLOTS}.stays`;
 

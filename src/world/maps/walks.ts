@@ -12,7 +12,7 @@ import { firstLeg } from '../../base/tile-path.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
 import { mustBeSpeed, straightWalk } from '../space/straight-walk.ts';
-import type { OpenMap } from './terrain.ts';
+import type { OpenMap } from '../terrain/terrain.ts';
 
 /** A search for a creature's path gives up after this many tiles. */
 export const WALK_VISITS_MAX = 2_048;

@@ -3,10 +3,10 @@
 // Exports, erasures and the search for idle guests ask here.
 import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import type { PersonalRow } from '../../wire/personal.ts';
-import type { Feature } from '../feature.ts';
-import { traitsOf } from '../stock-mark.ts';
+import type { Feature } from '../core/feature.ts';
+import { traitsOf } from '../core/stock-mark.ts';
 import type { Table } from '../tables/table.ts';
-import type { PersonalRules, PersonalTable } from './personal-rules.ts';
+import type { PersonalRules, PersonalTable } from '../hooks/personal-rules.ts';
 
 /** A feature with its state. */
 export interface HeldFeature {

@@ -9,7 +9,7 @@ import type { Fact } from '../../wire/staff/audit-log.ts';
 import { areEdits, EDIT_ROWS, editRows, ERASED, type RowEdit } from '../../wire/personal.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
 import type { Value } from '../tables/slots.ts';
-import { argsOf, mayCommand } from '../replies.ts';
+import { argsOf, mayCommand } from '../core/replies.ts';
 import { type HeldFeature, personalRulesOf, tablesOf } from './declared-rows.ts';
 import { editSkipped, keepsEvents, SKIPPED_ROWS } from './skipped-rows.ts';
 import { writtenColumns } from './written-columns.ts';

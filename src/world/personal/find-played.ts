@@ -6,8 +6,8 @@ import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import { playersNamedIn } from '../../wire/personal-marks.ts';
 import type { PersonalPlace, RowValues } from '../../wire/personal.ts';
 import { findPlayed, type PlayedPage } from '../../wire/accounts/played.ts';
-import { isOwnFeature } from '../stock-mark.ts';
-import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
+import { isOwnFeature } from '../core/stock-mark.ts';
+import { argsOf, mayAsk, refusal, valueReply } from '../core/replies.ts';
 import {
   type HeldFeature,
   type MarkedTable,

@@ -7,11 +7,11 @@
 import { ForeignDataError } from '../../base/errors.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
 import type { RowEdit } from '../../wire/personal.ts';
-import type { DisabledFeature } from '../disabled-feature.ts';
-import type { FeatureRegistry } from '../feature-versions.ts';
-import type { Feature, NeededStates } from '../feature.ts';
-import type { RunningFeatures } from '../running-features.ts';
-import { isOwnFeature } from '../stock-mark.ts';
+import type { DisabledFeature } from '../core/disabled-feature.ts';
+import type { FeatureRegistry } from '../core/feature-versions.ts';
+import type { Feature, NeededStates } from '../core/feature.ts';
+import type { RunningFeatures } from '../core/running-features.ts';
+import { isOwnFeature } from '../core/stock-mark.ts';
 import { editRow, erasuresIn, holderOf } from './edit-rows.ts';
 import { RETIRED } from './find-rows.ts';
 import type { HeldFeature } from './declared-rows.ts';

@@ -10,13 +10,13 @@ import { type EventShape, openEvent } from '../../wire/events/events.ts';
 import { blankedIn, isAbout, type PersonalMarks, readableBy } from '../../wire/personal-marks.ts';
 import type { PersonalRow, RowEdit, RowValues } from '../../wire/personal.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { isOwnFeature } from '../stock-mark.ts';
-import { EVENTS, type EventState } from '../events.ts';
+import { isOwnFeature } from '../core/stock-mark.ts';
+import { EVENTS, type EventState } from '../core/events.ts';
 import { goodsBrought, goodsWanted } from '../shards/events.ts';
 import { itemVersionOf } from '../shards/item-events.ts';
 import { markedStockEvent } from './stock-events.ts';
 import type { HeldFeature } from './declared-rows.ts';
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../core/feature.ts';
 
 /** No table of a feature can have this name. */
 export const SKIPPED_ROWS = `${EVENTS}.$skipped`;

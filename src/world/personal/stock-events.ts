@@ -4,7 +4,7 @@
 import type { EventShape } from '../../wire/events/events.ts';
 import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import { formOf } from '../../wire/schema.ts';
-import { PLAYER_MARK } from './personal-rules.ts';
+import { PLAYER_MARK } from '../hooks/personal-rules.ts';
 
 /** Stock events name their player by one of these fields. */
 const NAMING: readonly string[] = ['player', 'owner'];

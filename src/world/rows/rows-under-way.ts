@@ -9,7 +9,7 @@ import { type EventShape, openEvent } from '../../wire/events/events.ts';
 import type { RowTraffic } from '../../wire/staff/row-traffic.ts';
 import { decodeLetter, type LetterBody, letterPiece, type MovingRow } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
-import { eventStateIn } from '../events.ts';
+import { eventStateIn } from '../core/events.ts';
 import type { HomeState } from '../homes/home-state.ts';
 import type { HeldFeature } from '../personal/declared-rows.ts';
 import type { ZoneState } from '../zones/zone-state.ts';

@@ -3,7 +3,7 @@
 // `authoring/effects` makes the feature, and `services/sagas/effect-try.ts` runs its steps.
 import type { Rejection } from '../../wire/calls/offer.ts';
 import type { Schema } from '../../wire/schema.ts';
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../core/feature.ts';
 
 export const EFFECTS = '$effects';
 /** The input and the result share one event on their way back. Both limits count bytes of JSON. */

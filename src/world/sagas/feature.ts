@@ -16,8 +16,8 @@ import {
   stepsToDo,
   describeSaga,
 } from '../../wire/calls/saga-calls.ts';
-import { type Command, command, type EntryContext, type Feature, query } from '../feature.ts';
-import { isIdle, vouched } from '../idle-promise.ts';
+import { type Command, command, type EntryContext, type Feature, query } from '../core/feature.ts';
+import { isIdle, vouched } from '../core/idle-promise.ts';
 import type { Saga } from './saga.ts';
 import type { RunningSaga } from './running-saga.ts';
 import { type SagaContext, SagaStates } from './saga-states.ts';

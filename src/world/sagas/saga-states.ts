@@ -20,13 +20,13 @@ import {
   type StepToDo,
 } from '../../wire/calls/saga-calls.ts';
 import { boolean, integer } from '../../wire/schema.ts';
-import type { FeatureRegistry, FeatureVersion } from '../feature-versions.ts';
-import type { Surroundings } from '../feature.ts';
+import type { FeatureRegistry, FeatureVersion } from '../core/feature-versions.ts';
+import type { Surroundings } from '../core/feature.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Fields, Plan, RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import { UndoLog } from '../tables/undo-log.ts';
-import { Timers } from '../timers.ts';
+import { Timers } from './timers.ts';
 import {
   begin,
   type BeganBy,

@@ -5,7 +5,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { SAGA_NAME_MAX, STEPS_MAX } from '../../wire/calls/saga-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
-import type { Caller } from '../feature.ts';
+import type { Caller } from '../core/feature.ts';
 
 const WITHIN_MS: number = 10 * 60_000;
 const TRIES = 8;

@@ -8,7 +8,7 @@ import { type ByteReader, type ByteWriter, readList } from '../../base/bytes.ts'
 import { Queue } from '../../base/queue.ts';
 import { SERVICE_OUTSTANDING_MAX } from '../../wire/calls/command.ts';
 import type { Undoable, UndoLog } from '../tables/undo-log.ts';
-import { UndoableMap } from '../undoable-map.ts';
+import { UndoableMap } from '../tables/undoable-map.ts';
 
 /** More at once would make no log quicker. */
 const ASKED_AT_ONCE = 256;

@@ -7,12 +7,12 @@ import { GOLD_MAX } from '../../wire/calls/calls.ts';
 import { addressedEvent, encodeEvent, type EventShape } from '../../wire/events/events.ts';
 import { CARRIED_ITEMS_MAX, CARRY, SHARDS } from '../../wire/economy/journeys.ts';
 import { integer, list } from '../../wire/schema.ts';
-import type { EventContext, Travel } from '../feature.ts';
-import { runningFeaturesOf } from '../log-features.ts';
-import { nestedContextOf } from '../nested-context.ts';
+import type { EventContext, Travel } from '../core/feature.ts';
+import { runningFeaturesOf } from '../core/log-features.ts';
+import { nestedContextOf } from '../core/nested-context.ts';
 import type { Shards } from './state.ts';
 import { wholeIfRevised } from './whole-goods.ts';
-import { homeHooksOf } from '../homes/home-hooks.ts';
+import { homeHooksOf } from '../division/home-hooks.ts';
 
 /** The event travels together with 16 items. */
 const SPENDING_EVENT_BYTES_MAX = 1_200;

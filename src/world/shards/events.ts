@@ -14,7 +14,7 @@ import {
 } from '../../wire/economy/journeys.ts';
 import { boolean, integer, list, object, type ObjectOf, octets, text } from '../../wire/schema.ts';
 import { widened } from '../../wire/events/wide-events.ts';
-import type { PurseItem, Stake } from '../ledger/stake.ts';
+import type { PurseItem, Stake } from '../goods/stake.ts';
 
 const id = integer(0, Number.MAX_SAFE_INTEGER);
 const gold = integer(0, GOLD_MAX);

@@ -28,10 +28,10 @@ import {
   query,
   type QueryContext,
   taker,
-} from '../feature.ts';
-import { isIdle, vouched } from '../idle-promise.ts';
+} from '../core/feature.ts';
+import { isIdle, vouched } from '../core/idle-promise.ts';
 import { ledgerOf } from '../ledger/ledger.ts';
-import { nestedContextOf, redeliverOf } from '../nested-context.ts';
+import { nestedContextOf, redeliverOf } from '../core/nested-context.ts';
 import {
   answered,
   commandDue,
@@ -59,7 +59,7 @@ import {
   reportLocked,
   waitsUntilMs,
 } from './transfers.ts';
-import { homeHooksOf } from '../homes/home-hooks.ts';
+import { homeHooksOf } from '../division/home-hooks.ts';
 import type { HomesAudit } from '../../wire/economy/homes.ts';
 
 export const shards: Feature<Shards> = vouched<Feature<Shards>>({

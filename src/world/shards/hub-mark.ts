@@ -3,8 +3,8 @@
 // The leader of an added shard has this feature join the hub's log (`joined-features.ts`), before any player lives elsewhere.
 // The topology can't say it, because copies get a new topology at different entries, and a replay knows only the last one.
 import { HUB_MARK } from '../../wire/economy/journeys.ts';
-import type { Feature, Surroundings } from '../feature.ts';
-import { markFeature } from '../mark-feature.ts';
+import type { Feature, Surroundings } from '../core/feature.ts';
+import { markFeature } from '../core/mark-feature.ts';
 
 export const hubMark: Feature = markFeature(HUB_MARK);
 

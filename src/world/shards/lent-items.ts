@@ -5,7 +5,7 @@
 // 2. Home settles who has a slot. An item that only kept its slot while away loses it to one that was equipped meanwhile.
 import { boolean, integer, text } from '../../wire/schema.ts';
 import { type ItemLedger, packedProps } from '../ledger/item-ledger.ts';
-import type { PurseItem } from '../ledger/stake.ts';
+import type { PurseItem } from '../goods/stake.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';
 

@@ -13,16 +13,16 @@ import {
   LATER,
   SHARDS,
 } from '../../wire/economy/journeys.ts';
-import type { CommandContext, EntryContext, EventContext, Surroundings } from '../feature.ts';
-import { runningFeaturesOf } from '../log-features.ts';
-import { type NestedCommand, nestedContextOf } from '../nested-context.ts';
-import { isRevised } from '../revision.ts';
-import { isOwnFeature } from '../stock-mark.ts';
+import type { CommandContext, EntryContext, EventContext, Surroundings } from '../core/feature.ts';
+import { runningFeaturesOf } from '../core/log-features.ts';
+import { type NestedCommand, nestedContextOf } from '../core/nested-context.ts';
+import { isRevised } from '../core/revision.ts';
+import { isOwnFeature } from '../core/stock-mark.ts';
 import { type Answer, answered, type CommandOf, type RemoteCommand, remoteCommand } from './events.ts';
 import { homeElsewhere, hubOf, NO_GOODS, refused, type Shards } from './state.ts';
 import { returnAll } from './transfers.ts';
 import { wholeIfRevised } from './whole-goods.ts';
-import { homeHooksOf } from '../homes/home-hooks.ts';
+import { homeHooksOf } from '../division/home-hooks.ts';
 
 interface Destination {
   readonly to: number;

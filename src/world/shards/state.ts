@@ -23,7 +23,7 @@ import {
   text,
 } from '../../wire/schema.ts';
 import { type Piece, PIECE_BYTES_MAX, wideFormOf, widePiece } from '../../wire/events/wide-events.ts';
-import type { EntryContext, Surroundings, Travel } from '../feature.ts';
+import type { EntryContext, Surroundings, Travel } from '../core/feature.ts';
 import {
   type Holder,
   type Ledger,
@@ -33,10 +33,10 @@ import {
   type Purse,
   wireKind,
 } from '../ledger/ledger.ts';
-import type { Stake } from '../ledger/stake.ts';
-import { nestedContextOf } from '../nested-context.ts';
-import { argsOf } from '../replies.ts';
-import { isRevised } from '../revision.ts';
+import type { Stake } from '../goods/stake.ts';
+import { nestedContextOf } from '../core/nested-context.ts';
+import { argsOf } from '../core/replies.ts';
+import { isRevised } from '../core/revision.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Fields, Plan, RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';

@@ -4,11 +4,11 @@
 // `log-division.ts` runs this once, in the entry that revises the log.
 import { done } from '../../base/errors.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
-import { changeRules } from '../feature-versions.ts';
-import { type Command, command, type EntryContext } from '../feature.ts';
-import { nestedContextOf } from '../nested-context.ts';
-import type { RunningFeature } from '../running-features.ts';
-import type { LocatedCall } from '../rollback-scope.ts';
+import { changeRules } from '../core/feature-versions.ts';
+import { type Command, command, type EntryContext } from '../core/feature.ts';
+import { nestedContextOf } from '../core/nested-context.ts';
+import type { RunningFeature } from '../core/running-features.ts';
+import type { LocatedCall } from '../core/rollback-scope.ts';
 import { returnDue } from './events.ts';
 import { Shards } from './state.ts';
 import { returnGoods } from './transfers.ts';

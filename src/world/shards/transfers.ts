@@ -12,10 +12,10 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import { GOLD_MAX } from '../../wire/calls/calls.ts';
 import { NO_STACKS, type Stacks } from '../../wire/economy/goods.ts';
 import { CARRIED_ITEMS_MAX } from '../../wire/economy/journeys.ts';
-import type { EntryContext, EventContext, Surroundings, Travel } from '../feature.ts';
+import type { EntryContext, EventContext, Surroundings, Travel } from '../core/feature.ts';
 import type { Purse } from '../ledger/ledger.ts';
-import { redeliverOf, nestedContextOf } from '../nested-context.ts';
-import { isRevised } from '../revision.ts';
+import { redeliverOf, nestedContextOf } from '../core/nested-context.ts';
+import { isRevised } from '../core/revision.ts';
 import {
   type Before,
   type Brought,

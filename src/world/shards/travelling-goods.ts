@@ -6,7 +6,7 @@
 // 3. Home counts the goods that its open commands took along, because they may come back.
 import { NO_STACKS, type Stacks, summedStacks } from '../../wire/economy/goods.ts';
 import { integer, list, object, text } from '../../wire/schema.ts';
-import type { PlacesElsewhere } from '../ledger/stake.ts';
+import type { PlacesElsewhere } from '../goods/stake.ts';
 import { compoundKey } from '../tables/compound-key.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';

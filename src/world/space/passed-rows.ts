@@ -5,7 +5,7 @@
 import { distanceMm, mayBeWithin } from '../../base/earth.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';
-import { apartMetres, type MetRow, type MetRows, type MetRule } from '../looking.ts';
+import { apartMetres, type MetRow, type MetRows, type MetRule } from '../hooks/looking.ts';
 import { closestShare, type Leg, placeAlong } from './trail.ts';
 
 export interface CloseRule {

@@ -51,7 +51,7 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   readonly isOrdered?: boolean;
   /**
    * A column of times, or `null`: the earliest is the table's `dueMs`. The times are saved behind the rows as
-   * `world/timers` does, each with the number in `of`, or with `isInRow` like every other column. With `isBehind` as well
+   * `world/sagas/timers` does, each with the number in `of`, or with `isInRow` like every other column. With `isBehind` as well
    * they are saved both ways, as some older features do.
    */
   readonly timer?: {

@@ -5,13 +5,13 @@ import { type Decision, done } from '../../base/errors.ts';
 import { NOT_HERE } from '../../wire/accounts/region-visits.ts';
 import { NEWS, news, RUN, run, type RunResult } from '../../wire/clients/live-news.ts';
 import { type LookRequest, type LookResult } from '../../wire/clients/live-queries.ts';
-import { type Query, query, type QueryContext } from '../feature.ts';
-import { runningFeaturesOf } from '../log-features.ts';
+import { type Query, query, type QueryContext } from '../core/feature.ts';
+import { runningFeaturesOf } from '../core/log-features.ts';
 import { readWith } from '../tables/table-reader.ts';
-import type { ZoneHooks } from '../zones/zone-guard.ts';
+import type { ZoneHooks } from '../division/zone-guard.ts';
 import { ReadSet } from './read-set.ts';
 import { type WatchedPart, WatchedParts } from './watched-parts.ts';
-import { homeHooksOf } from '../homes/home-hooks.ts';
+import { homeHooksOf } from '../division/home-hooks.ts';
 
 /** Runs the part of a query on whose reads the result depends. */
 export type Tracked = <Result>(read: () => Result) => Result;

@@ -11,8 +11,8 @@ import { OUTSTANDING_MAX, type SessionMachine, type SessionRefusal, WIDE_LIMITS 
 import { type CommandEnvelope, decodeReply, encodeReply, SERVICE_SESSIONS } from '../../wire/calls/command.ts';
 import { isTextOfJson, layoutOf, type Schema } from '../../wire/schema.ts';
 import type { KeptAnswer, KeptSession, LetterBody } from '../../wire/zones/zone-letters.ts';
-import { describedVersion } from '../feature-versions.ts';
-import { refusal } from '../replies.ts';
+import { describedVersion } from '../core/feature-versions.ts';
+import { refusal } from '../core/replies.ts';
 import { post } from './letters.ts';
 import type { ZoneState } from './zone-state.ts';
 import type { Zone } from './zone.ts';

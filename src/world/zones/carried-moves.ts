@@ -3,7 +3,7 @@
 // Each `move` needs its player's partition. So a rule that uses a player's rows knows all earlier moves of zoned rules.
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import type { LetterBody, PlayerPartition } from '../../wire/zones/zone-letters.ts';
-import { movesOf, NEEDED_MS } from '../space/entry-moves.ts';
+import { movesOf, NEEDED_MS } from '../core/entry-moves.ts';
 import { post } from './letters.ts';
 import type { Zone } from './zone.ts';
 

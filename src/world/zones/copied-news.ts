@@ -5,10 +5,10 @@
 // Invariant: a log hears of a row before it gets a player or a row that refers to it.
 import type { ZoneTile } from '../../base/zone-tiles.ts';
 import type { LetterBody } from '../../wire/zones/zone-letters.ts';
-import { isRevised } from '../revision.ts';
+import { isRevised } from '../core/revision.ts';
 import { post } from './letters.ts';
 import type { Zone } from './zone.ts';
-import type { ZoneLink } from './zoning.ts';
+import type { ZoneLink } from '../partitions/zoning.ts';
 
 export function linkOf(zone: Zone): ZoneLink {
   return {

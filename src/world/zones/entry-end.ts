@@ -4,7 +4,7 @@
 // A letter is read whole or not at all. One that throws stays, holds back later letters of its sender, and is tried again.
 import { decodeLetter, type LetterBody, type LetterKind } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
-import { isRevised } from '../revision.ts';
+import { isRevised } from '../core/revision.ts';
 import { answerAskEarlier, expireSessions, takeEarlier } from './answers.ts';
 import { expireEnded } from './birth-logs.ts';
 import { takeNews } from './copied-news.ts';

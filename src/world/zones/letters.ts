@@ -12,8 +12,8 @@ import {
   letterPiece,
   PIECE_BYTES_MAX,
 } from '../../wire/zones/zone-letters.ts';
-import type { EventContext } from '../feature.ts';
-import { ALWAYS_EVENTS_MAX } from '../outboxes.ts';
+import type { EventContext } from '../core/feature.ts';
+import { ALWAYS_EVENTS_MAX } from '../core/outboxes.ts';
 import { peerIn, type ZoneState } from './zone-state.ts';
 import { AGAIN_MS, type Zone } from './zone.ts';
 

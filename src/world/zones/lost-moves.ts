@@ -4,8 +4,8 @@
 // `promote --accept-loss` ask here before they change anything.
 import type { LetterCounts } from '../../wire/status/status.ts';
 import { isLetterPiece } from '../../wire/zones/zone-letters.ts';
-import { EVENTS, type EventState } from '../events.ts';
-import type { RunningFeature } from '../running-features.ts';
+import { EVENTS, type EventState } from '../core/events.ts';
+import type { RunningFeature } from '../core/running-features.ts';
 import { zoneStateIn } from './zoned-rule-changes.ts';
 
 /** Returns the position of the log's last move, or 0. The log may be restored to this position or a later one. */

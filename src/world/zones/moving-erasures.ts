@@ -17,8 +17,8 @@ import {
 import { type HeldFeature, markedTablesOf } from '../personal/declared-rows.ts';
 import { editRow, holderOf } from '../personal/edit-rows.ts';
 import { personalPage, personalRow } from '../personal/find-rows.ts';
-import type { RunningFeature } from '../running-features.ts';
-import { argsOf } from '../replies.ts';
+import type { RunningFeature } from '../core/running-features.ts';
+import { argsOf } from '../core/replies.ts';
 import { rowId } from './pointers.ts';
 import type { Pointer, ZoneState } from './zone-state.ts';
 import type { Zone } from './zone.ts';

@@ -5,11 +5,11 @@
 // 2. Meanwhile both logs list the map, and their rules wait if they use it. So no rule sees a part of its rows.
 import type { LatLon } from '../../base/earth.ts';
 import { tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
-import { plotShiftAt } from '../maps/plot-grid.ts';
-import { isRevised } from '../revision.ts';
+import { plotShiftAt } from '../terrain/plot-grid.ts';
+import { isRevised } from '../core/revision.ts';
 import { hasCopies } from './copied-news.ts';
 import type { Zone } from './zone.ts';
-import type { Portion } from './zoning.ts';
+import type { Portion } from '../partitions/zoning.ts';
 
 /** An entry takes or puts this much without holding up the log's other maps for long. */
 export const PORTION: Readonly<Portion> = { rows: 2_000, bytes: 1_000_000 };

@@ -7,14 +7,14 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { MovingRow, PlayerPartition } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../core/feature.ts';
 import { hasCopies } from './copied-news.ts';
 import { post } from './letters.ts';
 import { movingTo } from './moving-maps.ts';
 import { point, rowId, unpoint } from './pointers.ts';
 import { sendRules } from './waiting-rules.ts';
 import type { Zone } from './zone.ts';
-import type { Partition } from './zoning.ts';
+import type { Partition } from '../partitions/zoning.ts';
 
 /** Rows that fit no table are tried again this often. */
 const KEPT_AGAIN_MS = 1_000;

@@ -5,11 +5,11 @@
 // An unrevised log draws by entry, and its timers hold nothing.
 import { octetText } from '../../base/bytes.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
-import { isRevised } from '../revision.ts';
+import { isRevised } from '../core/revision.ts';
 import { A_MAP, type RuleWatch } from './rule-watch.ts';
 import { sharedSecret } from './shared-secret.ts';
 import { forgetRule, hasWaitingTimers, noteRule, oldestFirst } from './waiting-rules.ts';
-import type { RepeatedWork, RerunHooks } from './zone-guard.ts';
+import type { RepeatedWork, RerunHooks } from '../division/zone-guard.ts';
 import { ANY_HOLD } from './zone-state.ts';
 import type { Zone } from './zone.ts';
 import { isPlayers } from './zoned-calls.ts';

@@ -8,10 +8,10 @@ import { isPaused } from './letters.ts';
 import { movingTo } from './moving-maps.ts';
 import { rowId } from './pointers.ts';
 import { hasWaitingTimers, holderIn, holderOf } from './waiting-rules.ts';
-import { playerSubject } from './zone-guard.ts';
+import { playerSubject } from '../division/zone-guard.ts';
 import type { Pointer, WaitingRule } from './zone-state.ts';
 import type { Zone } from './zone.ts';
-import type { ZoneGuard } from './zoning.ts';
+import type { ZoneGuard } from '../partitions/zoning.ts';
 
 /** A try runs on without absent rows until it has named this many players. That ends a loop that waits for an exception. */
 const GATHERED_MAX = 256;

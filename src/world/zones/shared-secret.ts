@@ -3,8 +3,8 @@
 // The region's log sends its own secret, which its primary renews each day. A new zone gets it before it runs a rule.
 // The log sends it only with other letters, because `restore` can't go back past a letter.
 import { isEqual } from '../../base/bytes.ts';
-import { RENEWED_AFTER_MS } from '../chance.ts';
-import { isRevised } from '../revision.ts';
+import { RENEWED_AFTER_MS } from '../core/chance.ts';
+import { isRevised } from '../core/revision.ts';
 import { post } from './letters.ts';
 import type { Zone } from './zone.ts';
 

@@ -20,7 +20,7 @@ import { movesInPortions, PORTION } from './moving-maps.ts';
 import { putPlaced, takeRows } from './moving-rows.ts';
 import { sendAlong } from './player-moves.ts';
 import { point } from './pointers.ts';
-import { isFull } from './table-zoning.ts';
+import { isFull } from '../partitions/table-zoning.ts';
 import { sendRules } from './waiting-rules.ts';
 import type { Zone } from './zone.ts';
 

@@ -7,9 +7,9 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { openEvent } from '../../wire/events/events.ts';
 import { SKIPPED_EVENTS_MAX } from '../../wire/events/skipped-events.ts';
 import type { MovingEvent } from '../../wire/zones/zone-letters.ts';
-import { EVENTS, type EventsFeature } from '../events.ts';
-import { ANSWERED_EVENTS_MAX } from '../outboxes.ts';
-import type { RunningFeature } from '../running-features.ts';
+import { EVENTS, type EventsFeature } from '../core/events.ts';
+import { ANSWERED_EVENTS_MAX } from '../core/outboxes.ts';
+import type { RunningFeature } from '../core/running-features.ts';
 import { birthLog } from './birth-logs.ts';
 import { isPaused, post } from './letters.ts';
 import { claim } from './player-moves.ts';
@@ -19,7 +19,7 @@ import { isLacking, type Needs, type RuleWatch } from './rule-watch.ts';
 import { eventSubject, noteEvent } from './waiting-rules.ts';
 import type { WaitingEvent } from './zone-state.ts';
 import type { Zone } from './zone.ts';
-import { isRevised } from '../revision.ts';
+import { isRevised } from '../core/revision.ts';
 
 /** With this many waiting, the log takes no events from outside its region. Their senders keep them. */
 export const WAITING_MAX = 4_096;

@@ -8,7 +8,7 @@ import { post } from './letters.ts';
 import { rowId } from './pointers.ts';
 import { ANY_HOLD, type WaitingRule } from './zone-state.ts';
 import type { Zone } from './zone.ts';
-import { playerSubject } from './zone-guard.ts';
+import { playerSubject } from '../division/zone-guard.ts';
 
 /** Each try renews a timer's note. So this time passes only if the timer no longer runs, as after a publish. */
 const HOLDS_MS = 5_000;

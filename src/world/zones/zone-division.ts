@@ -4,12 +4,12 @@
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import { isHomePiece } from '../../wire/economy/home-letters.ts';
 import { isRouted } from '../../wire/economy/homes.ts';
-import type { Decide, EntryMeans } from '../division.ts';
-import type { BoundTaker } from '../event-division.ts';
-import type { Command, CommandContext, EventContext } from '../feature.ts';
-import type { LocatedCall, RollbackScope, Step } from '../rollback-scope.ts';
-import type { RunningFeature } from '../running-features.ts';
-import { Undivided } from '../undivided.ts';
+import type { Decide, EntryMeans } from '../core/division.ts';
+import type { BoundTaker } from '../core/event-division.ts';
+import type { Command, CommandContext, EventContext } from '../core/feature.ts';
+import type { LocatedCall, RollbackScope, Step } from '../core/rollback-scope.ts';
+import type { RunningFeature } from '../core/running-features.ts';
+import { Undivided } from '../division/undivided.ts';
 import type { ZoneLog } from './zone-log.ts';
 
 export class ZoneDivision extends Undivided {

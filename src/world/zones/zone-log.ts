@@ -8,12 +8,12 @@ import type { CommandEnvelope, QueryEnvelope } from '../../wire/calls/command.ts
 import { FIND_PERSONAL, type RowEdit } from '../../wire/personal.ts';
 import { PREVIEW } from '../../wire/calls/preview.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
-import { type FeatureRegistry, versionOfFeature } from '../feature-versions.ts';
-import type { Command, Feature, Surroundings } from '../feature.ts';
-import type { RunningFeatures } from '../running-features.ts';
-import type { LocatedCall, RollbackScope, Step } from '../rollback-scope.ts';
-import { type ShownRow, SHOWN_PUSH } from '../shown-rows.ts';
-import { isOwnFeature } from '../stock-mark.ts';
+import { type FeatureRegistry, versionOfFeature } from '../core/feature-versions.ts';
+import type { Command, Feature, Surroundings } from '../core/feature.ts';
+import type { RunningFeatures } from '../core/running-features.ts';
+import type { LocatedCall, RollbackScope, Step } from '../core/rollback-scope.ts';
+import { type ShownRow, SHOWN_PUSH } from '../hooks/shown-rows.ts';
+import { isOwnFeature } from '../core/stock-mark.ts';
 import { answerLate } from './answers.ts';
 import { linkOf } from './copied-news.ts';
 import { endEntry } from './entry-end.ts';
@@ -23,12 +23,12 @@ import { isConfirmed, rowId } from './pointers.ts';
 import { Reruns } from './reruns.ts';
 import { isLacking, RuleWatch } from './rule-watch.ts';
 import { hasRoomForEvents, WaitingEvents } from './waiting-events.ts';
-import type { GuardHolder, LateReply, ZoneHooks } from './zone-guard.ts';
+import type { GuardHolder, LateReply, ZoneHooks } from '../division/zone-guard.ts';
 import { Zone } from './zone.ts';
-import type { EntryMeans } from '../division.ts';
+import type { EntryMeans } from '../core/division.ts';
 import { isPlayers, replyFor, runCommand, runQuery } from './zoned-calls.ts';
 import { zonesFeature } from './zones-feature.ts';
-import type { ZoneLink } from './zoning.ts';
+import type { ZoneLink } from '../partitions/zoning.ts';
 
 /** A zone's log begins with `$zones`, though no topology names it. */
 export function withZonesFounded(rules: FeatureRegistry, { zoneOf }: Surroundings): FeatureRegistry {

@@ -4,12 +4,12 @@
 import type { LatLon } from '../../base/earth.ts';
 import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
-import type { EventState } from '../events.ts';
-import type { Surroundings } from '../feature.ts';
-import type { RunningFeature, RunningFeatures } from '../running-features.ts';
+import type { EventState } from '../core/events.ts';
+import type { Surroundings } from '../core/feature.ts';
+import type { RunningFeature, RunningFeatures } from '../core/running-features.ts';
 import { type Peer, peerIn, type ZoneHead, type ZoneState } from './zone-state.ts';
 import { zonedFeatures } from './zoned-features.ts';
-import type { EntryMeans } from '../division.ts';
+import type { EntryMeans } from '../core/division.ts';
 
 /** Work that found no room, or failed, is tried again after this time. */
 export const AGAIN_MS = 250;

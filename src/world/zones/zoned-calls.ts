@@ -10,7 +10,7 @@ import { type CommandEnvelope, encodeReply, SERVICE_SESSIONS, type QueryEnvelope
 import { callerOf } from '../../wire/calls/query-caller.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { ACROSS_ZONES, ELSEWHERE, UNDER_WAY } from '../../wire/zones/zones.ts';
-import { refusal } from '../replies.ts';
+import { refusal } from '../core/replies.ts';
 import { askEarlier, hasEnded, remember, replyWithoutRunning, sessionOf } from './answers.ts';
 import { isPaused } from './letters.ts';
 import { claim, noteUse } from './player-moves.ts';

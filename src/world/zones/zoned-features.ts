@@ -3,10 +3,10 @@
 // Commands ask before they split a region. `$zones`, gateways and tables ask which features are zoned.
 // Invariant: the answer depends only on the features, so every node and every copy gets the same.
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../core/feature.ts';
 import { INDIVISIBLE, isIndivisible } from '../findings/findings.ts';
-import { PLOTS } from '../maps/terrain.ts';
-import { traitsOf } from '../stock-mark.ts';
+import { PLOTS } from '../terrain/terrain.ts';
+import { traitsOf } from '../core/stock-mark.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 
 export interface ZonedFeatures {

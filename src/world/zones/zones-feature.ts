@@ -5,15 +5,15 @@
 import { done, invariant } from '../../base/errors.ts';
 import { letterPiece } from '../../wire/zones/zone-letters.ts';
 import * as calls from '../../wire/zones/zones.ts';
-import { command, type Feature, query, type QueryContext, taker } from '../feature.ts';
-import { isIdle } from '../idle-promise.ts';
+import { command, type Feature, query, type QueryContext, taker } from '../core/feature.ts';
+import { isIdle } from '../core/idle-promise.ts';
 import { ofTables, withLaterTables } from '../tables/of-tables.ts';
 import { takePiece } from './letters.ts';
 import { noteErased } from './moving-erasures.ts';
 import { claim, claimEach } from './player-moves.ts';
 import { empty, leftIn } from './spare-zones.ts';
 import { learnOwners, seal } from './tile-moves.ts';
-import { zoneHooksOf } from './zone-guard.ts';
+import { zoneHooksOf } from '../division/zone-guard.ts';
 import { createZoneState, firstDueMs, type ZoneState } from './zone-state.ts';
 import type { Zone } from './zone.ts';
 import { zonedFeatures } from './zoned-features.ts';

@@ -10,8 +10,8 @@ import { ByteReader, ByteWriter } from '../../../src/base/bytes.ts';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { isForPrograms, mayMake, OPERATOR } from '../../../src/services/outside/permissions.ts';
 import { type Answer, done, failed, refused } from '../../../src/services/sagas/step-answer.ts';
-import { EntryChance } from '../../../src/world/chance.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import { EntryChance } from '../../../src/world/core/chance.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { personalPage } from '../../../src/world/personal/find-rows.ts';
 import { EFFECTS_OFF, toJsonBytes } from '../../../src/world/sagas/effects.ts';
 

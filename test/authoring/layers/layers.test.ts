@@ -10,8 +10,8 @@ import { countStep, stepsTaken, withinBudget } from '../../../src/base/step-budg
 import { tileOf } from '../../../src/base/tile-layers.ts';
 import { serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
 import { EDIT_ROWS, editRows, findPersonal } from '../../../src/wire/personal.ts';
-import { originOf, PLOT_COUNT, plotAt } from '../../../src/world/maps/plot-grid.ts';
-import { PLOTS, saveStays } from '../../../src/world/maps/terrain.ts';
+import { originOf, PLOT_COUNT, plotAt } from '../../../src/world/terrain/plot-grid.ts';
+import { PLOTS, saveStays } from '../../../src/world/terrain/terrain.ts';
 import { COLUMNS, forest, ISLE, LayeredLog } from '../../support/layered-world.ts';
 
 const GRASS = { kind: 'grass', hp: 0 } as const;

@@ -14,7 +14,7 @@ import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { planUp } from '../../../src/host/up.ts';
 import { openWorld, publishWorld } from '../../../src/host/core/world-folder.ts';
 import { type BlocksOption, tilemaps } from '../../../src/index.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 /** In a row, 2 collides, 3 is deep, 4 is a bridge and 5 has a shape. */

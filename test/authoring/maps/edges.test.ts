@@ -9,7 +9,7 @@ import { gridOf } from '../../../src/base/tile-grid.ts';
 import { NO_DOORS, TileMap } from '../../../src/base/tile-map.ts';
 import { findPath } from '../../../src/base/tile-path.ts';
 import type { Spot } from '../../../src/wire/spot.ts';
-import type { OpenMap } from '../../../src/world/maps/terrain.ts';
+import type { OpenMap } from '../../../src/world/terrain/terrain.ts';
 import { walkOn } from '../../../src/world/maps/walks.ts';
 import { Rooms } from '../../../src/world/space/walking/rooms.ts';
 import { anyOf } from '../../support/odd-values.ts';

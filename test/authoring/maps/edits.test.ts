@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { feature, type PlainGrid, t, table, takes, tilemaps, type TilemapsOptions, world } from 'bluemarble';
 import { Random } from '../../../src/base/random.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
-import { REVISE } from '../../../src/world/revision.ts';
+import { REVISE } from '../../../src/world/core/revision.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
 import { EU, StoredWorld } from '../../support/stored-world.ts';
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
-import { REVISE } from '../../../src/world/revision.ts';
+import { REVISE } from '../../../src/world/core/revision.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
 import { untilNight } from '../../support/nightly.ts';
 

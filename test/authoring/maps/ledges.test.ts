@@ -7,7 +7,7 @@ import { withEdges } from '../../../src/base/tile-edges.ts';
 import { gridOf } from '../../../src/base/tile-grid.ts';
 import { NO_DOORS, TileMap } from '../../../src/base/tile-map.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
-import type { OpenMap } from '../../../src/world/maps/terrain.ts';
+import type { OpenMap } from '../../../src/world/terrain/terrain.ts';
 import { standing } from '../../../src/world/space/walking/lines.ts';
 import { Pace } from '../../../src/world/space/walking/pace.ts';
 import { Walker } from '../../../src/world/space/walking/walker.ts';

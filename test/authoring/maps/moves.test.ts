@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, reject, t, takes, tilemaps, world } from 'bluemarble';
 import type { Place } from '../../../src/wire/calls/calls.ts';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
-import { REVISE } from '../../../src/world/revision.ts';
+import { REVISE } from '../../../src/world/core/revision.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
 
 const [ANN, BOB] = [1, 2];

@@ -22,7 +22,7 @@ import { serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/ca
 import { EDIT_ROWS, editRows, findPersonal } from '../../../src/wire/personal.ts';
 import { reportVisits } from '../../../src/wire/accounts/region-visits.ts';
 import type { Plots } from '../../../src/world/maps/plots.ts';
-import { PLOTS, saveStays } from '../../../src/world/maps/terrain.ts';
+import { PLOTS, saveStays } from '../../../src/world/terrain/terrain.ts';
 import { MapRegion } from '../../../src/world/space/walking/map-region.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { ChangingLog } from '../../support/changing-log.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { Random } from '../../../src/base/random.ts';
 import { LATER } from '../../../src/wire/economy/journeys.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
-import { SETUP } from '../../../src/world/world-setup.ts';
+import { SETUP } from '../../../src/world/core/world-setup.ts';
 import { placeIn, QUARTERS } from '../../sim/steps/zones/zone-game.ts';
 import { WEST } from '../../sim/steps/zones/zoned-region.ts';
 import { campWorld } from '../../support/camp-world.ts';

@@ -9,8 +9,8 @@ import { world } from '../../../src/authoring/world.ts';
 import { playerId } from '../../../src/base/id.ts';
 import { tileAt } from '../../../src/base/zone-tiles.ts';
 import { t } from '../../../src/wire/columns.ts';
-import type { Feature } from '../../../src/world/feature.ts';
-import type { CarriedRow, Partition, Zoning } from '../../../src/world/zones/zoning.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import type { CarriedRow, Partition, Zoning } from '../../../src/world/partitions/zoning.ts';
 import { entryContext, NOWHERE } from '../../support/entry-context.ts';
 
 const WEST = { lat: 488_000_000, lon: 23_000_000 };

@@ -8,9 +8,9 @@ import { findingsRefusal, foundRules } from '../../../src/host/status/found-rule
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { DEV_WORLD } from '../../../src/host/core/world-folder.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { findingsIn } from '../../../src/world/findings/findings.ts';
-import { originOf, PLOT_SHIFT } from '../../../src/world/maps/plot-grid.ts';
+import { originOf, PLOT_SHIFT } from '../../../src/world/terrain/plot-grid.ts';
 import { placeIn } from '../../sim/steps/zones/zone-game.ts';
 import { EAST, type Said, TailedLog, ZonedRegion } from '../../sim/steps/zones/zoned-region.ts';
 import { SEAL, text, zoned } from '../../support/zoned-logs.ts';

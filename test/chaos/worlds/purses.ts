@@ -1,15 +1,12 @@
 // A world file of sound features: one for the whole world, one for each region, one without one order, and one
 // that mints gold.
-import type { DrawDeed } from '../../../src/world/deed.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { DrawDeed } from '../../../src/world/test-players/deed.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { bondsFeature } from '../../support/bonds-feature.ts';
 import { type Purse, purse } from '../../support/purse-feature.ts';
 import quests, { drawDeed as drawQuest } from '../../sim/worlds/quests.ts';
 
-const purses: readonly Feature<Purse>[] = [
-  purse(),
-  purse({ name: 'jar', promise: 'regional', ack: 'one' }),
-];
+const purses: readonly Feature<Purse>[] = [purse(), purse({ name: 'jar', promise: 'regional', ack: 'one' })];
 const features: readonly Feature[] = [
   ...(purses as readonly Feature[]),
   bondsFeature('tunable') as Feature,

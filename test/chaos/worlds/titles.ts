@@ -5,8 +5,8 @@ import { done } from '../../../src/base/errors.ts';
 import { integer, nothing } from '../../../src/wire/schema.ts';
 import { type Shelf, titles } from '../../../src/sim/play/shop.ts';
 import { buyTitle, stall } from '../../sim/worlds/stall.ts';
-import type { DrawDeed } from '../../../src/world/deed.ts';
-import { type Feature, query } from '../../../src/world/feature.ts';
+import type { DrawDeed } from '../../../src/world/test-players/deed.ts';
+import { type Feature, query } from '../../../src/world/core/feature.ts';
 import { sagaFeature } from '../../../src/world/sagas/feature.ts';
 
 const mine = { args: nothing, value: integer(0, Number.MAX_SAFE_INTEGER), refusals: [] };

@@ -15,7 +15,7 @@ import { decodeWith, encodeWith, type Schema } from '../../../src/wire/schema.ts
 import { decodeSpaceMessage, encodeSpaceMessage } from '../../../src/wire/space/space.ts';
 import * as zones from '../../../src/wire/zones/zone-letters.ts';
 import { decodeUpdate, encodeUpdate } from '../../../src/world/convergent/records.ts';
-import { type NamedCall, namedCalls } from '../../../src/world/named-calls.ts';
+import { type NamedCall, namedCalls } from '../../../src/world/core/named-calls.ts';
 import { anyOf } from '../../support/odd-values.ts';
 import { ByteSample } from '../byte-sample.ts';
 import { fromGames, type PlayedGame } from '../played-games.ts';

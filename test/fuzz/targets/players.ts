@@ -12,7 +12,7 @@ import { decodeWith, encodeWith, formOf, type Schema } from '../../../src/wire/s
 import * as motion from '../../../src/wire/space/motion.ts';
 import { positionCalls } from '../../../src/wire/space/position-calls.ts';
 import { decodeThings, encodeThings } from '../../../src/wire/space/things.ts';
-import { isForClients, namedCalls } from '../../../src/world/named-calls.ts';
+import { isForClients, namedCalls } from '../../../src/world/core/named-calls.ts';
 import { anyOf, extremeOf } from '../../support/odd-values.ts';
 import { ByteSample } from '../byte-sample.ts';
 import { mutatedJson, mutatedText } from '../mutated-text.ts';

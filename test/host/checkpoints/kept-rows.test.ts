@@ -8,8 +8,8 @@ import { seedTopology, type Topology } from '../../../src/services/topology/topo
 import { withZoneFeatures } from '../../../src/services/topology/zone-features.ts';
 import { decodeReply, serviceCommand } from '../../../src/wire/calls/command.ts';
 import { claimPlayers, ZONES } from '../../../src/wire/zones/zones.ts';
-import type { Feature } from '../../../src/world/feature.ts';
-import { joinRules, RULES_JOIN } from '../../../src/world/feature-versions.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { joinRules, RULES_JOIN } from '../../../src/world/core/feature-versions.ts';
 import { SENT_ROWS_PER_ENTRY_MAX } from '../../../src/world/zones/moving-rows.ts';
 import type { Answer } from '../../support/asked-group.ts';
 import { untilNight } from '../../support/nightly.ts';

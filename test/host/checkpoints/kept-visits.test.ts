@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, mirror, t, table, world } from 'bluemarble';
 import { reportVisits } from '../../../src/wire/accounts/region-visits.ts';
-import { RETURN_MS, visitorsIn } from '../../../src/world/region-visits.ts';
+import { RETURN_MS, visitorsIn } from '../../../src/world/visits/region-visits.ts';
 import { restorerOf } from '../../support/restored-region.ts';
 import { ECONOMY, EU, StoredWorld } from '../../support/stored-world.ts';
 

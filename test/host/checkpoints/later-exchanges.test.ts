@@ -7,7 +7,7 @@ import type { HoldingsView } from '../../../src/wire/calls/calls.ts';
 import { serviceCommand } from '../../../src/wire/calls/command.ts';
 import { idIn } from '../../../src/wire/economy/journeys.ts';
 import { reportVisits } from '../../../src/wire/accounts/region-visits.ts';
-import { command, type Feature } from '../../../src/world/feature.ts';
+import { command, type Feature } from '../../../src/world/core/feature.ts';
 import { done } from '../../../src/base/errors.ts';
 import { ruleUnderWay } from '../../../src/base/rule-guard.ts';
 import { shape } from '../../../src/wire/calls/call-shape.ts';

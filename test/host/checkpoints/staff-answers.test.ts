@@ -5,7 +5,7 @@ import { feature, t, table, world } from 'bluemarble';
 import type { SessionMachine } from '../../../src/protocols/sessions.ts';
 import { decodeReply, encodeCommand, SERVICE_SESSION_END_MS } from '../../../src/wire/calls/command.ts';
 import { staffSessionOf } from '../../../src/wire/staff/staff-calls.ts';
-import { rewindMark } from '../../../src/world/region-rewinds.ts';
+import { rewindMark } from '../../../src/world/rewinds/region-rewinds.ts';
 import { restorerOf } from '../../support/restored-region.ts';
 import { EU, StoredWorld } from '../../support/stored-world.ts';
 

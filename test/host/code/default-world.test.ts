@@ -9,7 +9,7 @@ import { defaultFileFor } from '../../../src/host/code/default-world.ts';
 import { type PlannedWorld, planUp, type UpPlanOptions } from '../../../src/host/up.ts';
 import { publishWorld } from '../../../src/host/core/world-folder.ts';
 import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
-import { SETUP } from '../../../src/world/world-setup.ts';
+import { SETUP } from '../../../src/world/core/world-setup.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 /** Returns a copy of the demo's file, and a function that plans a start and stores the world. */

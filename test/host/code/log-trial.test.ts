@@ -7,9 +7,9 @@ import { Random } from '../../../src/base/random.ts';
 import { ChangeRefused, type LogTrial, tryLog } from '../../../src/host/code/log-trial.ts';
 import { encodeCommand } from '../../../src/wire/calls/command.ts';
 import { encodeWith, integer, nothing, object, type Schema, text } from '../../../src/wire/schema.ts';
-import { versionOfFeature } from '../../../src/world/feature-versions.ts';
-import { type Feature, query } from '../../../src/world/feature.ts';
-import { REVISION, revisionKnownAt } from '../../../src/world/revision.ts';
+import { versionOfFeature } from '../../../src/world/core/feature-versions.ts';
+import { type Feature, query } from '../../../src/world/core/feature.ts';
+import { REVISION, revisionKnownAt } from '../../../src/world/core/revision.ts';
 import { drawPlan } from '../../support/changing-plans.ts';
 import { put, shopFeature } from '../../support/shop-feature.ts';
 

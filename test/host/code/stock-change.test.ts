@@ -16,7 +16,7 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { setupOf } from '../../../src/world/world-setup.ts';
+import { setupOf } from '../../../src/world/core/world-setup.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const ALL = listableFeatures.map(({ name }) => name);

@@ -12,7 +12,7 @@ import { shape } from '../../../src/wire/calls/call-shape.ts';
 import { decodeReply, encodeCommand } from '../../../src/wire/calls/command.ts';
 import { encodeWith, integer, nothing } from '../../../src/wire/schema.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
-import { command, type Feature } from '../../../src/world/feature.ts';
+import { command, type Feature } from '../../../src/world/core/feature.ts';
 import { createGroupMachine, createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { filesOf } from '../../released/archive.ts';
 

@@ -5,8 +5,8 @@ import { planChange, type FormerWorld, type NamedFeatures } from '../../../src/h
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
-import { describedVersion } from '../../../src/world/feature-versions.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import { describedVersion } from '../../../src/world/core/feature-versions.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { names } from '../../../src/system/names.ts';
 import { bondsFeature } from '../../support/bonds-feature.ts';
 

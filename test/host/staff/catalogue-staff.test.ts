@@ -11,7 +11,7 @@ import { holdingsTotals } from '../../../src/host/status/audits.ts';
 import type { ItemsAudit, ItemsView } from '../../../src/wire/economy/goods.ts';
 import type { NodeAudit } from '../../../src/wire/status/status.ts';
 import { isBalanced } from '../../../src/wire/status/troubles.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { hire } from '../../support/staff-keys.ts';
 import { type Entered, StaffedWorld } from '../../support/staffed-world.ts';
 import { carryOut, draft, follow, onPlan, perform } from '../../support/undo-steps.ts';

@@ -6,7 +6,7 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { feature, push, reject, t, table, takes, world } from '../../../src/index.ts';
 import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 
 const shop = feature('linearizable', {
   sales: table({ player: t.player.key, count: t.counter }),

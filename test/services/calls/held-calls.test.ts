@@ -5,8 +5,8 @@ import { type AskingRoute, GroupCalls } from '../../../src/services/calls/group-
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { integer, object, text } from '../../../src/wire/schema.ts';
-import { asOwn } from '../../../src/world/stock-mark.ts';
-import { command, type Feature } from '../../../src/world/feature.ts';
+import { asOwn } from '../../../src/world/core/stock-mark.ts';
+import { command, type Feature } from '../../../src/world/core/feature.ts';
 import { names } from '../../../src/system/names.ts';
 import { memoryLogger } from '../../support/tiny-world.ts';
 

@@ -9,7 +9,7 @@ import { SHARDS } from '../../../src/wire/economy/journeys.ts';
 import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';
 import { decodeWith } from '../../../src/wire/schema.ts';
 import { MOVED_AT_ONCE, movePlayers } from '../../../src/wire/economy/shard-calls.ts';
-import { refusal } from '../../../src/world/replies.ts';
+import { refusal } from '../../../src/world/core/replies.ts';
 import { forgeHomes } from '../../support/home-books.ts';
 import { IDLE_GROUP } from '../../support/idle-group.ts';
 

@@ -7,7 +7,7 @@ import { failedFeatures } from '../../../src/services/core/failed-features.ts';
 import type { NodeSetting } from '../../../src/services/core/node-role.ts';
 import { openRules } from '../../../src/services/core/open-rules.ts';
 import type { GroupPlan } from '../../../src/services/topology/topology.ts';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';

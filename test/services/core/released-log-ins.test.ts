@@ -5,7 +5,7 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { isWorldRevised } from '../../../src/services/core/releases.ts';
-import { FIRST_REVISIONS, type RevisedBehaviour } from '../../../src/world/revision.ts';
+import { FIRST_REVISIONS, type RevisedBehaviour } from '../../../src/world/core/revision.ts';
 import { sourcesOf } from '../../released/archive.ts';
 
 const FILES = [

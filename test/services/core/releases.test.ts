@@ -11,7 +11,7 @@ import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { encodeQuery } from '../../../src/wire/calls/command.ts';
 import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
-import { asOwn } from '../../../src/world/stock-mark.ts';
+import { asOwn } from '../../../src/world/core/stock-mark.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 test('a node with the same features that does not know how a log gets room for more sessions is of another release', () => {

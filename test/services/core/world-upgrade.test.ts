@@ -4,7 +4,7 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { WorldUpgrade } from '../../../src/services/core/world-upgrade.ts';
-import { REVISION } from '../../../src/world/revision.ts';
+import { REVISION } from '../../../src/world/core/revision.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const topology = seedTopology({ world: 'mine' });

@@ -7,7 +7,7 @@ import { atOnce } from '../../../src/base/slices.ts';
 import { countFacts, factsOf, publishedQueries } from '../../../src/services/counts/audit-facts.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../../src/world/group-machine.ts';
 import { sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';

@@ -11,8 +11,8 @@ import { SLOW_MS, SLOW_REST_MS } from '../../../src/services/counts/slow-queries
 import { encodeCommand } from '../../../src/wire/calls/command.ts';
 import { encodeWith, nothing } from '../../../src/wire/schema.ts';
 import { findFeature } from '../../../src/presets/registry.ts';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
-import { type Feature, query } from '../../../src/world/feature.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
+import { type Feature, query } from '../../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { SoloGroup } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';

@@ -5,7 +5,7 @@ import type { LedLog } from '../../../src/services/core/dispatcher.ts';
 import { ErasureOutbox } from '../../../src/services/erasures/erasure-outbox.ts';
 import type { Ask } from '../../../src/services/calls/route.ts';
 import { STORE } from '../../../src/wire/calls/levels.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { accounts } from '../../../src/system/accounts.ts';
 import { chat } from '../../../src/stock/chat.ts';
 import { erased } from '../../../src/system/erased.ts';

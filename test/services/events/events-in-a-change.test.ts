@@ -9,7 +9,7 @@ import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { logFeaturesOf } from '../../../src/services/topology/topology.ts';
 import type { Columns } from '../../../src/wire/columns.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';
 import { plant, seeThing } from '../../support/wild-walks.ts';

@@ -5,8 +5,8 @@ import { Dispatcher, type LedLog } from '../../../src/services/core/dispatcher.t
 import { EventOutbox, PeerEvents, toLogs } from '../../../src/services/events/event-outbox.ts';
 import type { EventShape } from '../../../src/wire/events/events.ts';
 import { integer, nothing, object } from '../../../src/wire/schema.ts';
-import { command, type Feature, query, taker } from '../../../src/world/feature.ts';
-import { ALWAYS_EVENTS_MAX } from '../../../src/world/outboxes.ts';
+import { command, type Feature, query, taker } from '../../../src/world/core/feature.ts';
+import { ALWAYS_EVENTS_MAX } from '../../../src/world/core/outboxes.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';

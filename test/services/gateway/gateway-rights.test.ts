@@ -14,7 +14,7 @@ import type { NodeSetting } from '../../../src/services/core/node-role.ts';
 import { isRevoked } from '../../../src/services/topology/revocations.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
-import { namedCalls } from '../../../src/world/named-calls.ts';
+import { namedCalls } from '../../../src/world/core/named-calls.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 import { gatewayPlans } from '../../support/growing-world.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';

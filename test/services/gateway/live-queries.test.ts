@@ -5,7 +5,7 @@ import { call, feature, t, table, takes, world } from 'bluemarble';
 import { patched } from '../../../src/wire/clients/differences.ts';
 import type { WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { type Json, type TestLink, TinyWorld } from '../../support/tiny-world.ts';
 
 /** Looks are 100 ms apart. */

@@ -4,9 +4,9 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { serviceCommand } from '../../../src/wire/calls/command.ts';
 import { closings } from '../../../src/wire/clients/player.ts';
-import { callOf } from '../../../src/world/named-calls.ts';
+import { callOf } from '../../../src/world/core/named-calls.ts';
 import { moderation } from '../../../src/system/moderation.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { type Json, plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 
 const HOUR_MS = 3_600_000;

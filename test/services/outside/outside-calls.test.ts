@@ -17,9 +17,9 @@ import { shape } from '../../../src/wire/calls/call-shape.ts';
 import type { OutsideCall, StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
 import type { PersonalPage } from '../../../src/wire/personal.ts';
 import { integer, nothing, object, text } from '../../../src/wire/schema.ts';
-import { command, type Feature, query } from '../../../src/world/feature.ts';
+import { command, type Feature, query } from '../../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../../src/world/group-machine.ts';
-import { namedCalls } from '../../../src/world/named-calls.ts';
+import { namedCalls } from '../../../src/world/core/named-calls.ts';
 import { plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 

@@ -12,8 +12,8 @@ import { type Form, formOf } from '../../../src/wire/schema.ts';
 import { staffRoles } from '../../../src/wire/staff/staff-calls.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { characters } from '../../../src/system/characters.ts';
-import type { Feature } from '../../../src/world/feature.ts';
-import { namedCalls } from '../../../src/world/named-calls.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { namedCalls } from '../../../src/world/core/named-calls.ts';
 import { plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 
 const DAY_MS = 86_400_000;

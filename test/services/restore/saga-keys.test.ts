@@ -6,7 +6,7 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { nothing } from '../../../src/wire/schema.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';
 import { SeedWorld } from '../../support/seed-world.ts';

@@ -12,7 +12,7 @@ import { Bank, shopOf, swords, titles } from '../../../src/sim/play/shop.ts';
 import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';
 import type { SagaView } from '../../../src/wire/calls/saga-calls.ts';
 import { nothing, text } from '../../../src/wire/schema.ts';
-import { command, type Feature } from '../../../src/world/feature.ts';
+import { command, type Feature } from '../../../src/world/core/feature.ts';
 import { type SagaFeature, sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';
 import { AskedGroup, reasonOf, START_MS } from '../../support/asked-group.ts';

@@ -10,7 +10,7 @@ import type { GroupCalls } from '../../../src/services/calls/group-calls.ts';
 import { serviceValue } from '../../../src/wire/calls/command.ts';
 import { knownSanctions } from '../../../src/wire/staff/sanction-calls.ts';
 import { erasures } from '../../../src/system/erasures.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { accounts } from '../../../src/system/accounts.ts';
 import { moderation } from '../../../src/system/moderation.ts';
 import { sanctions } from '../../../src/system/sanctions.ts';

@@ -5,7 +5,7 @@ import { playerId } from '../../../src/base/id.ts';
 import { ThingsInSight } from '../../../src/client/things.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { decodeThings } from '../../../src/wire/space/things.ts';
-import { type ShownRow, shownNotice } from '../../../src/world/shown-rows.ts';
+import { type ShownRow, shownNotice } from '../../../src/world/hooks/shown-rows.ts';
 import { Cells } from '../../../src/world/space/cells.ts';
 import { ASIA, EU, Planet, Traveller } from '../../support/planet.ts';
 

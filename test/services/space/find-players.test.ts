@@ -13,10 +13,10 @@ import {
   OF_A_SERVICE,
   serviceCommand,
 } from '../../../src/wire/calls/command.ts';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
-import { callOf } from '../../../src/world/named-calls.ts';
+import { callOf } from '../../../src/world/core/named-calls.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const PARIS = { lat: 488_566_000, lon: 23_522_000 };

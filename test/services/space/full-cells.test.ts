@@ -7,7 +7,7 @@ import { Sights } from '../../../src/services/space/sights.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage } from '../../../src/wire/space/space.ts';
 import { decodeThings } from '../../../src/wire/space/things.ts';
-import { type ShownRow, shownNotice } from '../../../src/world/shown-rows.ts';
+import { type ShownRow, shownNotice } from '../../../src/world/hooks/shown-rows.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const EU = 101;

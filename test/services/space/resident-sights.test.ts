@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../../src/base/id.ts';
 import { decodeThings } from '../../../src/wire/space/things.ts';
-import type { LogSight } from '../../../src/world/player-sight.ts';
-import { shownNotice } from '../../../src/world/shown-rows.ts';
+import type { LogSight } from '../../../src/world/hooks/player-sight.ts';
+import { shownNotice } from '../../../src/world/hooks/shown-rows.ts';
 import { ASIA, EU, NA_WEST, Planet, Traveller } from '../../support/planet.ts';
 import { METRE, PARIS } from '../../support/world-walker.ts';
 

@@ -5,7 +5,7 @@ import { nodeId, playerId } from '../../../src/base/id.ts';
 import { Sights, type SightsOptions } from '../../../src/services/space/sights.ts';
 import { ThingsInSight } from '../../../src/client/things.ts';
 import { decodeThings } from '../../../src/wire/space/things.ts';
-import { type ShownRow, shownNotice } from '../../../src/world/shown-rows.ts';
+import { type ShownRow, shownNotice } from '../../../src/world/hooks/shown-rows.ts';
 import { Cells } from '../../../src/world/space/cells.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 

@@ -7,7 +7,7 @@ import { type NodeId, playerId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { encodeCorrection, FORGET_AFTER_MS } from '../../../src/wire/space/motion.ts';
-import { UNNAMED_MS_MAX } from '../../../src/world/space/residents.ts';
+import { UNNAMED_MS_MAX } from '../../../src/world/space/residents/residents.ts';
 import { ASIA, EU, NA_EAST, NA_WEST, Planet, Traveller } from '../../support/planet.ts';
 import { degrees } from '../../world/space/earth.ts';
 

@@ -5,7 +5,7 @@ import { playerId } from '../../../src/base/id.ts';
 import { BURST_PLAYERS, TickBursts } from '../../../src/services/space/tick-bursts.ts';
 import { encodeUpdate } from '../../../src/wire/space/motion.ts';
 import { THINGS } from '../../../src/wire/space/things.ts';
-import { shownNotice } from '../../../src/world/shown-rows.ts';
+import { shownNotice } from '../../../src/world/hooks/shown-rows.ts';
 import { drawnMap, DrawnTerrain } from '../../support/drawn-terrain.ts';
 import { ASIA, EU, Planet } from '../../support/planet.ts';
 

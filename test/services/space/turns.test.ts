@@ -8,11 +8,11 @@ import type { Place } from '../../../src/wire/calls/calls.ts';
 import { serviceCommand } from '../../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
 import { turn, turnsOf } from '../../../src/wire/space/turns.ts';
-import type { Feature } from '../../../src/world/feature.ts';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
-import { callOf } from '../../../src/world/named-calls.ts';
-import type { ShownRow } from '../../../src/world/shown-rows.ts';
+import { callOf } from '../../../src/world/core/named-calls.ts';
+import type { ShownRow } from '../../../src/world/hooks/shown-rows.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { METRE, PARIS } from '../../support/world-walker.ts';
 

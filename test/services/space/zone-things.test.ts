@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { playerId } from '../../../src/base/id.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { decodeThings, type SeenThing } from '../../../src/wire/space/things.ts';
-import { shownNotice, type ShownRow } from '../../../src/world/shown-rows.ts';
+import { shownNotice, type ShownRow } from '../../../src/world/hooks/shown-rows.ts';
 import { LINGER_MS } from '../../../src/world/space/scenes.ts';
 import { ASIA } from '../../support/planet.ts';
 import { east, OTHER_ZONE, ZONE, ZonedPlanet } from '../../support/zoned-planet.ts';

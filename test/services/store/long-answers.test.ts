@@ -8,7 +8,7 @@ import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { FRAME_BYTES_MAX } from '../../../src/wire/peers/frame.ts';
 import { nothing, text } from '../../../src/wire/schema.ts';
 import { update } from '../../../src/world/convergent/feature.ts';
-import { query } from '../../../src/world/feature.ts';
+import { query } from '../../../src/world/core/feature.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 import { tasksFeature } from '../../support/tasks-feature.ts';
 

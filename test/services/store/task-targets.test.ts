@@ -26,7 +26,7 @@ import {
 import { object } from '../../../src/wire/schema.ts';
 import { pendingTasks } from '../../../src/world/convergent/outbox-tasks.ts';
 import { ConvergentStates } from '../../../src/world/convergent/states.ts';
-import { refusal } from '../../../src/world/replies.ts';
+import { refusal } from '../../../src/world/core/replies.ts';
 import { ECONOMY, EU, StoredWorld } from '../../support/stored-world.ts';
 import { Stores } from '../../support/stores.ts';
 import { tasksFeature } from '../../support/tasks-feature.ts';

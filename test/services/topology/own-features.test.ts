@@ -7,10 +7,10 @@ import { withOwnFeatures } from '../../../src/services/topology/own-features.ts'
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
-import { isOwnFeature } from '../../../src/world/stock-mark.ts';
+import { isOwnFeature } from '../../../src/world/core/stock-mark.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 import { convergentFeature, update } from '../../../src/world/convergent/feature.ts';
-import { type Command, type Feature, type Query, taker } from '../../../src/world/feature.ts';
+import { type Command, type Feature, type Query, taker } from '../../../src/world/core/feature.ts';
 import { friends } from '../../../src/stock/friends.ts';
 import { holdings } from '../../../src/system/holdings.ts';
 import { sagaFeature } from '../../../src/world/sagas/feature.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { versionOfFeature } from '../../../src/world/feature-versions.ts';
+import { versionOfFeature } from '../../../src/world/core/feature-versions.ts';
 
 test('a feature that was renamed or taken out is found in its log by the name that older entries know', () => {
   const seed = seedTopology({ world: 'any' });

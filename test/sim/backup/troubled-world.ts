@@ -14,7 +14,7 @@ import { beganAs } from '../../../src/sim/play/worlds.ts';
 import { withFewCopies } from '../../../src/sim/simulate/division.ts';
 import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import type { Victim } from '../../../src/sim/simulate/places.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 
 /** A world without faults has each moment in its bucket after this time. */
 const SHIPPED_MS_MAX = 10_000;

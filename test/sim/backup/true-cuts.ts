@@ -10,7 +10,7 @@ import type { JudgedWorld } from '../../../src/sim/judged-world.ts';
 import { type ServiceCall, serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
 import { readPlacement } from '../../../src/wire/topology/placement.ts';
 import { TOPOLOGY_FEATURE, topologySince } from '../../../src/wire/topology/topology-calls.ts';
-import { eventStateIn } from '../../../src/world/events.ts';
+import { eventStateIn } from '../../../src/world/core/events.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../src/world/group-machine.ts';
 import { haveSameMoves, letterCountsIn } from '../../../src/world/zones/lost-moves.ts';
 

@@ -11,7 +11,7 @@ import { encodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { encodeSpaceMessage } from '../../../src/wire/space/space.ts';
 import { Presence } from '../../../src/world/space/presence.ts';
 import { Region } from '../../../src/world/space/region.ts';
-import { Residents } from '../../../src/world/space/residents.ts';
+import { Residents } from '../../../src/world/space/residents/residents.ts';
 
 const NODE = nodeId(1);
 const EARTH = { name: 'earth', number: 101, westLon: -1_800_000_000, eastLon: 1_800_000_000, isLand: () => true };

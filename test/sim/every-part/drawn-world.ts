@@ -2,7 +2,7 @@
 import { effect, event, feature, holdings, layer, mirror, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { parties } from 'bluemarble/stock';
 import { bagNumber, FIRST_BAG } from '../../../src/wire/economy/bags.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { PLACES } from '../backup/noted-players.ts';
 
 export const PARTS = [

@@ -18,7 +18,7 @@ import type { Plan } from '../../../src/sim/plan/plan.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { planPublish } from '../../../src/sim/simulate/published-code.ts';
 import { type Moment, PlayRecord, type RecordedEntry } from '../../../src/sim/twin/play-record.ts';
-import type { Fault } from '../../../src/world/entry-work.ts';
+import type { Fault } from '../../../src/world/core/entry-work.ts';
 import { type Code, writeCut } from '../backup/troubled-world.ts';
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { withZoneFeatures } from '../../../src/services/topology/zone-features.ts';

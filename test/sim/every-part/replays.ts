@@ -6,8 +6,8 @@ import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import type { Moment } from '../../../src/sim/twin/play-record.ts';
 import { judgeTwin } from '../../../src/sim/twin/twin-judge.ts';
 import { describeDifference } from '../../../src/sim/twin/twin-report.ts';
-import { EconomyReplay } from '../../../src/world/checks/economy-replay.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import { EconomyReplay } from '../../../src/world/economy-replay.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { RESHAPED } from './drawn-world.ts';
 import { digestOf, entriesOf, type Life } from './life.ts';
 

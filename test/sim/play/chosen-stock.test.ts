@@ -7,8 +7,8 @@ import { planOf } from '../../../src/cli/world-file.ts';
 import { uncheckedIn } from '../../../src/sim/checks/unchecked.ts';
 import { changingWorld, stockWorld, worldOf, type WorldUnderTest } from '../../../src/sim/play/worlds.ts';
 import { runPlan, type Verdict } from '../../../src/sim/run.ts';
-import { drawnCalls } from '../../../src/world/drawn-calls.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import { drawnCalls } from '../../../src/world/test-players/drawn-calls.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import bare, { clicks } from '../worlds/bare.ts';
 import ownChat from '../worlds/own-chat.ts';
 

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { InvalidInputError, done } from '../../../src/base/errors.ts';
-import type { DrawDeed } from '../../../src/world/deed.ts';
+import type { DrawDeed } from '../../../src/world/test-players/deed.ts';
 import { drawPlan } from '../../../src/sim/plan/faults.ts';
 import { runPlan, type Verdict } from '../../../src/sim/run.ts';
 import { stockWorld, worldOf } from '../../../src/sim/play/worlds.ts';
 import { integer, nothing } from '../../../src/wire/schema.ts';
 import type { PromiseKind } from '../../../src/wire/calls/feature-calls.ts';
-import { command, type Feature } from '../../../src/world/feature.ts';
+import { command, type Feature } from '../../../src/world/core/feature.ts';
 import forgetful, { drawDeed } from '../worlds/forgetful-feature.ts';
 
 interface Tally {

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, layer, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { untilNight } from '../../support/nightly.ts';
-import { TableZoning } from '../../../src/world/zones/table-zoning.ts';
+import { TableZoning } from '../../../src/world/partitions/table-zoning.ts';
 
 const blank = { width: 64, height: 64, objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] };
 const town = feature('regional', {

@@ -15,7 +15,7 @@ import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import type { Victim } from '../../../src/sim/simulate/places.ts';
 import type { SagaView } from '../../../src/wire/calls/saga-calls.ts';
 import { nothing } from '../../../src/wire/schema.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { type SagaFeature, sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';
 import { valueOf } from '../../support/players.ts';

@@ -14,8 +14,8 @@ import { logFeaturesOf, seedTopology } from '../../../src/services/topology/topo
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { type PlayedCode, rehearse } from '../../../src/sim/simulate/rehearse.ts';
 import type { Victim } from '../../../src/sim/simulate/places.ts';
-import { drawnCalls } from '../../../src/world/drawn-calls.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import { drawnCalls } from '../../../src/world/test-players/drawn-calls.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { valueOf } from '../../support/players.ts';
 import first from '../../chaos/worlds/market/1.ts';
 import second from '../../chaos/worlds/market/2.ts';

@@ -8,7 +8,7 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { logFeaturesOf, seedTopology } from '../../../src/services/topology/topology.ts';
 import { simulate } from '../../../src/sim/simulate/index.ts';
 import { faultName, rehearse } from '../../../src/sim/simulate/rehearse.ts';
-import { drawnCalls } from '../../../src/world/drawn-calls.ts';
+import { drawnCalls } from '../../../src/world/test-players/drawn-calls.ts';
 import type { Loose } from '../../support/linked-homes.ts';
 
 const fail = (text: string) => (): never => {

@@ -12,13 +12,13 @@ import {
 import { sanctionKeyOf, isInForce, knownSanctions, type Sanction } from '../../../src/wire/staff/sanction-calls.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { SanctionsOutbox } from '../../../src/services/sanctions/sanctions-outbox.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { accounts, registerAccount } from '../../../src/system/accounts.ts';
 import { holdings } from '../../../src/system/holdings.ts';
 import { moderation } from '../../../src/system/moderation.ts';
 import { sanctions } from '../../../src/system/sanctions.ts';
 import { trade } from '../../../src/system/trade.ts';
-import { callOf } from '../../../src/world/named-calls.ts';
+import { callOf } from '../../../src/world/core/named-calls.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { dispatchFor, playersCommand, SteppedGroup } from './group.ts';
 import { Harness } from './harness.ts';

@@ -9,7 +9,7 @@ import { Spaces } from '../../../src/services/space/spaces.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { decodeThings } from '../../../src/wire/space/things.ts';
-import { SHOWN_PUSH } from '../../../src/world/shown-rows.ts';
+import { SHOWN_PUSH } from '../../../src/world/hooks/shown-rows.ts';
 import { Harness } from './harness.ts';
 import { nameOf, peersIn } from './peer-steps.ts';
 import type { InjectedFault, Played, Scenario } from './scenario.ts';

@@ -7,7 +7,7 @@ import { takes } from '../../../src/authoring/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { itemShapes, type ItemsView } from '../../../src/wire/economy/goods.ts';
-import { SETUP } from '../../../src/world/world-setup.ts';
+import { SETUP } from '../../../src/world/core/world-setup.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { commandsOf, SteppedGroup } from './group.ts';
 import { Harness } from './harness.ts';

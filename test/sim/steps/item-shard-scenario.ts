@@ -17,10 +17,10 @@ import { itemsAudit, itemShapes, stacksToBring } from '../../../src/wire/economy
 import { CARRY, carriedReply, carry, isDeferred, SHARDS } from '../../../src/wire/economy/journeys.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { auditShards, settlePlayer } from '../../../src/wire/economy/shard-calls.ts';
-import type { Command } from '../../../src/world/feature.ts';
+import type { Command } from '../../../src/world/core/feature.ts';
 import { ItemLedger } from '../../../src/world/ledger/item-ledger.ts';
 import { stacksInAllShards } from '../../../src/world/shards/stack-totals.ts';
-import { SETUP } from '../../../src/world/world-setup.ts';
+import { SETUP } from '../../../src/world/core/world-setup.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { IN_SPACE, simulated } from '../../../src/sim/play/worlds.ts';
 import { dispatchFor, playersCommand, SteppedGroup } from './group.ts';

@@ -4,9 +4,9 @@
 // nobody has struck in another's, and nothing is locked.
 import { decodeReply, encodeCommand, encodeQuery, type ServiceCall } from '../../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { type Lock, locks } from '../../../src/stock/locks.ts';
-import { callOf } from '../../../src/world/named-calls.ts';
+import { callOf } from '../../../src/world/core/named-calls.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { boss, bossBlows, strikeBoss, wrongBlow } from '../../../src/sim/play/boss.ts';
 import type { InjectedFault, Played, Scenario } from './scenario.ts';

@@ -4,8 +4,8 @@
 // rejected call has changed no feature, and `joined` and `left` have alternated.
 import { Arrivals } from '../../../src/services/space/arrivals.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
-import type { Feature } from '../../../src/world/feature.ts';
-import { callOf } from '../../../src/world/named-calls.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { callOf } from '../../../src/world/core/named-calls.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { realm } from '../worlds/realm.ts';
 import { dispatchFor, playersCommand, SteppedGroup } from './group.ts';

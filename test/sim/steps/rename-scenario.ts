@@ -4,8 +4,8 @@
 // and its row says that it was paid once.
 import { decodeReply } from '../../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
-import type { Feature } from '../../../src/world/feature.ts';
-import { callOf } from '../../../src/world/named-calls.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { callOf } from '../../../src/world/core/named-calls.ts';
 import type { Invariant } from '../../../src/sim/checks/violation.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { type WinNames, winsFile } from '../worlds/wins.ts';

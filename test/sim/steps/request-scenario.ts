@@ -16,8 +16,8 @@ import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../../src/wire/call
 import { awaitsReply } from '../../../src/wire/events/requests.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
 import { settlePlayer } from '../../../src/wire/economy/shard-calls.ts';
-import type { Feature } from '../../../src/world/feature.ts';
-import { callOf } from '../../../src/world/named-calls.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { callOf } from '../../../src/world/core/named-calls.ts';
 import { shards } from '../../../src/world/shards/feature.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { IN_SPACE, simulated } from '../../../src/sim/play/worlds.ts';

@@ -11,7 +11,7 @@ import { type Rewind, rewindByLoss, rewindToBackup } from '../../../src/services
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { OpenedSession } from '../../../src/wire/calls/calls.ts';
 import { serviceRequest } from '../../../src/wire/calls/command.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { accounts, registerAccount } from '../../../src/system/accounts.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { type SavedLog, SteppedGroup } from './group.ts';

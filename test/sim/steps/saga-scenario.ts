@@ -7,7 +7,7 @@ import { type Answer, done, failed, refused } from '../../../src/services/sagas/
 import { encodeCommand } from '../../../src/wire/calls/command.ts';
 import { listSagas, type SagaView, stepsToDo, type StepToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { decodeWith, encodeExactly, encodeWith } from '../../../src/wire/schema.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import type { SagaFeature } from '../../../src/world/sagas/feature.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { Bank, price, shopOf, stockOf, swords, titles } from '../../../src/sim/play/shop.ts';

@@ -12,7 +12,7 @@ import { encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts'
 import { listSagas, type SagaView } from '../../../src/wire/calls/saga-calls.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { auditShards, movePlayers, settlePlayer } from '../../../src/wire/economy/shard-calls.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../../src/system/holdings.ts';
 import { trade } from '../../../src/system/trade.ts';
 import { type SagaFeature, sagaFeature } from '../../../src/world/sagas/feature.ts';

@@ -13,7 +13,7 @@ import { encodeCommand, OF_A_SERVICE, type Reply } from '../../../src/wire/calls
 import { CARRY, carriedReply, carry, isDeferred, type Journey } from '../../../src/wire/economy/journeys.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
 import { auditShards, settlePlayer } from '../../../src/wire/economy/shard-calls.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../../src/system/holdings.ts';
 import { acceptOffer, give, makeOffer, trade } from '../../../src/system/trade.ts';
 import { shards } from '../../../src/world/shards/feature.ts';

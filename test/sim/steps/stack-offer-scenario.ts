@@ -9,7 +9,7 @@ import { decodeReply, type Reply } from '../../../src/wire/calls/command.ts';
 import { itemShapes, NO_STACKS } from '../../../src/wire/economy/goods.ts';
 import { decodeWith } from '../../../src/wire/schema.ts';
 import { makeOffer } from '../../../src/system/trade.ts';
-import { SETUP } from '../../../src/world/world-setup.ts';
+import { SETUP } from '../../../src/world/core/world-setup.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { commandsOf, SteppedGroup } from './group.ts';
 import { Harness } from './harness.ts';

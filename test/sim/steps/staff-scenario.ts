@@ -11,7 +11,7 @@ import {
   staffSteps,
   type WantedCall,
 } from '../../../src/wire/staff/staff-calls.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { accounts } from '../../../src/system/accounts.ts';
 import { staff } from '../../../src/system/staff.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';

@@ -12,7 +12,7 @@ import { Mandate } from '../../../src/services/placement/mandate.ts';
 import { placement } from '../../../src/system/placement.ts';
 import { serviceCommand, serviceQuery } from '../../../src/wire/calls/command.ts';
 import { testify } from '../../../src/wire/topology/placement-groups.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { Placement } from '../../../src/world/placement/state.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { SteppedGroup } from './group.ts';

@@ -7,7 +7,7 @@ import { FIRST_ZONE_AT } from '../../../src/sim/simulate/division.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import type { Game } from '../../../src/sim/simulate/index.ts';
 import { PlayRecord, type RecordedCall } from '../../../src/sim/twin/play-record.ts';
-import { EntryChance } from '../../../src/world/chance.ts';
+import { EntryChance } from '../../../src/world/core/chance.ts';
 import { Ledger } from '../../../src/world/ledger/ledger.ts';
 import { RuleWatch } from '../../../src/world/zones/rule-watch.ts';
 

@@ -11,7 +11,7 @@ import {
 } from '../../../src/protocols/crdt/index.ts';
 import { boolean, integer, nothing, object } from '../../../src/wire/schema.ts';
 import { convergentFeature, update } from '../../../src/world/convergent/feature.ts';
-import { query } from '../../../src/world/feature.ts';
+import { query } from '../../../src/world/core/feature.ts';
 
 const festivalType = structOf({
   isOpen: EWFlag,
@@ -33,11 +33,15 @@ export const festival = convergentFeature({
   version: 1,
   type: festivalType,
   commands: {
-    open: update('player', { args: object({ tickets: count }), value: nothing, refusals: [] }, (all: Festival, args, { replica }) => {
-      all.at('isOpen').enable(replica);
-      all.at('tickets').add(replica, args.tickets);
-      return done(null);
-    }),
+    open: update(
+      'player',
+      { args: object({ tickets: count }), value: nothing, refusals: [] },
+      (all: Festival, args, { replica }) => {
+        all.at('isOpen').enable(replica);
+        all.at('tickets').add(replica, args.tickets);
+        return done(null);
+      },
+    ),
     close: update('player', { args: nothing, value: nothing, refusals: [] }, (all: Festival, _none, { replica }) => {
       all.at('isOpen').disable(replica);
       return done(null);
@@ -50,15 +54,23 @@ export const festival = convergentFeature({
         return all.at('tickets').take(replica).kind === 'done' ? done(null) : rejected('sold-out-here');
       },
     ),
-    cheer: update('player', { args: object({ player: integer(1, 1_000_000) }), value: nothing, refusals: [] }, (all: Festival, args, { replica }) => {
-      all.at('cheers').at(args.player).add(replica, 1);
-      return done(null);
-    }),
-    compete: update('player', { args: best, value: nothing, refusals: [] }, (all: Festival, { throwCm, runMs }, { replica }) => {
-      all.at('longestThrow').set(replica, throwCm);
-      all.at('fastestRun').set(replica, runMs);
-      return done(null);
-    }),
+    cheer: update(
+      'player',
+      { args: object({ player: integer(1, 1_000_000) }), value: nothing, refusals: [] },
+      (all: Festival, args, { replica }) => {
+        all.at('cheers').at(args.player).add(replica, 1);
+        return done(null);
+      },
+    ),
+    compete: update(
+      'player',
+      { args: best, value: nothing, refusals: [] },
+      (all: Festival, { throwCm, runMs }, { replica }) => {
+        all.at('longestThrow').set(replica, throwCm);
+        all.at('fastestRun').set(replica, runMs);
+        return done(null);
+      },
+    ),
   },
   queries: {
     board: query(

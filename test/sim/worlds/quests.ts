@@ -1,8 +1,8 @@
 // A world file of a feature that mints and burns by rules of its own: quests pay, and swords are melted.
 import { done, invariant, rejected } from '../../../src/base/errors.ts';
 import { nothing } from '../../../src/wire/schema.ts';
-import type { DrawDeed } from '../../../src/world/deed.ts';
-import { command, type Feature } from '../../../src/world/feature.ts';
+import type { DrawDeed } from '../../../src/world/test-players/deed.ts';
+import { command, type Feature } from '../../../src/world/core/feature.ts';
 import { type Holder, Ledger } from '../../../src/world/ledger/ledger.ts';
 
 const REWARD = 100;

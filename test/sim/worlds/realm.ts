@@ -3,7 +3,7 @@
 // `sim/steps/realm-scenario.ts` plays them.
 import { event, feature, reject, t, table } from '../../../src/authoring/index.ts';
 import { world } from '../../../src/authoring/world.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 
 const heroes = feature('linearizable', { levels: table({ player: t.player.key, xp: t.counter }) }).queries({
   xp: ({ levels, player }) => levels.get(player)?.xp ?? 0,

@@ -5,7 +5,7 @@ import { type Decision, done, rejected } from '../../../src/base/errors.ts';
 import { GOLD_MAX } from '../../../src/wire/calls/calls.ts';
 import { type Shape, shape } from '../../../src/wire/calls/call-shape.ts';
 import { integer, nothing, object, type Schema } from '../../../src/wire/schema.ts';
-import { command, type Feature, travelling } from '../../../src/world/feature.ts';
+import { command, type Feature, travelling } from '../../../src/world/core/feature.ts';
 import type { Ledger } from '../../../src/world/ledger/ledger.ts';
 import { ledgerOf } from '../../../src/world/ledger/ledger.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';

@@ -4,7 +4,7 @@
 import { feature, t, table } from '../../../src/authoring/index.ts';
 import { takes } from '../../../src/authoring/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 
 export interface WinNames {
   readonly table: string;

@@ -1,6 +1,6 @@
 // The world file in which `property.ts` watches queries. Each edition changes rules, defaults, or which queries exist.
 import { call, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { READS, scores } from './every-read.ts';
 import { shapedRow } from './shaped-row.ts';
 

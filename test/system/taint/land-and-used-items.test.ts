@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { HoldingsView } from '../../../src/wire/calls/calls.ts';
-import type { Feature } from '../../../src/world/feature.ts';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { holdings } from '../../../src/system/holdings.ts';
 import { holdingsStaff } from '../../../src/system/holdings-staff.ts';
 import { land } from '../../../src/demo/land.ts';

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { event, feature, holdings, t, table, takes, world } from '../../../src/index.ts';
 import { TELL_VISITS } from '../../../src/wire/accounts/visit-calls.ts';
 import { AWAY_MS } from '../../../src/world/homes/letters.ts';
-import { ALWAYS_EVENTS_MAX } from '../../../src/world/outboxes.ts';
+import { ALWAYS_EVENTS_MAX } from '../../../src/world/core/outboxes.ts';
 import { reasonOf } from '../../support/asked-group.ts';
 import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 import { decodeReply, SERVICE_SESSIONS } from '../../../src/wire/calls/command.ts';

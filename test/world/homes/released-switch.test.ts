@@ -5,14 +5,14 @@ import { TIME_ENTRY } from '../../../src/runtime/applied-state.ts';
 import { decodeReply, serviceCommand } from '../../../src/wire/calls/command.ts';
 import { SWITCH_SHARDS } from '../../../src/wire/economy/home-changes.ts';
 import { HOMES } from '../../../src/wire/economy/homes.ts';
-import { wantedOf } from '../../../src/world/joined-features.ts';
+import { wantedOf } from '../../../src/world/built-in/joined-features.ts';
 import type { Ledger } from '../../../src/world/ledger/ledger.ts';
-import { REVISE } from '../../../src/world/revision.ts';
+import { REVISE } from '../../../src/world/core/revision.ts';
 import { filesOf } from '../../released/archive.ts';
 import { logsOf, type ReleasedLog } from '../../released/logs.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { LogLinks } from '../../support/log-links.ts';
-import { changeRules, RULES_CHANGE, JOIN } from '../../../src/world/feature-versions.ts';
+import { changeRules, RULES_CHANGE, JOIN } from '../../../src/world/core/feature-versions.ts';
 
 function replayed({ number, entries, open }: ReleasedLog) {
   const { machine, parts, features, featureVersions } = open();

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { nameOfEvent } from '../../../src/host/checkpoints/later-exchanges.ts';
 import { deliverEvents } from '../../../src/wire/events/events.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
-import { deliversEarly } from '../../../src/world/early-events.ts';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
+import { deliversEarly } from '../../../src/world/changes/early-events.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { alone, LinkedFarm } from '../../support/farm-world.ts';
 
 /** The region guesses the second shard for player 1, who lives in the third. */

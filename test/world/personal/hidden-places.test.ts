@@ -13,7 +13,7 @@ import { deliverEvents, encodeEvent } from '../../../src/wire/events/events.ts';
 import { EDIT_ROWS, editRows, ERASED } from '../../../src/wire/personal.ts';
 import { RETRY_EVENTS, retryEvents } from '../../../src/wire/events/skipped-events.ts';
 import { problemsOf } from '../../../src/wire/status/troubles.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
 import { exported, FIND, personalRows } from '../../support/personal-rows.ts';
 import { memoryLogger } from '../../support/tiny-world.ts';

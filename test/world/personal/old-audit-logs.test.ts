@@ -8,7 +8,7 @@ import { forgetErased, hasErasures } from '../../../src/adapters/node/audit/audi
 import { auditFileOf } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import type { AuditLine } from '../../../src/wire/staff/audit-log.ts';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
 import { waitUntil } from '../../support/wait-until.ts';

@@ -4,7 +4,7 @@ import { feature, t, table, world } from 'bluemarble';
 import { eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
 import { serviceQuery } from '../../../src/wire/calls/command.ts';
 import { FIND_PERSONAL, findPersonal, type PersonalRow } from '../../../src/wire/personal.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { chat } from '../../../src/stock/chat.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { personalRows } from '../../support/personal-rows.ts';

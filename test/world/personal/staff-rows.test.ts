@@ -11,7 +11,7 @@ import type { AuditLine } from '../../../src/wire/staff/audit-log.ts';
 import { withStamp } from '../../../src/wire/staff/rewind-stamp.ts';
 import { blankedRecord, readableCall, STAFF_CALLS } from '../../../src/wire/staff/staff-records.ts';
 import { findFeature } from '../../../src/presets/registry.ts';
-import { onlyThese } from '../../../src/world/feature-versions.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { NOWHERE } from '../../support/entry-context.ts';

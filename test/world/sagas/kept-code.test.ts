@@ -11,8 +11,8 @@ import {
 } from '../../../src/wire/calls/command.ts';
 import { answerSteps, type StepToDo, stepsToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { encodeWith, nothing } from '../../../src/wire/schema.ts';
-import { type FeatureVersion, versionOfFeature } from '../../../src/world/feature-versions.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import { type FeatureVersion, versionOfFeature } from '../../../src/world/core/feature-versions.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { type SagaFeature, sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';

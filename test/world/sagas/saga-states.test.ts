@@ -4,7 +4,7 @@ import test from 'node:test';
 import { Bank, buySword, shopOf } from '../../../src/sim/play/shop.ts';
 import type { SagaHistory, SagaView, StepAnswer, StepToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { encodeWith, integer, nothing, object } from '../../../src/wire/schema.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { type SagaFeatureDescription, sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga } from '../../../src/world/sagas/saga.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';

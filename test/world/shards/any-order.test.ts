@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { stall } from '../../sim/worlds/stall.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { LinkedShards } from '../../support/linked-shards.ts';
 import { anyStep, ShardsPlay } from '../../support/shards-play.ts';
 

@@ -11,12 +11,12 @@ import { deliverEvents, encodeEvent } from '../../../src/wire/events/events.ts';
 import { itemShapes, type ItemsView } from '../../../src/wire/economy/goods.ts';
 import { CARRY, carry, HUB_MARK } from '../../../src/wire/economy/journeys.ts';
 import { decodeWith, encodeWith, octets } from '../../../src/wire/schema.ts';
-import type { Feature } from '../../../src/world/feature.ts';
-import { joinRules, RULES_JOIN } from '../../../src/world/feature-versions.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
+import { joinRules, RULES_JOIN } from '../../../src/world/core/feature-versions.ts';
 import { piece } from '../../../src/world/shards/item-events.ts';
 import { serviceCommand } from '../../support/asked-group.ts';
 import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';
-import { REVISE } from '../../../src/world/revision.ts';
+import { REVISE } from '../../../src/world/core/revision.ts';
 import { PIECE_BYTES_MAX } from '../../../src/wire/events/wide-events.ts';
 
 const [ANN, BOB] = [1, 2];

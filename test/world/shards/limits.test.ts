@@ -7,7 +7,7 @@ import { simulate } from '../../../src/sim/simulate/index.ts';
 import { GOLD_MAX } from '../../../src/wire/calls/calls.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { retryEvents } from '../../../src/wire/events/skipped-events.ts';
-import { REVISE, reviseTo, REVISION } from '../../../src/world/revision.ts';
+import { REVISE, reviseTo, REVISION } from '../../../src/world/core/revision.ts';
 import { lead, wrappedSum } from '../../../src/world/shards/flow-totals.ts';
 import { RETURNED_AT_ONCE } from '../../../src/world/shards/stranded-goods.ts';
 import { reasonOf, serviceCommand } from '../../support/asked-group.ts';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { stall } from '../../sim/worlds/stall.ts';
-import type { Command, Feature } from '../../../src/world/feature.ts';
+import type { Command, Feature } from '../../../src/world/core/feature.ts';
 import type { Ledger } from '../../../src/world/ledger/ledger.ts';
 import { createGroupMachine } from '../../../src/world/group-machine.ts';
 import { formerCode } from '../../released/former-code.ts';

@@ -6,7 +6,7 @@ import { TIME_ENTRY } from '../../../src/runtime/applied-state.ts';
 import { stall } from '../../sim/worlds/stall.ts';
 import { encodeEvent } from '../../../src/wire/events/events.ts';
 import { integer, list, nothing, object } from '../../../src/wire/schema.ts';
-import { command, type Feature, travelling } from '../../../src/world/feature.ts';
+import { command, type Feature, travelling } from '../../../src/world/core/feature.ts';
 import type { Ledger } from '../../../src/world/ledger/ledger.ts';
 import { consumeItem } from '../../../src/system/events/crafting-events.ts';
 import { WAIT_MS } from '../../../src/world/shards/transfers.ts';

@@ -12,7 +12,7 @@ import {
   type RunResult,
 } from '../../../src/wire/clients/live-news.ts';
 import { integer } from '../../../src/wire/schema.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { createTable } from '../../../src/world/tables/of-tables.ts';
 import { UndoLog } from '../../../src/world/tables/undo-log.ts';
 import { changesIn, UNASKED_ROWS_MAX } from '../../../src/world/watched/table-changes.ts';

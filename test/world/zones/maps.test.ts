@@ -7,7 +7,7 @@ import { tileAt } from '../../../src/base/zone-tiles.ts';
 import { EAST, type Said, START_MS, type TailedLog, ZonedRegion } from '../../sim/steps/zones/zoned-region.ts';
 import { EMPTY_MS } from '../../../src/world/maps/instances.ts';
 import { RESERVED_PER_ZONE } from '../../../src/world/maps/plot-copies.ts';
-import { originOf, PLOT_SHIFT } from '../../../src/world/maps/plot-grid.ts';
+import { originOf, PLOT_SHIFT } from '../../../src/world/terrain/plot-grid.ts';
 import { zonedMapsWorld } from '../../support/zoned-maps-world.ts';
 
 const ANN = 1;

@@ -10,7 +10,7 @@ import { EAST, REGION, type Said, START_MS, type TailedLog, ZonedRegion } from '
 import { SERVICE_SESSIONS } from '../../../src/wire/calls/command.ts';
 import { EDIT_ROWS, ERASED, FIND_PERSONAL, findPersonal } from '../../../src/wire/personal.ts';
 import { FIND_PLAYED, findPlayed } from '../../../src/wire/accounts/played.ts';
-import type { Feature } from '../../../src/world/feature.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { haveSameMoves, letterCountsIn } from '../../../src/world/zones/lost-moves.ts';
 import { SENT_ROWS_PER_ENTRY_MAX } from '../../../src/world/zones/moving-rows.ts';
 import { IDLE_MS } from '../../../src/world/zones/player-moves.ts';

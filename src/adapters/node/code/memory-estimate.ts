@@ -1,7 +1,7 @@
 // Estimates from its text how much memory one run of a statement may take.
 //
 // `counted-source.ts` inserts the estimates. The real heap differs between copies, so it can't decide when a rule ends.
-// Logs replay by these figures. Change one only together with the revision (`world/revision.ts`).
+// Logs replay by these figures. Change one only together with the revision (`world/core/revision.ts`).
 import type { SyntaxNode } from './syntax-node.ts';
 
 /** `unknown` stands for a value that a built-in function makes or keeps. */

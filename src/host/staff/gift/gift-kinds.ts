@@ -7,7 +7,7 @@ import { NO_STACKS, type Stacks } from '../../../wire/economy/goods.ts';
 import { CatalogueIndex } from '../../../wire/economy/item-catalogue.ts';
 import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
 import type { Preview } from '../../../wire/calls/preview.ts';
-import { catalogueOf } from '../../../world/world-setup.ts';
+import { catalogueOf } from '../../../world/core/world-setup.ts';
 import { isCodeKept, keptFeatures } from '../../core/kept-code.ts';
 import { plainText } from '../../core/lines.ts';
 import type { World } from '../../core/world-folder.ts';

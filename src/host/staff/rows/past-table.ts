@@ -4,8 +4,8 @@
 import { InvalidInputError } from '../../../base/errors.ts';
 import type { RowValues } from '../../../wire/personal.ts';
 import type { SortKey } from '../../../wire/staff/row-search.ts';
-import type { Correctable } from '../../../world/corrections.ts';
-import type { Feature } from '../../../world/feature.ts';
+import type { Correctable } from '../../../world/rows/corrections.ts';
+import type { Feature } from '../../../world/core/feature.ts';
 import type { HeldFeature } from '../../../world/personal/declared-rows.ts';
 import { landRows, type OpenedLog } from '../../../world/rows/rows-under-way.ts';
 import { tableIn } from '../../../world/rows/search-rows.ts';

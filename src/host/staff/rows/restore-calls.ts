@@ -6,7 +6,7 @@ import { logOfId } from '../../../wire/economy/journeys.ts';
 import { EDITS_MAX } from '../../../wire/personal.ts';
 import type { RestoredRow, RowResult } from '../../../wire/staff/row-search.ts';
 import { PLAYERS_MAX, STAFF_BYTES_MAX } from '../../../wire/staff/staff-calls.ts';
-import type { Home } from '../../../world/zones/table-zoning.ts';
+import type { Home } from '../../../world/partitions/table-zoning.ts';
 import type { Difference, RestoredTable } from './row-differences.ts';
 
 /** The table's name and the time need the rest. */

@@ -12,7 +12,7 @@ import {
   isInBounds,
   pointsIn,
 } from '../../../wire/space/chunks.ts';
-import type { OpenMap } from '../../maps/terrain.ts';
+import type { OpenMap } from '../../terrain/terrain.ts';
 import { lengthOf, type WatchedChunk } from './watched-chunk.ts';
 import type { ChunkWatcher, WatchedChunks } from './watched-chunks.ts';
 

@@ -3,7 +3,7 @@
 // `services/space/chunk-feed.ts` has one, and decides how much it reads at once.
 // Invariant: a chunk is kept or queued only while somebody watches it. So the players bound both queues.
 import type { Point } from '../../../base/tile-grid.ts';
-import type { ChunkAddress, ChunkChanges, OpenMap } from '../../maps/terrain.ts';
+import type { ChunkAddress, ChunkChanges, OpenMap } from '../../terrain/terrain.ts';
 import { WatchedChunk } from './watched-chunk.ts';
 
 export interface ChunkWatcher {

@@ -4,7 +4,7 @@
 // Invariant: one player's searches visit at most `VISITS_PER_SECOND` tiles a second, after a burst of `VISITS_BURST`.
 import { findPath } from '../../../base/tile-path.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
-import type { OpenMap } from '../../maps/terrain.ts';
+import type { OpenMap } from '../../terrain/terrain.ts';
 import { farthest } from './lines.ts';
 
 /** The first search is enough for a corner. The second one finds the way of a player whose steps were lost. */

@@ -3,7 +3,7 @@
 // The other files of this folder share it. A map is flat, so distances here ignore the Earth's curve.
 import { latAt, lonAt, type Track } from '../../../base/dead-reckoning.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
-import type { OpenMap } from '../../maps/terrain.ts';
+import type { OpenMap } from '../../terrain/terrain.ts';
 
 /** A search by halving ends within a 256th of its line. */
 const HALVINGS = 8;

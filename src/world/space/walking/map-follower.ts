@@ -7,7 +7,7 @@ import { drawnAt, GROUND } from '../../../base/tile-grid.ts';
 import { NO_DOORS } from '../../../base/tile-map.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { SILENT_MS } from '../../../wire/space/motion.ts';
-import type { OpenMap } from '../../maps/terrain.ts';
+import type { OpenMap } from '../../terrain/terrain.ts';
 import { SPARE_MM } from '../follower.ts';
 import { along, mmPerUnit, placeOn, unitsBetween, untilLedge } from './lines.ts';
 

@@ -6,7 +6,7 @@ import { RemoteClock } from '../../../base/dead-reckoning.ts';
 import { drawnAt, GROUND } from '../../../base/tile-grid.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { type CorrectionReason, type MotionUpdate, SILENT_MS } from '../../../wire/space/motion.ts';
-import type { Stay } from '../../maps/terrain.ts';
+import type { Stay } from '../../terrain/terrain.ts';
 import { isNewer } from '../region.ts';
 import { unitsBetween } from './lines.ts';
 import { Pace } from './pace.ts';

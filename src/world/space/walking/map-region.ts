@@ -15,8 +15,8 @@ import { MOTION_PLAYER_MAX, type MotionUpdate } from '../../../wire/space/motion
 import type { Entered } from '../../../wire/space/position-calls.ts';
 import type { Placement } from '../../../wire/space/space.ts';
 import { NEAR_MAX, type NearPlayer } from '../../../wire/space/turns.ts';
-import { type NewWalls, SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../maps/terrain.ts';
-import type { ZoneLink } from '../../zones/zoning.ts';
+import { type NewWalls, SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../terrain/terrain.ts';
+import type { ZoneLink } from '../../partitions/zoning.ts';
 import { type Audiences, Interest, PHASES, type TickFrame } from '../interest.ts';
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
 import { REPORT_TICKS, type WalkedWay } from '../trail.ts';

@@ -6,7 +6,7 @@
 import { GROUND, isBlank } from '../../../base/tile-grid.ts';
 import { findPath } from '../../../base/tile-path.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
-import type { OpenMap } from '../../maps/terrain.ts';
+import type { OpenMap } from '../../terrain/terrain.ts';
 import { unitsBetween } from './lines.ts';
 
 /** Beyond so many tiles, all rooms are forgotten and explored again. A tile takes four bytes. */

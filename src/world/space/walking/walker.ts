@@ -5,7 +5,7 @@
 import { believed, type Track, type Velocity } from '../../../base/dead-reckoning.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { HEARTBEAT_MS, SILENT_MS } from '../../../wire/space/motion.ts';
-import type { OpenMap } from '../../maps/terrain.ts';
+import type { OpenMap } from '../../terrain/terrain.ts';
 import { Trail } from '../trail.ts';
 import { Detours } from './detours.ts';
 import { mmPerUnit, placeOn, standing, unitsBetween, untilLedge, untilWall } from './lines.ts';

@@ -6,7 +6,7 @@ import { follow } from '../../../../src/host/staff/undo/follow.ts';
 import { linesInOrder, type ReadMore } from '../../../../src/host/audit/lines-in-order.ts';
 import type { AuditLine } from '../../../../src/wire/staff/audit-log.ts';
 import type { HoldingsView } from '../../../../src/wire/calls/calls.ts';
-import { onlyThese } from '../../../../src/world/feature-versions.ts';
+import { onlyThese } from '../../../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../../../src/world/group-machine.ts';
 import { Taint } from '../../../../src/system/taint/taint.ts';
 import { HUB, LinkedShards, SECOND, THIRD } from '../../../support/linked-shards.ts';

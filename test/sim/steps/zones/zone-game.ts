@@ -6,7 +6,7 @@ import { takes } from '../../../../src/authoring/takes.ts';
 import { world } from '../../../../src/authoring/world.ts';
 import type { LatLon } from '../../../../src/base/earth.ts';
 import { quartersOf, type ZoneTile } from '../../../../src/base/zone-tiles.ts';
-import type { Feature } from '../../../../src/world/feature.ts';
+import type { Feature } from '../../../../src/world/core/feature.ts';
 
 /** The game is played in the four quarters of this tile. */
 export const FIELD: ZoneTile = { shift: 17, x: 100, y: 3_000 };

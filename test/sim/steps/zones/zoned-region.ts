@@ -16,7 +16,7 @@ import {
 import { deliverEvents, type EventBatch, pendingEvents, trimEvents } from '../../../../src/wire/events/events.ts';
 import { decodeWith, encodeWith } from '../../../../src/wire/schema.ts';
 import { ZONES } from '../../../../src/wire/zones/zones.ts';
-import { NEW_SECRET, newSecret } from '../../../../src/world/chance.ts';
+import { NEW_SECRET, newSecret } from '../../../../src/world/core/chance.ts';
 import {
   changeRules,
   onlyThese,
@@ -24,10 +24,10 @@ import {
   versionOfFeature,
   joinRules,
   RULES_JOIN,
-} from '../../../../src/world/feature-versions.ts';
-import type { Feature, Surroundings } from '../../../../src/world/feature.ts';
+} from '../../../../src/world/core/feature-versions.ts';
+import type { Feature, Surroundings } from '../../../../src/world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../../src/world/group-machine.ts';
-import { REVISION } from '../../../../src/world/revision.ts';
+import { REVISION } from '../../../../src/world/core/revision.ts';
 import { zonedFeatures } from '../../../../src/world/zones/zoned-features.ts';
 
 export const [GROUP, REGION, EAST, WEST] = [2, 101, 102, 103] as const;

@@ -1,0 +1,63 @@
+// Reads from the sanctions whether a player is banned, deleted or erased.
+//
+// A studio's rules ask through `playerStatus`. Stock features can't gain a need without a new version, so their log
+// lends them its sanctions.
+import { isInForce, isTombstone, type Sanction } from '../../wire/staff/sanction-calls.ts';
+import type { Surroundings } from './feature.ts';
+import { isRevised } from './revision.ts';
+import { inForce, type SanctionList } from './sanctions.ts';
+
+/** Says whether a player can play. A `deleted` character can be restored, but an `erased` player never returns. */
+export type PlayerStatus = 'active' | 'banned' | 'deleted' | 'erased';
+
+/** A symbol keeps the sanctions out of the types that studios see. */
+const LENT: unique symbol = Symbol('sanctions');
+
+interface WithSanctions {
+  readonly [LENT]?: (() => SanctionList | undefined) | undefined;
+}
+
+/** The context of a stock command, timer or event handler has these. */
+export interface RuleMoment {
+  readonly here: Surroundings;
+  readonly now: number;
+}
+
+/** Returns the one of a player's sanctions that keeps them out of the game. A tombstone counts before a ban. */
+export function exclusionAmong(own: readonly Sanction[], nowMs: number): Sanction | undefined {
+  return own.find((each) => isTombstone(each) && isInForce(each, nowMs)) ?? inForce(own, 'ban', nowMs);
+}
+
+export function statusBy(exclusion: Sanction | undefined): PlayerStatus {
+  if (exclusion === undefined) return 'active';
+  if (exclusion.kind === 'ban') return 'banned';
+  return exclusion.reason === 'erased' ? 'erased' : 'deleted';
+}
+
+/** Returns the field to add to a log's surroundings, or to a context of the CRDT store. */
+export function lendSanctions(sanctions: WithSanctions[typeof LENT]): object {
+  return { [LENT]: sanctions };
+}
+
+/** Returns the field that passes the lent sanctions on to another context. */
+export function sanctionsLentTo(holder: object): object {
+  return lendSanctions((holder as WithSanctions)[LENT]);
+}
+
+/** Returns the sanction that keeps a player out. Entries before the revision find none, so they replay as decided. */
+export function exclusionOf({ here, now }: RuleMoment, player: number): Sanction | undefined {
+  return isRevised(here, 'tombstones') ? exclusionAmong(sanctionsOf(here, player), now) : undefined;
+}
+
+export function isActive(moment: RuleMoment, player: number): boolean {
+  return exclusionOf(moment, player) === undefined;
+}
+
+/** Returns whether a player is deleted or erased. No log has a tombstone while a node of 0.2.0 runs. */
+export function isGone(holder: object, player: number): boolean {
+  return sanctionsOf(holder, player).some((each) => isTombstone(each) && each.untilMs === null);
+}
+
+function sanctionsOf(holder: object, player: number): readonly Sanction[] {
+  return (holder as WithSanctions)[LENT]?.()?.of(player) ?? [];
+}

@@ -1,0 +1,84 @@
+// Hands the hooks of `$homes` to features, by way of the surroundings of each rule.
+//
+// `log-division.ts` attaches one holder to its surroundings. The holder has hooks while homes are on in the log.
+import type { Decision } from '../../base/errors.ts';
+import type { LATER } from '../../wire/economy/journeys.ts';
+import type { EventTaker, Feature, Surroundings } from '../core/feature.ts';
+import type { NestedCommand } from '../core/nested-context.ts';
+import type { SlotGuard } from '../partitions/slot-part.ts';
+import type { UndoLog } from '../tables/undo-log.ts';
+import type { ShardsAudit } from '../../wire/economy/shard-calls.ts';
+
+/** A symbol keeps the hooks out of the type that studios see. */
+const HOLDER: unique symbol = Symbol('home hooks');
+
+export interface DueTimer {
+  readonly feature: string;
+  readonly rule: string;
+  /** Names the row's owner. It's 0 for a shared row. */
+  readonly player: number;
+  /** Names the row as `rowName` does. */
+  readonly row: string;
+  /** `RowTimers` gets these bytes back. */
+  readonly body: Uint8Array;
+}
+
+export interface TakenEvent {
+  readonly feature: string;
+  readonly taker: EventTaker;
+  readonly origin: number;
+  readonly body: Uint8Array;
+}
+
+export type HomeTraffic = Pick<ShardsAudit, 'residents' | 'openVisits' | 'oldestVisitMs'>;
+
+export interface HomeHooks {
+  readonly guard: SlotGuard;
+  /** Names the undo logs of the tables that say where slots are. */
+  readonly placesOfSlots: ReadonlyMap<string, UndoLog>;
+  /** It's true if the rule under way will be undone. An exception is then no fault of its feature. */
+  readonly isLacking: boolean;
+  /** It's true while work that waits for an absent shard has left its line. Later events may then overtake it. */
+  readonly hasLateWork: boolean;
+  /** Returns whether this log has exchanged letters with another shard of that number. */
+  isShard(log: number): boolean;
+  /** Returns whether the guard watches this feature's rules. */
+  watches(feature: string): boolean;
+  /** Decides the call inside a `shards.carry`. */
+  carry(command: NestedCommand): Decision<Uint8Array, typeof LATER>;
+  /** Takes the reply of the request under way. The shard that got the request sends it to the region. */
+  replies(reply: Uint8Array): void;
+  /** Runs a `joined` or `left` now or later. Returns `false` inside another rule, where the caller runs it. */
+  handles(call: string, player: number): boolean;
+  /** Runs the rule of a due row. Returns `false` if the row has to wait. */
+  runsTimer(timer: DueTimer, run: () => void): boolean;
+  /** Returns whether the feature's due work waits for slots. */
+  isPaused(feature: Feature): boolean;
+  /** Returns whether a player has holdings in any shard. Only the hub knows. */
+  hasHoldings(player: number): boolean;
+  /** Returns the counts of `shards.audit` that `$homes` keeps. */
+  traffic(nowMs: number): HomeTraffic;
+  /** Returns the log to ask for a player's slot, which may be this one. Returns `undefined` if the caller must wait. */
+  seek(player: number): number | undefined;
+  /** Gives a player another home. Only the hub can. */
+  move(player: number, to: number): void;
+}
+
+export interface HomeHooksHolder {
+  readonly hooks: HomeHooks | undefined;
+}
+
+interface WithHooks {
+  readonly [HOLDER]?: HomeHooksHolder;
+}
+
+export function withHomeHooks(here: Surroundings, holder: HomeHooksHolder): Surroundings & WithHooks {
+  return { ...here, [HOLDER]: holder };
+}
+
+/** Takes the context of a command, event, timer or query. Returns `undefined` in a log without homes. */
+export function homeHooksOf(context: {
+  readonly here?: (Surroundings & WithHooks) | undefined;
+}): HomeHooks | undefined {
+  return context.here?.[HOLDER]?.hooks;
+}

@@ -1,0 +1,87 @@
+// Lets a log leave out the numbers that its lost entries may have given out.
+//
+// After a restore or an accepted loss, other logs, waiting staff calls and people's notes still have those numbers. So
+// the leader appends the rewind's time before any other command, and `group-machine.ts` keeps it in the snapshot's head.
+// Invariant: each new rewind raises that time, whatever its clock says. A repeated or outdated entry changes nothing.
+import { InvalidInputError } from '../../base/errors.ts';
+import { type CommandEnvelope, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
+import { boolean, encodeWith, integer, list, nothing, object, type Schema, text } from '../../wire/schema.ts';
+import type { Surroundings } from '../core/feature.ts';
+import { argsOf, mayCommand } from '../core/replies.ts';
+import type { RunningFeature } from '../core/running-features.ts';
+import type { KnownRewind } from '../core/feature-versions.ts';
+import { Ledger } from '../ledger/ledger.ts';
+import { traitsOf } from '../core/stock-mark.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+
+export const REWOUND = '$rewound';
+/** Time counts from 1 January 2026. At four numbers a second, they fit 31 bits until 2042. */
+const FIRST_MS = 1_767_225_600_000;
+const MS_A_NUMBER = 250;
+/** A surviving member lacks fewer items than this. It also covers a clock that stands before 2026. */
+export const MARGIN = 1_000_000;
+/** A rewind whose clock is behind skips the numbers of at least this time. */
+const DAY_MS = 86_400_000;
+/** No leader's topology is this many rewinds behind. */
+const IDS_KEPT = 16;
+
+/** A log keeps this about its rewinds. */
+export interface RecordedRewinds {
+  /** Numbers continue from this time. */
+  readonly atMs: number;
+  readonly ids: readonly string[];
+}
+
+export const NO_REWINDS: RecordedRewinds = { atMs: 0, ids: [] };
+
+const rewindId = text(1, 64);
+const time = integer(0, Number.MAX_SAFE_INTEGER);
+export const recordedRewinds: Schema<RecordedRewinds> = object({ atMs: time, ids: list(rewindId, IDS_KEPT) });
+
+/** Adds a new rewind. A clock that is behind still tells two restores of one backup apart, by its time of day. */
+export function afterRewind(before: RecordedRewinds, { id, atMs }: KnownRewind): RecordedRewinds {
+  const isBehind = atMs < before.atMs + MS_A_NUMBER;
+  return { atMs: isBehind ? before.atMs + DAY_MS + (atMs % DAY_MS) : atMs, ids: [...before.ids, id].slice(-IDS_KEPT) };
+}
+
+export const rewindShape: Shape<KnownRewind, null, never> = {
+  args: object({ id: rewindId, atMs: time, isLoss: boolean() }),
+  value: nothing,
+  refusals: [],
+};
+
+/** A symbol keeps the time out of the type that studios see. */
+const REWOUND_MS: unique symbol = Symbol('rewound');
+
+interface WithRewind {
+  readonly [REWOUND_MS]?: () => number;
+}
+
+/** Attaches the time of a log's last rewind to the surroundings that its rules get. */
+export function withRewind(here: Surroundings, rewoundMs: () => number): Surroundings & WithRewind {
+  return { ...here, [REWOUND_MS]: rewoundMs };
+}
+
+/** Returns how many numbers a feature must leave out. It's 0 in a world that has never gone back. */
+export function lostNumbers(here: (Surroundings & WithRewind) | undefined): number {
+  const atMs = here?.[REWOUND_MS]?.() ?? 0;
+  return atMs === 0 ? 0 : MARGIN + Math.floor(Math.max(0, atMs - FIRST_MS) / MS_A_NUMBER);
+}
+
+/** Returns whether a log needs to record rewinds. */
+export function givesNumbers(parts: readonly RunningFeature[], { shard = 0 }: Surroundings): boolean {
+  return (
+    shard === 0 && parts.some(({ feature, state }) => state instanceof Ledger || traitsOf(feature).skipsLostNumbers)
+  );
+}
+
+/** Returns the command that records a rewind. */
+export function rewindCommand(rewind: KnownRewind): Uint8Array {
+  return encodeCommand({ ...OF_A_SERVICE, call: REWOUND, args: encodeWith(rewindShape.args, rewind) });
+}
+
+/** Returns the rewind in such a command, unless the command is invalid. */
+export function rewindIn(envelope: CommandEnvelope): KnownRewind | undefined {
+  const rewind = argsOf(rewindShape.args, envelope.args);
+  return rewind instanceof InvalidInputError || !mayCommand('service', envelope) ? undefined : rewind;
+}
