@@ -36,6 +36,39 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 };
 const ROOMS = Object.keys(MAY_IMPORT);
 
+const WORLD_FOLDERS = [
+  'tables',
+  'names',
+  'placement',
+  'goods',
+  'partitions',
+  'terrain',
+  'layers',
+  'hooks',
+  'space',
+  'space/chunks',
+  'space/walking',
+  'space/residents',
+  'core',
+  'division',
+  'findings',
+  'ledger',
+  'sagas',
+  'visits',
+  'maps',
+  'watched',
+  'rewinds',
+  'shards',
+  'personal',
+  'convergent',
+  'changes',
+  'zones',
+  'homes',
+  'built-in',
+  'rows',
+  'test-players',
+  'checks',
+];
 const SERVICE_FOLDERS = [
   'topology',
   'calls',
@@ -98,10 +131,11 @@ const HOST_FOLDERS = [
 ];
 
 /**
- * Lists the folders of two rooms. Each may import only those before it, and a subfolder has a place of its own. The
+ * Lists the folders of the large rooms. Each may import only those before it, and a subfolder has a place of its own. The
  * files at the top of a room are its assembly, which comes last.
  */
 export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
+  world: WORLD_FOLDERS,
   services: SERVICE_FOLDERS,
   host: HOST_FOLDERS,
 };

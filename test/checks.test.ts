@@ -99,12 +99,22 @@ test('no text in the engine or its services names a feature that a world can do 
   );
 });
 
+test("the world's core has no code for zones, homes or shards", () => {
+  // `feature.ts` has the released fields, and `revision.ts` only names behaviours.
+  const lines = codeIn('world/core').filter((line) => !/^world\/core\/(feature|revision)\.ts/.test(line));
+  const naming = lines.filter((line) => /zon(e|ing)|homes|shards/i.test(line));
+  assert.deepEqual(naming, []);
+});
+
 /** One fault each, and the rule that finds it. */
 const faults: readonly (readonly [path: string, code: string, rule: string])[] = [
   ['src/base/a.ts', "export type * from '../wire/x.ts';", 'no-restricted-imports'],
   ['src/stock/b.ts', "export * from '../runtime/turn.ts';", 'no-restricted-imports'],
   ['src/world/features/n.ts', "import '../../authoring/index.ts';", 'no-restricted-imports'],
   ['src/world/o.ts', "export type * from '../system/trade.ts';", 'no-restricted-imports'],
+  ['src/world/core/a.ts', "export type * from '../zones/zone-log.ts';", 'no-restricted-imports'],
+  ['src/world/tables/a.ts', "export type * from '../core/feature.ts';", 'no-restricted-imports'],
+  ['src/world/homes/a.ts', "import '../group-machine.ts';", 'no-restricted-imports'],
   ['src/authoring/p.ts', "import '../system/holdings.ts';", 'no-restricted-imports'],
   ['src/system/q.ts', "import '../stock/guilds.ts';", 'no-restricted-imports'],
   ['src/stock/r.ts', "import '../demo/wilds.ts';", 'no-restricted-imports'],
