@@ -10,8 +10,6 @@ export type {
   Chance,
   CommandContext,
   DueContext,
-  Guarantee,
-  Other,
   Parts,
   QueryContext,
   Send,
@@ -19,6 +17,7 @@ export type {
   TellRegion,
   TrySend,
 } from './authoring/context.ts';
+export type { Guarantee, Other } from './authoring/plan.ts';
 export { call, type CallShape, type DescribedCall } from './authoring/call.ts';
 export { type Crdt, crdt } from './authoring/crdt.ts';
 export { type DataOptions, type DataTable, dataTable } from './authoring/data/data-table.ts';
@@ -30,14 +29,8 @@ export {
   type Feature as AuthoredFeature,
   type LooksAround,
 } from './authoring/feature.ts';
-export {
-  type HeldItem,
-  type Holdings,
-  holdings,
-  type HoldingsPart,
-  type HoldingsWith,
-  type Stake,
-} from './authoring/holdings.ts';
+export type { HeldItem, Holdings, Stake } from './authoring/ledger-holdings.ts';
+export { holdings, type HoldingsPart, type HoldingsWith } from './authoring/holdings.ts';
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';
 export type { Deal } from './world/ledger/trade-limits.ts';
 export type { MoveOptions, Owner } from './authoring/bags/goods-moves.ts';
@@ -85,7 +78,8 @@ export {
   type ToRead,
 } from './authoring/table.ts';
 export type { PlainGrid } from './authoring/maps/map-data.ts';
-export { type Answer, type StandardSchema, type Taken, takes, type Taking } from './authoring/takes.ts';
+export type { Answer, StandardSchema, Taken } from './authoring/call-types.ts';
+export { takes, type Taking } from './authoring/takes.ts';
 export { type World, world } from './authoring/world.ts';
 export type { WorldOptions } from './authoring/world-options.ts';
 export type { CsvFile } from './base/data-file.ts';

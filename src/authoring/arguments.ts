@@ -9,7 +9,7 @@ import { anything, plain } from './answer.ts';
 import type { Run } from './plan.ts';
 import { isRejection } from './reject.ts';
 import { unawaited } from './rule.ts';
-import type { StandardSchema, Taken } from './takes.ts';
+import type { StandardSchema, Taken } from './call-types.ts';
 
 /** Where its author has not described the answer, any JSON may be one. */
 export function shapeOf({ args, answered }: Pick<Run, 'args' | 'answered'>): Shape<unknown, unknown> {

@@ -2,15 +2,12 @@
 //
 // With `takes(…)` the compiler alone knows what a call returns and why it refuses, and answers travel as JSON. Here the author
 // says it: answers have the bytes of their columns, and a gateway describes the call to clients in any language.
-import type { Pace } from '../base/pace.ts';
 import { type AnyColumn, type Columns, type ObjectOf, schemaOf, type ValueOf } from '../wire/columns.ts';
-import type { AckLevel } from '../wire/calls/levels.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
 import { nothing, type Schema } from '../wire/schema.ts';
-import type { StaffRole } from '../wire/staff/staff-calls.ts';
 import type { CommandLooks, Seeing } from './look-types.ts';
 import type { Asked } from './request-types.ts';
-import type { ArgsOf, Spending, Taken } from './takes.ts';
+import type { ArgsOf, Spending, Taken, Carried, Answered } from './call-types.ts';
 import type { PerZone } from './zones/per-zone.ts';
 import type { Cost, Costing, Unpaid } from './region-goods/cost-types.ts';
 
@@ -22,40 +19,6 @@ type Refused<Reason> = Reason extends string ? Rejection<Reason> : never;
 
 /** A command may leave its answer to a request. */
 type NowOrLater<Result> = [Result] extends [void] ? Result : Result | Asked<Result>;
-
-/** The options of a call: how safe it is, how often it may be made, and who may make it. */
-export interface Carried {
-  /**
-   * How many copies must store a command, or answer a query, before the caller gets the result. The default is a
-   * majority. It applies to regional and tunable features.
-   */
-  readonly ack?: AckLevel;
-  /** How often a player may make the call. Gateways answer further calls with `unavailable`, at no cost to the log. */
-  readonly pace?: Pace;
-  /**
-   * The staff role that may also make this operator's call. If the call takes `by`, that argument gets the caller's
-   * name.
-   */
-  readonly role?: StaffRole;
-  /** Whether a second person must confirm this operator's call before it runs. */
-  readonly needsSecond?: boolean;
-  /**
-   * Whether `/v1/audit` shows the answer without a key. This applies to operators' queries without arguments. The
-   * default is `true` only for a query named `audit`.
-   */
-  readonly isPublic?: boolean;
-  /** Whether banned players may make the call, too. */
-  readonly forBanned?: boolean;
-  /** Whether muted players may make the call although it takes text. Use it for text that only staff read. */
-  readonly forMuted?: boolean;
-}
-
-/** The answer of a call, as its author describes it. */
-export interface Answered {
-  readonly value: Schema<unknown>;
-  readonly refusals: readonly string[];
-  readonly how: Carried;
-}
 
 /** The description that you pass to `call()`: the arguments, the result, the refusals and the options. */
 export interface CallShape<Args, R, Reason> extends Carried, PerZone {

@@ -4,7 +4,7 @@ import type { EntryContext, Surroundings } from '../world/core/feature.ts';
 import type { HeldTable } from '../world/goods/held-rows.ts';
 import type { Restriction } from '../wire/economy/restriction-calls.ts';
 import type { Decision } from '../base/errors.ts';
-import type { DroppedBag } from './bags/row-bags.ts';
+import type { Bag } from '../wire/economy/bags.ts';
 
 declare const API: unique symbol;
 
@@ -67,4 +67,14 @@ export interface CallUnderWay {
    * Records and returns a refusal. If the rule ignores the refusal, the call fails with an error that explains this.
    */
   refuse<Reason extends string>(at: string, reason: Reason): Reason;
+}
+
+/** Describes the bag of a row that a rule deletes. */
+export interface DroppedBag {
+  readonly bag: Bag;
+  /** Names the table as `feature.part`. */
+  readonly table: string;
+  readonly row: Readonly<Record<string, unknown>>;
+  /** A player gets the goods that a refused order leaves in the bag. */
+  readonly hasHeir: boolean;
 }

@@ -10,26 +10,8 @@ import type { Ask } from './request-types.ts';
 import type { OwnSight, Sight } from './sight.ts';
 import type { Impossible, Merged, Removed, Rows, Table, ToRead } from './table.ts';
 import type { Effect, EffectStarter } from './effects/effect.ts';
+import type { Merging, Other, PartsThatAre } from './plan.ts';
 
-/**
- * The consistency that a feature keeps through crashes and network splits. It decides where the feature lives.
- *
- * - `linearizable`: one order for the whole world, for gold, items and names.
- * - `regional`: one order for each region, for creatures, crafting and chat.
- * - `tunable`: copies merge their changes, and each call chooses how many copies it waits for.
- * - `convergent`: one copy answers, and the copies merge their changes afterwards.
- * - `ephemeral`: nothing is stored. Only positions use it, so `world()` refuses it.
- */
-export type Guarantee = 'linearizable' | 'regional' | 'tunable' | 'convergent' | 'ephemeral';
-/** The guarantees whose copies change independently and merge afterwards. */
-export type Merging = 'tunable' | 'convergent';
-
-/** Describes another feature that you list among your feature's parts. Both share a log, and you can use its tables. */
-export interface Other<K = string, P = unknown> {
-  readonly kind: 'feature';
-  readonly guarantee: K;
-  readonly parts: P;
-}
 export type Part =
   | Table
   | Layer
@@ -78,9 +60,6 @@ export interface TellRegion<Pushes> {
   <Name extends keyof Pushes>(push: Name, value: Pushes[Name]): void;
 }
 
-export type PartsThatAre<P, Kind extends string> = {
-  [Name in keyof P]: P[Name] extends { readonly kind: Kind } ? Name : never;
-}[keyof P];
 /** The values of all pushes or events, by name. */
 export type ToldIn<P, Kind extends 'push' | 'event'> = {
   [Name in keyof P as P[Name] extends { readonly kind: Kind } ? Name : never]: ToldValue<P[Name]>;

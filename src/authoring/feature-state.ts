@@ -43,7 +43,7 @@ import { type HiddenTables, NAME_MAX } from './hidden-names.ts';
 import { holdings } from './holdings.ts';
 import { joinLayer } from './layers/rule-layers.ts';
 import { storedParts } from './layers/world-layers.ts';
-import { joinMaps, objectPlaces, withPlotIndexes } from './maps/world-maps.ts';
+import { joinMaps, withPlotIndexes } from './maps/world-maps.ts';
 import type { Copies } from './mirrors/copies.ts';
 import { mirroredIn } from './mirrors/mirror-source.ts';
 import type { Names } from './names.ts';
@@ -54,7 +54,7 @@ import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { ranksOf } from './row-ranks.ts';
 import type { Table } from './table.ts';
 import { reachOf } from './shown-parts.ts';
-import { FeatureZoning } from './zones/feature-zoning.ts';
+import { FeatureZoning, objectPlaces } from './zones/feature-zoning.ts';
 import { OwnerWatch } from './homes/owner-watch.ts';
 import { BAG_COUNT, bagColumnsOf, type BagMeans, nextBag, RowBags } from './bags/row-bags.ts';
 import type { Plots } from '../world/maps/plots.ts';
@@ -540,4 +540,10 @@ function fieldsOf(columns: Columns): Fields {
   return Object.fromEntries(
     Object.entries(columns).map(([name, each]: readonly [string, AnyColumn]) => [name, each['~column'].kept]),
   );
+}
+
+/** Returns the table `feature.part`. It ignores the name of the feature, which may be a former one. */
+export function tableNamed({ tables }: FeatureState, of: string): Stored | undefined {
+  const part = of.slice(of.indexOf('.'));
+  return tables.find(({ name }) => name.endsWith(part));
 }

@@ -11,12 +11,8 @@ import type { Faults, Fitting, Supported } from './fitting.ts';
 import type {
   CommandContext,
   DueContext,
-  Guarantee,
-  Merging,
-  Other,
   OutsideQueryContext,
   Parts,
-  PartsThatAre,
   QueryContext,
   QueryContextIn,
   ReadParts,
@@ -24,7 +20,7 @@ import type {
 } from './context.ts';
 import type { LayersIn } from './layers/layer-api.ts';
 import type { RowLooks } from './look-types.ts';
-import { dueLooks, type LookOptions } from './looks.ts';
+import { dueLooks } from './looks.ts';
 import { allWithSteps } from './declared-steps.ts';
 import type { GameMap } from './maps/maps-api.ts';
 import type { PlayerGroups, SightContext, ThingsIn } from './audiences/audience-types.ts';
@@ -43,11 +39,16 @@ import type {
   SavedTable,
   SomeFeature,
   TakenRun,
+  LookOptions,
+  Guarantee,
+  Merging,
+  Other,
+  PartsThatAre,
 } from './plan.ts';
 import { checkPositions } from './positions.ts';
 import type { Answering, CheckedOf, OutcomeOf, Replied, RequestOf, RequestsOf, Settled } from './request-types.ts';
 import type { Marked, NumberColumn, Table } from './table.ts';
-import type { Spending, Answer, SaidArgs } from './takes.ts';
+import type { Spending, Answer, SaidArgs } from './call-types.ts';
 import { allWithPerZone, type PerZone, withPerZone } from './zones/per-zone.ts';
 import { checkStatus, type playerStatus } from './player-status.ts';
 import type { Columns, ObjectOf } from '../wire/columns.ts';

@@ -1,6 +1,6 @@
 // Which parts fit a guarantee: the compiler shows an author a sentence in place of a part that does not.
 import type { Capability } from './capability.ts';
-import type { Guarantee, Merging, Other } from './context.ts';
+import type { Guarantee, Merging, Other } from './plan.ts';
 import type { Crdt } from './crdt.ts';
 import type { Layer } from './layers/layer-api.ts';
 import type { Positions } from './positions.ts';

@@ -1,23 +1,17 @@
 // `holdings` as a part of a feature, without a catalogue of items or with one.
-import { InvalidInputError } from '../base/errors.ts';
 import type { Column, Columns, ObjectOf, Shown } from '../wire/columns.ts';
 import type { Catalogued } from '../wire/economy/goods.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
-import type { ItemLedger } from '../world/ledger/item-ledger.ts';
-import type { Ledger } from '../world/ledger/ledger.ts';
-import { watchedView } from './absent-goods.ts';
 import type { Capability } from './capability.ts';
-import { changeItems, type ItemHoldings, readItems } from './item-holdings.ts';
-import { kindsBy, ownerIn } from './item-owners.ts';
-import { heldBy, type Holdings, LedgerHoldings } from './ledger-holdings.ts';
+import type { ItemHoldings } from './item-holdings.ts';
+import type { Holdings } from './ledger-holdings.ts';
 import type { Mirrorable } from './mirrors/mirror-source.ts';
 import { type MirroredGoods, mirroredGoods } from './mirrors/mirrored-goods.ts';
 import { type CatalogueOptions, type KindRow, readCatalogue } from './read-catalogue.ts';
 import { type Bag, bagColumn, type BagOptions } from '../wire/economy/bags.ts';
 import type { RegionGoods } from './region-goods/order-types.ts';
 import { regionPart } from './region-goods/region-part.ts';
-
-export type { HeldItem, Holdings, Stake } from './ledger-holdings.ts';
+import { plainHoldings, itemHoldings } from './goods-parts.ts';
 
 /** The part that `holdings.with()` returns. `P` is the type of an item's properties, and `Slot` names the slots. */
 export interface HoldingsWith<P, Slot extends string, Kept extends string = never>
@@ -48,11 +42,7 @@ export interface HoldingsPart extends Capability<Holdings, 'linearizable'> {
  * economy's log.
  */
 export const holdings: HoldingsPart = {
-  kind: 'capability',
-  of: 'holdings',
-  guarantee: 'linearizable',
-  setsAside: true,
-  readsTables: true,
+  ...plainHoldings,
   with(options) {
     const catalogue = readCatalogue(options);
     return {
@@ -63,111 +53,4 @@ export const holdings: HoldingsPart = {
       '~regional': regionPart(catalogue),
     } as never;
   },
-  open: (ledger, call, held) => new LedgerHoldings(ledger as Ledger, call, held) as Holdings,
-  look: (ledger) => ({
-    ...ONLY_LOOKS,
-    of(player) {
-      const view = heldBy(ledger as Ledger, player);
-      const isAbsent = (ledger as Ledger).others?.isAbsent?.(player) === true;
-      if (view === undefined || !isAbsent) return view;
-      return watchedView(view, () => {
-        throw notInQuery('of', player);
-      });
-    },
-    has: (player) => (ledger as Ledger).rows.balance(player) !== undefined,
-    kindsOf: (items, ...further) =>
-      kindsBy(ledger as Ledger, items, ownerAtHome(ledger as Ledger, items, further), (ids) =>
-        (ledger as Ledger).told(ids),
-      ),
-    restriction: () => {
-      throw new InvalidInputError("a query can't ask holdings.restriction(): ask it in the rule that moves the goods");
-    },
-  }),
 };
-
-/** The ledger itself, for stock features that do what `holdings` has no method for. */
-export const ledger: Capability<Ledger, 'linearizable'> = {
-  kind: 'capability',
-  of: 'holdings',
-  guarantee: 'linearizable',
-  readsTables: true,
-  open: (state) => state as Ledger,
-  look: (state) => state as Ledger,
-};
-
-const refuse = (): never => {
-  throw new InvalidInputError("holdings can't be changed here: a query only reads, so make it a command");
-};
-const ONLY_LOOKS = {
-  hold: refuse,
-  free: refuse,
-  pass: refuse,
-  pay: refuse,
-  bring: refuse,
-  useUp: refuse,
-  spend: refuse,
-  earn: refuse,
-  make: refuse,
-};
-
-/** Stock features of a world with a catalogue use this part. It has no catalogue of its own. */
-export const itemHoldings: Capability<ItemHoldings, 'linearizable'> = {
-  kind: 'capability',
-  of: 'holdings',
-  guarantee: 'linearizable',
-  setsAside: true,
-  readsTables: true,
-  open: (state, call, held) => changeItems(state as ItemLedger, call, held),
-  look: (state) => ({
-    ...holdings.look(state),
-    ...ONLY_LOOKS,
-    fits: () => {
-      throw new InvalidInputError("a query can't ask holdings.fits(): ask it in the rule that gives the goods");
-    },
-    give: refuse,
-    take: refuse,
-    move: refuse,
-    equip: refuse,
-    unequip: refuse,
-    setProps: refuse,
-    ...readAtHome(state as ItemLedger),
-  }),
-};
-
-/** A query brings no goods from other shards. It throws for their players, because it would find them empty-handed. */
-function readAtHome(state: ItemLedger): ReturnType<typeof readItems> {
-  const read = readItems(state);
-  const atHome = <Of extends number | Bag>(method: string, player: Of): Of => {
-    if (typeof player !== 'number' || state.others?.livesElsewhere?.(player) !== true) return player;
-    throw notInQuery(method, player);
-  };
-  return {
-    ...read,
-    kindsOf: (items, ...further) => read.kindsOf(items, ownerAtHome(state, items, further)),
-    of: (player) => read.of(atHome('of', player)),
-    item: (player, item) => read.item(atHome('item', player), item),
-    equipped: (player) => read.equipped(atHome('equipped', player)),
-  };
-}
-
-/** Returns the owner that a query passes to `kindsOf`. Throws if one of the items may be in that player's shard. */
-function ownerAtHome(
-  { others, rows }: Ledger,
-  items: readonly number[],
-  further: readonly unknown[],
-): number | Bag | undefined {
-  const owner = ownerIn(further);
-  if (typeof owner !== 'number' || others?.isAbsent?.(owner) !== true || items.every((id) => rows.item(id)))
-    return owner;
-  throw notInQuery('kindsOf', owner);
-}
-
-function notInQuery(method: string, player: number): InvalidInputError {
-  return new InvalidInputError(
-    `a query can't read holdings.${method}() of player ${player}, who lives in another shard: ` +
-      'call holdings.mine from the client, or read a mirror in a region',
-  );
-}
-
-/** The same as `ledger`, for stock features of a world with a catalogue. */
-export const itemLedger = ledger as Capability<ItemLedger, 'linearizable'>;

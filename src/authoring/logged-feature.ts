@@ -11,17 +11,9 @@ import { SHOWN_PUSH } from '../world/hooks/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, TablePlans } from './feature-state.ts';
 import { renamingOf } from './hidden-names.ts';
-import {
-  beginQuery,
-  commandOf,
-  type Described,
-  dueRules,
-  dueWork,
-  optionsOf,
-  queryOf,
-  takerOf,
-  waitingWork,
-} from './logged-calls.ts';
+import { beginQuery, commandOf, queryOf, takerOf } from './logged-calls.ts';
+import { dueRules, dueWork, waitingWork } from './due-work.ts';
+import { type Described, optionsOf } from './described.ts';
 import { withGates } from './maps/rule-doors.ts';
 import { pushesOf } from './push.ts';
 import { querySight } from './query-sight.ts';

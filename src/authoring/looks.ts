@@ -9,16 +9,10 @@ import type { Command } from '../world/core/feature.ts';
 import type { WantedPlayers } from '../world/hooks/looking.ts';
 import type { Call } from './entry.ts';
 import { decide } from './rule.ts';
+import type { LookOptions } from './plan.ts';
 
 /** Farther than players see things on most maps. */
 export const LOOK_METRES_MAX = 5_000;
-
-/** The options as the author wrote them, without their types. */
-export interface LookOptions {
-  readonly sees?: number | undefined;
-  readonly max?: number | undefined;
-  readonly locates?: ((context: never, given: never) => unknown) | undefined;
-}
 
 type Rules = Readonly<Record<string, LookOptions>>;
 

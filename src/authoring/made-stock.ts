@@ -4,16 +4,9 @@
 // They're then kept, published, replayed and retired like the studio's own.
 import { InvalidInputError } from '../base/errors.ts';
 import type { SomeFeature } from './plan.ts';
+import { type MadeStock, isMadeStock, notListed } from './names.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
-
-/** A stock feature with options. List it in `stock`, and pass it to `.on` or `mirror`. */
-export interface MadeStock<Name extends string = string> extends SomeFeature {
-  /** The feature's name. Its calls are named `name.call`. */
-  readonly name: Name;
-  /** Throws `InvalidInputError` if the feature can't work beside the studio's features. Your rules don't use it. */
-  readonly '~stock': (own: readonly SomeFeature[]) => void;
-}
 
 /** The studio's features, and the stock features with options among `Listed`. */
 export type WithMadeStock<F, Listed> = [Extract<Listed, MadeStock>] extends [never]
@@ -42,14 +35,4 @@ export function takeMadeStock(own: Features, options: unknown): { features: Feat
     features: { ...Object.fromEntries(made.map((each) => [each.name, each])), ...own },
     options: { ...(options as object), stock: stock.filter((each) => !isMadeStock(each)) },
   };
-}
-
-export function isMadeStock(value: unknown): value is MadeStock {
-  return typeof value === 'object' && value !== null && '~stock' in value;
-}
-
-export function notListed({ name }: MadeStock): InvalidInputError {
-  return new InvalidInputError(
-    `"${name}" is a stock feature: call ${name}() once, and list its result in world({ … }, { stock: [ … ] })`,
-  );
 }

@@ -37,7 +37,7 @@ import {
   type RowCorrection,
   type RowSearch,
 } from '../wire/staff/row-search.ts';
-import { correctMerged, searchMerged } from './corrections/correct-row.ts';
+import { correctMerged, searchMerged } from './merged-staff.ts';
 import { tablePlan } from './feature-state.ts';
 import { correctable } from './row-edits.ts';
 

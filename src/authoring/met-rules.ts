@@ -7,8 +7,9 @@ import type { Spot } from '../wire/spot.ts';
 import { CLOSE_METRES, type MetRow, type MetRows, type MetRule } from '../world/hooks/looking.ts';
 import type { ResetRows } from '../world/terrain/reset-rows.ts';
 import type { Table } from '../world/tables/table.ts';
-import type { FeatureState } from './feature-state.ts';
-import { type Described, dueRules } from './logged-calls.ts';
+import { type FeatureState, tableNamed } from './feature-state.ts';
+import { dueRules } from './due-work.ts';
+import type { Described } from './described.ts';
 import { cellCountWithin, cellsWithin, NEAR } from './near-rows.ts';
 import type { Row } from './rows.ts';
 import { mustHaveOneKey, partWith, ShownParts } from './shown-parts.ts';
@@ -37,15 +38,9 @@ export function metRules(o: Described): readonly MetRule[] {
   });
 }
 
-/** Returns the table that a rule names by `of`. */
-export function metTable({ tables }: FeatureState, of: string): Table | undefined {
-  const part = of.slice(of.indexOf('.'));
-  return tables.find(({ name }) => name.endsWith(part));
-}
-
 /** The result reads each cell once, so use it only until the next entry. */
 export function metRows(state: FeatureState, { of, column }: MetRule, resets?: ResetRows): MetRows {
-  const table = metTable(state, of) as unknown as Table<Row>;
+  const table = tableNamed(state, of) as unknown as Table<Row>;
   const described = (row: Row): MetRow => {
     const key = JSON.stringify(table.keyOf(row));
     const place = row[column] as Spot;

@@ -3,7 +3,6 @@ import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import { eventSchema, personalEvent } from './event-schema.ts';
-import { isMadeStock, notListed } from './made-stock.ts';
 import type { SomeFeature } from './plan.ts';
 import { partNamed } from './push.ts';
 
@@ -44,4 +43,22 @@ export class Names {
     this.#events.set(name, shape);
     return shape;
   }
+}
+
+/** A stock feature with options. List it in `stock`, and pass it to `.on` or `mirror`. */
+export interface MadeStock<Name extends string = string> extends SomeFeature {
+  /** The feature's name. Its calls are named `name.call`. */
+  readonly name: Name;
+  /** Throws `InvalidInputError` if the feature can't work beside the studio's features. Your rules don't use it. */
+  readonly '~stock': (own: readonly SomeFeature[]) => void;
+}
+
+export function isMadeStock(value: unknown): value is MadeStock {
+  return typeof value === 'object' && value !== null && '~stock' in value;
+}
+
+export function notListed({ name }: MadeStock): InvalidInputError {
+  return new InvalidInputError(
+    `"${name}" is a stock feature: call ${name}() once, and list its result in world({ … }, { stock: [ … ] })`,
+  );
 }

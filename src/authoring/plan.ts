@@ -7,10 +7,8 @@ import type { NeededStates } from '../world/core/feature.ts';
 import type { Findings } from '../world/findings/findings.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import type { Fields, Plan } from '../world/tables/plan.ts';
-import type { Answered } from './call.ts';
-import type { Guarantee, Parts } from './context.ts';
-import type { LookOptions } from './looks.ts';
-import type { Spending, Taken } from './takes.ts';
+import type { Parts } from './context.ts';
+import type { Spending, Taken, Answered } from './call-types.ts';
 import type { Columns } from '../wire/columns.ts';
 
 /** A call as its author wrote it, without its types. */
@@ -171,3 +169,35 @@ export interface SomeFeature {
   readonly parts: Parts;
   readonly '~plan': FeaturePlan;
 }
+
+/** The options by which a rule asks for other players, without their types. */
+export interface LookOptions {
+  readonly sees?: number | undefined;
+  readonly max?: number | undefined;
+  readonly locates?: ((context: never, given: never) => unknown) | undefined;
+}
+
+/**
+ * The consistency that a feature keeps through crashes and network splits. It decides where the feature lives.
+ *
+ * - `linearizable`: one order for the whole world, for gold, items and names.
+ * - `regional`: one order for each region, for creatures, crafting and chat.
+ * - `tunable`: copies merge their changes, and each call chooses how many copies it waits for.
+ * - `convergent`: one copy answers, and the copies merge their changes afterwards.
+ * - `ephemeral`: nothing is stored. Only positions use it, so `world()` refuses it.
+ */
+export type Guarantee = 'linearizable' | 'regional' | 'tunable' | 'convergent' | 'ephemeral';
+
+/** The guarantees whose copies change independently and merge afterwards. */
+export type Merging = 'tunable' | 'convergent';
+
+/** Describes another feature that you list among your feature's parts. Both share a log, and you can use its tables. */
+export interface Other<K = string, P = unknown> {
+  readonly kind: 'feature';
+  readonly guarantee: K;
+  readonly parts: P;
+}
+
+export type PartsThatAre<P, Kind extends string> = {
+  [Name in keyof P]: P[Name] extends { readonly kind: Kind } ? Name : never;
+}[keyof P];

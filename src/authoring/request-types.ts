@@ -4,7 +4,7 @@
 import type { GroupRefusal } from '../wire/calls/command.ts';
 import type { Call, Rejection } from '../wire/calls/offer.ts';
 import type { SanctionRefusal } from '../wire/staff/sanction-calls.ts';
-import type { ArgsOf, SaidArgs } from './takes.ts';
+import type { ArgsOf, SaidArgs } from './call-types.ts';
 
 declare const REQUESTS: unique symbol;
 // An interface would lack the index signature that parts need.

@@ -5,14 +5,14 @@ import { FIRST_API_LEVEL } from '../base/api-level.ts';
 import type { Offering } from '../wire/calls/offer.ts';
 import type { ConvergentFeature } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/core/feature.ts';
-import type { Merging, ReadParts } from './context.ts';
+import type { ReadParts } from './context.ts';
 import type { OfferedBy } from './feature.ts';
 import type { FeatureState } from './feature-state.ts';
-import type { Described } from './logged-calls.ts';
+import type { Described } from './described.ts';
 import { loggedFeature } from './logged-feature.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { Names } from './names.ts';
-import type { SomeFeature, Storage } from './plan.ts';
+import type { SomeFeature, Storage, Merging } from './plan.ts';
 
 /** The type says what it offers players. */
 export type StockFeature<F> = (F extends { readonly guarantee: Merging } ? ConvergentFeature : Feature<FeatureState>) &

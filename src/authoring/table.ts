@@ -353,3 +353,8 @@ export function mustBeColumns(given: unknown): Columns {
   }
   return given as Columns;
 }
+
+/** Returns the names of a table's columns that have this trait. */
+export function having({ columns }: Table, trait: Trait): readonly string[] {
+  return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
+}

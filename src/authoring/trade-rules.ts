@@ -9,7 +9,7 @@ import type { GuardsTrade } from '../world/ledger/trade-limits.ts';
 import type { EndsOffers } from './bags/studio-holds.ts';
 import { type Call, runInnerRule } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
-import { type Described, optionsOf } from './logged-calls.ts';
+import { type Described, optionsOf } from './described.ts';
 import type { FeaturePlan, Run } from './plan.ts';
 import { isRejection } from './reject.ts';
 import { decide } from './rule.ts';

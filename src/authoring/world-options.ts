@@ -14,7 +14,7 @@ import {
   type TradeLimits,
   withCharacters,
 } from '../world/core/world-setup.ts';
-import type { MadeStock } from './made-stock.ts';
+import type { MadeStock } from './names.ts';
 import { isTopologyName, type TopologyName } from '../wire/topology/topology-names.ts';
 import { FIRST_LEVELS, supports } from '../base/api-level.ts';
 import type { SomeFeature } from './plan.ts';

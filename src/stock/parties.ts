@@ -6,7 +6,7 @@
 // Kept code runs today's version of these rules. So a correction must check the API level or the log's revision.
 import type { OfferedBy, Offers } from '../authoring/feature.ts';
 import { call, t } from '../authoring/index.ts';
-import type { MadeStock } from '../authoring/made-stock.ts';
+import type { MadeStock } from '../authoring/names.ts';
 import type { Mirrorable, MirrorSource } from '../authoring/mirrors/mirror-source.ts';
 import { mirroredTable } from '../authoring/mirrors/mirrored-table.ts';
 import type { SomeFeature } from '../authoring/plan.ts';

@@ -1,6 +1,7 @@
 // Defines the types of `.sight`, and those by which clients know the rows of things.
 import type { Shown } from '../../wire/columns.ts';
-import type { Other, ReadParts } from '../context.ts';
+import type { ReadParts } from '../context.ts';
+import type { Other } from '../plan.ts';
 import type { KeyOf, Marked, Table } from '../table.ts';
 
 /** The result of a feature's `.sight`. */

@@ -10,7 +10,7 @@ import { bagRefusals, giveRefusals } from '../../world/ledger/item-ledger.ts';
 import { actingFeature } from '../acting-feature.ts';
 import { call } from '../call.ts';
 import { feature } from '../feature.ts';
-import { itemLedger } from '../holdings.ts';
+import { itemLedger } from '../goods-parts.ts';
 import { reject } from '../reject.ts';
 
 export function bagStaff(): Feature {

@@ -16,8 +16,7 @@ import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { traitsOf } from '../../world/core/stock-mark.ts';
 import { tradeLimitsOf } from '../../world/ledger/trade-limits.ts';
 import { endStudioHolds } from './studio-holds.ts';
-import type { CallUnderWay } from '../capability.ts';
-import type { DroppedBag } from './row-bags.ts';
+import type { CallUnderWay, DroppedBag } from '../capability.ts';
 import type { Stacks } from '../../wire/economy/goods.ts';
 
 /** A player's number, or a row's bag. */

@@ -11,7 +11,7 @@ import { HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { t } from '../../wire/columns.ts';
 import { type Bag, bagOf } from '../../wire/economy/bags.ts';
 import { type ContextOf, feature } from '../feature.ts';
-import { itemHoldings } from '../holdings.ts';
+import { itemHoldings } from '../goods-parts.ts';
 import type { ItemHoldings } from '../item-holdings.ts';
 import type { FeaturePlan } from '../plan.ts';
 import { removed, table } from '../table.ts';

@@ -20,21 +20,12 @@ import {
 import type { Surroundings } from '../../world/core/feature.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { lastBagCount } from '../../world/ledger/bag-changes.ts';
+import type { DroppedBag } from '../capability.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
 /** A feature keeps the count of its last bag under this name, beside those of its `t.id` columns. */
 export const BAG_COUNT = '$bags';
-
-/** Describes the bag of a row that a rule deletes. */
-export interface DroppedBag {
-  readonly bag: Bag;
-  /** Names the table as `feature.part`. */
-  readonly table: string;
-  readonly row: Row;
-  /** A player gets the goods that a refused order leaves in the bag. */
-  readonly hasHeir: boolean;
-}
 
 export interface BagMeans {
   nextNumber(): number;

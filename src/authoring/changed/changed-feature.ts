@@ -17,7 +17,7 @@ import { ABSENT_MS } from '../../world/division/zone-guard.ts';
 import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
-import { type Described, optionsOf } from '../logged-calls.ts';
+import { type Described, optionsOf } from '../described.ts';
 import { playersPlan } from '../mirrors/copies.ts';
 import { mirroredIn } from '../mirrors/mirror-source.ts';
 import type { ChangedRun } from '../plan.ts';

@@ -1,36 +1,28 @@
 // Gives a studio's feature the command `$correct`, by which staff change or delete one row.
 //
 // It runs as a rule, so shards and zones bring it to its row, and timers, bags and mirrors follow.
-// A convergent feature also gets its search here, because no log has its tables.
-import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
+import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { shortened } from '../../base/shortened.ts';
 import {
   CHANGED_SINCE,
-  compareKeys,
   correctRow,
   isSameValue,
-  type LogRows,
   NOT_CORRECTABLE,
   type RowCorrection,
-  type RowSearch,
 } from '../../wire/staff/row-search.ts';
 import { type Correctable, SENTENCE_MAX } from '../../world/rows/corrections.ts';
 import { type Command, command, type CommandContext } from '../../world/core/feature.ts';
 import { isRevised } from '../../world/core/revision.ts';
-import { RowFilter, visibleRow } from '../../world/rows/row-filter.ts';
-import { RowKey } from '../../world/tables/compound-key.ts';
+import { visibleRow } from '../../world/rows/row-filter.ts';
 import { type Fields, keysOf, type Plan } from '../../world/tables/plan.ts';
-import type { Parts } from '../context.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
-import type { MergedTable } from '../merged-table.ts';
 import { reject } from '../reject.ts';
-import { tableIn } from '../row-edits.ts';
 import { type Row, WrittenRows } from '../rows.ts';
 
-type Rules = Pick<Correctable, 'plans' | 'editFault'>;
+export type CorrectionRules = Pick<Correctable, 'plans' | 'editFault'>;
 
-export function correctCommand(rules: Rules, options: RuleOptions): Command<FeatureState> {
+export function correctCommand(rules: CorrectionRules, options: RuleOptions): Command<FeatureState> {
   const apply = (state: FeatureState, edit: RowCorrection, context: CommandContext): Decision<unknown> => {
     // Copies of 0.2.0 give this answer too.
     if (!isRevised(context.here, 'row-corrections')) return rejected('unknown-call');
@@ -47,21 +39,8 @@ export function correctCommand(rules: Rules, options: RuleOptions): Command<Feat
   return command('operator', correctRow, apply as never);
 }
 
-export function correctMerged(
-  rules: Rules & { readonly parts: Parts },
-  rows: MergedTable,
-  edit: RowCorrection,
-  nowMs: number,
-): Decision<null> {
-  const columns = Object.entries(tableIn(rules.parts, edit.table)?.columns ?? {});
-  const [counter] =
-    columns.find(([name, column]) => column['~column'].traits.includes('counter') && name in (edit.set ?? {})) ?? [];
-  if (counter !== undefined) return refusal(`${counter} is a counter, and two copies could both add the difference`);
-  return orRefusal(() => corrected(rules, rows, edit, nowMs)) ?? done(null);
-}
-
-function corrected(
-  { plans, editFault }: Rules,
+export function corrected(
+  { plans, editFault }: CorrectionRules,
   rows: Pick<WrittenRows, 'get' | 'update' | 'delete'>,
   { table, was, set }: RowCorrection,
   nowMs: number,
@@ -101,22 +80,6 @@ export function orRefusal<Result>(work: () => Result): Result | Decision<never> 
     return work();
   } catch (cause) {
     if (cause instanceof InvalidInputError) return refusal(cause.message);
-    throw cause;
-  }
-}
-
-/** A merged table has no indexes, so only a search by key is quick. */
-export function searchMerged(plan: Plan<Fields>, rows: MergedTable, search: RowSearch): Decision<LogRows> {
-  try {
-    const [filter, names] = [new RowFilter(plan, search), keysOf(plan)];
-    const keys = new RowKey(names);
-    const hasKey = filter.leading(names).length === names.length;
-    const rest = (hasKey ? [rows.get(Object.fromEntries(filter.columns)) ?? []].flat() : rows.all())
-      .filter((row) => filter.has(row) && (search.after === null || compareKeys(keys.of(row), search.after) > 0))
-      .sort((one, other) => compareKeys(keys.of(one), keys.of(other)));
-    return done(filter.page(rest, true, search.max));
-  } catch (cause) {
-    if (cause instanceof InvalidInputError) return rejected('invalid-input', shortened(cause.message, SENTENCE_MAX));
     throw cause;
   }
 }

@@ -5,7 +5,7 @@
 import { ORDERS } from '../../wire/economy/orders.ts';
 import type { Restorable } from '../../world/rows/corrections.ts';
 import type { Feature } from '../../world/core/feature.ts';
-import type { Described } from '../logged-calls.ts';
+import type { Described } from '../described.ts';
 import { tableIn } from '../row-edits.ts';
 
 /** These parts change nothing outside their feature's log. A new kind of part counts as one that may. */

@@ -30,10 +30,10 @@ import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Zone } from '../../world/zones/zone.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
-import type { Described } from '../logged-calls.ts';
+import type { Described } from '../described.ts';
 import { type Row, WrittenRows } from '../rows.ts';
-import type { Table } from '../table.ts';
-import { having, tableHomes } from '../zones/table-homes.ts';
+import { type Table, having } from '../table.ts';
+import { tableHomes } from '../zones/table-homes.ts';
 import { checkedKeyOf, orRefusal, refusal } from './correct-row.ts';
 
 type Rules = Restorable & Pick<Correctable, 'plans'>;

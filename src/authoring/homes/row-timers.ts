@@ -7,7 +7,8 @@ import type { HomeHooks } from '../../world/division/home-hooks.ts';
 import { rowName, type RowTimers } from '../../world/partitions/slot-part.ts';
 import { type DueRow, TimedRows } from '../due-rows.ts';
 import type { FeatureState } from '../feature-state.ts';
-import { type Described, duePerEntry, dueRules, seeTo } from '../logged-calls.ts';
+import { duePerEntry, dueRules, seeTo } from '../due-work.ts';
+import type { Described } from '../described.ts';
 
 /** A row whose job was given up is due again after this time. No job waits that long for a shard. */
 const REST_MS = 25_000;

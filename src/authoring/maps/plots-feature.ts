@@ -25,8 +25,7 @@ import type { Visitors } from '../../world/visits/region-visits.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { ABSENT_MS, attempt, zoneGuardOf, zoneHooksOf } from '../../world/division/zone-guard.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
-import type { FeatureState } from '../feature-state.ts';
-import { metTable } from '../met-rules.ts';
+import { type FeatureState, tableNamed } from '../feature-state.ts';
 import type { OpenedRun } from '../plan.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
@@ -142,10 +141,10 @@ function runOpened(
 ): 'done' | 'failed' | 'absent' {
   const running = runningFeaturesOf(context).find((part) => part.feature.name === feature);
   const state = running?.state as FeatureState;
-  const metTables = running?.feature.looking?.met.flatMap(({ of }) => metTable(state, of) ?? []) ?? [];
+  const tableNameds = running?.feature.looking?.met.flatMap(({ of }) => tableNamed(state, of) ?? []) ?? [];
   const within = nestedContextOf(context);
   const takeBack = within.mark();
-  const noteResets = resets?.watch(metTables, state.undoLog, map.plot);
+  const noteResets = resets?.watch(tableNameds, state.undoLog, map.plot);
   noteCall(options.at, 0);
   const isAbsent = (): boolean => zoneGuardOf(context)?.wasAbsent() === true;
   try {

@@ -3,11 +3,10 @@
 // In a world with maps, every regional feature needs `$plots`, whether it lists the maps or not. Its `move` writes
 // stays, and its things vanish with their instance.
 import { supports } from '../../base/api-level.ts';
-import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
 import type { NeededStates } from '../../world/core/feature.ts';
-import { type Atlas, OBJECT_IDS } from '../../world/terrain/atlas.ts';
+import type { Atlas } from '../../world/terrain/atlas.ts';
 import { type PlacedTable, plotIndexes } from '../../world/terrain/placed-rows.ts';
 import type { Plots, WorldMaps } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
@@ -18,9 +17,8 @@ import type { Call } from '../entry.ts';
 import { layersOf } from '../layers/world-layers.ts';
 import type { FeaturePlan, SomeFeature } from '../plan.ts';
 import type { Sight } from '../sight.ts';
-import type { Table } from '../table.ts';
+import { type Table, having } from '../table.ts';
 import { digestOf } from './blueprint.ts';
-import { having } from '../zones/table-homes.ts';
 import { placedColumnsOf } from './placed-columns.ts';
 import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
 
@@ -81,12 +79,6 @@ export function joinMaps({ maps }: FeaturePlan, needed: NeededStates, state: New
   if (state.call.zoned !== undefined) state.call.zoned.plots = plots;
   state.call.placed = (entry) => onMapOfStay(plots, entry);
   return { move: moveOnMaps(plots, state.call) };
-}
-
-/** Returns `undefined` in a world without maps. */
-export function objectPlaces(needed: NeededStates): ((id: number) => LatLon | undefined) | undefined {
-  const plots = needed.get(PLOTS) as Plots | undefined;
-  return plots && ((id) => plots.register.withId(Math.floor(id / OBJECT_IDS))?.spawn);
 }
 
 function refuseMisuse(name: string, { guarantee, parts, '~plan': plan }: SomeFeature, hasMaps: boolean): void {

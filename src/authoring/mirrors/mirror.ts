@@ -2,8 +2,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { MIRRORS } from '../../wire/events/mirrors.ts';
 import type { Capability } from '../capability.ts';
-import type { Other, PartsThatAre } from '../context.ts';
-import type { SomeFeature } from '../plan.ts';
+import type { SomeFeature, Other, PartsThatAre } from '../plan.ts';
 import type { Table } from '../table.ts';
 import type { Copies } from './copies.ts';
 import type { Mirrorable, MirrorSource } from './mirror-source.ts';

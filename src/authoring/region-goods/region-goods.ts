@@ -5,7 +5,7 @@ import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Catalogue } from '../../wire/economy/item-catalogue.ts';
 import type { Feature } from '../../world/core/feature.ts';
-import { type Described, optionsOf } from '../logged-calls.ts';
+import { type Described, optionsOf } from '../described.ts';
 import { contentsFeature } from './contents-feature.ts';
 import { goodsFeature } from './goods-feature.ts';
 import { ordersFeature } from './orders-feature.ts';

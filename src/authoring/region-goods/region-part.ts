@@ -7,8 +7,8 @@ import { type Bag, BAG_BUSY, BAG_NOT_EMPTY, bagNumber, isBag } from '../../wire/
 import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
-import { bagColumnsOf, type DroppedBag } from '../bags/row-bags.ts';
-import type { Capability } from '../capability.ts';
+import { bagColumnsOf } from '../bags/row-bags.ts';
+import type { Capability, DroppedBag } from '../capability.ts';
 import type { Call } from '../entry.ts';
 import type { ItemStake } from '../item-holdings.ts';
 import type { FeaturePlan } from '../plan.ts';

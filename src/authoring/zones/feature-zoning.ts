@@ -4,7 +4,6 @@
 import type { NeededStates } from '../../world/core/feature.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
 import { TableZoning, type ZonedTable } from '../../world/partitions/table-zoning.ts';
-import { objectPlaces } from '../maps/world-maps.ts';
 import type { FeaturePlan } from '../plan.ts';
 import type { ReadRows } from '../rows.ts';
 import type { Table } from '../table.ts';
@@ -13,6 +12,10 @@ import { hasId, tableHomes } from './table-homes.ts';
 import { ZonedRules } from './zoned-rules.ts';
 import type { CarriedRow, Partition } from '../../world/partitions/zoning.ts';
 import { type BagsState, copiesZoning, takeCopies } from '../region-goods/copied-bags.ts';
+import type { LatLon } from '../../base/earth.ts';
+import { OBJECT_IDS } from '../../world/terrain/atlas.ts';
+import type { Plots } from '../../world/maps/plots.ts';
+import { PLOTS } from '../../world/terrain/terrain.ts';
 
 interface PlannedTable {
   readonly part: string;
@@ -86,4 +89,10 @@ export class FeatureZoning extends TableZoning<BagsState> {
       others.flatMap((state) => state?.call?.zoned ?? state?.zoned ?? []),
     );
   }
+}
+
+/** Returns `undefined` in a world without maps. */
+export function objectPlaces(needed: NeededStates): ((id: number) => LatLon | undefined) | undefined {
+  const plots = needed.get(PLOTS) as Plots | undefined;
+  return plots && ((id) => plots.register.withId(Math.floor(id / OBJECT_IDS))?.spawn);
 }

@@ -4,11 +4,10 @@
 // infers the partition only where no rule could silently miss a row. Faults stop only `zone split`: the feature runs as
 // before.
 // The faults say "slot" for a partition. Logs reply with these sentences, so their wording must stay.
-import type { Trait } from '../../wire/columns.ts';
 import type { Home } from '../../world/partitions/table-zoning.ts';
 import { storedParts } from '../layers/world-layers.ts';
 import type { FeaturePlan, SavedTable } from '../plan.ts';
-import type { Table } from '../table.ts';
+import { type Table, having } from '../table.ts';
 
 export interface TableHomes {
   /** By part. It lacks the tables that have a fault. */
@@ -125,9 +124,4 @@ export function hasId(table: Table): boolean {
 
 export function playersOf({ columns }: Table): readonly string[] {
   return Object.keys(columns).filter((name) => columns[name]?.['~column'].personal?.kind === 'player');
-}
-
-/** Returns the names of a table's columns that have this trait. */
-export function having({ columns }: Table, trait: Trait): readonly string[] {
-  return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
 }
