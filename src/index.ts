@@ -22,13 +22,8 @@ export { call, type CallShape, type DescribedCall } from './authoring/call.ts';
 export { type Crdt, crdt } from './authoring/crdt.ts';
 export { type DataOptions, type DataTable, dataTable } from './authoring/data/data-table.ts';
 export { decimal } from './authoring/data/decimal.ts';
-export {
-  type Calls,
-  type ContextOf,
-  feature,
-  type Feature as AuthoredFeature,
-  type LooksAround,
-} from './authoring/feature.ts';
+export { feature } from './authoring/define-feature.ts';
+export type { Calls, ContextOf, Feature as AuthoredFeature, LooksAround } from './authoring/feature.ts';
 export type { HeldItem, Holdings, Stake } from './authoring/ledger-holdings.ts';
 export { holdings, type HoldingsPart, type HoldingsWith } from './authoring/holdings.ts';
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';

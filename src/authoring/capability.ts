@@ -1,10 +1,11 @@
-// What a feature can do with a stock feature of its log: typed methods, and no state to break.
+// A capability gives a feature typed methods for a stock feature of its log, and keeps that feature's state from it.
 import type { EventShape } from '../wire/events/events.ts';
 import type { EntryContext, Surroundings } from '../world/core/feature.ts';
 import type { HeldTable } from '../world/goods/held-rows.ts';
 import type { Restriction } from '../wire/economy/restriction-calls.ts';
 import type { Decision } from '../base/errors.ts';
 import type { Bag } from '../wire/economy/bags.ts';
+import type { SomePart } from './some-part.ts';
 
 declare const API: unique symbol;
 
@@ -77,4 +78,8 @@ export interface DroppedBag {
   readonly row: Readonly<Record<string, unknown>>;
   /** A player gets the goods that a refused order leaves in the bag. */
   readonly hasHeir: boolean;
+}
+
+export function isCapability(part: SomePart | undefined): part is Capability<unknown, string> {
+  return part?.kind === 'capability';
 }

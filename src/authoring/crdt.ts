@@ -5,6 +5,7 @@
 import type { AnyKind } from '../protocols/crdt/or-map.ts';
 import type { State } from '../protocols/crdt/state.ts';
 import type { ErrandCall } from '../world/convergent/feature.ts';
+import type { PartKind } from './part-kind.ts';
 
 /** A CRDT as a part of a feature. `crdt()` makes one. */
 export interface Crdt<View = unknown> {
@@ -48,3 +49,6 @@ export interface ChangingCopy {
    */
   errand<Args>(call: ErrandCall<Args>, args: Args): void;
 }
+
+/** No log has such a part, so the kind brings nothing to one. */
+export const crdtKind: PartKind<Crdt> = { name: 'crdt' };

@@ -1,7 +1,6 @@
-// One rule within an entry of the log: its context, and either all of what it did or nothing.
+// Runs one rule within an entry of the log. The rule gets its context, and either all of its work counts or none.
 //
-// `logged-feature.ts` runs commands, due work and taken events through it, `visits.ts` what players who come and go bring
-// about. Exceptions go on to the log, which takes back what the rule did.
+// Commands, timers and event handlers all run through `runRule`. An exception goes on to the log, which undoes the rule.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { copyTemplate, flatCopy } from '../base/flat-copy.ts';
 import { playerId } from '../base/id.ts';
@@ -15,7 +14,7 @@ import { nestedContextOf } from '../world/core/nested-context.ts';
 import { refusalOf, type Restriction } from '../wire/economy/restriction-calls.ts';
 import { plain } from './answer.ts';
 import type { Answered } from './call-types.ts';
-import type { CallUnderWay, RuleAuthor, DroppedBag } from './capability.ts';
+import type { CallUnderWay, RuleAuthor } from './capability.ts';
 import type { DueRow } from './due-rows.ts';
 import { lacksPositions } from './positions.ts';
 import { picked, type SentEvents, type SentPushes } from './push.ts';
@@ -23,13 +22,12 @@ import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
 import { EntryStandIn } from './rule-stand-ins.ts';
 import { type Reach, type Seen, sightWithin } from './sight.ts';
-import type { ZonedRules } from './zones/zoned-rules.ts';
 import { homeHooksOf } from '../world/division/home-hooks.ts';
-import { emitToHomes } from './homes/owned-events.ts';
-import { BAG_NOT_EMPTY } from '../wire/economy/bags.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import { isRevised } from '../world/core/revision.ts';
 import { movesOf } from '../world/core/entry-moves.ts';
+import type { ZoneGuard } from '../world/partitions/zoning.ts';
+import type { Row } from './rows.ts';
 
 export interface RuleOptions extends CheckedRule {
   /** `feature.call`, for messages. */
@@ -45,11 +43,11 @@ export interface RuleOptions extends CheckedRule {
   readonly staysHere?: true;
   /** Has a function for each rule of `.reported()`, which checks its values. */
   readonly reports?: ReadonlyMap<string, (values: unknown) => unknown> | undefined;
-  /** Of a call whose author has described the answer. */
+  /** A call has it if its author has described the answer. */
   readonly answered?: Answered | undefined;
 }
 
-/** `origin`: of an event that is taken. */
+/** In an event handler, `origin` is the log that sent the event. */
 export type Entry = EntryContext & { readonly player?: number; readonly origin?: number } & Pick<Seen, 'at' | 'look'>;
 
 /** The twin test watches a feature's rules through this. No state of a node has one. */
@@ -67,7 +65,20 @@ export interface RuleTap {
   ): Decision<unknown>;
 }
 
-/** Collects a regional rule's orders: `region-goods/rule-orders.ts`. */
+/** Hears what each rule touches, in a feature whose rows may lie in several logs. */
+export interface RuleGuard {
+  readonly guard: Pick<ZoneGuard, 'touches'> | undefined;
+  /** Begins to follow the next rule. Returns `undefined` if this log has all rows. */
+  follow(context: { readonly here?: Surroundings | undefined }, staysHere?: boolean): ZoneGuard | undefined;
+  /** Looks for findings in the rule that has just begun. */
+  check(context: { readonly here?: Surroundings | undefined }, movement: 'moves' | 'query' | 'stays'): void;
+  /** Reports the row of a timer, which its rule gets without asking. */
+  runsFor(table: string, row: Row): void;
+}
+
+type EndCheck = () => Decision<never> | undefined;
+
+/** Collects what a rule sends to another log once it has succeeded, such as its orders for goods. */
 export interface SentAtEnd {
   /** Says whether the last rule's player waits for an order. */
   readonly isAwaited: boolean;
@@ -83,7 +94,7 @@ export interface SentAtEnd {
 
 const ASK_FIRST = '. To go on without the goods, ask fits(player, kind, { count }) before you give';
 
-/** Runs a rule. What it rejects has not happened. */
+/** Runs a rule. If it rejects, nothing has changed. */
 export function runRule(
   { call }: { readonly call: Call },
   entry: Entry,
@@ -164,7 +175,7 @@ function decideRule(
   const unsent = call.orders?.send(result, o);
   if (unsent !== undefined) return unsent;
   if (call.orders?.has(result) === true) result = null;
-  const kept = call.bagChecks
+  const kept = call.endChecks
     ?.values()
     .map((check) => check())
     .find((refusal) => refusal !== undefined);
@@ -178,14 +189,14 @@ function throwFirst(faults: Iterable<(() => Error) | undefined>): void {
 }
 
 type Context = Readonly<Record<string, unknown>>;
-/** What each entry has anew. Features may have parts with these names, which are younger than some of them. */
+/** Later releases added these fields to the context. An older feature may have a part with such a name, which wins. */
 const YOUNGER = ['order', 'origin', 'here', 'standsAt'];
 /** It isn't enumerable, so a rule can still copy its context. */
 const UNDECLARED_POSITION: PropertyDescriptor = { enumerable: false, get: () => lacksPositions('standsAt') };
 
 /**
- * The call under way: what its rule gets, and what it sends. The log sends that once the entry is safe. Each state has one for all
- * its calls, because a context of its own would cost a call half a microsecond.
+ * The running call. It builds its rule's context, and takes what the rule sends. The log sends that once the entry is safe.
+ * All calls of a state share one, because a new one would cost each call half a microsecond.
  */
 export class Call implements CallUnderWay {
   refused: string | undefined;
@@ -199,14 +210,13 @@ export class Call implements CallUnderWay {
   /** In a world with maps, it corrects the places of players whom an earlier entry has moved to another map. */
   placed: ((entry: Entry) => Entry) | undefined;
   /** Only a regional feature has it. */
-  zoned: ZonedRules | undefined;
+  zoned: RuleGuard | undefined;
   tap: RuleTap | undefined;
   /** Only a regional feature that lists the goods has these two. */
   orders: SentAtEnd | undefined;
   onNewBag: ((bag: number) => void) | undefined;
   onDroppedBag: CallUnderWay['onDroppedBag'];
-  /** Has a check for each bag whose row the rule has deleted. */
-  bagChecks: (() => Decision<never> | undefined)[] | undefined;
+  endChecks: EndCheck[] | undefined;
   /** The rule of this call changes the feature's tables now. */
   #writer: Call = this;
   #entry: Entry | undefined;
@@ -219,7 +229,7 @@ export class Call implements CallUnderWay {
   /** The calls of the features whose tables this feature writes. */
   #lenders: readonly Call[] | undefined;
 
-  /** `parts`: the tables and capabilities that rules change, by name. `asked`: what rules can ask about places. */
+  /** Prepares the context, once for each state. `asked` says what rules can ask about places. */
   sees(parts: Context, asked: Reach): void {
     const { tell, tellRegion, send, trySend } = this;
     const sight = sightWithin(asked, () => this.#now, this.moved.bind(this));
@@ -242,7 +252,7 @@ export class Call implements CallUnderWay {
     this.#renamed = YOUNGER.some((name) => Object.hasOwn(parts, name)) ? parts : undefined;
   }
 
-  /** The context of the next rule. Only stock rules are known to leave it as it is. */
+  /** Returns the context of the next rule. Only stock rules are known to leave it as it is. */
   begin(given: Entry, o: RuleOptions): object {
     const entry = this.placed === undefined ? given : this.placed(given);
     this.#entry = entry;
@@ -254,7 +264,7 @@ export class Call implements CallUnderWay {
     this.isRunning = true;
     this.lacking = undefined;
     this.orders?.begin();
-    this.bagChecks = undefined;
+    this.endChecks = undefined;
     this.#writer = this;
     this.#hasMovedCaller = false;
     if (this.#lenders !== undefined) for (const lender of this.#lenders) this.lendTo(lender);
@@ -274,11 +284,11 @@ export class Call implements CallUnderWay {
 
   /** Another rule may use this call or its lenders, until you call the result. */
   suspend(): () => void {
-    const { refused, restricted, isCrowded, lacking, bagChecks } = this;
+    const { refused, restricted, isCrowded, lacking, endChecks } = this;
     const [entry, o] = [this.#now, this.#rule];
     return () => {
       this.begin(entry, o);
-      Object.assign(this, { refused, restricted, isCrowded, lacking, bagChecks });
+      Object.assign(this, { refused, restricted, isCrowded, lacking, endChecks });
     };
   }
 
@@ -293,10 +303,9 @@ export class Call implements CallUnderWay {
     this.#lenders = [...(this.#lenders ?? []), call];
   }
 
-  /** The check waits for the rule's end, so the rule may empty the bag before or after it deletes the row. */
-  dropsBag(dropped: DroppedBag): void {
-    const check = this.onDroppedBag ?? (() => rejected(BAG_NOT_EMPTY));
-    (this.#writer.bagChecks ??= []).push(() => check(dropped));
+  /** Runs the check when the rule that now writes this feature's tables has ended. A refusal undoes that rule. */
+  checkAtEnd(check: EndCheck): void {
+    (this.#writer.endChecks ??= []).push(check);
   }
 
   trying<Result>(work: () => Result): Result {
@@ -405,15 +414,15 @@ export class Call implements CallUnderWay {
     const { here, origin } = this.#now;
     // The economy's events keep one order, because only the hub sends them.
     homeHooksOf(this.#now)?.guard.needsHub(`send('${event}')`);
-    const { name, shape, to, aimed, keep, columns, handlers } = this.#rule.events(event);
-    const emit = handlers === undefined ? this.#now.emit : emitToHomes(handlers, this.#now);
+    const { name, shape, to, aimed, keep, columns, emitIn } = this.#rule.events(event);
+    const emit = emitIn === undefined ? this.#now.emit : emitIn(this.#now);
     const args =
       columns === undefined ? askedBy(this.#now, value as object) : shape.args.parse(picked(columns, value), name);
     const isAimed = aimed !== undefined && typeof aim !== 'number';
     const logs = aim === undefined ? to(here, origin) : isAimed ? aimed(here, aim) : [aim as number];
     // All logs get the event, or none does. Other routes than those of `event-routes.ts` must replay as they were decided.
     const takeBack =
-      (isAimed && logs.length > 1) || handlers !== undefined ? nestedContextOf(this.#now).mark() : undefined;
+      (isAimed && logs.length > 1) || emitIn !== undefined ? nestedContextOf(this.#now).mark() : undefined;
     // A studio's event reaches only rules of the same file, so they have the sender's API level.
     const heedsOwners = this.#rule.heedsOwners && !this.#rule.isStock && columns !== undefined;
     let isSent = true;
@@ -424,7 +433,7 @@ export class Call implements CallUnderWay {
   };
 }
 
-/** With the command that asks for it, unless the event has one of its own. */
+/** Adds the running command to an event, unless the event names one. */
 function askedBy(entry: Entry, value: object): object {
   return 'command' in value ? value : { ...value, command: commandIn(entry) };
 }

@@ -1,6 +1,6 @@
 // Finds the logs that get a studio's event: those of the features that handle it, and the regions that the sender names.
 //
-// `logged-calls.ts` makes one route for each event. An event travels once to each log, however many handlers it has there.
+// `world.ts` asks for one route for each event. An event travels once to each log, however many handlers it has there.
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Surroundings } from '../world/core/feature.ts';
@@ -8,7 +8,7 @@ import { MAPS_ORIGIN } from '../world/terrain/terrain.ts';
 import type { FeaturePlan } from './plan.ts';
 import type { Route } from './push.ts';
 import { regionOf, whereaboutsIn } from './whereabouts.ts';
-import type { Handler } from './homes/owned-events.ts';
+import { type Handler, emitToHomes } from './homes/owned-events.ts';
 
 /** A feature that handles the event. */
 export interface Taker extends Handler {
@@ -20,7 +20,7 @@ export interface Taker extends Handler {
 export function routeTo(
   takers: readonly Taker[],
   { apiLevel, guarantee }: Pick<FeaturePlan, 'apiLevel' | 'guarantee'>,
-): Pick<Route, 'to' | 'aimed' | 'handlers'> {
+): Pick<Route, 'to' | 'aimed' | 'emitIn'> {
   if (!supports({ apiLevel }, 'event-routes')) return { to: (here) => takers.map(({ name }) => here.homeOf(name)) };
   const inGroups = takers.filter((taker) => taker.guarantee !== 'regional');
   const reachesRegions = inGroups.length < takers.length;
@@ -39,7 +39,7 @@ export function routeTo(
     return reachesRegions && guarantee === 'regional' ? [own, ...here.otherRegions] : here.otherRegions;
   };
   return {
-    ...(inGroups.some(({ owner }) => owner !== undefined) ? { handlers: inGroups } : {}),
+    ...(inGroups.some(({ owner }) => owner !== undefined) ? { emitIn: emitToHomes.bind(undefined, inGroups) } : {}),
     to: (here) => logs(here, allRegions(here)),
     aimed(here, aim) {
       if (reachesRegions) return logs(here, regionsBy(aim, here, mapsRegion(here)));

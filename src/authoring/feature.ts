@@ -1,13 +1,12 @@
-// A feature, step by step: what it is made of, then its calls, then what it does by itself.
+// Builds a feature step by step: first its parts, then its calls, then the rules that run by themselves.
 //
-// Each step returns a new feature. Arguments, results, refusals, rows, pushes and events are inferred, so that an
+// Each step returns a new feature. The compiler infers arguments, results, refusals, rows, pushes and events, so an
 // author writes no types. `world.ts` runs features.
 import { loadingApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import type { Call, FeatureOffer, Rejection } from '../wire/calls/offer.ts';
 import type { Deal } from '../world/ledger/trade-limits.ts';
-import type { Faults, Fitting, Supported } from './fitting.ts';
 import type {
   CommandContext,
   DueContext,
@@ -45,16 +44,18 @@ import type {
   Other,
   PartsThatAre,
 } from './plan.ts';
-import { checkPositions } from './positions.ts';
 import type { Answering, CheckedOf, OutcomeOf, Replied, RequestOf, RequestsOf, Settled } from './request-types.ts';
 import type { Marked, NumberColumn, Table } from './table.ts';
 import type { Spending, Answer, SaidArgs } from './call-types.ts';
 import { allWithPerZone, type PerZone, withPerZone } from './zones/per-zone.ts';
-import { checkStatus, type playerStatus } from './player-status.ts';
+import type { playerStatus } from './player-status.ts';
 import type { Columns, ObjectOf } from '../wire/columns.ts';
 import type { Order, OrderRefusal } from './region-goods/order-types.ts';
 import { withFinished } from './effects/effect-rules.ts';
 import type { InputOfEffect, OutcomeOfEffect } from './effects/effect.ts';
+import type { PartKind } from './part-kind.ts';
+import type { SomePart, SomeParts } from './some-part.ts';
+import { capabilityKind, removedKind, tableKind } from './basic-kinds.ts';
 
 /**
  * The functions that you pass to `.commands()` or `.queries()`, by the name of the call.
@@ -126,12 +127,6 @@ type OfferedCalls<C, Own> = C extends { readonly '~joined': true }
         : never;
     }
   : Own;
-/** A feature with a mirror waits for its players as one with `joined` does. One with maps answers `not-here` too. */
-type FirstCommands<P> = [
-  Extract<P[keyof P], { readonly '~source': unknown } | { readonly '~atlas': unknown }>,
-] extends [never]
-  ? None
-  : { readonly '~joined': true };
 /** Names the parts that `.changed` can follow. */
 type Followed<P> = {
   [Name in keyof P]: P[Name] extends { readonly '~source': unknown } | typeof playerStatus ? Name : never;
@@ -364,51 +359,40 @@ export interface Feature<
   ): Feature<K, P, C, Q, O>;
 }
 
-/**
- * Starts a feature with its guarantee and its parts. Parts are tables, pushes, events, `holdings`, and other features
- * whose tables it reads and writes. Add calls with `.commands()` and `.queries()`.
- */
-export function feature<const K extends Guarantee, P extends Parts>(
-  guarantee: Supported<K>,
-  parts: [Faults<K, P>] extends [never] ? P : Fitting<K, P>,
-): Feature<K, P, FirstCommands<P>, None> {
-  const calls = { commands: {}, queries: {}, callers: {}, left: [], due: [], taken: [] };
-  if (guarantee !== 'regional') refuseSeen(guarantee, mustBeParts(parts));
-  checkPositions(guarantee, mustBeParts(parts));
-  checkStatus(guarantee, mustBeParts(parts));
-  // A copy tells features apart that are made of the same parts.
-  const plan = {
-    ...calls,
+/** Starts a feature whose parts have these kinds. Throws `InvalidInputError` with a sentence for the author. */
+export function startFeature(kinds: readonly PartKind[], guarantee: string, given: unknown): SomeFeature {
+  const parts = mustBeParts(kinds, given);
+  for (const kind of kinds)
+    for (const [name, part] of Object.entries(parts)) if (part.kind === kind.name) kind.check?.(part, name, guarantee);
+  return built({
+    commands: {},
+    queries: {},
+    callers: {},
+    left: [],
+    due: [],
+    taken: [],
     apiLevel: loadingApiLevel(),
-    guarantee,
-    parts: guarantee === 'regional' ? inRegion(mustBeParts(parts)) : { ...mustBeParts(parts) },
+    guarantee: guarantee as Guarantee,
+    // A copy tells features apart that are made of the same parts.
+    parts: guarantee === 'regional' ? inRegion(parts) : { ...parts },
+    kinds,
     // An empty rule makes players' calls wait for their mirrored rows.
-    joined: mirroredIn(mustBeParts(parts)).length === 0 ? [] : [() => {}],
+    joined: mirroredIn(parts).length === 0 ? [] : [() => {}],
     formerly: undefined,
     saved: undefined,
-  } as unknown as FeaturePlan;
-  return built(plan) as unknown as Feature<K, P, FirstCommands<P>, None>;
+  });
+}
+
+/** Starts a helper feature of the economy. It can have tables and capabilities. */
+export function helperFeature<P extends Parts>(parts: P): Feature<'linearizable', P, None, None> {
+  return startFeature([tableKind, removedKind, capabilityKind], 'linearizable', parts) as never;
 }
 
 /** The economy's goods have other methods in a region. */
-function inRegion(parts: Parts): object {
+function inRegion(parts: SomeParts): SomeParts {
   return Object.fromEntries(
-    Object.entries(parts).map(([name, part]) => [name, '~regional' in part ? part['~regional'] : part]),
+    Object.entries(parts).map(([name, part]) => [name, '~regional' in part ? (part['~regional'] as SomePart) : part]),
   );
-}
-
-/** Node runs world files without checking their types. */
-function refuseSeen(guarantee: string, parts: Parts): void {
-  for (const [name, part] of Object.entries(parts)) {
-    const columns = part.kind === 'table' ? Object.keys(part.columns) : [];
-    const seen = columns.find(
-      (column) => part.kind === 'table' && part.columns[column]?.['~column'].traits.includes('seen'),
-    );
-    if (seen === undefined) continue;
-    throw new InvalidInputError(
-      `players see "${name}.${seen}" where they stand, in a region, and the feature is ${guarantee}: make it regional`,
-    );
-  }
 }
 
 interface Steps extends SomeFeature {
@@ -520,21 +504,21 @@ export type ContextOf<F> = F extends { readonly guarantee: infer K; readonly par
   ? CommandContext<K, P>
   : never;
 
-const KINDS = ['table', 'layer', 'push', 'event', 'effect', 'capability', 'crdt', 'feature', 'positions', 'removed'];
-/** A dot stands between the names of a feature, a table and a column; tables that no author sees begin with a dollar. */
+/** Dots separate the names of features, tables and columns. Hidden tables begin with a dollar. */
 const NAME = /^[^.$][^.]*$/;
 
 /** Node runs world files without checking their types. Throws `InvalidInputError` with a sentence for the author. */
-export function mustBeParts(given: unknown): Parts {
+function mustBeParts(kinds: readonly PartKind[], given: unknown): SomeParts {
   if (typeof given !== 'object' || given === null) {
     throw new InvalidInputError('a feature is made of parts: feature(guarantee, { lots: table({ … }) })');
   }
   for (const [name, part] of Object.entries(given)) {
     if (!NAME.test(name))
       throw new InvalidInputError(`"${name}" can't name a part: leave out dots, and a dollar at the beginning`);
-    const isPart = typeof part === 'object' && part !== null && 'kind' in part && KINDS.includes(String(part.kind));
+    const isPart =
+      typeof part === 'object' && part !== null && 'kind' in part && kinds.some((kind) => kind.name === part.kind);
     if (!isPart)
       throw new InvalidInputError(`"${name}" is no part of a feature: make it with table(), push() or event()`);
   }
-  return given as Parts;
+  return given as SomeParts;
 }

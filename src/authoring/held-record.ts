@@ -1,10 +1,26 @@
 // Records which gold and items a studio's feature has set aside, so that an operator can release them once it is removed.
 //
-// `holdings.ts` reports each `hold`, `free` and `pass`. The ledger itself knows only that something is locked, not by whom.
+// `ledger-holdings.ts` and `item-holdings.ts` report each `hold`, `free` and `pass`.
+// The ledger itself knows only that something is locked, not by whom.
 import type { Stacks } from '../wire/economy/goods.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
-import { GOLD, heldKey, type HeldRow, type HeldTable, isAmount, STACKS } from '../world/goods/held-rows.ts';
+import {
+  GOLD,
+  heldKey,
+  type HeldRow,
+  type HeldTable,
+  isAmount,
+  STACKS,
+  type GoodsRecord,
+} from '../world/goods/held-rows.ts';
+import type { FeatureState } from './feature-state.ts';
+import type { StateExtension } from './state-extension.ts';
+import type { TablePlans } from './table-plans.ts';
+import { HOLDINGS } from '../wire/economy/goods.ts';
+import { createTable } from '../world/tables/of-tables.ts';
+import { UndoLog } from '../world/tables/undo-log.ts';
+import { savedTogether } from '../base/slices.ts';
 
 interface WholeStake {
   readonly gold: number;
@@ -72,4 +88,28 @@ export function giveBack(ledger: Ledger, { player, item, held }: HeldRow): numbe
   if (found?.owner !== player || found.lockedIn !== held) return 0;
   ledger.lock(item, 0);
   return 1;
+}
+
+export interface WithLedger {
+  /** It's absent unless the feature uses `holdings` in the economy. */
+  readonly ledger?: Ledger | undefined;
+}
+
+export const economyLedger: StateExtension = {
+  open: ({ needed }): WithLedger => ({ ledger: needed.get(HOLDINGS) as Ledger | undefined }),
+};
+
+/** Lets a log release what a feature has set aside. Returns `undefined` if the feature keeps no record. */
+export function goodsRecordOf(plans: TablePlans): GoodsRecord<FeatureState> | undefined {
+  if (!plans.recordsGoods) return undefined;
+  return {
+    keeper: HOLDINGS,
+    rowsOf: ({ held }) => held as HeldTable,
+    giveBack: (ledger, row) => giveBack(ledger as Ledger, row),
+    lockedAmount: (ledger, row) => lockedAmount(ledger as Ledger, row),
+    saveAlone: (rows) => {
+      const empty = plans.besideHeld.map((plan) => createTable(plan, new UndoLog()));
+      return savedTogether([rows, ...empty].map((table) => table.slices()));
+    },
+  };
 }

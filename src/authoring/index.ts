@@ -2,7 +2,8 @@
 export { actingFeature } from './acting-feature.ts';
 export { call } from './call.ts';
 export { crdt } from './crdt.ts';
-export { type ContextOf, feature } from './feature.ts';
+export { feature } from './define-feature.ts';
+export type { ContextOf } from './feature.ts';
 export { itemHoldings, itemLedger, ledger } from './goods-parts.ts';
 export { holdings } from './holdings.ts';
 export { playerNames } from './player-names.ts';

@@ -1,6 +1,6 @@
 // The methods of `holdings.with()`: those of `holdings`, with stacks, item properties and equipment.
 //
-// `holdings.ts` hands them to rules. Each method checks everything before it changes anything.
+// `goods-parts.ts` hands them to rules. Each method checks everything before it changes anything.
 import { InvalidInputError } from '../base/errors.ts';
 import { type StackCounts, stackCounts, stackList, type Stacks } from '../wire/economy/goods.ts';
 import type { Props } from '../wire/economy/item-catalogue.ts';

@@ -39,6 +39,17 @@ import { bagRefusalsOf, catalogueListedBy } from './region-goods/region-part.ts'
 import { withoutBags } from '../wire/economy/bags.ts';
 import { querySight } from './query-sight.ts';
 import { type Described, optionsOf } from './described.ts';
+import type { Requests } from './requests.ts';
+
+/** Adds what only the assembly needs to know of a feature. */
+export interface Assembled extends Described {
+  /** Some table of the world has a bag. */
+  readonly isAmongBags?: boolean;
+  /** It's absent in a world without requests. */
+  readonly requests?: Requests | undefined;
+  /** Returns the methods that hand-written features find in its state. */
+  readonly methods?: ((parts: never) => object) | undefined;
+}
 
 /** Lets a player's command wait for its orders, or have a cost. */
 function withGoods(o: Described, run: Run, options: RuleOptions, bare: Command<FeatureState>): Command<FeatureState> {
@@ -57,7 +68,7 @@ function withGoods(o: Described, run: Run, options: RuleOptions, bare: Command<F
   return withCost(made, { costs: run.costs, options, apply, index });
 }
 
-export function commandOf(o: Described, call: string, run: Run): Command<FeatureState> {
+export function commandOf(o: Assembled, call: string, run: Run): Command<FeatureState> {
   const usual = optionsOf(o, callName(o, call));
   // Staff take from a player while they hold the player's goods.
   const heedsOwners = usual.heedsOwners && o.plan.callers[call] !== 'operator';
@@ -78,13 +89,13 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   return asDescribed(run, brought);
 }
 
-function shapeFor({ isAmongBags }: Described, by: Command['by'], run: Run): ReturnType<typeof shapeOf> {
+function shapeFor({ isAmongBags }: Assembled, by: Command['by'], run: Run): ReturnType<typeof shapeOf> {
   const shape = shapeOf(run);
   const mayNameBags = isAmongBags === true && by === 'player' && run.args !== undefined;
   return mayNameBags ? { ...shape, args: withoutBags(shape.args) } : shape;
 }
 
-export function queryOf(o: Described, call: string, run: Run): Query<FeatureState> {
+export function queryOf(o: Assembled, call: string, run: Run): Query<FeatureState> {
   const { name: feature, plan } = o;
   const name = `${feature}.${call}`;
   const by = plan.callers[call] ?? 'player';

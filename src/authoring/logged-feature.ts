@@ -1,17 +1,18 @@
-// A feature whose calls stand in a log, `linearizable` or `regional`, as the `Feature` that groups and regions run.
+// Assembles a `linearizable` or `regional` feature from its plan and all subjects, as the `Feature` that logs run.
 import { supports } from '../base/api-level.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 import type { Correctable } from '../world/rows/corrections.ts';
-import type { Feature } from '../world/core/feature.ts';
+import type { Feature, NeededStates } from '../world/core/feature.ts';
 import type { HasFindings } from '../world/findings/findings.ts';
 import { isIdle, vouched } from '../world/core/idle-promise.ts';
 import { PLOTS } from '../world/terrain/terrain.ts';
 import type { KnowsItsSpending } from '../world/shards/missing-spends.ts';
 import { SHOWN_PUSH } from '../world/hooks/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
-import { type FeatureState, TablePlans } from './feature-state.ts';
+import { type FeatureState, createState } from './feature-state.ts';
+import { TablePlans } from './table-plans.ts';
 import { renamingOf } from './hidden-names.ts';
-import { beginQuery, commandOf, queryOf, takerOf } from './logged-calls.ts';
+import { beginQuery, commandOf, queryOf, takerOf, type Assembled } from './logged-calls.ts';
 import { dueRules, dueWork, waitingWork } from './due-work.ts';
 import { type Described, optionsOf } from './described.ts';
 import { withGates } from './maps/rule-doors.ts';
@@ -27,7 +28,7 @@ import { shownTables, tablesShown } from './shown-tables.ts';
 import { hasTradeRules, tradeHooks } from './trade-rules.ts';
 import { HOLDINGS } from '../wire/economy/goods.ts';
 import { lookingRules, turnCommands } from './turns.ts';
-import { forVisitors, hearing, outsideTest, visitNeeds } from './visits.ts';
+import { forVisitors, hearing, outsideTest, visitNeeds, regionVisitors } from './visits.ts';
 import { watchedQueries } from './watched.ts';
 import { homeHooksOf } from '../world/division/home-hooks.ts';
 import { rowTimers } from './homes/row-timers.ts';
@@ -36,13 +37,20 @@ import { endLateRows } from './bags/late-rows.ts';
 import { mapsCanEnd } from './bags/stranding-risks.ts';
 import { bagHooks } from './bags/bag-hooks.ts';
 import { goneOwnerQueries } from './bags/gone-owners.ts';
-import { forgetDeleted } from './region-goods/copied-bags.ts';
+import { forgetDeleted, ZoningWithBags } from './region-goods/copied-bags.ts';
 import { hasBags, listsGoods } from './region-goods/region-part.ts';
 import { CORRECT, RESTORE } from '../wire/staff/row-search.ts';
 import { correctCommand } from './corrections/correct-row.ts';
 import { restoreFaults } from './corrections/restore-faults.ts';
 import { restoreCommand } from './corrections/restore-rows.ts';
 import { playerId } from '../base/id.ts';
+import { kindOf } from './part-kind.ts';
+import { tablesOnMaps, type WithPlots, withPlotIndexes } from './maps/world-maps.ts';
+import { ownedTables } from './homes/owner-watch.ts';
+import { economyLedger, goodsRecordOf } from './held-record.ts';
+import { bagColumns } from './bags/row-bags.ts';
+import { regionOrders } from './region-goods/orders-state.ts';
+import type { StateExtension } from './state-extension.ts';
 
 const NONE: readonly Fact[] = [];
 
@@ -54,20 +62,17 @@ interface Authored {
   readonly uncalledRules: readonly string[];
 }
 
-export function loggedFeature(o: Described): Feature<FeatureState> & Correctable {
-  const { name, plan, names } = o;
+export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable {
+  const { name, plan } = o;
   const { guarantee, parts, queries, taken } = plan;
-  const tables = new TablePlans(name, plan, names);
+  const tables = new TablePlans(name, plan, (each, table) => withPlotIndexes(each, table, plan.maps));
+  const zoning = guarantee === 'regional' ? new ZoningWithBags(name, plan, tables.planned) : undefined;
   const shown = new ShownParts(name, parts);
   const entryEnd: ReturnType<typeof showing> = followingBags(plan, shown.isEmpty ? {} : showing(shown));
   const removed = Object.keys(parts).flatMap((part) => (parts[part]?.kind === 'removed' ? [`${name}.${part}`] : []));
   const [looking, staff] = [lookingRules(o), forStaff(o, tables)];
-  const ofState = ofTables<FeatureState>((needed) => {
-    const state = tables.create(needed);
-    return Object.assign(state, o.methods?.(state.reading as never));
-  });
   return vouched<Feature<FeatureState> & Correctable & KnowsItsSpending & Authored>({
-    ...ofState,
+    ...ofTables(stateMaker(o, tables, zoning)),
     name,
     ...(plan.formerly === undefined ? {} : { formerly: plan.formerly }),
     promise: guarantee,
@@ -78,7 +83,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     ...placesSeen(plan),
     ...entryEnd,
     ...(looking === undefined ? {} : { looking }),
-    ...(tables.zoning === undefined ? {} : { zoning: tables.zoning }),
+    ...(zoning === undefined ? {} : { zoning }),
     needs: needsOf(o),
     commands: {
       ...writtenCommands(o),
@@ -115,11 +120,24 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
   });
 }
 
+function stateMaker(
+  o: Assembled,
+  plans: TablePlans,
+  zoning: StateExtension = {},
+): (needed: NeededStates) => FeatureState {
+  // Maps need the guard that the zoning makes, so they follow it.
+  const extensions = [ownedTables, zoning, tablesOnMaps, regionVisitors, economyLedger, bagColumns, regionOrders];
+  return (needed) => {
+    const state = createState(o, needed, { plans, reach: reachOf(o.plan), extensions });
+    return Object.assign(state, o.methods?.(state.reading as never));
+  };
+}
+
 /** Staff change only a studio's tables. Stock features throw at rows that they could not have written. */
-function forStaff(o: Described, { byPart }: TablePlans) {
+function forStaff(o: Assembled, { byPart }: TablePlans) {
   const common = correctable(o.plan.parts, byPart);
   if (o.plan.isStock === true || o.name.startsWith('$')) return { rules: common, commands: {}, queries: shownTables };
-  const rules = { ...common, ...restoreFaults(o) };
+  const rules = { ...common, ...restoreFaults(o, o.requests !== undefined) };
   const options = (call: string) => ({ ...optionsOf(o, `${o.name}.${call}`), findings: undefined });
   const commands: Feature<FeatureState>['commands'] = {
     [CORRECT]: correctCommand(rules, options(CORRECT)),
@@ -178,18 +196,19 @@ function writtenCommands(o: Described): Feature<FeatureState>['commands'] {
 /** A log uses these parts to change or remove a studio's feature. A node reports its findings. */
 function ofStudios(
   { name, plan }: Described,
-  { goods, authored }: TablePlans,
+  tables: TablePlans,
 ): Pick<Feature<FeatureState>, 'renaming' | 'goods' | 'bags'> & Pick<HasFindings, '~findings'> {
+  const goods = goodsRecordOf(tables);
   return {
     '~findings': plan.findings,
     renaming: renamingOf(supports(plan, 'renames')),
     ...(goods === undefined ? {} : { goods }),
-    ...(authored.some(({ bags }) => bags !== undefined) ? { bags: bagHooks(name, plan) } : {}),
+    ...(tables.authored.some(({ bags }) => bags !== undefined) ? { bags: bagHooks(name, plan) } : {}),
   };
 }
 
-/** Players see rows of it. */
-function showing(shown: ShownParts): Pick<Feature<FeatureState>, 'shown' | 'after'> {
+/** Returns the hooks of a feature whose rows players see. */
+function showing(shown: ShownParts): Pick<Feature<FeatureState & WithPlots>, 'shown' | 'after'> {
   return {
     shown: ({ tables, plots }) => withGates(shown.all(tables), plots),
     after({ undoLog, tables, plots }, { tell }) {
@@ -214,11 +233,9 @@ function followingBags<Hooks extends Pick<Feature<FeatureState>, 'after'>>(
   return listsGoods(plan) ? { ...hooks, after } : hooks;
 }
 
-function needsOf({ name, plan, names }: Described): readonly string[] {
-  const needed = Object.values(plan.parts).flatMap((part) => {
-    if (part.kind === 'capability') return [part.of];
-    return part.kind === 'feature' ? [names.of(part as never, name)] : [];
-  });
+function needsOf(o: Described): readonly string[] {
+  const { plan } = o;
+  const needed = Object.values(plan.parts).flatMap((part) => kindOf(plan, part).needs?.(part, o) ?? []);
   if (plan.maps !== undefined) needed.push(PLOTS);
   if (hasTradeRules(plan)) needed.push(HOLDINGS);
   return [...new Set(needed), ...visitNeeds(plan)];

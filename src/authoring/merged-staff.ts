@@ -6,13 +6,13 @@ import { SENTENCE_MAX } from '../world/rows/corrections.ts';
 import { RowFilter } from '../world/rows/row-filter.ts';
 import { RowKey } from '../world/tables/compound-key.ts';
 import { type Fields, keysOf, type Plan } from '../world/tables/plan.ts';
-import type { Parts } from './context.ts';
 import type { MergedTable } from './merged-table.ts';
 import { tableIn } from './row-edits.ts';
 import { corrected, type CorrectionRules, orRefusal, refusal } from './corrections/correct-row.ts';
+import type { SomeParts } from './some-part.ts';
 
 export function correctMerged(
-  rules: CorrectionRules & { readonly parts: Parts },
+  rules: CorrectionRules & { readonly parts: SomeParts },
   rows: MergedTable,
   edit: RowCorrection,
   nowMs: number,

@@ -26,7 +26,7 @@ import { decide } from './rule.ts';
 import { EntryStandIn, readingStandIn } from './rule-stand-ins.ts';
 import { pushesOf, type SentPushes, sentPushes } from './push.ts';
 import { tablesShown } from './shown-tables.ts';
-import type { Table } from './table.ts';
+import { type Table, isTable } from './table.ts';
 import { watchedQueries } from './watched.ts';
 import { sanctionsLentTo } from '../world/core/player-status.ts';
 import {
@@ -38,7 +38,7 @@ import {
   type RowSearch,
 } from '../wire/staff/row-search.ts';
 import { correctMerged, searchMerged } from './merged-staff.ts';
-import { tablePlan } from './feature-state.ts';
+import { tablePlan } from './table-plans.ts';
 import { correctable } from './row-edits.ts';
 
 /** What changes or reads a copy: the view of its type. */
@@ -86,7 +86,7 @@ export function mergingFeature(name: string, promise: ConvergentPromise, plan: F
 function forStaff({ name, plan: { parts, isStock }, opened }: OpenedFeature) {
   const plans = new Map(
     Object.entries(parts).flatMap(([part, each]) =>
-      each.kind === 'table' ? [[part, tablePlan(`${name}.${part}`, each)] as const] : [],
+      isTable(each) ? [[part, tablePlan(`${name}.${part}`, each)] as const] : [],
     ),
   );
   const rules = correctable(parts, plans);

@@ -1,4 +1,4 @@
-// Features by what `world({ … })` calls them: a feature does not know its own name.
+// Finds the name that `world({ … })` gives a feature, because a feature doesn't know its own.
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events/events.ts';
@@ -9,7 +9,7 @@ import { partNamed } from './push.ts';
 export class Names {
   readonly #names: ReadonlyMap<object, string>;
   readonly #features: Readonly<Record<string, SomeFeature>>;
-  /** One shape for all who send or take an event. */
+  /** The sender and all handlers of an event share one shape. */
   readonly #events = new Map<string, EventShape<unknown>>();
 
   constructor(features: Readonly<Record<string, SomeFeature>>) {
@@ -18,7 +18,7 @@ export class Names {
     this.#names = new Map(Object.entries(features).map(([name, { parts }]) => [parts, name]));
   }
 
-  /** `asker` works with the feature. */
+  /** `asker` names the feature that uses this one, for messages. */
   of(feature: Pick<SomeFeature, 'parts'>, asker: string): string {
     const name = this.#names.get(feature.parts);
     if (name === undefined) {

@@ -1,15 +1,15 @@
-// What a feature is at run time: its parts, and the functions that its author wrote.
+// A feature at run time: its parts, and the functions that its author wrote.
 //
-// `feature.ts` collects it step by step, `world.ts` makes today's `Feature` of it.
+// `feature.ts` collects the plan step by step, and `world.ts` turns it into the `Feature` that logs run.
 import type { ArgumentShape } from '../base/rule-call.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import type { NeededStates } from '../world/core/feature.ts';
 import type { Findings } from '../world/findings/findings.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import type { Fields, Plan } from '../world/tables/plan.ts';
-import type { Parts } from './context.ts';
 import type { Spending, Taken, Answered } from './call-types.ts';
 import type { Columns } from '../wire/columns.ts';
+import type { SomePart, SomeParts } from './some-part.ts';
 
 /** A call as its author wrote it, without its types. */
 export interface Run extends LookOptions {
@@ -17,17 +17,17 @@ export interface Run extends LookOptions {
   readonly args?: Taken;
   /** The author's own function, if `takes` or `call` has wrapped it. */
   readonly written?: unknown;
-  /** `undefined` where the compiler alone knows it. */
+  /** It's `undefined` if only the compiler knows the answer's type. */
   readonly answered?: Answered | undefined;
   spends?(args: unknown): Spending;
   readonly costs?: (args: unknown) => unknown;
 }
 export type Runs = Readonly<Record<string, Run>>;
 
-/** Callers other than players. */
+/** Names the callers other than players. */
 export type OutsideCaller = 'operator' | 'service';
 
-/** Work at the times of a column, named `table.column`. */
+/** A rule of `.at` or `.met`. `at` names its column as `table.column`. */
 export interface DueRun extends LookOptions {
   readonly at: string;
   /** How many metres it looks around. It's 0 if it only locates players, and absent if it needs no look. */
@@ -37,14 +37,14 @@ export interface DueRun extends LookOptions {
   run(context: object, row: object, player?: number): unknown;
 }
 
-/** An event of another feature, or one with a shape of its own, and what to do with it. */
+/** A handler for another feature's event, or for an event with a shape of its own. */
 export interface TakenRun {
   readonly from?: SomeFeature;
   readonly event: string;
   readonly shape?: EventShape<unknown>;
   /** Describes the value for reports, if `shape` doesn't. */
   readonly described?: ArgumentShape;
-  /** The call that leads to it, in another log: for the audit log. */
+  /** Names the call in another log that causes the event, for the audit log. */
   readonly by?: string | undefined;
   run(context: object, value: unknown): unknown;
   /** The handler runs in the home of the player in this column of the event. */
@@ -114,7 +114,7 @@ export interface SavedTable<Row = never, Tables = never> {
 export interface SavedState {
   readonly version: number;
   readonly tables: Readonly<Record<string, SavedTable>>;
-  /** How many due rows one entry of the log sees to, if that was another number than today. */
+  /** One entry runs this many timers, if the former code had another limit. */
   readonly duePerEntry?: number | undefined;
 }
 
@@ -127,7 +127,9 @@ export interface FeaturePlan {
   /** Says which corrections apply to the feature: see `base/api-level.ts`. */
   readonly apiLevel: number;
   readonly guarantee: Guarantee;
-  readonly parts: Parts;
+  readonly parts: SomeParts;
+  /** Has the kind of each part. Read it with `kindsOf`: a `PartKind` takes plans, so this file can't name that type. */
+  readonly kinds: readonly { readonly name: string }[];
   readonly commands: Runs;
   readonly queries: Runs;
   /** The calls that regional commands make with `ask`. Absent in a feature without any. */
@@ -145,28 +147,28 @@ export interface FeaturePlan {
   readonly maps?: WorldMaps | undefined;
   /** `world()` sets it for a studio's features, unless the world has `divisible: false`. */
   readonly findings?: Findings | undefined;
-  /** Who makes each call. */
+  /** Says who may make each call. */
   readonly callers: Readonly<Record<string, 'player' | OutsideCaller>>;
-  /** What players who come and go bring about. */
+  /** These rules run when a player comes or goes. */
   readonly joined: readonly Run[];
   readonly left: readonly Run[];
-  /** The name that it had before. */
+  /** The feature's former name. */
   readonly formerly: string | undefined;
-  /** `undefined` where the state has the form that follows from the tables. */
+  /** It's `undefined` unless the feature has `.savedAs()`. */
   readonly saved: SavedState | undefined;
   readonly due: readonly DueRun[];
   readonly taken: readonly TakenRun[];
   /** Its rows are neither frozen nor kept in the order of their keys: see the plan of a table. */
   readonly isStock?: boolean;
-  /** By query: how old a result may be that players watch. */
+  /** Says for each query how old a watched result may be. */
   readonly maxAgesMs?: ReadonlyMap<string, number>;
 }
 
-/** Any feature of this form. */
+/** A feature of `feature()`, without the types of its parts and calls. */
 export interface SomeFeature {
   readonly kind: 'feature';
   readonly guarantee: Guarantee;
-  readonly parts: Parts;
+  readonly parts: SomeParts;
   readonly '~plan': FeaturePlan;
 }
 
@@ -201,3 +203,7 @@ export interface Other<K = string, P = unknown> {
 export type PartsThatAre<P, Kind extends string> = {
   [Name in keyof P]: P[Name] extends { readonly kind: Kind } ? Name : never;
 }[keyof P];
+
+export function isFeature(part: SomePart | undefined): part is SomeFeature {
+  return part?.kind === 'feature';
+}

@@ -6,7 +6,7 @@ import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
 import { exclusionAmong, type PlayerStatus, statusBy } from '../world/core/player-status.ts';
 import type { SanctionList } from '../world/core/sanctions.ts';
 import type { Capability } from './capability.ts';
-import type { Parts } from './context.ts';
+import type { SomePart } from './some-part.ts';
 
 /** The methods by which a rule looks up a player's status. */
 export interface PlayerStatuses {
@@ -25,9 +25,8 @@ export const playerStatus: Capability<PlayerStatuses, 'linearizable' | 'regional
 };
 
 /** Throws `InvalidInputError` if a feature without a log has `playerStatus`. */
-export function checkStatus(guarantee: string, parts: Parts): void {
-  if (!Object.values(parts).includes(playerStatus)) return;
-  if (guarantee === 'linearizable' || guarantee === 'regional') return;
+export function checkStatus(part: SomePart, _name: string, guarantee: string): void {
+  if (part !== playerStatus || guarantee === 'linearizable' || guarantee === 'regional') return;
   throw new InvalidInputError(`a ${guarantee} feature can't read playerStatus: make it linearizable or regional`);
 }
 

@@ -3,6 +3,7 @@
 // The region's primary adds the caller's position to each command of such a feature, and newcomers' commands wait for it.
 // Other features don't pay for that.
 import { InvalidInputError } from '../base/errors.ts';
+import type { SomeParts } from './some-part.ts';
 
 /** The type of `positions`. */
 export interface Positions {
@@ -15,17 +16,8 @@ export interface Positions {
  */
 export const positions: Positions = Object.freeze({ kind: 'positions' });
 
-type Parts = Readonly<Record<string, { readonly kind: string }>>;
-
-export function declaresPositions(parts: Parts): boolean {
+export function declaresPositions(parts: SomeParts): boolean {
   return Object.values(parts).some(({ kind }) => kind === 'positions');
-}
-
-/** Throws `InvalidInputError` if a feature lists `positions`, but can't have them. */
-export function checkPositions(guarantee: string, parts: Parts): void {
-  if (!declaresPositions(parts)) return;
-  if (guarantee === 'regional') return;
-  throw new InvalidInputError(`a ${guarantee} feature lists positions, but players stand in regions: make it regional`);
 }
 
 /** Fails a rule that uses `member` in a feature without positions. */

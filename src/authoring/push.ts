@@ -4,9 +4,9 @@ import { type Columns, keptSchema, schemaOf, type ValueOf } from '../wire/column
 import type { EventShape } from '../wire/events/events.ts';
 import type { Schema } from '../wire/schema.ts';
 import { shortPushes } from '../wire/calls/stock-pushes.ts';
-import type { Keep, Surroundings } from '../world/core/feature.ts';
+import type { Keep, Surroundings, Emit, EntryContext } from '../world/core/feature.ts';
 import { mustBeColumns } from './table.ts';
-import type { Handler } from './homes/owned-events.ts';
+import type { SomeParts } from './some-part.ts';
 
 declare const VALUE: unique symbol;
 
@@ -43,8 +43,8 @@ export interface Route {
   readonly to: (here: Surroundings, origin: number | undefined) => readonly (number | undefined)[];
   /** Returns the receiving logs if the sender passes `{ player }` or `{ region }`. Only `event()` makes such events. */
   readonly aimed?: (here: Surroundings, aim: unknown) => readonly (number | undefined)[];
-  /** Lists the linearizable handlers, if one of them has an owner. */
-  readonly handlers?: readonly Handler[];
+  /** Returns an `emit` that replaces the entry's own. If that returns `false`, the sender undoes its other events. */
+  readonly emitIn?: (entry: EntryContext) => Emit;
   /** Decides how the log treats this event if too many wait for its destination. */
   readonly keep: Keep;
 }
@@ -73,9 +73,7 @@ export function eventTo<Value>(
 export type ToldValue<Part> = Part extends { readonly [VALUE]?: infer Value } ? Exclude<Value, undefined> : never;
 
 /** The pushes among the parts of a feature, as its gateways describe them. */
-export function pushesOf(
-  parts: Readonly<Record<string, { readonly kind: string }>>,
-): Readonly<Record<string, Schema<unknown>>> {
+export function pushesOf(parts: SomeParts): Readonly<Record<string, Schema<unknown>>> {
   const pushes = Object.entries(parts).filter((part): part is [string, Push] => part[1].kind === 'push');
   return Object.fromEntries(pushes.map(([name, { columns }]) => [name, schemaOf(columns)]));
 }
@@ -93,10 +91,9 @@ interface SentEvent extends Route {
 /** By the names that rules use. Throw `InvalidInputError` for one that the feature has not. */
 export type SentPushes = (push: string) => SentPush;
 export type SentEvents = (event: string) => SentEvent;
-type NamedParts = Readonly<Record<string, { readonly kind: string }>>;
 
 /** `isStock`: the compiler has checked what is sent, and a check for each push would cost half a microsecond. */
-export function sentPushes(feature: string, parts: NamedParts, isStock: boolean = false): SentPushes {
+export function sentPushes(feature: string, parts: SomeParts, isStock: boolean = false): SentPushes {
   return madeOnce((push) => {
     const columns = partNamed(parts, push, 'push');
     const name = `${feature}.${push}`;
@@ -107,7 +104,7 @@ export function sentPushes(feature: string, parts: NamedParts, isStock: boolean 
 }
 
 /** `ownRoute`: of an event that has its shape from its columns. */
-export function sentEvents(feature: string, parts: NamedParts, ownRoute: (event: string) => Route): SentEvents {
+export function sentEvents(feature: string, parts: SomeParts, ownRoute: (event: string) => Route): SentEvents {
   return madeOnce((event) => {
     const columns = partNamed(parts, event, 'event');
     const { route } = parts[event] as Event;
@@ -135,7 +132,7 @@ export function picked(columns: Columns, value: unknown): Readonly<Record<string
 }
 
 /** The columns of a push or event of a feature. */
-export function partNamed(parts: NamedParts, name: string, kind: 'push' | 'event'): Columns {
+export function partNamed(parts: SomeParts, name: string, kind: 'push' | 'event'): Columns {
   const part = Object.hasOwn(parts, name) ? parts[name] : undefined;
   if (part?.kind !== kind)
     throw new InvalidInputError(

@@ -4,16 +4,18 @@
 import { FIRST_LEVELS, supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { hasDecimals } from '../wire/decimals.ts';
-import { type Form, formOf } from '../wire/schema.ts';
-import { formOfColumns } from './argument-shapes.ts';
+import { formOf } from '../wire/schema.ts';
 import { shapeOf } from './arguments.ts';
-import type { Part } from './context.ts';
 import type { FeaturePlan } from './plan.ts';
+import { kindOf } from './part-kind.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function refuseDecimals(name: string, plan: FeaturePlan): void {
   if (supports(plan, 'decimals')) return;
-  const parts = Object.entries(plan.parts).map(([own, part]) => ({ own, forms: formsOf(part) }));
+  const parts = Object.entries(plan.parts).map(([own, part]) => ({
+    own,
+    forms: kindOf(plan, part).forms?.(part) ?? [],
+  }));
   const calls = [plan.commands, plan.queries, plan.requests ?? {}]
     .flatMap((runs) => Object.entries(runs))
     .map(([own, run]) => {
@@ -25,10 +27,4 @@ export function refuseDecimals(name: string, plan: FeaturePlan): void {
   throw new InvalidInputError(
     `${name}.${found.own} has a t.decimal, which needs a newer API level: write { apiLevel: ${FIRST_LEVELS.decimals} } in world()`,
   );
-}
-
-function formsOf(part: Part): readonly Form[] {
-  if (part.kind === 'effect') return [formOfColumns(part['~effect'].takes), formOfColumns(part['~effect'].returns)];
-  const hasColumns = part.kind === 'table' || part.kind === 'push' || part.kind === 'event';
-  return hasColumns ? [formOfColumns(part.columns)] : [];
 }

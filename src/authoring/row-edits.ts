@@ -7,10 +7,11 @@ import { exactDecimals } from '../wire/decimals.ts';
 import type { PersonalMark } from '../wire/personal-marks.ts';
 import { formOf } from '../wire/schema.ts';
 import type { Correctable, Correction } from '../world/rows/corrections.ts';
-import type { Parts } from './context.ts';
-import type { Table } from './table.ts';
+import { type Table, isTable } from './table.ts';
+import type { SomeParts } from './some-part.ts';
+import { isCapability } from './capability.ts';
 
-export function correctable(parts: Parts, plans: Correctable['plans']): Correctable {
+export function correctable(parts: SomeParts, plans: Correctable['plans']): Correctable {
   return {
     plans,
     editFault: (edit) => editFaultIn(parts, edit),
@@ -19,7 +20,7 @@ export function correctable(parts: Parts, plans: Correctable['plans']): Correcta
 }
 
 /** Why it can't be changed so, in a sentence; `undefined` if it can. */
-export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: Correction): string | undefined {
+export function editFaultIn(parts: SomeParts, { table: name, before, set, nowMs }: Correction): string | undefined {
   const table = tableIn(parts, name);
   if (table === undefined) return `there is no table ${name}`;
   // What stands there now is compared with it. So a column that is left out could have any value.
@@ -28,10 +29,7 @@ export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: C
   );
   if (unseen !== undefined) return `"was" has all columns of the row as it was seen, and ${unseen[0]} is missing`;
   const { check } = table;
-  if (
-    check === undefined &&
-    Object.values(parts).some((part) => part.kind === 'capability' && part.of === 'holdings')
-  ) {
+  if (check === undefined && Object.values(parts).some((part) => isCapability(part) && part.of === 'holdings')) {
     return `rows of ${name} may promise gold or items: its author can say by checkedBy(…) which changes are safe`;
   }
   for (const [column, value] of Object.entries(set ?? {})) {
@@ -52,7 +50,7 @@ export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: C
 }
 
 /** Whom a row is about, by its columns. */
-function playersIn(parts: Parts, table: string, row: Correction['before']): readonly number[] {
+function playersIn(parts: SomeParts, table: string, row: Correction['before']): readonly number[] {
   const marks = Object.entries(personalMarks(tableIn(parts, table)?.columns ?? {}));
   return marks
     .flatMap(([name, mark]) => playersBy(mark, row[name]))
@@ -69,7 +67,7 @@ function playersBy(mark: PersonalMark | undefined, value: unknown): readonly unk
   );
 }
 
-export function tableIn(parts: Parts, name: string): Table | undefined {
+export function tableIn(parts: SomeParts, name: string): Table | undefined {
   const part = Object.hasOwn(parts, name) ? parts[name] : undefined;
-  return part?.kind === 'table' ? part : undefined;
+  return isTable(part) ? part : undefined;
 }

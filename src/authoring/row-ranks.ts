@@ -1,6 +1,6 @@
 // Ranks one row in each compound index of its table, for the support console.
 //
-// `feature-state.ts` puts this into the table's plan, and `world/personal/find-rows.ts` calls it for a player's rows.
+// `table-plans.ts` puts this into the table's plan, and `world/personal/find-rows.ts` calls it for a player's rows.
 import type { RowRank } from '../wire/personal.ts';
 import type { Table } from '../world/tables/table.ts';
 import { Ranking } from './ranking.ts';

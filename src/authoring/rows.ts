@@ -1,7 +1,7 @@
-// A table as calls have it: `WrittenRows` in the commands of its feature, `ReadRows` everywhere else.
+// The tables that rules get: `WrittenRows` in the commands of their feature, and `ReadRows` everywhere else.
 //
-// `table.ts` describes both to the compiler; here is what they do. Rows come in the order of a column, equal ones in that
-// of their keys, and rows with one value in the order in which they were inserted: the same on every copy.
+// `table.ts` has their types. Every copy lists rows in the same order. `range` sorts by the column and then by key, and
+// `by` keeps the order of insertion.
 import { API_LEVEL, supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { addReadSteps, addSteps, STEPS_OF } from '../base/step-budget.ts';
@@ -18,15 +18,13 @@ import { watching } from '../world/tables/table-reader.ts';
 import { rowsNear } from './near-rows.ts';
 import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ranking.ts';
 import { nullKeyError } from './table.ts';
-import type { RowWatch } from './zones/row-watch.ts';
-import type { OwnerWatch } from './homes/owner-watch.ts';
-import type { RowBags } from './bags/row-bags.ts';
+import type { LatLon } from '../base/earth.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
-/** Of one column, or of several. */
+/** The value of the only key column, or an object with all key columns. */
 export type Key = Value | Row;
 
-/** An answer with more of them is too long, unless each is shorter than 6 characters. */
+/** An answer with more rows is too long, unless each is shorter than 6 characters. */
 const ANSWER_ROWS_MAX = 10_000;
 /** `top` returns so many rows, unless it gets `max`. */
 const TOP_ROWS = 10;
@@ -35,12 +33,27 @@ interface TopOptions extends Omit<RangeOptions, 'from' | 'below' | 'around'> {
   readonly around?: Key;
 }
 
+/** Hears of each access to a table whose rows may lie in several logs. It may throw to refuse one. */
+export interface AccessWatch {
+  /** It's true if this run lacks a row of another log, and will be undone. */
+  readonly isGathering: boolean;
+  /** The rule is a timer of this row. */
+  startsAt(row: Row): void;
+  finds(key: Key): void;
+  searches(index: string, value: unknown): void;
+  counts(index?: string, value?: unknown): void;
+  /** `how` completes a message, as in "by age". */
+  scans(how: string): void;
+  looksAround(place: LatLon, metres: number): void;
+  lists(rows: readonly Row[]): void;
+  writes(values: Row): void;
+}
+
 export class ReadRows {
-  /** Only an owned table has it, or one of a zoned feature. */
-  declare watch: RowWatch | OwnerWatch | undefined;
+  declare watch: AccessWatch | undefined;
   protected readonly table: Table<Row>;
   protected readonly keys: readonly string[];
-  /** What an author reads who writes all the same. */
+  /** Explains to an author why a write fails. */
   readonly #refusal: string;
   /** Code of the first API level has no `rank`, and its `range` ignores the newer options. Its entries replay that way. */
   readonly #canRank: boolean;
@@ -144,7 +157,7 @@ export class ReadRows {
     return this.listed(rows);
   }
 
-  /** Of the moment when it begins. */
+  /** Lists the rows that exist when the loop begins. */
   [Symbol.iterator](): Iterator<Row> {
     return this.all()[Symbol.iterator]();
   }
@@ -216,7 +229,14 @@ export class ReadRows {
   }
 }
 
-/** What follows from a written row. */
+/** Fills the columns that the world writes, and that rules can't change. */
+export interface RowFiller {
+  /** Returns the written columns with its own. `former` is `undefined` for a new row. */
+  filled(written: Row, former: Row | undefined): Row;
+  deleted(row: Row): void;
+}
+
+/** Numbers a table's new rows, and hears of its writes. */
 export interface Following {
   /** The next number of `t.id`. */
   nextId(): number;
@@ -228,11 +248,10 @@ export interface Following {
   nowMs(): number;
   /** Whether `put` refuses a row without its key before the columns are checked. Replayed logs need the same error. */
   readonly needsWholeKey?: true;
-  /** Missing where nothing follows besides. */
+  /** It's absent unless the table has a timer. */
   readonly written?: ((key: Value, former: Row | undefined, row: Row) => void) | undefined;
   deleted(row: Row): void;
-  /** Only a table with bag columns has it. */
-  readonly bags?: RowBags | undefined;
+  readonly filler?: RowFiller | undefined;
 }
 
 export class WrittenRows extends ReadRows {
@@ -271,9 +290,9 @@ export class WrittenRows extends ReadRows {
     (rows as WrittenRows).#following.skipIds?.(count);
   }
 
-  /** Inserts a row with the `t.id` that it once had. It gets new bags. */
+  /** Inserts a row with the `t.id` that it once had. The filler treats it as a new row. */
   static insertAsIs(rows: WrittenRows, row: Row): Row {
-    return rows.#written(undefined, rows.table.insert(rows.#following.bags?.filled(row, undefined) ?? row));
+    return rows.#written(undefined, rows.table.insert(rows.#following.filler?.filled(row, undefined) ?? row));
   }
 
   /** Rows within so many metres, the nearest first. */
@@ -292,7 +311,7 @@ export class WrittenRows extends ReadRows {
   override insert(row: Row): Row {
     const whole = this.#whole(row, this.#id);
     this.watch?.writes(whole);
-    return this.#written(undefined, this.table.insert(this.#following.bags?.filled(whole, undefined) ?? whole));
+    return this.#written(undefined, this.table.insert(this.#following.filler?.filled(whole, undefined) ?? whole));
   }
 
   override update(key: Key, changes: Row): Row {
@@ -304,7 +323,7 @@ export class WrittenRows extends ReadRows {
     this.watch?.writes(changes);
     // An exception would end this try at its first absent player, and the log would fetch them one by one.
     if (this.watch?.isGathering === true && !this.table.has(found)) return changes;
-    changes = this.#following.bags?.filled(changes, this.table.get(found)) ?? changes;
+    changes = this.#following.filler?.filled(changes, this.table.get(found)) ?? changes;
     if (this.#following.written === undefined) return this.table.update(found, changes);
     const former = this.table.get(found);
     const row = this.table.update(found, changes);
@@ -323,7 +342,7 @@ export class WrittenRows extends ReadRows {
     if (this.#following.needsWholeKey === true && !hasAll(whole, this.keys)) throw this.noKey(whole);
     this.watch?.writes(whole);
     const former = this.#following.written === undefined ? undefined : this.get(whole);
-    return this.#written(former, this.table.put(this.#following.bags?.filled(whole, this.get(whole)) ?? whole));
+    return this.#written(former, this.table.put(this.#following.filler?.filled(whole, this.get(whole)) ?? whole));
   }
 
   override add(key: Key, more: Row): Row {
@@ -351,7 +370,7 @@ export class WrittenRows extends ReadRows {
     const found = this.keyOf(key);
     const row = this.table.get(found);
     if (row !== undefined) this.#following.deleted(row);
-    if (row !== undefined) this.#following.bags?.deleted(row);
+    if (row !== undefined) this.#following.filler?.deleted(row);
     return row !== undefined && this.table.delete(found);
   }
 
@@ -368,7 +387,7 @@ export class WrittenRows extends ReadRows {
     return Object.fromEntries([...this.#defaults, ...this.keys.map((name) => [name, given[name]])]) as Row;
   }
 
-  /** With defaults, and with the next number in `id`. */
+  /** Adds the defaults, and puts the next number into the column `id`. */
   #whole(row: Row, id: string | undefined): Row {
     if (id === undefined && this.#defaults.length === 0) return row;
     const whole: Record<string, unknown> = { ...row };
@@ -408,11 +427,10 @@ function inOrder(a: Value, b: Value): number {
   return a === b ? 0 : (a as number) < (b as number) ? -1 : 1;
 }
 
-// A list of rows that is read only as far as somebody looks: what a query returns of a table with a million rows.
+// A long list reads its rows only as far as its user looks. A query gets one from a table with a million rows.
 //
-// `answer.ts` stops where an answer has no more room, so the query is refused within a few milliseconds, and no other call of the
-// log waits until all rows have been read. To everybody else it's a usual array: it reads all rows as soon as it's asked for more
-// than its first ones.
+// `answer.ts` stops once an answer is too long. So the query is refused within milliseconds, and no other call of the log
+// waits for all rows. To other code it's a usual array, which reads all rows when it needs more than its first ones.
 
 type Read<Row> = (max?: number) => readonly Row[];
 

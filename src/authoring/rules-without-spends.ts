@@ -4,6 +4,7 @@
 // The result only warns an operator. `absent-goods.ts` catches the rules that really lack goods.
 import { supports } from '../base/api-level.ts';
 import type { FeaturePlan, Run } from './plan.ts';
+import { isCapability } from './capability.ts';
 
 /** These methods work although the player's goods are in another shard. */
 const WORKS_WITHOUT_GOODS = new Set(
@@ -53,7 +54,7 @@ function undeclaredRules(feature: string, plan: FeaturePlan): readonly NamedRule
 /** Errs towards keeping a rule. A rule that hands its context or `holdings` to a helper stays. */
 function suspectsBySource(rules: readonly NamedRule[], plan: FeaturePlan): readonly NamedRule[] {
   const parts = Object.entries(plan.parts).flatMap(([name, part]) =>
-    part.kind === 'capability' && part.of === 'holdings' ? [name] : [],
+    isCapability(part) && part.of === 'holdings' ? [name] : [],
   );
   const calls = Object.values({ ...plan.commands, ...plan.requests });
   const sources = [...calls, ...[...plan.due, ...plan.taken].map(({ run }) => run)].map(sourceOf);

@@ -9,7 +9,6 @@ import { isSagaFeature } from '../world/sagas/feature.ts';
 import { isOwnFeature } from '../world/core/stock-mark.ts';
 import type { FeaturePlan, Run } from './plan.ts';
 import { type DrawingContext, EntryStandIn, readingStandIn, timeless } from './rule-stand-ins.ts';
-import type { Table } from './table.ts';
 
 /** Returns the stand-in for a call with these arguments. */
 type StandInFor = (words: readonly unknown[]) => StandIn;
@@ -31,12 +30,6 @@ export function sealedPlan(name: string, plan: FeaturePlan): FeaturePlan {
     due: plan.due.map((rule) => ({ ...rule, ...optionsOf(rule, rule.at) })),
     ...(plan.sight && { sight: plan.sight.map((run) => timeless(`${name} sight`, plan, run)) }),
   };
-}
-
-/** Copies build an index at different moments, so at every level it must not see the rule that happens to run. */
-export function withTimelessIndexes(table: Table, plan: FeaturePlan): Table {
-  if (plan.isStock === true) return table;
-  return { ...table, found: mapped(table.found, (valuesOf, name) => timeless(`the index ${name}`, plan, valuesOf)) };
 }
 
 export function sealedFeature(feature: Feature, apiLevel: number): Feature {

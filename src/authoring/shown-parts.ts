@@ -3,7 +3,6 @@
 // `logged-feature.ts` reports each change of such a row, and all of them where a copy becomes primary.
 import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import type { Trait } from '../wire/columns.ts';
 import { type Form, formOf } from '../wire/schema.ts';
 import type { Spot } from '../wire/spot.ts';
 import { SEEN_ROW_MAX } from '../wire/space/things.ts';
@@ -11,14 +10,15 @@ import type { ShownRow } from '../world/hooks/shown-rows.ts';
 import type { Changed } from '../world/tables/undo-log.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import type { Audience } from '../wire/space/audiences.ts';
-import type { Parts } from './context.ts';
 import { asksForPlayers } from './looks.ts';
 import { atlasesIn } from './maps/world-maps.ts';
 import type { FeaturePlan, Run } from './plan.ts';
 import { declaresPositions } from './positions.ts';
 import type { Row } from './rows.ts';
 import type { Reach } from './sight.ts';
-import type { Table } from './table.ts';
+import { type Table, having, isTable } from './table.ts';
+import { kindOf } from './part-kind.ts';
+import type { SomeParts } from './some-part.ts';
 
 interface ShownTable {
   /** `feature.table`. */
@@ -33,9 +33,9 @@ export class ShownParts {
   readonly #tables: ReadonlyMap<string, ShownTable>;
 
   /** Throws `InvalidInputError` with a sentence for the author. */
-  constructor(feature: string, parts: Parts) {
+  constructor(feature: string, parts: SomeParts) {
     const tables = Object.entries(parts).flatMap(([name, part]) =>
-      part.kind === 'table' ? (shownTable(`${feature}.${name}`, part) ?? []) : [],
+      isTable(part) ? (shownTable(`${feature}.${name}`, part) ?? []) : [],
     );
     this.#tables = new Map(tables.map((table) => [table.of, table]));
   }
@@ -70,10 +70,10 @@ export class ShownParts {
 }
 
 /** The column with this trait in the table that a rule names. Throws `InvalidInputError` where there is none. */
-export function partWith(parts: Parts, at: string, trait: 'place'): string {
+export function partWith(parts: SomeParts, at: string, trait: 'place'): string {
   const [name = ''] = at.split('.');
   const part = parts[name];
-  const [column] = part?.kind === 'table' ? columnsOf(part, trait) : [];
+  const [column] = isTable(part) ? having(part, trait) : [];
   if (column !== undefined) return column;
   throw new InvalidInputError(
     `${at} has a rule that looks around, but rows of ${name} stand nowhere: add a column t.place`,
@@ -81,19 +81,20 @@ export function partWith(parts: Parts, at: string, trait: 'place'): string {
 }
 
 /** Things are known by what people read of a key, and rows with several keys aren't found by that. */
-export function mustHaveOneKey(parts: Parts, at: string): void {
+export function mustHaveOneKey(parts: SomeParts, at: string): void {
   const [name = ''] = at.split('.');
   const part = parts[name];
-  if (part?.kind !== 'table' || columnsOf(part, 'key').length <= 1) return;
+  if (!isTable(part) || having(part, 'key').length <= 1) return;
   throw new InvalidInputError(
     `${at} has a rule for players who come near, but rows of ${name} have several keys: give them an id: t.id`,
   );
 }
 
 /** Returns what a feature's rules can ask about places. */
-export function reachOf({ parts, commands, guarantee, apiLevel }: FeaturePlan): Reach {
-  if (Object.values(parts).some((part) => part.kind === 'table' && columnsOf(part, 'place').length > 0)) return 'all';
-  if (atlasesIn(parts).length > 0 || Object.values(parts).some(({ kind }) => kind === 'layer')) return 'all';
+export function reachOf(plan: FeaturePlan): Reach {
+  const { parts, commands, guarantee, apiLevel } = plan;
+  if (atlasesIn(parts).length > 0 || Object.values(parts).some((part) => kindOf(plan, part).seesPlaces?.(part)))
+    return 'all';
   if (guarantee !== 'regional' || !supports({ apiLevel }, 'nearness')) return 'none';
   if (declaresPositions(parts) || Object.values(commands).some(asksForPlayers)) return 'caller';
   if (supports({ apiLevel }, 'positions')) return 'undeclared';
@@ -101,7 +102,7 @@ export function reachOf({ parts, commands, guarantee, apiLevel }: FeaturePlan): 
 }
 
 /** API level 2 searches a command's source. Don't change the search, or old entries replay differently. */
-function mentionsPositions(run: Run, parts: Parts): boolean {
+function mentionsPositions(run: Run, parts: SomeParts): boolean {
   const names = ['isNear', 'standsAt'].filter((name) => !Object.hasOwn(parts, name));
   return String(run.written ?? run)
     .split(/\W+/)
@@ -126,9 +127,9 @@ function shownRow({ of, place, columns, audience }: ShownTable, key: unknown, ro
 }
 
 function shownTable(of: string, table: Table): ShownTable | undefined {
-  const seen = columnsOf(table, 'seen');
+  const seen = having(table, 'seen');
   if (seen.length === 0) return undefined;
-  const [place = ofPlayer(table), other] = columnsOf(table, 'place');
+  const [place = ofPlayer(table), other] = having(table, 'place');
   if (place === undefined)
     throw new InvalidInputError(
       `players see rows of ${of} where these stand: add a column t.place, or make a player the key`,
@@ -136,7 +137,7 @@ function shownTable(of: string, table: Table): ShownTable | undefined {
   if (other !== undefined)
     throw new InvalidInputError(`a row of ${of} stands in one place: only one column can be t.place`);
   const columns = seen.filter((name) => name !== place);
-  const characters = [...new Set([...columnsOf(table, 'key'), ...columns])].reduce(
+  const characters = [...new Set([...having(table, 'key'), ...columns])].reduce(
     (sum, name) => sum + name.length + 4 + longest(formOf(schemaIn(table, name))),
     2,
   );
@@ -150,16 +151,12 @@ function shownTable(of: string, table: Table): ShownTable | undefined {
 
 /** A row with a player for its key is where the player is. */
 export function ofPlayer(table: Table): string | undefined {
-  const keys = columnsOf(table, 'key');
+  const keys = having(table, 'key');
   return keys.length === 1 && keys[0] === 'player' ? keys[0] : undefined;
 }
 
 function schemaIn({ columns }: Table, name: string) {
   return columns[name]?.['~column'].schema ?? {};
-}
-
-function columnsOf({ columns }: Table, trait: Trait): readonly string[] {
-  return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
 }
 
 /** Characters of a value as JSON, at most. */

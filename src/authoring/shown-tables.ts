@@ -9,10 +9,10 @@ import { checkedKeyOrColumns, parsedJson } from '../wire/json-checks.ts';
 import { SHOWN_ROWS, type ShownTable } from '../wire/calls/world-description.ts';
 import { type Query, query } from '../world/core/feature.ts';
 import { anything, plain } from './answer.ts';
-import type { Parts } from './context.ts';
 import type { FeatureState } from './feature-state.ts';
 import { type Key, ReadRows } from './rows.ts';
-import type { Table } from './table.ts';
+import { type Table, isTable } from './table.ts';
+import type { SomeParts } from './some-part.ts';
 
 const ROWS_MAX = 1_000;
 export const rowKey: Schema<unknown> = {
@@ -59,13 +59,13 @@ function withoutBytes(row: object): object {
 
 /** `readBy`: whether the feature has the queries above. `seenOf`: the columns that players see of a table's things. */
 export function tablesShown(
-  parts: Parts,
+  parts: SomeParts,
   readBy: ShownTable['readBy'],
   seenOf: (table: string) => ShownTable['seen'] = () => undefined,
 ): Readonly<Record<string, ShownTable>> {
   return Object.fromEntries(
     Object.entries(parts).flatMap(([name, part]): [string, ShownTable][] =>
-      part.kind === 'table' ? [[name, shownTable(part, readBy, seenOf(name))]] : [],
+      isTable(part) ? [[name, shownTable(part, readBy, seenOf(name))]] : [],
     ),
   );
 }

@@ -8,11 +8,11 @@ import type { Feature } from '../world/core/feature.ts';
 import type { ReadParts } from './context.ts';
 import type { OfferedBy } from './feature.ts';
 import type { FeatureState } from './feature-state.ts';
-import type { Described } from './described.ts';
 import { loggedFeature } from './logged-feature.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { Names } from './names.ts';
 import type { SomeFeature, Storage, Merging } from './plan.ts';
+import type { Assembled } from './logged-calls.ts';
 
 /** The type says what it offers players. */
 export type StockFeature<F> = (F extends { readonly guarantee: Merging } ? ConvergentFeature : Feature<FeatureState>) &
@@ -45,7 +45,7 @@ export function without<F extends SomeFeature>(feature: F, later: readonly strin
   return { ...feature, '~plan': { ...plan, parts, commands, queries, due } };
 }
 
-function made(name: string, feature: SomeFeature, methods: Described['methods']): unknown {
+function made(name: string, feature: SomeFeature, methods: Assembled['methods']): unknown {
   const { guarantee } = feature;
   // No digest names the code of a stock feature, so its level can't rise without a new version.
   const plan = { ...feature['~plan'], apiLevel: FIRST_API_LEVEL };
@@ -57,7 +57,6 @@ function made(name: string, feature: SomeFeature, methods: Described['methods'])
       name,
       plan: { ...plan, isStock: true },
       names: new Names({ [name]: feature }),
-      takersOf: () => [],
       methods,
     }),
     stockName: name,

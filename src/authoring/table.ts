@@ -14,6 +14,7 @@ import {
   type Sortable,
   type SortedBy,
 } from './compound-indexes.ts';
+import type { SomePart } from './some-part.ts';
 
 type MarkOf<C extends Columns, Kind extends Trait> = Kind extends Trait ? `${Kind}:${Named<C, Kind>}` : never;
 /** The names with a mark of this kind. */
@@ -357,4 +358,8 @@ export function mustBeColumns(given: unknown): Columns {
 /** Returns the names of a table's columns that have this trait. */
 export function having({ columns }: Table, trait: Trait): readonly string[] {
   return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
+}
+
+export function isTable(part: SomePart | undefined): part is Table {
+  return part?.kind === 'table';
 }

@@ -11,15 +11,34 @@ import { type Command, command, type CommandContext, type Feature } from '../wor
 import { holdsMaps } from '../world/maps/plots.ts';
 import { runRule, type RuleOptions } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
+import type { StateExtension } from './state-extension.ts';
 import { atlasesIn } from './maps/world-maps.ts';
 import type { FeaturePlan, Run } from './plan.ts';
-import { hasJoined, isWaiting, regionVisits, type Visitors } from '../world/visits/region-visits.ts';
+import { hasJoined, isWaiting, regionVisits, type Visitors, type Waiting } from '../world/visits/region-visits.ts';
 import { visits } from './visits-feature.ts';
 import { whereabouts } from './whereabouts.ts';
 import { ground } from './zones/rule-ground.ts';
+import { mirroredIn } from './mirrors/mirror-source.ts';
+import type { Copies } from './mirrors/copies.ts';
+import { MIRRORS } from '../wire/events/mirrors.ts';
 
 function hearsOfPlayers({ joined, left }: Pick<FeaturePlan, 'joined' | 'left'>): boolean {
   return joined.length + left.length > 0;
+}
+
+/** A regional feature that hears of players gets their list. One with mirrors also waits for a player's first rows. */
+export const regionVisitors: StateExtension = {
+  open({ feature, needed, watched }): Partial<VisitedState> {
+    const visitors = needed.get(REGION_VISITS) as Visitors | undefined;
+    if (visitors !== undefined) watched.set(REGION_VISITS, { undoLog: visitors.undoLog, readsTables: true });
+    const sources = mirroredIn(feature.plan.parts);
+    const lacksRows = (player: number): boolean => !(needed.get(MIRRORS) as Copies).hasAll(player, sources);
+    return { visitors, waitsFor: sources.length === 0 ? undefined : lacksRows };
+  },
+};
+
+interface VisitedState extends FeatureState, Waiting {
+  readonly visitors: Visitors | undefined;
 }
 
 /** Returns the name of the feature that calls this one's `joined` and `left`, if it has any. */
@@ -76,7 +95,9 @@ export function outsideTest(
 ): ((state: FeatureState, player: number) => boolean) | undefined {
   if (guarantee !== 'regional' || joined.length === 0) return undefined;
   const feature = formerly === undefined ? { name } : { name, formerly };
-  return (state, player) => !hasJoined(state.visitors as Visitors, player, feature) || isWaiting(state, player);
+  return (state, player) =>
+    !hasJoined((state as VisitedState).visitors as Visitors, player, feature) ||
+    isWaiting(state as VisitedState, player);
 }
 
 export function withNotHere<Call extends { readonly refusals: readonly string[] }>(call: Call): Call {

@@ -7,9 +7,9 @@ import type { WorldMaps } from '../world/maps/plots.ts';
 import { bareSetup, type ListedFeature } from '../world/core/world-setup.ts';
 import { refuseSteps } from './declared-steps.ts';
 import { asIndivisible, takeDivisible, withFindings } from './divisible.ts';
-import type { Taker } from './event-routes.ts';
+import { type Taker, routeTo } from './event-routes.ts';
 import type { OfferedBy } from './feature.ts';
-import { type Described, optionsOf } from './described.ts';
+import { optionsOf } from './described.ts';
 import { loggedFeature } from './logged-feature.ts';
 import { refuseLooks } from './looks.ts';
 import { takeMadeStock, type WithMadeStock } from './made-stock.ts';
@@ -30,12 +30,14 @@ import { refuseHearing, visitFeatures } from './visits.ts';
 import { catalogueIn, isOptions, refuseMisplaced, setupBy, tradeLimitsBy, type WorldOptions } from './world-options.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
-import { bagStaff } from './bags/bag-staff.ts';
+import { bagStaffCalls } from './bags/bag-staff.ts';
 import { changedFeatures } from './changed/changed-feature.ts';
 import { regionGoodsFeatures } from './region-goods/region-goods.ts';
-import { effectsOf, withOutcomeHandlers } from './effects/effect-rules.ts';
-import { effectsFeature } from './effects/effects-feature.ts';
 import { hasBags } from './region-goods/region-part.ts';
+import type { Assembled } from './logged-calls.ts';
+import { actingFeature } from './acting-feature.ts';
+import { BAG_STAFF } from '../wire/economy/bags.ts';
+import { kindsOf } from './part-kind.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -97,26 +99,32 @@ function worldFrom(
   const requests = Requests.of(features, names);
   const { copies, senders } = mirrorFeatures(features, names);
   const maps = worldMapsOf(features);
-  const effects = effectsOf(features);
+  const kinds = new Set(Object.values(features).flatMap(({ '~plan': plan }) => kindsOf(plan)));
+  const helpers = [...kinds].flatMap((kind) => kind.helpers?.(features) ?? []);
   const whole = { features, names, requests, maps, isAmongBags: Object.values(features).some(hasBags) };
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
   all.push(...Object.entries(features).flatMap(([name, each]) => changedFeatures(describedIn(name, each, whole))));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
-  if (effects.size > 0) all.push(effectsFeature(effects) as Feature);
+  all.push(...helpers);
   if (whole.isAmongBags) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);
   const added = [...visitFeatures(plans, maps !== undefined), ...(maps === undefined ? [] : [plotsOf(maps, whole)])];
   const goods = regionGoodsFeatures(
     Object.entries(features).map(([name, feature]) => describedIn(name, feature, whole)),
     catalogue,
+    loggedFeature,
   );
   return [...setup, ...added, ...copies, ...goods.first, ...all, ...senders, ...goods.last, ...further];
 }
 
-interface WholeWorld extends Pick<Described, 'names' | 'requests'> {
+interface WholeWorld extends Pick<Assembled, 'names' | 'requests'> {
   readonly features: Features;
   readonly maps: WorldMaps | undefined;
   readonly isAmongBags: boolean;
+}
+
+function bagStaff(): Feature {
+  return { ...(actingFeature(BAG_STAFF, 'holdings', bagStaffCalls()) as Feature), stockName: undefined };
 }
 
 function plotsOf(maps: WorldMaps, o: WholeWorld): Feature {
@@ -165,7 +173,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   return loggedFeature(describedIn(name, feature, o)) as Feature;
 }
 
-function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld): Described {
+function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld): Assembled {
   const takersOf = (event: string): readonly Taker[] =>
     Object.entries(o.features).flatMap(([taker, { guarantee, '~plan': its }]) => {
       const handler = its.taken.find((each) => each.event === event && each.from?.parts === plan.parts);
@@ -173,7 +181,11 @@ function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld
     });
   const placed = o.maps !== undefined && plan.guarantee === 'regional' ? { ...plan, maps: o.maps } : plan;
   const { names, requests, isAmongBags } = o;
-  return { name, plan: withOutcomeHandlers(name, placed, o.features), names, requests, isAmongBags, takersOf };
+  const extended = kindsOf(plan).reduce(
+    (former, kind) => kind.extendPlan?.(name, former, o.features) ?? former,
+    placed,
+  );
+  return { name, plan: extended, names, requests, isAmongBags, routeOf: (event) => routeTo(takersOf(event), plan) };
 }
 
 /** A client has its own `session` and `position`, and `await` would call a `then`. */

@@ -1,7 +1,7 @@
 // A studio's test learns which tables and scans would go wrong in zones.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { feature } from '../../src/authoring/feature.ts';
+import { feature } from '../../src/authoring/define-feature.ts';
 import { table } from '../../src/authoring/table.ts';
 import { world } from '../../src/authoring/world.ts';
 import { playerId } from '../../src/base/id.ts';

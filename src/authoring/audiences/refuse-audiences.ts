@@ -8,7 +8,7 @@ import { namesPlayers } from '../../wire/personal-marks.ts';
 import { formOf } from '../../wire/schema.ts';
 import { GROUP_BYTES_MAX, GROUPS_MAX } from '../../wire/space/audiences.ts';
 import type { FeaturePlan, SomeFeature } from '../plan.ts';
-import type { Table } from '../table.ts';
+import { type Table, isTable } from '../table.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function refuseAudiences(features: Readonly<Record<string, SomeFeature>>): void {
@@ -19,7 +19,7 @@ export function refuseAudiences(features: Readonly<Record<string, SomeFeature>>)
   for (const { name, plan } of plans) {
     if (plan.sight !== undefined) refuse(`"${name}" has .sight`, featureFault(plan));
     for (const [table, part] of Object.entries(plan.parts))
-      if (part.kind === 'table' && part.audience !== undefined)
+      if (isTable(part) && part.audience !== undefined)
         refuse(`${name}.${table} has .shownTo`, featureFault(plan) ?? tableFault(part, part.audience));
   }
 }

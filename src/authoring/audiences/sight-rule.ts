@@ -7,12 +7,13 @@ import { GROUP_BYTES_MAX, GROUPS_MAX, NO_GROUPS, SHOWN_TO_MAX } from '../../wire
 import type { Feature } from '../../world/core/feature.ts';
 import { isIdle } from '../../world/core/idle-promise.ts';
 import type { PlayerSight } from '../../world/hooks/player-sight.ts';
-import type { Parts } from '../context.ts';
 import type { FeatureState } from '../feature-state.ts';
-import type { FeaturePlan } from '../plan.ts';
+import { type FeaturePlan, isFeature } from '../plan.ts';
 import { decide } from '../rule.ts';
 import { ofPlayer } from '../shown-parts.ts';
 import { outsideTest } from '../visits.ts';
+import type { SomeParts } from '../some-part.ts';
+import { isTable } from '../table.ts';
 
 /** A former primary takes no more changes. Beyond this many, the state stops noting them. */
 const CHANGED_MAX = 65_536;
@@ -59,13 +60,13 @@ function noteChanges({ watched }: FeatureState, changed: Set<number>): number {
   return changed.size;
 }
 
-function ownParts(parts: Parts, reading: FeatureState['reading'], player: number): object {
+function ownParts(parts: SomeParts, reading: FeatureState['reading'], player: number): object {
   const own = Object.entries(parts).flatMap(([name, part]) => {
     const view = reading[name] as Methods | undefined;
     if (view === undefined) return [];
-    if (part.kind === 'feature') return [[name, ownParts(part.parts as Parts, view, player)]];
+    if (isFeature(part)) return [[name, ownParts(part.parts, view, player)]];
     if ('~source' in part) return [[name, onlyFor(player, view, Object.keys(view))]];
-    return part.kind === 'table' && ofPlayer(part) !== undefined ? [[name, onlyFor(player, view, ['get'])]] : [];
+    return isTable(part) && ofPlayer(part) !== undefined ? [[name, onlyFor(player, view, ['get'])]] : [];
   });
   return Object.fromEntries(own);
 }

@@ -8,16 +8,19 @@ import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { FeatureState } from '../feature-state.ts';
 import { readItems } from '../item-holdings.ts';
 import type { FeaturePlan } from '../plan.ts';
-import { isEmpty } from '../region-goods/orders-state.ts';
+import { isEmpty, type WithOrders } from '../region-goods/orders-state.ts';
 import { BAG_COUNT } from './row-bags.ts';
 import { strandingRisks } from './stranding-risks.ts';
+import type { WithLedger } from '../held-record.ts';
 
-export function isFilled({ ledger, orders }: FeatureState, bag: Bag): boolean {
+type State = FeatureState & WithLedger & WithOrders;
+
+export function isFilled({ ledger, orders }: State, bag: Bag): boolean {
   const copy = orders?.copies.get(bagNumber(bag));
   return ledger?.isFilled(bagNumber(bag)) ?? (copy !== undefined && !isEmpty(copy));
 }
 
-export function bagHooks(feature: string, plan: FeaturePlan): NonNullable<Feature<FeatureState>['bags']> {
+export function bagHooks(feature: string, plan: FeaturePlan): NonNullable<Feature<State>['bags']> {
   return {
     warnings: strandingRisks(feature, plan).map(
       (risk) => `${risk}. Also write { apiLevel: ${FIRST_LEVELS['bag-heirs']} } in world().`,

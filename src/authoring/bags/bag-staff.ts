@@ -1,25 +1,24 @@
 // Lets staff move goods out of a bag, such as one whose row is gone. Items keep their IDs and properties.
 //
-// `world()` adds this feature to a world with bags, because a released feature can't gain a command.
+// `world()` adds these calls as a feature to a world with bags, because a released feature can't gain a command.
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { t } from '../../wire/columns.ts';
-import { BAG_STAFF, isBagNumber } from '../../wire/economy/bags.ts';
+import { isBagNumber } from '../../wire/economy/bags.ts';
 import { stacksColumn } from '../../wire/economy/goods.ts';
-import type { Feature } from '../../world/core/feature.ts';
 import { bagRefusals, giveRefusals } from '../../world/ledger/item-ledger.ts';
-import { actingFeature } from '../acting-feature.ts';
 import { call } from '../call.ts';
-import { feature } from '../feature.ts';
+import { helperFeature } from '../feature.ts';
 import { itemLedger } from '../goods-parts.ts';
 import { reject } from '../reject.ts';
+import type { SomeFeature } from '../plan.ts';
 
-export function bagStaff(): Feature {
+export function bagStaffCalls(): SomeFeature {
   const goods = {
     gold: t.int(0, GOLD_MAX).default(0),
     items: t.items(TRADE_ITEMS_MAX).default([]),
     stacks: stacksColumn.default([]),
   };
-  const calls = feature('linearizable', { ledger: itemLedger }).commandsBy('operator', {
+  return helperFeature({ ledger: itemLedger }).commandsBy('operator', {
     'holdings.move': call(
       {
         takes: { bag: t.int, player: t.player, ...goods },
@@ -39,5 +38,4 @@ export function bagStaff(): Feature {
       },
     ),
   });
-  return { ...(actingFeature(BAG_STAFF, 'holdings', calls) as Feature), stockName: undefined };
 }

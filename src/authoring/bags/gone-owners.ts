@@ -16,6 +16,7 @@ import type { FeaturePlan } from '../plan.ts';
 import { rowKey } from '../shown-tables.ts';
 import { isFilled } from './bag-hooks.ts';
 import { bagFactsOf } from './row-bags.ts';
+import { isTable } from '../table.ts';
 
 /** `after` is the `next` of the previous page. */
 const page = object({ table: text(1, 64), after: nullable(rowKey) });
@@ -47,7 +48,7 @@ export function goneOwnerQueries(feature: string, plan: FeaturePlan): Readonly<R
 function ruledBagsOf({ parts }: FeaturePlan): ReadonlyMap<string, readonly string[]> {
   return new Map(
     Object.entries(parts).flatMap(([name, part]) => {
-      const bags = part.kind === 'table' ? [...bagFactsOf(part.columns)] : [];
+      const bags = isTable(part) ? [...bagFactsOf(part.columns)] : [];
       const ruled = bags.filter(([, { bagOwner, ifOwnerGone }]) => bagOwner !== undefined && ifOwnerGone === undefined);
       return ruled.length === 0 ? [] : [[name, ruled.map(([column]) => column)] as const];
     }),

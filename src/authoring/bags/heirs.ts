@@ -10,7 +10,7 @@ import { isGone } from '../../world/core/player-status.ts';
 import { HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { t } from '../../wire/columns.ts';
 import { type Bag, bagOf } from '../../wire/economy/bags.ts';
-import { type ContextOf, feature } from '../feature.ts';
+import { type ContextOf, helperFeature } from '../feature.ts';
 import { itemHoldings } from '../goods-parts.ts';
 import type { ItemHoldings } from '../item-holdings.ts';
 import type { FeaturePlan } from '../plan.ts';
@@ -26,7 +26,7 @@ const WAIT_MS_MAX = 600_000;
 /** Lists the bags that hold goods, and whose row is gone. */
 export const abandonedBags = table({ bag: t.int.key, reportedAt: t.int });
 
-const parts = feature('linearizable', {
+const parts = helperFeature({
   goods: itemHoldings,
   abandoned: abandonedBags,
   heirs: table({ bag: t.int.key, heir: t.player.optional, triesAt: t.time }),

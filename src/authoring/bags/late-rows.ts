@@ -5,8 +5,9 @@ import type { EntryContext } from '../../world/core/feature.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { Row } from '../rows.ts';
+import type { WithPlots } from '../maps/world-maps.ts';
 
-export function endLateRows({ plots, tables, undoLog }: FeatureState, context: EntryContext): void {
+export function endLateRows({ plots, tables, undoLog }: FeatureState & WithPlots, context: EntryContext): void {
   if (plots === undefined) return;
   const { register, copies } = plots;
   copies.link = zoneHooksOf(context)?.link;

@@ -4,14 +4,14 @@
 import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { FeaturePlan } from '../plan.ts';
-import type { Table } from '../table.ts';
+import { type Table, isTable } from '../table.ts';
 import { bagColumnsOf, hasHeir } from './row-bags.ts';
 import { strandingRisks } from './stranding-risks.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function refuseBags(feature: string, plan: FeaturePlan): void {
   for (const [name, part] of Object.entries(plan.parts)) {
-    if (part.kind !== 'table') continue;
+    if (!isTable(part)) continue;
     for (const column of bagColumnsOf(part.columns)) {
       const fault = faultOf(plan, part, column) ?? optionFault(plan, part, column);
       if (fault !== undefined) throw new InvalidInputError(`${feature}.${name}.${column} is a bag, ${fault}`);

@@ -5,7 +5,7 @@
 // 2. No two bags of a world get the same number. Each log has its own span, and counts on from its time at least. So a
 //    log that has lost entries, or was restored, repeats no number.
 // 3. A player's bag never gets another player. Otherwise its untradeable goods would change hands.
-import { InvalidInputError } from '../../base/errors.ts';
+import { InvalidInputError, rejected } from '../../base/errors.ts';
 import type { ColumnFacts, Columns } from '../../wire/columns.ts';
 import {
   type Bag,
@@ -16,18 +16,21 @@ import {
   isBag,
   playerOfBag,
   withPlayer,
+  BAG_NOT_EMPTY,
 } from '../../wire/economy/bags.ts';
 import type { Surroundings } from '../../world/core/feature.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { lastBagCount } from '../../world/ledger/bag-changes.ts';
 import type { DroppedBag } from '../capability.ts';
+import type { StateExtension } from '../state-extension.ts';
+import type { RowFiller } from '../rows.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
 /** A feature keeps the count of its last bag under this name, beside those of its `t.id` columns. */
 export const BAG_COUNT = '$bags';
 
-export interface BagMeans {
+interface BagMeans {
   nextNumber(): number;
   dropped(dropped: DroppedBag): void;
 }
@@ -54,13 +57,33 @@ export function bagFactsOf(columns: Columns): ReadonlyMap<string, ColumnFacts> {
 }
 
 /** Returns the next bag's count, which the feature must keep, and its number. */
-export function nextBag(here: Surroundings, nowMs: number): { readonly count: number; readonly number: number } {
+function nextBag(here: Surroundings, nowMs: number): { readonly count: number; readonly number: number } {
   const count = Math.max(nowMs, lastBagCount(runningFeaturesOf({ here })) + 1);
   if (count >= BAG_SPAN) throw new InvalidInputError('this log has no numbers left for bags: check its clock');
   return { count, number: FIRST_BAG + here.number * BAG_SPAN + count };
 }
 
-export class RowBags {
+export const bagColumns: StateExtension = {
+  fillerOf({ table, stored }, call, reached) {
+    if (bagColumnsOf(table.columns).length === 0) return undefined;
+    return new RowBags(stored.name, table.columns, {
+      nextNumber() {
+        const { count, number } = nextBag(call.here, call.nowMs);
+        reached.set(BAG_COUNT, { count, key: null });
+        const bag = call.tap?.id(number) ?? number;
+        call.onNewBag?.(bag);
+        return bag;
+      },
+      // The check waits for the rule's end, so the rule may empty the bag before or after it deletes the row.
+      dropped(dropped) {
+        const check = call.onDroppedBag ?? (() => rejected(BAG_NOT_EMPTY));
+        call.checkAtEnd(() => check(dropped));
+      },
+    });
+  },
+};
+
+class RowBags implements RowFiller {
   readonly #table: string;
   readonly #bags: ReadonlyMap<string, ColumnFacts>;
   readonly #means: BagMeans;

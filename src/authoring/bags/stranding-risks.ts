@@ -5,14 +5,14 @@ import type { ColumnFacts } from '../../wire/columns.ts';
 import type { FeaturePlan } from '../plan.ts';
 import { playerStatus } from '../player-status.ts';
 import { placedColumnsOf } from '../maps/placed-columns.ts';
-import type { Table } from '../table.ts';
+import { type Table, isTable } from '../table.ts';
 import { playersOf } from '../zones/table-homes.ts';
 import { bagFactsOf, hasHeir } from './row-bags.ts';
 
 /** Returns a sentence for each such column, which says what to write. */
 export function strandingRisks(feature: string, plan: FeaturePlan): readonly string[] {
   return Object.entries(plan.parts).flatMap(([name, part]) => {
-    if (part.kind !== 'table') return [];
+    if (!isTable(part)) return [];
     return [...bagFactsOf(part.columns)].flatMap(([column, facts]) => {
       const risk =
         erasureRisk(part) ??
@@ -68,7 +68,7 @@ function mapRisk(plan: FeaturePlan, table: Table, advice: string | undefined): s
   const when = hasInstances(plan) ? 'when an instance closes' : 'when a map is removed';
   if (endsWithMap(table)) return advice && `${when}: ${advice}`;
   const anchor = table.zoned?.of === undefined ? undefined : parts[table.zoned.of];
-  if (anchor === undefined || (anchor.kind === 'table' && !endsWithMap(anchor))) return undefined;
+  if (anchor === undefined || (isTable(anchor) && !endsWithMap(anchor))) return undefined;
   return `${when}, because its row belongs to "${table.zoned?.of}": give the table a t.place, and the bag an heir`;
 }
 

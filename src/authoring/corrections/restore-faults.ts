@@ -7,17 +7,17 @@ import type { Restorable } from '../../world/rows/corrections.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import type { Described } from '../described.ts';
 import { tableIn } from '../row-edits.ts';
+import { kindOf } from '../part-kind.ts';
+import { isCapability } from '../capability.ts';
 
-/** These parts change nothing outside their feature's log. A new kind of part counts as one that may. */
-const HARMLESS: readonly string[] = ['table', 'layer', 'push', 'feature', 'positions', 'removed'];
-
-export function restoreFaults({ name, plan, requests }: Described): Restorable {
+/** `hasRequests` says whether any feature of the world answers requests. */
+export function restoreFaults({ name, plan }: Described, hasRequests: boolean): Restorable {
   const { parts, guarantee, due } = plan;
   const mayMoveGoods =
     plan.taken.length > 0 ||
-    (requests !== undefined && (guarantee === 'regional' || plan.requests !== undefined)) ||
+    (hasRequests && (guarantee === 'regional' || plan.requests !== undefined)) ||
     Object.values(parts).some((part) =>
-      part.kind === 'capability' ? part.of === 'holdings' || part.of === ORDERS : !HARMLESS.includes(part.kind),
+      isCapability(part) ? part.of === 'holdings' || part.of === ORDERS : kindOf(plan, part).staysInLog !== true,
     );
   // A mirror or a hand-written feature doesn't say what becomes of the rows that it reads.
   const isTied = (all: readonly Feature[]): boolean =>

@@ -25,7 +25,7 @@ import { isRevised } from '../../world/core/revision.ts';
 import type { Table as Stored } from '../../world/tables/table.ts';
 import { birthLog, hasId } from '../../world/zones/birth-logs.ts';
 import { doubt, rowId } from '../../world/zones/pointers.ts';
-import { type Home, keyText } from '../../world/partitions/table-zoning.ts';
+import { type Home, keyText, type ZonedState } from '../../world/partitions/table-zoning.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { Zone } from '../../world/zones/zone.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
@@ -35,6 +35,7 @@ import { type Row, WrittenRows } from '../rows.ts';
 import { type Table, having } from '../table.ts';
 import { tableHomes } from '../zones/table-homes.ts';
 import { checkedKeyOf, orRefusal, refusal } from './correct-row.ts';
+import type { WithPlots } from '../maps/world-maps.ts';
 
 type Rules = Restorable & Pick<Correctable, 'plans'>;
 
@@ -125,7 +126,7 @@ class TableRestore {
 
   /** Another instance may lie on the same plot by now, and its rows must stay as they are. */
   #mapFault(row: Row): string | undefined {
-    const { plots, placeOfObject } = this.#o.state;
+    const { plots, placeOfObject }: ZonedState & WithPlots = this.#o.state;
     if (plots === undefined) return undefined;
     const places =
       this.#home?.kind === 'object'

@@ -14,7 +14,7 @@ import { outcomeForm, shapeOfPart } from '../argument-shapes.ts';
 import type { Call } from '../entry.ts';
 import type { FeaturePlan, FinishedRun, SomeFeature, TakenRun } from '../plan.ts';
 import { canRead, type Finished, finished, outcomeMark, started, type Values } from './effect-events.ts';
-import type { DescribedEffect, Effects, EffectStarter } from './effect.ts';
+import type { DescribedEffect, Effects, EffectStarter, Effect } from './effect.ts';
 
 const DRAW_MAX: number = 2 ** 40 - 1;
 /** An event has this much room beside the largest input, its names and its key. */
@@ -84,7 +84,7 @@ function namedEffects(
       throw new InvalidInputError(
         `the name of the effect ${feature}.${part} has over ${EVENT_NAME_MAX} bytes: shorten it`,
       );
-    return names.map((name) => ({ name: `${name}.${part}`, part, effect: each['~effect'] }));
+    return names.map((name) => ({ name: `${name}.${part}`, part, effect: (each as Effect)['~effect'] }));
   });
 }
 

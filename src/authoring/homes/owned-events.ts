@@ -1,6 +1,6 @@
 // Sends an event whose handlers have `{ owner }` to its players' homes.
 //
-// `entry.ts` sends through it. Each handler of the economy then gets an event of its own, so none gets it twice.
+// `event-routes.ts` puts it into the event's route. Each handler of the economy then gets an event of its own, so none gets it twice.
 import { InvalidInputError } from '../../base/errors.ts';
 import { ROUTED_BYTES_MAX } from '../../wire/economy/homes.ts';
 import { encodeEvent } from '../../wire/events/events.ts';

@@ -7,8 +7,17 @@ import { keysOf } from '../../world/tables/plan.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { AnyRow as Row } from '../../world/tables/row-form.ts';
+import type { AccessWatch } from '../rows.ts';
+import type { StateExtension } from '../state-extension.ts';
 
-export class OwnerWatch {
+export const ownedTables: StateExtension = {
+  open({ tables }) {
+    for (const { table, stored, views } of tables)
+      if (table.owner !== undefined) for (const view of views) view.watch = new OwnerWatch(stored, table.owner);
+  },
+};
+
+export class OwnerWatch implements AccessWatch {
   /** It's true if the last owner's slot is elsewhere, so that this run will be undone. */
   isGathering = false;
   readonly #table: Table<Row>;

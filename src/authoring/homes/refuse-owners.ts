@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
 import type { FeaturePlan } from '../plan.ts';
 import { partNamed } from '../push.ts';
-import type { Table } from '../table.ts';
+import { type Table, isTable } from '../table.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function refuseOwners(feature: string, plan: FeaturePlan): void {
@@ -15,7 +15,7 @@ export function refuseOwners(feature: string, plan: FeaturePlan): void {
     if (first !== undefined) throw new InvalidInputError(`${subject} has an owner, ${first}`);
   };
   for (const [name, part] of Object.entries(plan.parts))
-    if (part.kind === 'table' && part.owner !== undefined) refuse(`${feature}.${name}`, tableFault(part, part.owner));
+    if (isTable(part) && part.owner !== undefined) refuse(`${feature}.${name}`, tableFault(part, part.owner));
   for (const { from, event, owner } of plan.taken)
     if (owner !== undefined)
       refuse(`${feature} on ${event}`, ownerFault(partNamed(from?.parts ?? {}, event, 'event'), owner));

@@ -1,6 +1,6 @@
 // Implements `get`, `set` and `reset` of a layer for a studio's rules. Wrong use throws a sentence for the author.
 //
-// `feature-state.ts` asks for each layer of a new state.
+// `layer-kind.ts` asks for each layer of a new state.
 // Invariant: only the log that has all edits of a map reads or writes its tiles.
 import { InvalidInputError } from '../../base/errors.ts';
 import { addReadSteps, addSteps, STEPS_OF } from '../../base/step-budget.ts';

@@ -5,15 +5,8 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { LAYERS_MAX } from '../../base/tile-layers.ts';
 import type { LayerCode } from '../../world/layers/region-layers.ts';
 import type { Atlas } from '../../world/terrain/atlas.ts';
-import type { Parts } from '../context.ts';
 import type { SomeFeature } from '../plan.ts';
-
-/** Returns the parts with each layer replaced by the table of its edits. */
-export function storedParts(parts: Parts): Parts {
-  return Object.fromEntries(
-    Object.entries(parts).map(([name, part]) => [name, part.kind === 'layer' ? part['~layer'].table : part]),
-  );
-}
+import type { Layer } from './layer-api.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function layersOf(features: Readonly<Record<string, SomeFeature>>, atlas: Atlas | undefined): LayerCode[] {
@@ -22,7 +15,7 @@ export function layersOf(features: Readonly<Record<string, SomeFeature>>, atlas:
     Object.entries(feature.parts).flatMap(([partName, part]) => {
       if (part.kind !== 'layer') return [];
       const name = `${featureName}.${partName}`;
-      const { form, generate, on = maps } = part['~layer'];
+      const { form, generate, on = maps } = (part as Layer)['~layer'];
       const fault = faultOf(feature, on, maps);
       if (fault !== undefined) throw new InvalidInputError(`the layer ${name} ${fault}`);
       return [{ name, form, generate: tileGenerator(name, feature['~plan'], generate), on }];

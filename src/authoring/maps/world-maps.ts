@@ -5,22 +5,20 @@
 import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
-import type { NeededStates } from '../../world/core/feature.ts';
 import type { Atlas } from '../../world/terrain/atlas.ts';
-import { type PlacedTable, plotIndexes } from '../../world/terrain/placed-rows.ts';
+import { plotIndexes } from '../../world/terrain/placed-rows.ts';
 import type { Plots, WorldMaps } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
-import type { UndoLog } from '../../world/tables/undo-log.ts';
-import type { Parts } from '../context.ts';
-import type { Call } from '../entry.ts';
 import { layersOf } from '../layers/world-layers.ts';
-import type { FeaturePlan, SomeFeature } from '../plan.ts';
-import type { Sight } from '../sight.ts';
-import { type Table, having } from '../table.ts';
+import type { SomeFeature } from '../plan.ts';
+import { type Table, having, isTable } from '../table.ts';
 import { digestOf } from './blueprint.ts';
 import { placedColumnsOf } from './placed-columns.ts';
 import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
+import type { StateExtension } from '../state-extension.ts';
+import { zonedRulesOf } from '../zones/zoned-rules.ts';
+import type { SomeParts } from '../some-part.ts';
 
 /** Returns `undefined` for a world without maps. Throws `InvalidInputError` with a sentence for the author. */
 export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): WorldMaps | undefined {
@@ -45,7 +43,7 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
   return { atlas, layers, doorColumns, apiLevel, digest: digestOf([editions, atlas.start, hearers]) };
 }
 
-export function atlasesIn(parts: Parts): readonly Atlas[] {
+export function atlasesIn(parts: SomeParts): readonly Atlas[] {
   return Object.values(parts).flatMap((part) => ('~atlas' in part ? [part['~atlas'] as Atlas] : []));
 }
 
@@ -61,25 +59,29 @@ export function withPlotIndexes(plan: Plan<Fields>, table: Table, maps: WorldMap
   };
 }
 
-interface NewState {
-  readonly tables: readonly { readonly table: Table; readonly stored: PlacedTable['table'] }[];
-  readonly undoLog: UndoLog;
-  readonly call: Call;
+export interface WithPlots {
+  /** It's `undefined` in a world without maps. */
+  readonly plots?: Plots | undefined;
 }
 
-/** Shows `$plots` the tables of a feature's new state. Returns what maps replace in the context of its rules. */
-export function joinMaps({ maps }: FeaturePlan, needed: NeededStates, state: NewState): Partial<Pick<Sight, 'move'>> {
-  const plots = needed.get(PLOTS) as Plots | undefined;
-  // An export loads removed features with their former code. Their rows stand on no map.
-  if (maps === undefined || plots?.maps !== maps) return {};
-  for (const { table, stored } of state.tables) {
-    const columns = placedColumnsOf(table);
-    if (columns !== undefined) plots.register.placed.add({ ...columns, table: stored, undoLog: state.undoLog });
-  }
-  if (state.call.zoned !== undefined) state.call.zoned.plots = plots;
-  state.call.placed = (entry) => onMapOfStay(plots, entry);
-  return { move: moveOnMaps(plots, state.call) };
-}
+/** Shows `$plots` the tables of a feature's new state, and lets its rules move players on maps. */
+export const tablesOnMaps: StateExtension = {
+  open({ feature, needed, tables, undoLog, call, members }): WithPlots {
+    const { maps } = feature.plan;
+    const plots = needed.get(PLOTS) as Plots | undefined;
+    // An export loads removed features with their former code. Their rows stand on no map.
+    if (maps === undefined || plots?.maps !== maps) return { plots };
+    for (const { table, stored } of tables) {
+      const columns = placedColumnsOf(table);
+      if (columns !== undefined) plots.register.placed.add({ ...columns, table: stored, undoLog });
+    }
+    const zoned = zonedRulesOf(call);
+    if (zoned !== undefined) zoned.plots = plots;
+    call.placed = (entry) => onMapOfStay(plots, entry);
+    members['move'] = moveOnMaps(plots, call);
+    return { plots };
+  },
+};
 
 function refuseMisuse(name: string, { guarantee, parts, '~plan': plan }: SomeFeature, hasMaps: boolean): void {
   const [door] = doorColumnsIn(name, parts);
@@ -90,9 +92,9 @@ function refuseMisuse(name: string, { guarantee, parts, '~plan': plan }: SomeFea
   throw new InvalidInputError(`${what}, but the world has no maps: list the result of tilemaps() among the parts`);
 }
 
-function doorColumnsIn(feature: string, parts: Parts): readonly DoorColumn[] {
+function doorColumnsIn(feature: string, parts: SomeParts): readonly DoorColumn[] {
   return Object.entries(parts).flatMap(([name, part]) => {
-    if (part.kind !== 'table') return [];
+    if (!isTable(part)) return [];
     const doors = having(part, 'blocks').map((column) => ({ of: `${feature}.${name}`, column }));
     if (doors.length === 0 || placedColumnsOf(part) !== undefined) return doors;
     throw new InvalidInputError(`rows of ${feature}.${name} block tiles, but stand nowhere: add a column t.place`);

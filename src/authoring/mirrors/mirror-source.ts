@@ -3,8 +3,8 @@
 // `mirrored-table.ts` and `mirrored-goods.ts` are sources. Any other part becomes one by the field `~mirror`.
 import type { NeededStates, Surroundings } from '../../world/core/feature.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
-import type { Parts } from '../context.ts';
 import type { Names } from '../names.ts';
+import type { SomeParts } from '../some-part.ts';
 
 /** A source as its own log sees it. */
 export interface SourceRows {
@@ -51,6 +51,6 @@ export interface Mirrorable<Api> {
 }
 
 /** Returns the sources of the mirrors among a feature's parts. */
-export function mirroredIn(parts: Parts): readonly MirrorSource[] {
+export function mirroredIn(parts: SomeParts): readonly MirrorSource[] {
   return Object.values(parts).flatMap((part) => ('~source' in part ? [part['~source'] as MirrorSource] : []));
 }

@@ -10,7 +10,7 @@ import type { FeatureState } from '../feature-state.ts';
 import type { SomeFeature } from '../plan.ts';
 import type { ReadRows, Row } from '../rows.ts';
 import type { MirrorSource, Sender } from './mirror-source.ts';
-import type { Table } from '../table.ts';
+import { type Table, isTable } from '../table.ts';
 
 /** The methods by which a regional rule reads the mirror of a table. */
 export interface MirroredTable<Row> {
@@ -40,7 +40,7 @@ function columnsToMirror({ guarantee, parts }: SomeFeature, table: string): Colu
       `mirror() copies tables of linearizable features, and that of "${table}" is ${guarantee}`,
     );
   const part = Object.hasOwn(parts, table) ? parts[table] : undefined;
-  if (part?.kind !== 'table')
+  if (!isTable(part))
     throw new InvalidInputError(`mirror() finds no table "${table}" in its feature: name one that it has`);
   const facts = Object.entries(part.columns).map(([name, column]) => ({ name, ...column['~column'] }));
   const keys = facts.filter(({ traits }) => traits.includes('key'));

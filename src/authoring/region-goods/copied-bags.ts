@@ -1,6 +1,6 @@
 // Keeps each copy of a bag with its row: when the row changes zones, ends without a rule, or is restored.
 //
-// `feature-zoning.ts`, `logged-feature.ts` and `orders-feature.ts` call it.
+// `logged-feature.ts` and `orders-feature.ts` call it.
 // Invariant: if a row is gone and its bag holds goods, the economy hears of it.
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
 import { bequeathed, reviewed } from '../../wire/economy/orders.ts';
@@ -11,18 +11,23 @@ import type { AnyRow } from '../../world/tables/row-form.ts';
 import { decodeCarried } from '../../world/partitions/carried-values.ts';
 import { keyText, TableZoning, type ZonedState } from '../../world/partitions/table-zoning.ts';
 import type { CarriedRow, Partition } from '../../world/partitions/zoning.ts';
-import { copiesPlan, economyOf, expectedPlan, type OrdersState, sendToEconomy } from './orders-state.ts';
+import {
+  copiesPlan,
+  economyOf,
+  expectedPlan,
+  type OrdersState,
+  sendToEconomy,
+  type WithOrders,
+} from './orders-state.ts';
 import { bagFactsOf, heirOf } from '../bags/row-bags.ts';
-import type { Parts } from '../context.ts';
 import type { Table } from '../table.ts';
+import { FeatureZoning } from '../zones/feature-zoning.ts';
+import type { SomeParts } from '../some-part.ts';
 
 /** One entry doubts this many copies, and the next entry goes on. */
 const CHECKED_PER_ENTRY_MAX = 4_096;
 
-/** Only a regional feature that lists the goods has `orders`. */
-export interface BagsState extends ZonedState {
-  readonly orders?: OrdersState | undefined;
-}
+type BagsState = ZonedState & WithOrders;
 
 const CARRIED_PLANS = [copiesPlan, expectedPlan] as readonly object[] as readonly Plan<Fields>[];
 
@@ -31,8 +36,26 @@ export const copiesZoning: TableZoning<ZonedState> = new TableZoning(
   CARRIED_PLANS.map((plan) => ({ name: plan.name, plan, home: { kind: 'row', column: 'bag', of: '' } })),
 );
 
+/** Moves the copy of each bag together with its row. */
+export class ZoningWithBags extends FeatureZoning<BagsState> {
+  override take(state: BagsState, partition: Partition): readonly CarriedRow[] {
+    const rows = super.take(state, partition);
+    return state.orders === undefined ? rows : rows.flatMap((row) => [row, ...takeCopies(state, row, partition)]);
+  }
+
+  override put(state: BagsState, row: CarriedRow): string | undefined {
+    return state.orders !== undefined && copiesZoning.understands(row)
+      ? copiesZoning.put(state.orders.whole, row)
+      : super.put(state, row);
+  }
+
+  override understands(row: CarriedRow): boolean {
+    return super.understands(row) || copiesZoning.understands(row);
+  }
+}
+
 /** Takes the copies of a row that leaves the log. */
-export function takeCopies(
+function takeCopies(
   { orders, tables }: BagsState,
   { table, bytes, anchor }: CarriedRow,
   partition: Partition,
@@ -49,7 +72,7 @@ export function takeCopies(
 }
 
 /** Forgets the bags of the rows that the entry has deleted, by a rule or otherwise. */
-export function forgetDeleted({ orders, tables, undoLog }: BagsState, parts: Parts): void {
+export function forgetDeleted({ orders, tables, undoLog }: BagsState, parts: SomeParts): void {
   for (const table of tables) {
     for (const row of table.plan.bags === undefined ? [] : undoLog.deletedFrom(table.name)) {
       // A row can leave and return in one entry.

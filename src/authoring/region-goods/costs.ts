@@ -44,6 +44,7 @@ import {
   type OpenCost,
   type OrdersState,
   sendToEconomy,
+  type WithOrders,
 } from './orders-state.ts';
 import { callerOf, checkedStake } from './rule-orders.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
@@ -110,7 +111,7 @@ export function withCost(
     apply(state, args, context) {
       const [bytes, stake] = [encodeWith(command.args, args), stakeOf(args)];
       if (stake === FREE) return applyFree(state, args, context);
-      const orders = state.orders as OrdersState;
+      const orders = (state as WithOrders).orders as OrdersState;
       const [{ player, nowMs }, { at, look }, by] = [context, context as Entry, callerOf(context, options)];
       const id = idOf(by, nowMs);
       if (!orders.hasRoomFor(player) || !sendToEconomy(reserve, { id, by, stake }, context)) return rejected(TOO_BUSY);
@@ -129,7 +130,14 @@ export function awaitingOrders(apply: Costly['apply'], options: RuleOptions): Co
     if ((decision.value ?? null) === null) return AWAITS_REPLY;
     const [{ player, nowMs }, by] = [context, callerOf(context, options)];
     const kept = keptReply(commandNamed(options.at, context) as NamedCommand, decision, context);
-    state.orders?.costs.put({ id: idOf(by, nowMs), player, by, stage: 'ordered', kept, dueMs: nowMs + ORDERED_MS_MAX });
+    (state as WithOrders).orders?.costs.put({
+      id: idOf(by, nowMs),
+      player,
+      by,
+      stage: 'ordered',
+      kept,
+      dueMs: nowMs + ORDERED_MS_MAX,
+    });
     return AWAITS_REPLY;
   };
 }

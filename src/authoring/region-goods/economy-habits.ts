@@ -6,6 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 import { rulesIn } from '../declared-steps.ts';
 import type { FeaturePlan } from '../plan.ts';
+import { isCapability } from '../capability.ts';
 
 const COMMENT_OR_TEXT = /\/\/.*|\/\*[^]*?\*\/|(['"`])(?:\\[^]|(?!\1)[^\\])*\1/g;
 const METHOD = /([\w$]+)\s*\.(move|take|give|earn|spend|pay|useUp|make|try\.\w+)\(/g;
@@ -27,7 +28,7 @@ export function refuseEconomyHabits(name: string, plan: FeaturePlan): void {
     const source = String(rule.written ?? rule).replaceAll(COMMENT_OR_TEXT, ' ');
     for (const { 0: call, 1: partName = '', 2: method = '', index } of source.matchAll(METHOD)) {
       const part = plan.parts[partName];
-      if (part?.kind !== 'capability' || part.of !== ORDERS) continue;
+      if (!isCapability(part) || part.of !== ORDERS) continue;
       const [found, instead] = [
         `a rule of "${name}" has ${partName}.${method}(…)`,
         INSTEAD[method.replace(/\..*/, '')],

@@ -43,11 +43,10 @@ import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import type { CallUnderWay, Capability } from '../capability.ts';
 import { type Call, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
-import { type ContextOf, feature } from '../feature.ts';
+import { type ContextOf, helperFeature } from '../feature.ts';
 import { itemHoldings } from '../goods-parts.ts';
 import type { ItemStake } from '../item-holdings.ts';
 import { type Described, optionsOf } from '../described.ts';
-import { loggedFeature } from '../logged-feature.ts';
 import { Names } from '../names.ts';
 import { reject } from '../reject.ts';
 import { table } from '../table.ts';
@@ -76,7 +75,7 @@ const regions: Capability<{ readonly contents: Contents; readonly call: CallUnde
   look: () => ({}),
 };
 
-const parts = feature('linearizable', {
+const parts = helperFeature({
   goods: itemHoldings,
   regions,
   reservations: table({
@@ -111,6 +110,8 @@ const rules = parts
     abandoned: takes({ after: t.int.default(0) }, ({ abandoned }, { after }) => abandoned.all(after, LISTED_MAX)),
   });
 
+export type Assemble = (described: Described) => Feature<FeatureState>;
+
 const described: Described = {
   name: GOODS,
   plan: {
@@ -119,14 +120,14 @@ const described: Described = {
     storage: { reservations: { told: [] }, abandoned: { told: [] } },
   },
   names: new Names({}),
-  takersOf: () => [],
 };
 
+/** `assemble` turns a described feature into the one that a log runs. */
 export function goodsFeature(
   catalogue: Catalogue,
   reports: readonly NotedRule[],
   alerts: OrderAlerts,
-  isLevel4: boolean,
+  { isLevel4, assemble }: { readonly isLevel4: boolean; readonly assemble: Assemble },
 ): Feature<FeatureState> {
   const index = new CatalogueIndex(catalogue);
   // A region may get a new kind before the economy does. Its order then waits for the publish.
@@ -157,7 +158,7 @@ export function goodsFeature(
     count(orders, outcome.refusal, context);
   };
   return {
-    ...loggedFeature({ ...described, plan: withForfeits(withHeirs(described.plan, isLevel4), isLevel4) }),
+    ...assemble({ ...described, plan: withForfeits(withHeirs(described.plan, isLevel4), isLevel4) }),
     ...(isLevel4 && forfeiting),
     events: [
       { ...taker({ ...withNoteMarks(ordered, reports), isUnderstood }, takeSingle), spoiled },

@@ -27,6 +27,7 @@ import { keyText } from '../../world/partitions/table-zoning.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
 import type { OrderAlerts } from '../../world/findings/order-alerts.ts';
 import { serialAfter } from '../../world/core/serials.ts';
+import type { StateExtension } from '../state-extension.ts';
 
 /** The limits of bags, commands and answers keep each text far shorter. */
 const TEXT_MAX: number = 2 ** 26;
@@ -270,3 +271,12 @@ export function nextEventId(context: EntryContext): string {
 export function answerEconomy<Args>(event: EventShape<Args>, args: Args, context: EntryContext): void {
   nestedContextOf(context).emitSurely(event, args, economyOf(context));
 }
+
+export interface WithOrders {
+  /** Only the state of a regional feature that lists the goods has it. */
+  readonly orders?: OrdersState | undefined;
+}
+
+export const regionOrders: StateExtension = {
+  open: ({ needed }): WithOrders => ({ orders: needed.get(ORDERS) as OrdersState | undefined }),
+};

@@ -7,7 +7,7 @@ import type { Catalogue } from '../../wire/economy/item-catalogue.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { type Described, optionsOf } from '../described.ts';
 import { contentsFeature } from './contents-feature.ts';
-import { goodsFeature } from './goods-feature.ts';
+import { goodsFeature, type Assemble } from './goods-feature.ts';
 import { ordersFeature } from './orders-feature.ts';
 import { hasBags, listsGoods } from './region-part.ts';
 import { OrderAlerts } from '../../world/findings/order-alerts.ts';
@@ -19,6 +19,7 @@ const REPORT_NAME = /^\w{1,32}$/;
 export function regionGoodsFeatures(
   all: readonly Described[],
   catalogue: Catalogue | undefined,
+  assemble: Assemble,
 ): { readonly first: readonly Feature[]; readonly last: readonly Feature[] } {
   for (const each of all) refuseMisuse(each);
   const using = all.filter(({ plan }) => listsGoods(plan));
@@ -35,7 +36,7 @@ export function regionGoodsFeatures(
   const alerts = new OrderAlerts();
   return {
     first: [ordersFeature(rules, alerts) as Feature],
-    last: [contentsFeature(), goodsFeature(catalogue, rules, alerts, isLevel4)] as readonly Feature[],
+    last: [contentsFeature(), goodsFeature(catalogue, rules, alerts, { isLevel4, assemble })] as readonly Feature[],
   };
 }
 

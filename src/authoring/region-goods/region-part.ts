@@ -8,18 +8,19 @@ import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 import { bagColumnsOf } from '../bags/row-bags.ts';
-import type { Capability, DroppedBag } from '../capability.ts';
+import { type Capability, type DroppedBag, isCapability } from '../capability.ts';
 import type { Call } from '../entry.ts';
 import type { ItemStake } from '../item-holdings.ts';
-import type { FeaturePlan } from '../plan.ts';
+import { type FeaturePlan, isFeature } from '../plan.ts';
 import type { RegionGoods } from './order-types.ts';
 import { isBusy, isEmpty, type OrdersState } from './orders-state.ts';
 import { checkedStake, RuleOrders } from './rule-orders.ts';
-import type { Parts } from '../context.ts';
 import { UNNUMBERED } from './bag-forecast.ts';
 import { Foresight } from './foresight.ts';
 import type { BagChange } from './bag-forecast.ts';
 import { countIn, mustBeStake } from '../goods-arguments.ts';
+import type { SomeParts } from '../some-part.ts';
+import { isTable } from '../table.ts';
 
 type Reading = Pick<RegionGoods, 'of' | 'item' | 'kind' | 'isEmpty'>;
 
@@ -45,22 +46,22 @@ export function regionPart(
   };
 }
 
-export function listsGoods(plan: { readonly parts: Parts }): boolean {
+export function listsGoods(plan: { readonly parts: SomeParts }): boolean {
   return catalogueListedBy(plan) !== undefined;
 }
 
-export function catalogueListedBy({ parts }: { readonly parts: Parts }): CatalogueIndex | undefined {
-  const goods = Object.values(parts).find((part) => part.kind === 'capability' && part.of === ORDERS);
+export function catalogueListedBy({ parts }: { readonly parts: SomeParts }): CatalogueIndex | undefined {
+  const goods = Object.values(parts).find((part) => isCapability(part) && part.of === ORDERS);
   return (goods as ReturnType<typeof regionPart> | undefined)?.index;
 }
 
-export function hasBags({ parts }: { readonly parts: Parts }): boolean {
-  return Object.values(parts).some((part) => part.kind === 'table' && bagColumnsOf(part.columns).length > 0);
+export function hasBags({ parts }: { readonly parts: SomeParts }): boolean {
+  return Object.values(parts).some((part) => isTable(part) && bagColumnsOf(part.columns).length > 0);
 }
 
 /** Lists the refusals for a deleted row that a feature's commands may get, also through a feature that it lists. */
 export function bagRefusalsOf(plan: Pick<FeaturePlan, 'parts' | 'guarantee'>): readonly string[] {
-  const lent = Object.values(plan.parts).flatMap((part) => (part.kind === 'feature' ? [part.parts as Parts] : []));
+  const lent = Object.values(plan.parts).flatMap((part) => (isFeature(part) ? [part.parts] : []));
   if (![plan.parts, ...lent].some((parts) => hasBags({ parts }))) return [];
   return plan.guarantee === 'regional' ? [BAG_NOT_EMPTY, BAG_BUSY] : [BAG_NOT_EMPTY];
 }

@@ -11,6 +11,7 @@ import { mustLocate } from '../looks.ts';
 import type { DueRun } from '../plan.ts';
 import type { Row } from '../rows.ts';
 import { ground } from './rule-ground.ts';
+import { zonedRulesOf } from './zoned-rules.ts';
 
 export function withOwnerSeen<Rule extends DueRun & { readonly table: string }>(
   { call, reading }: FeatureState,
@@ -20,7 +21,7 @@ export function withOwnerSeen<Rule extends DueRun & { readonly table: string }>(
 ): Rule {
   if (rule.locates === undefined) return rule;
   const mustWait = (row: Row): boolean => {
-    const owner = call.zoned?.ownerOf(rule.table, row);
+    const owner = zonedRulesOf(call)?.ownerOf(rule.table, row);
     if (owner === undefined || visitorsIn(runningFeaturesOf(entry))?.players.has(owner) !== true) return false;
     if (!ground.startAtPlayer(owner)) return false;
     if (ground.followPlayer()) return true;

@@ -13,6 +13,7 @@ import { isPlaced, keyText } from '../../world/partitions/table-zoning.ts';
 import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import { ground } from './rule-ground.ts';
 import type { ReachedTable, TableReach } from './table-reach.ts';
+import type { AccessWatch } from '../rows.ts';
 
 /** Holds the guard of the rule under way. */
 export interface Guarded {
@@ -30,7 +31,7 @@ export interface WatchedTable extends ReachedTable {
   readonly anchors: Table<AnyRow> | undefined;
 }
 
-export class RowWatch {
+export class RowWatch implements AccessWatch {
   readonly #table: WatchedTable;
   readonly #keys: readonly string[];
   readonly #isKeyedByPartition: boolean;

@@ -1,13 +1,13 @@
 // Finds the partition of each row of a regional feature, and names the tables that can't be zoned.
 //
-// `feature-state.ts` asks once for each feature. A table names its partition with `.zonedBy()`. Without that, this file
+// `feature-zoning.ts` asks once for each feature. A table names its partition with `.zonedBy()`. Without that, this file
 // infers the partition only where no rule could silently miss a row. Faults stop only `zone split`: the feature runs as
 // before.
 // The faults say "slot" for a partition. Logs reply with these sentences, so their wording must stay.
 import type { Home } from '../../world/partitions/table-zoning.ts';
-import { storedParts } from '../layers/world-layers.ts';
 import type { FeaturePlan, SavedTable } from '../plan.ts';
 import { type Table, having } from '../table.ts';
+import { storedTables } from '../part-kind.ts';
 
 export interface TableHomes {
   /** By part. It lacks the tables that have a fault. */
@@ -18,11 +18,7 @@ export interface TableHomes {
 const APART = 'give it a place or a player, or move it to a linearizable feature';
 
 export function tableHomes(feature: string, plan: FeaturePlan): TableHomes {
-  const tables = new Map(
-    Object.entries(storedParts(plan.parts)).flatMap(([part, each]) =>
-      each.kind === 'table' ? [[part, each] as const] : [],
-    ),
-  );
+  const tables = storedTables(plan);
   const homes = new Map<string, Home>();
   const faults: string[] = [];
   for (const [part, table] of tables) {

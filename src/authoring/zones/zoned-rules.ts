@@ -14,6 +14,7 @@ import { TableReach } from './table-reach.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import type { Value } from '../../world/tables/slots.ts';
+import type { RuleGuard, Call } from '../entry.ts';
 
 export interface ViewedTable extends WatchedTable {
   /** The objects by which rules reach the table. */
@@ -24,7 +25,7 @@ function playersOnly(guard: ZoneGuard): Guarded['guard'] {
   return { touches: (player) => guard.touches(player), missed() {}, found() {}, looked() {} };
 }
 
-export class ZonedRules implements Guarded {
+export class ZonedRules implements Guarded, RuleGuard {
   guard: Guarded['guard'];
   waits: Guarded['waits'];
   onScan: Guarded['onScan'];
@@ -130,4 +131,9 @@ export class ZonedRules implements Guarded {
       for (const view of table.views) view.watch = watch;
     }
   }
+}
+
+/** Returns `undefined` unless the call belongs to a regional feature. */
+export function zonedRulesOf(call: Call | undefined): ZonedRules | undefined {
+  return call?.zoned as ZonedRules | undefined;
 }

@@ -13,6 +13,7 @@ import { type FindingKind, withWayOut } from '../../world/findings/findings.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
+import { zonedRulesOf } from '../../authoring/zones/zoned-rules.ts';
 
 /** `game.zoning()` returns this. `game.findings()` also covers keys of your own, and shards. */
 export interface ZoningReport {
@@ -47,7 +48,7 @@ export class ZoneCheck {
     const scans = this.#scans.get(feature.name) ?? new Set<string>();
     this.#scans.set(feature.name, scans);
     const watched = (state: unknown): unknown => {
-      (state as Partial<FeatureState>).call?.zoned?.reportScans((table, how) => {
+      zonedRulesOf((state as Partial<FeatureState>).call)?.reportScans((table, how) => {
         const rule = ruleUnderWay();
         const isOfAuthor = rule !== '' && !Object.hasOwn(shownTables, rule.slice(rule.lastIndexOf('.') + 1));
         if (isOfAuthor && !reach.isPerZone)

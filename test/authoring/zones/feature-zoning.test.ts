@@ -1,7 +1,7 @@
 // Rows leave one state of a feature and enter another, as `$zones` moves them between the logs of a region.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { feature } from '../../../src/authoring/feature.ts';
+import { feature } from '../../../src/authoring/define-feature.ts';
 import type { SomeFeature } from '../../../src/authoring/plan.ts';
 import { table } from '../../../src/authoring/table.ts';
 import { takes } from '../../../src/authoring/takes.ts';

@@ -1,0 +1,23 @@
+// Plugs layers into the core. A table stores a layer's edits, and rules get tiles in place of its rows.
+import { PLOTS } from '../../world/terrain/terrain.ts';
+import type { TablesState } from '../../world/tables/of-tables.ts';
+import type { OwnTable } from '../state-extension.ts';
+import type { PartKind } from '../part-kind.ts';
+import type { Layer } from './layer-api.ts';
+import { joinLayer } from './rule-layers.ts';
+
+export const layerKind: PartKind<Layer> = {
+  name: 'layer',
+  table: (layer) => layer['~layer'].table,
+  // A layer's row holds hundreds of tiles.
+  isUnarchived: true,
+  open(_layer, name, { feature, needed, tables, call, watched }) {
+    const { stored } = tables.find(({ part }) => part === name) as OwnTable;
+    const [written, read] = joinLayer(feature.plan, needed, stored, call);
+    // A tile also depends on whether its map is open.
+    watched.set(PLOTS, { undoLog: (needed.get(PLOTS) as TablesState | undefined)?.undoLog, readsTables: true });
+    return { written, read };
+  },
+  seesPlaces: () => true,
+  staysInLog: true,
+};

@@ -1,0 +1,30 @@
+// Lists the kinds of parts that a feature can have.
+//
+// The order decides which fault an author hears of first, and the order of the helper features. Logs store the latter.
+import {
+  capabilityKind,
+  eventKind,
+  featureKind,
+  positionsKind,
+  pushKind,
+  removedKind,
+  tableKind,
+} from './basic-kinds.ts';
+import { crdtKind } from './crdt.ts';
+import { effectKind } from './effects/effect-kind.ts';
+import { layerKind } from './layers/layer-kind.ts';
+import type { PartKind } from './part-kind.ts';
+import { checkStatus } from './player-status.ts';
+
+export const PART_KINDS: readonly PartKind[] = [
+  tableKind,
+  removedKind,
+  layerKind,
+  pushKind,
+  eventKind,
+  effectKind,
+  positionsKind,
+  { ...capabilityKind, check: checkStatus },
+  crdtKind,
+  featureKind,
+];

@@ -1,0 +1,100 @@
+// A new kind of part brings its check, its table, its context and its helper feature. The core doesn't know it.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { type AuthoredFeature, type Capability, feature, reject, t, table, takes, world } from 'bluemarble';
+import { InvalidInputError } from '../../src/base/errors.ts';
+import { startFeature } from '../../src/authoring/feature.ts';
+import type { PartKind } from '../../src/authoring/part-kind.ts';
+import { PART_KINDS } from '../../src/authoring/part-kinds.ts';
+import type { OwnTable } from '../../src/authoring/state-extension.ts';
+import { AuthoredGroup } from '../support/authored-group.ts';
+
+interface Cooldown {
+  readonly kind: 'cooldown';
+  readonly ms: number;
+}
+
+interface Cooldowns {
+  /** Returns `false` if the player must still wait. */
+  start(player: number): boolean;
+  endsAt(player: number): number;
+}
+
+const cooldownKind: PartKind<Cooldown> = {
+  name: 'cooldown',
+  check({ ms }, name) {
+    if (ms <= 0) throw new InvalidInputError(`the cooldown "${name}" must last longer than 0 ms`);
+  },
+  table: () => table({ player: t.player.key, endsAt: t.int }),
+  open({ ms }, name, { tables, call }) {
+    const { stored } = tables.find(({ part }) => part === name) as OwnTable;
+    const endsAt = (player: number): number => Number(stored.get(player)?.['endsAt'] ?? 0);
+    const start = (player: number): boolean => {
+      if (endsAt(player) > call.nowMs) return false;
+      stored.put({ player, endsAt: call.nowMs + ms });
+      return true;
+    };
+    return { written: { start, endsAt } satisfies Cooldowns, read: { endsAt } };
+  },
+  helpers(features) {
+    const names = Object.entries(features).flatMap(([name, { parts }]) =>
+      Object.keys(parts).flatMap((part) => (parts[part]?.kind === 'cooldown' ? [`${name}.${part}`] : [])),
+    );
+    return world({ cooldowns: feature('linearizable', {}).queries({ names: () => names }) });
+  },
+};
+
+/** A kind that ships also gets its types in `context.ts`. This one borrows those of a capability. */
+type Spells = AuthoredFeature<'linearizable', { readonly fireball: Capability<Cooldowns, 'linearizable'> }>;
+
+function spellsWith(fireball: Cooldown): Spells {
+  return startFeature([...PART_KINDS, cooldownKind], 'linearizable', { fireball }) as Spells;
+}
+
+function spellWorld() {
+  const spells = spellsWith({ kind: 'cooldown', ms: 5_000 }).commands({
+    cast: takes({ misses: t.flag.default(false) }, ({ fireball, player }, { misses }) => {
+      if (!fireball.start(player)) return reject('too-early');
+      return misses ? reject('missed') : 'boom';
+    }),
+  });
+  const reading = spells.queries({
+    waitMs: ({ fireball, player, now }) => Math.max(0, (fireball as Cooldowns).endsAt(player) - now),
+  });
+  return world({ spells: reading });
+}
+
+test('commands and queries find what a new kind of part puts on their context', () => {
+  const group = new AuthoredGroup(spellWorld());
+  const [ann, bob] = [group.player(1), group.player(2)];
+  assert.deepEqual(
+    [ann('spells.cast', {}), ann('spells.cast', {}), bob('spells.cast', {})],
+    ['boom', 'too-early', 'boom'],
+  );
+  assert.equal(ann('spells.waitMs'), 5_000);
+  group.timeMs += 5_000;
+  assert.equal(ann('spells.cast', {}), 'boom');
+});
+
+test("a rejected command leaves nothing in the new kind's table", () => {
+  const ann = new AuthoredGroup(spellWorld()).player(1);
+  assert.deepEqual([ann('spells.cast', { misses: true }), ann('spells.cast', {})], ['missed', 'boom']);
+});
+
+test("a new kind's helper feature follows the studio's features", () => {
+  const built = spellWorld();
+  assert.deepEqual(
+    built.map(({ name }) => name),
+    ['spells', 'cooldowns'],
+  );
+  assert.deepEqual(new AuthoredGroup(built).player(1)('cooldowns.names'), ['spells.fireball']);
+});
+
+test('a new kind refuses a bad part when its feature is defined', () => {
+  assert.throws(() => spellsWith({ kind: 'cooldown', ms: 0 }), /the cooldown "fireball" must last longer than 0 ms/);
+});
+
+test('feature() refuses a part whose kind is not in the list', () => {
+  const fireball = { kind: 'cooldown', ms: 5_000 } as never;
+  assert.throws(() => feature('linearizable', { fireball }), /"fireball" is no part of a feature/);
+});
