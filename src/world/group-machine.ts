@@ -50,7 +50,7 @@ import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './core/feature.ts';
 import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './core/chance.ts';
 import { rulesAskedBy, wantedOf } from './built-in/joined-features.ts';
-import { withRunningFeatures } from './core/log-features.ts';
+import type { FeaturesService } from './core/log-features.ts';
 import { LogScopes } from './core/log-scopes.ts';
 import { checkMapEdits } from './maps/map-edits.ts';
 import { type Chore, type RunningFeature, RunningFeatures, RulesRefused } from './core/running-features.ts';
@@ -66,7 +66,7 @@ import {
   revisionIn,
   revisionNeededBy,
   revisionRaisedBy,
-  withRevision,
+  type RevisionService,
 } from './core/revision.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './core/sanctions.ts';
@@ -79,10 +79,10 @@ import { beginRun, endRun, enterCall, markCode } from '../base/running-rule.ts';
 import { SkippedRules, TOGGLE_RULES } from './core/skipped-rules.ts';
 import type { HomeRegistry } from './homes/home-rules.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
-import { lendSanctions } from './core/player-status.ts';
+import type { SanctionsService } from './core/player-status.ts';
 import { noteAllFacts, savedWhole, takeFacts } from './core/hand-written-bytes.ts';
 import { ARRIVED } from '../wire/space/moves.ts';
-import { lendMoves } from './core/entry-moves.ts';
+import type { MovesService } from './core/entry-moves.ts';
 import type { LastMoves } from './space/last-moves.ts';
 import {
   afterRewind,
@@ -91,12 +91,16 @@ import {
   rewindCommand,
   rewindIn,
   REWOUND,
-  withRewind,
+  type RewindService,
 } from './rewinds/lost-numbers.ts';
 import { checkReachableBags } from './changes/reachable-bags.ts';
 import { LogDivision } from './log-division.ts';
 import { foundedFeatures, NextFeatures } from './changes/next-features.ts';
 import { RulesGoal } from './rules-goal.ts';
+import type { DivisionService } from './core/event-division.ts';
+import type { ZonesService } from './division/zone-guard.ts';
+import type { HomesService } from './division/home-hooks.ts';
+import { withServices } from './core/engine-services.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -192,6 +196,18 @@ interface FeatureMachineOptions {
   readonly sessions: () => SessionMachine;
 }
 
+/** The engine's code reaches these through the `here` of any rule. */
+interface EngineServices
+  extends
+    RevisionService,
+    FeaturesService,
+    SanctionsService,
+    MovesService,
+    RewindService,
+    DivisionService,
+    ZonesService,
+    HomesService {}
+
 class FeatureMachine implements StateMachine {
   readonly #here: Surroundings;
   readonly #rules: FeatureRegistry;
@@ -249,10 +265,7 @@ class FeatureMachine implements StateMachine {
     const homeOf: Surroundings['homeOf'] = (feature, own = this.#own) => here.homeOf(feature, own);
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
     this.#revision = this.#foundingRevision;
-    const lent = { ...lendSanctions(() => this.#work.sanctions()), ...lendMoves(() => this.#work.moves) };
-    const rewound = withRewind({ ...here, homeOf, ...lent }, () => this.#work.repeatedRewindMs ?? this.#rewinds.atMs);
-    const revised = withRevision(rewound, () => this.#work.repeatedRevision ?? this.#revision);
-    const decided = withRunningFeatures(this.#division.lendTo(revised), () => this.#parts.all);
+    const decided = withServices({ ...here, homeOf }, this.#services());
     this.#here = decided;
     this.#work = new EntryWork({
       here: decided,
@@ -291,6 +304,17 @@ class FeatureMachine implements StateMachine {
       ({ wanted } = rules);
       this.#settle();
     });
+  }
+
+  #services(): EngineServices {
+    return {
+      revision: () => this.#work.repeatedRevision ?? this.#revision,
+      features: () => this.#parts.all,
+      sanctions: () => this.#work.sanctions(),
+      moves: () => this.#work.moves,
+      rewoundMs: () => this.#work.repeatedRewindMs ?? this.#rewinds.atMs,
+      ...this.#division.services,
+    };
   }
 
   allFacts(): readonly Fact[] {

@@ -7,14 +7,14 @@ import { HOLDINGS } from '../wire/economy/goods.ts';
 import { SHARDS } from '../wire/economy/journeys.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import type { Division, EntryMeans } from './core/division.ts';
-import { lendDivision } from './core/event-division.ts';
+import type { DivisionService } from './core/event-division.ts';
 import type { FeatureRegistry, KnownRewind } from './core/feature-versions.ts';
 import type { Command, Feature, Surroundings } from './core/feature.ts';
 import { bookedMs } from './homes/books.ts';
 import { inPlaceOfEdits } from './homes/edits.ts';
 import { HomeDivision } from './homes/home-division.ts';
 import { HomeHolder } from './homes/home-holder.ts';
-import { withHomeHooks } from './division/home-hooks.ts';
+import type { HomesService } from './division/home-hooks.ts';
 import { checkHomesChange, type HomeRegistry, homesOpening, lossOpening } from './homes/home-rules.ts';
 import { checkOwnedChange } from './homes/owned-changes.ts';
 import { needsSwitch, waitsForSwitch } from './homes/switching.ts';
@@ -26,7 +26,7 @@ import { ShardDivision } from './shards/shard-division.ts';
 import { strandedGoodsIn } from './shards/stranded-goods.ts';
 import { Undivided } from './division/undivided.ts';
 import { ZoneDivision } from './zones/zone-division.ts';
-import { withGuard } from './division/zone-guard.ts';
+import type { ZonesService } from './division/zone-guard.ts';
 import { withZonesFounded, ZoneHolder, type ZoneLog } from './zones/zone-log.ts';
 import { checkZonedChange, prepareZones } from './zones/zoned-rule-changes.ts';
 
@@ -50,9 +50,9 @@ export class LogDivision {
     this.#parts = parts;
   }
 
-  /** Returns surroundings through which rules reach the division. */
-  lendTo(here: Surroundings): Surroundings {
-    return withHomeHooks(withGuard({ ...here, ...lendDivision(this) }, this.zones), this.#homes);
+  /** Rules reach the division through these. */
+  get services(): DivisionService & ZonesService & HomesService {
+    return { division: this, zones: this.zones, homes: this.#homes };
   }
 
   /** Adds the features that a part of a divided log begins with. */

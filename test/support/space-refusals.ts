@@ -3,13 +3,13 @@ import type { Place } from '../../src/wire/calls/calls.ts';
 import { TURN, turnsOf } from '../../src/wire/space/turns.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { avatars } from '../../src/stock/avatars.ts';
-import { withRevision } from '../../src/world/core/revision.ts';
 import { forges } from '../../src/demo/forges.ts';
 import { spawns } from '../../src/system/spawns.ts';
 import { wilds } from '../../src/demo/wilds.ts';
 import type { Table } from '../../src/world/tables/table.ts';
 import { NOWHERE } from './entry-context.ts';
 import type { Seen } from './seen-refusals.ts';
+import { withServices } from '../../src/world/core/engine-services.ts';
 
 const HERE = { lat: 0, lon: 0 };
 const AWAY = { lat: 900, lon: 0 };
@@ -114,7 +114,7 @@ function refuseAvatars(seen: Seen): void {
     state: full,
     args: looks,
     player: 1,
-    context: { here: withRevision(NOWHERE, () => 0) },
+    context: { here: withServices(NOWHERE, { revision: () => 0 }) },
   });
   seen.query(1, 'avatars.mine');
 }

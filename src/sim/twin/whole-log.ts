@@ -8,12 +8,12 @@ import { onlyThese } from '../../world/core/feature-versions.ts';
 import type { Feature, Surroundings } from '../../world/core/feature.ts';
 import { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import { type Holder, Ledger } from '../../world/ledger/ledger.ts';
-import { withRunningFeatures } from '../../world/core/log-features.ts';
+import type { FeaturesService } from '../../world/core/log-features.ts';
 import { Plots } from '../../world/maps/plots.ts';
 import type { NestedCommandContext } from '../../world/core/nested-context.ts';
 import { editRow, holderOf } from '../../world/personal/edit-rows.ts';
 import { RETIRED } from '../../world/personal/find-rows.ts';
-import { REVISION, withRevision } from '../../world/core/revision.ts';
+import { REVISION, type RevisionService } from '../../world/core/revision.ts';
 import type { RunningFeature, RunningFeatures } from '../../world/core/running-features.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
@@ -22,9 +22,10 @@ import { isAuthored, surroundingTables, writtenTables } from './feature-roles.ts
 import { intercept } from './intercept.ts';
 import { chanceBy, type Choices, noChoices, type RuleContext, type RuleRun } from './rule-run.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
-import { lendSanctions } from '../../world/core/player-status.ts';
+import type { SanctionsService } from '../../world/core/player-status.ts';
 import type { SanctionList } from '../../world/core/sanctions.ts';
 import { foundedFeatures } from '../../world/changes/next-features.ts';
+import { withServices } from '../../world/core/engine-services.ts';
 
 /** A rule that makes more rows than its divided run gets IDs from here on, which no log of a test reaches. */
 const SPARE_IDS = 1_000_000;
@@ -46,10 +47,11 @@ export class WholeLog {
     this.features = foundedFeatures(onlyThese(features), here.number);
     const { all } = this.features;
     const sanctions = all.find(({ feature }) => feature.stockName === SANCTIONS)?.state as SanctionList | undefined;
-    this.#here = withRunningFeatures(
-      withRevision({ ...here, ...lendSanctions(() => sanctions) }, () => REVISION),
-      () => all,
-    );
+    this.#here = withServices<Surroundings, RevisionService & FeaturesService & SanctionsService>(here, {
+      revision: () => REVISION,
+      features: () => all,
+      sanctions: () => sanctions,
+    });
     this.tables = new Map(all.flatMap(writtenTables).map((table) => [table.name, table]));
     this.#undoLogs = [...new Set(all.flatMap((part) => undoLogOf(part) ?? []))];
     for (const table of this.tables.values()) this.#watch.follow(table);

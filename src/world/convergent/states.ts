@@ -47,8 +47,9 @@ import type { ConvergentFeature, UpdateContext, UpdateEventContext } from './fea
 import { type Holding, Holdings } from './holdings.ts';
 import { featureAsked, isAboutPlayers, mergedReply } from './personal-rows.ts';
 import { decodeRecord, encodeRecord, encodeUpdate, type StoreRecord } from './records.ts';
-import { lendSanctions } from '../core/player-status.ts';
+import type { SanctionsService } from '../core/player-status.ts';
 import { tryCommand } from './command-trial.ts';
+import { withServices } from '../core/engine-services.ts';
 
 const FORMAT = 1;
 const DELIVER = 'events.deliver';
@@ -92,9 +93,12 @@ export class ConvergentStates implements StateMachine {
   #updates: Uint8Array[] = [];
   /** What was decided before, while it is replayed. */
   #replayed: Extract<StoreRecord, { kind: 'decided' }> | undefined;
+  /** The store has no surroundings, so each context carries the sanctions itself. */
+  readonly #served: object;
 
   constructor(options: ConvergentStatesOptions) {
     this.#o = options;
+    this.#served = withServices({}, { sanctions: options.sanctions } satisfies SanctionsService);
     this.#taskOutbox = new TaskOutbox(options.tasksMax);
     this.#holdings = new Holdings(options.features);
     this.#sessions = exactlyOnce(
@@ -160,7 +164,7 @@ export class ConvergentStates implements StateMachine {
         player: playerId(query.player),
         nowMs: timeMs,
         order: index,
-        ...lendSanctions(this.#o.sanctions),
+        ...this.#served,
       };
       const caller = callerOf(query);
       enterCall(caller.call, caller.player, 0);
@@ -341,7 +345,7 @@ export class ConvergentStates implements StateMachine {
       return call.apply(part.view, hasTrial ? argsOf(call.args, command.args) : args, {
         ...this.#contextOf({ index, timeMs }, notices, false),
         player: playerId(command.player),
-        ...lendSanctions(this.#o.sanctions),
+        ...this.#served,
       });
     };
     try {

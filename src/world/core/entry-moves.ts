@@ -10,6 +10,7 @@ import type { NearPlayer } from '../../wire/space/turns.ts';
 import type { Surroundings } from './feature.ts';
 import { isWalkable } from '../space/follower.ts';
 import { LastMoves } from '../space/last-moves.ts';
+import { type Served, SERVICES } from './engine-services.ts';
 
 /** Primaries can repeat a move on the Earth after an outage of this length. */
 const EARTH_KEPT_MS = 3_600_000;
@@ -129,19 +130,11 @@ export function placeAfter(
   return move.isOnMap || region.holds?.(move.place) !== false ? { ...move.place } : undefined;
 }
 
-/** A symbol keeps the moves out of the type that studios see. */
-const MOVES: unique symbol = Symbol('moves');
-
-interface WithMoves {
-  readonly [MOVES]?: () => EntryMoves;
-}
-
-/** Returns the fields that give a log's surroundings its moves. */
-export function lendMoves(moves: () => EntryMoves): WithMoves {
-  return { [MOVES]: moves };
+export interface MovesService {
+  readonly moves: () => EntryMoves;
 }
 
 /** Returns `undefined` outside a log, as in the twin test's repeats. Those get the corrected places. */
-export function movesOf({ here }: { readonly here: Surroundings & WithMoves }): EntryMoves | undefined {
-  return here[MOVES]?.();
+export function movesOf({ here }: { readonly here: Surroundings & Served<MovesService> }): EntryMoves | undefined {
+  return here[SERVICES]?.moves?.();
 }

@@ -2,6 +2,7 @@
 //
 // It stands apart from `division.ts`, because the running features include the log's events.
 import type { EventContext, EventTaker, Feature, Surroundings } from './feature.ts';
+import { type Served, SERVICES } from './engine-services.ts';
 
 /** An event's handler, with its feature. */
 export interface BoundTaker {
@@ -25,19 +26,15 @@ export interface EventDivision {
   comesAgain(event: string): boolean;
 }
 
-/** A symbol keeps the division out of the type that studios see. */
-const DIVISION: unique symbol = Symbol('division');
-
-interface WithDivision {
-  readonly [DIVISION]?: { readonly current: EventDivision };
-}
-
-/** Returns the fields that give a log's surroundings its division. */
-export function lendDivision(holder: { readonly current: EventDivision }): WithDivision {
-  return { [DIVISION]: holder };
+export interface DivisionService {
+  readonly division: { readonly current: EventDivision };
 }
 
 /** Returns `undefined` outside a log, as in the twin test's repeats. */
-export function divisionIn({ here }: { readonly here: Surroundings & WithDivision }): EventDivision | undefined {
-  return here[DIVISION]?.current;
+export function divisionIn({
+  here,
+}: {
+  readonly here: Surroundings & Served<DivisionService>;
+}): EventDivision | undefined {
+  return here[SERVICES]?.division?.current;
 }

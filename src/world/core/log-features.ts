@@ -5,27 +5,18 @@
 // force at the current entry, so every copy and every replay sees the same.
 import type { Surroundings } from './feature.ts';
 import type { RunningFeature } from './running-features.ts';
+import { type Served, SERVICES } from './engine-services.ts';
 
-/** A symbol keeps the features out of the type that studios see. */
-const FEATURES: unique symbol = Symbol('parts');
-
-interface WithFeatures {
-  readonly [FEATURES]?: () => readonly RunningFeature[];
-}
-
-/** `parts` is a function, because a restore or a change of rules replaces the running features. */
-export function withRunningFeatures(
-  here: Surroundings,
-  parts: () => readonly RunningFeature[],
-): Surroundings & WithFeatures {
-  return { ...here, [FEATURES]: parts };
+export interface FeaturesService {
+  /** It's a function, because a restore or a change of rules replaces the running features. */
+  readonly features: () => readonly RunningFeature[];
 }
 
 /** Returns the features of the log that runs a call, with their states. Callers must not change these states. */
 export function runningFeaturesOf({
   here,
 }: {
-  readonly here?: Surroundings & WithFeatures;
+  readonly here?: Surroundings & Served<FeaturesService>;
 }): readonly RunningFeature[] {
-  return here?.[FEATURES]?.() ?? [];
+  return here?.[SERVICES]?.features?.() ?? [];
 }

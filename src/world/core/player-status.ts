@@ -6,15 +6,13 @@ import { isInForce, isTombstone, type Sanction } from '../../wire/staff/sanction
 import type { Surroundings } from './feature.ts';
 import { isRevised } from './revision.ts';
 import { inForce, type SanctionList } from './sanctions.ts';
+import { type Served, SERVICES } from './engine-services.ts';
 
 /** Says whether a player can play. A `deleted` character can be restored, but an `erased` player never returns. */
 export type PlayerStatus = 'active' | 'banned' | 'deleted' | 'erased';
 
-/** A symbol keeps the sanctions out of the types that studios see. */
-const LENT: unique symbol = Symbol('sanctions');
-
-interface WithSanctions {
-  readonly [LENT]?: (() => SanctionList | undefined) | undefined;
+export interface SanctionsService {
+  readonly sanctions: (() => SanctionList | undefined) | undefined;
 }
 
 /** The context of a stock command, timer or event handler has these. */
@@ -34,14 +32,9 @@ export function statusBy(exclusion: Sanction | undefined): PlayerStatus {
   return exclusion.reason === 'erased' ? 'erased' : 'deleted';
 }
 
-/** Returns the field to add to a log's surroundings, or to a context of the CRDT store. */
-export function lendSanctions(sanctions: WithSanctions[typeof LENT]): object {
-  return { [LENT]: sanctions };
-}
-
 /** Returns the field that passes the lent sanctions on to another context. */
 export function sanctionsLentTo(holder: object): object {
-  return lendSanctions((holder as WithSanctions)[LENT]);
+  return { [SERVICES]: (holder as Served<SanctionsService>)[SERVICES] };
 }
 
 /** Returns the sanction that keeps a player out. Entries before the revision find none, so they replay as decided. */
@@ -59,5 +52,5 @@ export function isGone(holder: object, player: number): boolean {
 }
 
 function sanctionsOf(holder: object, player: number): readonly Sanction[] {
-  return (holder as WithSanctions)[LENT]?.()?.of(player) ?? [];
+  return (holder as Served<SanctionsService>)[SERVICES]?.sanctions?.()?.of(player) ?? [];
 }

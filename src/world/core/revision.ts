@@ -11,6 +11,7 @@ import { encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { changeRules, type FeatureVersions, RULES_CHANGE, versionOfFeature } from './feature-versions.ts';
 import type { Feature, Surroundings } from './feature.ts';
+import { type Served, SERVICES } from './engine-services.ts';
 
 /** The newest revision. Release 0.3.0 has revision 1, and the releases before it have 0. */
 export const REVISION = 2;
@@ -173,21 +174,17 @@ export function revisionKnownAt(apiLevel: number | undefined): number {
   return supports({ apiLevel }, 'revision-2') ? FIRST_REVISIONS['api-level-4'] : 1;
 }
 
-/** A symbol keeps the revision out of the type that studios see. */
-const REVISION_NOW: unique symbol = Symbol('revision');
-
-interface WithRevision {
-  readonly [REVISION_NOW]?: () => number;
-}
-
-/** Attaches a log's revision to the surroundings that its rules get. */
-export function withRevision(here: Surroundings, revision: () => number): Surroundings & WithRevision {
-  return { ...here, [REVISION_NOW]: revision };
+export interface RevisionService {
+  /** Returns the revision that decides the current entry. */
+  readonly revision: () => number;
 }
 
 /** Whether the behaviour decides the current entry. Pass the `here` of a rule: any other has the newest revision. */
-export function isRevised(here: (Surroundings & WithRevision) | undefined, behaviour: RevisedBehaviour): boolean {
-  return (here?.[REVISION_NOW]?.() ?? REVISION) >= FIRST_REVISIONS[behaviour];
+export function isRevised(
+  here: (Surroundings & Served<RevisionService>) | undefined,
+  behaviour: RevisedBehaviour,
+): boolean {
+  return (here?.[SERVICES]?.revision?.() ?? REVISION) >= FIRST_REVISIONS[behaviour];
 }
 
 /** Returns the revision that a change of rules asks for, or `undefined` if it changes features. */

@@ -8,9 +8,7 @@ import type { NestedCommand } from '../core/nested-context.ts';
 import type { SlotGuard } from '../partitions/slot-part.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { ShardsAudit } from '../../wire/economy/shard-calls.ts';
-
-/** A symbol keeps the hooks out of the type that studios see. */
-const HOLDER: unique symbol = Symbol('home hooks');
+import { type Served, SERVICES } from '../core/engine-services.ts';
 
 export interface DueTimer {
   readonly feature: string;
@@ -68,17 +66,13 @@ export interface HomeHooksHolder {
   readonly hooks: HomeHooks | undefined;
 }
 
-interface WithHooks {
-  readonly [HOLDER]?: HomeHooksHolder;
-}
-
-export function withHomeHooks(here: Surroundings, holder: HomeHooksHolder): Surroundings & WithHooks {
-  return { ...here, [HOLDER]: holder };
+export interface HomesService {
+  readonly homes: HomeHooksHolder;
 }
 
 /** Takes the context of a command, event, timer or query. Returns `undefined` in a log without homes. */
 export function homeHooksOf(context: {
-  readonly here?: (Surroundings & WithHooks) | undefined;
+  readonly here?: (Surroundings & Served<HomesService>) | undefined;
 }): HomeHooks | undefined {
-  return context.here?.[HOLDER]?.hooks;
+  return context.here?.[SERVICES]?.homes?.hooks;
 }

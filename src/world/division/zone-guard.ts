@@ -5,12 +5,10 @@ import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { Surroundings } from '../core/feature.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneGuard, ZoneLink } from '../partitions/zoning.ts';
+import { type Served, SERVICES } from '../core/engine-services.ts';
 
 /** A timer that needed an absent player runs again after this time. A claim usually takes less. */
 export const ABSENT_MS = 100;
-
-/** A symbol keeps the guard out of the type that studios see. */
-const HOLDER: unique symbol = Symbol('zone guard');
 
 /** The reply to a command that has asked another log. `feature` is the one that takes it. */
 export interface LateReply {
@@ -59,26 +57,22 @@ export interface GuardHolder {
   readonly hooks?: ZoneHooks | undefined;
 }
 
-interface WithGuard {
-  readonly [HOLDER]?: GuardHolder;
-}
-
-export function withGuard(here: Surroundings, holder: GuardHolder): Surroundings & WithGuard {
-  return { ...here, [HOLDER]: holder };
+export interface ZonesService {
+  readonly zones: GuardHolder;
 }
 
 /** Takes the context of a command, event, timer or query. Returns `undefined` in a log without `$zones`. */
 export function zoneGuardOf(context: {
-  readonly here?: (Surroundings & WithGuard) | undefined;
+  readonly here?: (Surroundings & Served<ZonesService>) | undefined;
 }): ZoneGuard | undefined {
-  return context.here?.[HOLDER]?.guard;
+  return context.here?.[SERVICES]?.zones?.guard;
 }
 
 /** Returns `undefined` in a log without `$zones`. */
 export function zoneHooksOf(context: {
-  readonly here?: (Surroundings & WithGuard) | undefined;
+  readonly here?: (Surroundings & Served<ZonesService>) | undefined;
 }): ZoneHooks | undefined {
-  return context.here?.[HOLDER]?.hooks;
+  return context.here?.[SERVICES]?.zones?.hooks;
 }
 
 /** Makes one try of the work, as `RerunHooks.attempt` does. A log without `$zones` simply runs it. */

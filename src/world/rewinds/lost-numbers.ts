@@ -13,6 +13,7 @@ import type { KnownRewind } from '../core/feature-versions.ts';
 import { Ledger } from '../ledger/ledger.ts';
 import { traitsOf } from '../core/stock-mark.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
+import { type Served, SERVICES } from '../core/engine-services.ts';
 
 export const REWOUND = '$rewound';
 /** Time counts from 1 January 2026. At four numbers a second, they fit 31 bits until 2042. */
@@ -50,21 +51,14 @@ export const rewindShape: Shape<KnownRewind, null, never> = {
   refusals: [],
 };
 
-/** A symbol keeps the time out of the type that studios see. */
-const REWOUND_MS: unique symbol = Symbol('rewound');
-
-interface WithRewind {
-  readonly [REWOUND_MS]?: () => number;
-}
-
-/** Attaches the time of a log's last rewind to the surroundings that its rules get. */
-export function withRewind(here: Surroundings, rewoundMs: () => number): Surroundings & WithRewind {
-  return { ...here, [REWOUND_MS]: rewoundMs };
+export interface RewindService {
+  /** Returns the time of the log's last rewind. */
+  readonly rewoundMs: () => number;
 }
 
 /** Returns how many numbers a feature must leave out. It's 0 in a world that has never gone back. */
-export function lostNumbers(here: (Surroundings & WithRewind) | undefined): number {
-  const atMs = here?.[REWOUND_MS]?.() ?? 0;
+export function lostNumbers(here: (Surroundings & Served<RewindService>) | undefined): number {
+  const atMs = here?.[SERVICES]?.rewoundMs?.() ?? 0;
   return atMs === 0 ? 0 : MARGIN + Math.floor(Math.max(0, atMs - FIRST_MS) / MS_A_NUMBER);
 }
 

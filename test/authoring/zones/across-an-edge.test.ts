@@ -8,7 +8,6 @@ import { Arrivals } from '../../../src/services/space/arrivals.ts';
 import { onlyThese } from '../../../src/world/core/feature-versions.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../src/world/group-machine.ts';
-import { withRunningFeatures } from '../../../src/world/core/log-features.ts';
 import { REVISION } from '../../../src/world/core/revision.ts';
 import type { RunningFeature } from '../../../src/world/core/running-features.ts';
 import { changesToReport } from '../../../src/world/visits/region-visits.ts';
@@ -19,6 +18,7 @@ import { type Answer, AskedGroup } from '../../support/asked-group.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
 import { LogLinks } from '../../support/log-links.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
+import { withServices } from '../../../src/world/core/engine-services.ts';
 
 const [ECONOMY, EU, ZONE, ANN, BOB] = [1, 101, 105, 1, 2];
 const CITY = { lat: 488_000_000, lon: 23_000_000 };
@@ -128,7 +128,7 @@ class Split extends LogLinks {
 
   /** What the economy knows of Ann's regions. */
   get stays(): unknown {
-    const known = whereaboutsIn(withRunningFeatures(NOWHERE, () => this.partsIn(ECONOMY)));
+    const known = whereaboutsIn(withServices(NOWHERE, { features: () => this.partsIn(ECONOMY) }));
     return known?.players.get(ANN)?.stays.map(({ region, isHere }) => [region, isHere]);
   }
 }
