@@ -2,7 +2,7 @@
 //
 // It measures the table alone, without the log around it. All rows are in one season. Each case checks its ranks against
 // a count of all rows.
-import { type Row, WrittenRows } from '../src/authoring/rows.ts';
+import { type Row, WrittenRows } from '../src/authoring/core/rows.ts';
 import { API_LEVEL } from '../src/base/api-level.ts';
 import { Random } from '../src/base/random.ts';
 import { t } from '../src/wire/columns.ts';

@@ -4,8 +4,8 @@
 // oxlint-disable-next-line typescript/triple-slash-reference -- A module can't declare the type of `*.csv`.
 /// <reference path="./data-files.d.ts" />
 export { steamLogIn, type SteamOptions } from './adapters/issuers/steam.ts';
-export type { Capability } from './authoring/capability.ts';
-export type { PlayerGroups, SightContext } from './authoring/audiences/audience-types.ts';
+export type { Capability } from './authoring/core/capability.ts';
+export type { PlayerGroups, SightContext } from './authoring/builder/audience-types.ts';
 export type {
   Chance,
   CommandContext,
@@ -16,21 +16,21 @@ export type {
   Tell,
   TellRegion,
   TrySend,
-} from './authoring/context.ts';
-export type { Guarantee, Other } from './authoring/plan.ts';
-export { call, type CallShape, type DescribedCall } from './authoring/call.ts';
-export { type Crdt, crdt } from './authoring/crdt.ts';
+} from './authoring/builder/context.ts';
+export type { Guarantee, Other } from './authoring/core/plan.ts';
+export { call, type CallShape, type DescribedCall } from './authoring/builder/call.ts';
+export { type Crdt, crdt } from './authoring/merging/crdt.ts';
 export { type DataOptions, type DataTable, dataTable } from './authoring/data/data-table.ts';
 export { decimal } from './authoring/data/decimal.ts';
 export { feature } from './authoring/define-feature.ts';
-export type { Calls, ContextOf, Feature as AuthoredFeature, LooksAround } from './authoring/feature.ts';
-export type { HeldItem, Holdings, Stake } from './authoring/ledger-holdings.ts';
+export type { Calls, ContextOf, Feature as AuthoredFeature, LooksAround } from './authoring/builder/feature.ts';
+export type { HeldItem, Holdings, Stake } from './authoring/goods/ledger-holdings.ts';
 export { holdings, type HoldingsPart, type HoldingsWith } from './authoring/holdings.ts';
-export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';
+export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/goods/item-holdings.ts';
 export type { Deal } from './world/ledger/trade-limits.ts';
-export type { MoveOptions, Owner } from './authoring/bags/goods-moves.ts';
+export type { MoveOptions, Owner } from './authoring/goods/goods-moves.ts';
 export type { Bag, BagOptions } from './wire/economy/bags.ts';
-export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';
+export type { CatalogueOptions, KindRow } from './authoring/goods/read-catalogue.ts';
 export {
   type Effect,
   effect,
@@ -48,19 +48,19 @@ export type { GameMap, MapObject, Maps } from './authoring/maps/maps-api.ts';
 export { type Tilemaps, tilemaps, type TilemapsOptions } from './authoring/maps/tilemaps.ts';
 export { type Mirror, mirror, type MirrorStatus } from './authoring/mirrors/mirror.ts';
 export type { Mirrorable } from './authoring/mirrors/mirror-source.ts';
-export type { MirroredGoods } from './authoring/mirrors/mirrored-goods.ts';
+export type { MirroredGoods } from './authoring/goods/mirrored-goods.ts';
 export type { MirroredTable } from './authoring/mirrors/mirrored-table.ts';
-export { playerStatus, type PlayerStatuses } from './authoring/player-status.ts';
+export { playerStatus, type PlayerStatuses } from './authoring/players/player-status.ts';
 export type { PlayerStatus } from './world/core/player-status.ts';
-export { type PlayerNames, playerNames } from './authoring/player-names.ts';
-export { type Positions, positions } from './authoring/positions.ts';
-export { type Event, event, eventTo, type Push, push } from './authoring/push.ts';
-export { reject } from './authoring/reject.ts';
+export { type PlayerNames, playerNames } from './authoring/players/player-names.ts';
+export { type Positions, positions } from './authoring/core/positions.ts';
+export { type Event, event, eventTo, type Push, push } from './authoring/core/push.ts';
+export { reject } from './authoring/core/reject.ts';
 export type { StackCounts } from './wire/economy/goods.ts';
 export type { Cost, CostRefusal } from './authoring/region-goods/cost-types.ts';
 export type { Order, OrderRefusal, RegionGoods } from './authoring/region-goods/order-types.ts';
-export type { Answering, Ask, Asked, Replied, RequestCall } from './authoring/request-types.ts';
-export type { Near, OwnSight, Sight } from './authoring/sight.ts';
+export type { Answering, Ask, Asked, Replied, RequestCall } from './authoring/requests/request-types.ts';
+export type { Near, OwnSight, Sight } from './authoring/core/sight.ts';
 export {
   type Impossible,
   type Merged,
@@ -71,12 +71,12 @@ export {
   type Table,
   table,
   type ToRead,
-} from './authoring/table.ts';
+} from './authoring/core/table.ts';
 export type { PlainGrid } from './authoring/maps/map-data.ts';
-export type { Answer, StandardSchema, Taken } from './authoring/call-types.ts';
-export { takes, type Taking } from './authoring/takes.ts';
+export type { Answer, StandardSchema, Taken } from './authoring/core/call-types.ts';
+export { takes, type Taking } from './authoring/builder/takes.ts';
 export { type World, world } from './authoring/world.ts';
-export type { WorldOptions } from './authoring/world-options.ts';
+export type { WorldOptions } from './authoring/options/world-options.ts';
 export type { CsvFile } from './base/data-file.ts';
 export type { Outcome } from './base/errors.ts';
 export { flat, metresOf } from './base/flat-map.ts';

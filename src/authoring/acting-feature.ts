@@ -4,8 +4,8 @@
 // So a younger feature beside it has the new calls. It saves nothing, since all that they change belongs to the other one.
 import type { Feature } from '../world/core/feature.ts';
 import { describedVersion } from '../world/core/feature-versions.ts';
-import type { FeatureState } from './feature-state.ts';
-import type { SomeFeature } from './plan.ts';
+import type { FeatureState } from './core/feature-state.ts';
+import type { SomeFeature } from './core/plan.ts';
 import { type StockFeature, stockFeature } from './stock-feature.ts';
 
 const SAVES_NOTHING: number = describedVersion('');

@@ -1,9 +1,9 @@
 // `feature()`: starts a feature that can have every kind of part. `feature.ts` has its further steps.
-import type { Parts } from './context.ts';
-import { type Feature, startFeature } from './feature.ts';
-import type { Faults, Fitting, Supported } from './fitting.ts';
+import type { Parts } from './builder/context.ts';
+import { type Feature, startFeature } from './builder/feature.ts';
+import type { Faults, Fitting, Supported } from './builder/fitting.ts';
 import { PART_KINDS } from './part-kinds.ts';
-import type { Guarantee } from './plan.ts';
+import type { Guarantee } from './core/plan.ts';
 
 // A studio's declarations couldn't name these two types if a file exported them.
 type None = Record<never, never>;

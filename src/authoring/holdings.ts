@@ -2,16 +2,16 @@
 import type { Column, Columns, ObjectOf, Shown } from '../wire/columns.ts';
 import type { Catalogued } from '../wire/economy/goods.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
-import type { Capability } from './capability.ts';
-import type { ItemHoldings } from './item-holdings.ts';
-import type { Holdings } from './ledger-holdings.ts';
+import type { Capability } from './core/capability.ts';
+import type { ItemHoldings } from './goods/item-holdings.ts';
+import type { Holdings } from './goods/ledger-holdings.ts';
 import type { Mirrorable } from './mirrors/mirror-source.ts';
-import { type MirroredGoods, mirroredGoods } from './mirrors/mirrored-goods.ts';
-import { type CatalogueOptions, type KindRow, readCatalogue } from './read-catalogue.ts';
+import { type MirroredGoods, mirroredGoods } from './goods/mirrored-goods.ts';
+import { type CatalogueOptions, type KindRow, readCatalogue } from './goods/read-catalogue.ts';
 import { type Bag, bagColumn, type BagOptions } from '../wire/economy/bags.ts';
 import type { RegionGoods } from './region-goods/order-types.ts';
 import { regionPart } from './region-goods/region-part.ts';
-import { plainHoldings, itemHoldings } from './goods-parts.ts';
+import { plainHoldings, itemHoldings } from './goods/goods-parts.ts';
 
 /** The part that `holdings.with()` returns. `P` is the type of an item's properties, and `Slot` names the slots. */
 export interface HoldingsWith<P, Slot extends string, Kept extends string = never>

@@ -5,7 +5,7 @@ import { supports } from '../base/api-level.ts';
 import { type Decision, InvalidInputError, rejected } from '../base/errors.ts';
 import { withinBudget } from '../base/step-budget.ts';
 import { noteCall, noted } from '../base/rule-call.ts';
-import { shapeOfPart } from './argument-shapes.ts';
+import { shapeOfPart } from './core/argument-shapes.ts';
 import {
   type Command,
   command,
@@ -21,25 +21,25 @@ import { type CheckedRule, reach } from '../world/findings/rule-reach.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
 import { callName } from '../world/core/named-calls.ts';
 import { waitsForSpending } from '../world/shards/event-spending.ts';
-import { answerOf, asDescribed, shapeOf } from './arguments.ts';
-import { applyAsking } from './ask.ts';
-import { type RuleOptions, runRule } from './entry.ts';
-import type { FeatureState } from './feature-state.ts';
-import { lookingCommand } from './looks.ts';
-import { runForOutsider } from './outsider-query.ts';
-import type { Run, SomeFeature, TakenRun } from './plan.ts';
-import { decide } from './rule.ts';
-import { readingStandIn } from './rule-stand-ins.ts';
-import { outsideTest, withNotHere } from './visits.ts';
+import { answerOf, asDescribed, shapeOf } from './core/arguments.ts';
+import { applyAsking } from './requests/ask.ts';
+import { type RuleOptions, runRule } from './core/entry.ts';
+import type { FeatureState } from './core/feature-state.ts';
+import { lookingCommand } from './places/looks.ts';
+import { runForOutsider } from './queries/outsider-query.ts';
+import type { Run, SomeFeature, TakenRun } from './core/plan.ts';
+import { decide } from './core/rule.ts';
+import { readingStandIn } from './core/rule-stand-ins.ts';
+import { outsideTest, withNotHere } from './visits/visits.ts';
 import { ownerIn } from './homes/owned-events.ts';
 import { NOT_HERE } from '../wire/accounts/region-visits.ts';
 import { orderRefusals } from './region-goods/cost-types.ts';
 import { awaitingOrders, runCostly, withCost } from './region-goods/costs.ts';
 import { bagRefusalsOf, catalogueListedBy } from './region-goods/region-part.ts';
 import { withoutBags } from '../wire/economy/bags.ts';
-import { querySight } from './query-sight.ts';
-import { type Described, optionsOf } from './described.ts';
-import type { Requests } from './requests.ts';
+import { querySight } from './queries/query-sight.ts';
+import { type Described, optionsOf } from './core/described.ts';
+import type { Requests } from './requests/requests.ts';
 
 /** Adds what only the assembly needs to know of a feature. */
 export interface Assembled extends Described {

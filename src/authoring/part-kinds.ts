@@ -9,12 +9,12 @@ import {
   pushKind,
   removedKind,
   tableKind,
-} from './basic-kinds.ts';
-import { crdtKind } from './crdt.ts';
+} from './core/basic-kinds.ts';
+import { crdtKind } from './merging/crdt.ts';
 import { effectKind } from './effects/effect-kind.ts';
 import { layerKind } from './layers/layer-kind.ts';
-import type { PartKind } from './part-kind.ts';
-import { checkStatus } from './player-status.ts';
+import type { PartKind } from './core/part-kind.ts';
+import { checkStatus } from './players/player-status.ts';
 
 export const PART_KINDS: readonly PartKind[] = [
   tableKind,

@@ -5,13 +5,13 @@ import { FIRST_API_LEVEL } from '../base/api-level.ts';
 import type { Offering } from '../wire/calls/offer.ts';
 import type { ConvergentFeature } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/core/feature.ts';
-import type { ReadParts } from './context.ts';
-import type { OfferedBy } from './feature.ts';
-import type { FeatureState } from './feature-state.ts';
+import type { ReadParts } from './builder/context.ts';
+import type { OfferedBy } from './builder/feature.ts';
+import type { FeatureState } from './core/feature-state.ts';
 import { loggedFeature } from './logged-feature.ts';
-import { mergingFeature } from './merging-feature.ts';
-import { Names } from './names.ts';
-import type { SomeFeature, Storage, Merging } from './plan.ts';
+import { mergingFeature } from './merging/merging-feature.ts';
+import { Names } from './core/names.ts';
+import type { SomeFeature, Storage, Merging } from './core/plan.ts';
 import type { Assembled } from './logged-calls.ts';
 
 /** The type says what it offers players. */

@@ -5,39 +5,46 @@ import type { Listing, Offering } from '../wire/calls/offer.ts';
 import type { Feature } from '../world/core/feature.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import { bareSetup, type ListedFeature } from '../world/core/world-setup.ts';
-import { refuseSteps } from './declared-steps.ts';
-import { asIndivisible, takeDivisible, withFindings } from './divisible.ts';
-import { type Taker, routeTo } from './event-routes.ts';
-import type { OfferedBy } from './feature.ts';
-import { optionsOf } from './described.ts';
+import { refuseSteps } from './core/declared-steps.ts';
+import { asIndivisible, takeDivisible, withFindings } from './options/divisible.ts';
+import { type Taker, routeTo } from './events/event-routes.ts';
+import type { OfferedBy } from './builder/feature.ts';
+import { optionsOf } from './core/described.ts';
 import { loggedFeature } from './logged-feature.ts';
-import { refuseLooks } from './looks.ts';
-import { takeMadeStock, type WithMadeStock } from './made-stock.ts';
+import { refuseLooks } from './places/looks.ts';
+import { takeMadeStock, type WithMadeStock } from './options/made-stock.ts';
 import { plotsFeature } from './maps/plots-feature.ts';
 import { refuseAudiences } from './audiences/refuse-audiences.ts';
 import { worldMapsOf } from './maps/world-maps.ts';
-import { mergingFeature } from './merging-feature.ts';
+import { mergingFeature } from './merging/merging-feature.ts';
 import { mirrorFeatures } from './mirrors/mirror-features.ts';
-import { takeNamedLevel, withCarriedLevel } from './named-level.ts';
-import { Names, type MadeStock } from './names.ts';
-import type { SomeFeature } from './plan.ts';
-import { refuseDecimals } from './refuse-decimals.ts';
-import { repliesFeature } from './replies-feature.ts';
-import { requestsFeature } from './requests-feature.ts';
-import { Requests } from './requests.ts';
-import { refuseTradeRules } from './trade-rules.ts';
-import { refuseHearing, visitFeatures } from './visits.ts';
-import { catalogueIn, isOptions, refuseMisplaced, setupBy, tradeLimitsBy, type WorldOptions } from './world-options.ts';
+import { takeNamedLevel, withCarriedLevel } from './options/named-level.ts';
+import { Names, type MadeStock } from './core/names.ts';
+import type { SomeFeature } from './core/plan.ts';
+import { refuseDecimals } from './options/refuse-decimals.ts';
+import { repliesFeature } from './requests/replies-feature.ts';
+import { requestsFeature } from './requests/requests-feature.ts';
+import { Requests } from './requests/requests.ts';
+import { refuseTradeRules } from './goods/trade-rules.ts';
+import { refuseHearing, visitFeatures } from './visits/visits.ts';
+import {
+  catalogueIn,
+  isOptions,
+  refuseMisplaced,
+  setupBy,
+  tradeLimitsBy,
+  type WorldOptions,
+} from './options/world-options.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
 import { bagStaffCalls } from './bags/bag-staff.ts';
 import { changedFeatures } from './changed/changed-feature.ts';
-import { regionGoodsFeatures } from './region-goods/region-goods.ts';
+import { regionGoodsFeatures } from './region-goods/hub/region-goods.ts';
 import { hasBags } from './region-goods/region-part.ts';
 import type { Assembled } from './logged-calls.ts';
 import { actingFeature } from './acting-feature.ts';
 import { BAG_STAFF } from '../wire/economy/bags.ts';
-import { kindsOf } from './part-kind.ts';
+import { kindsOf } from './core/part-kind.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */

@@ -20,7 +20,7 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import type { Sight } from '../authoring/sight.ts';
+import type { Sight } from '../authoring/core/sight.ts';
 import { without } from '../authoring/stock-feature.ts';
 import { distanceMm, normalLon, UNITS_PER_METRE } from '../base/earth.ts';
 import type { Place } from '../wire/calls/calls.ts';

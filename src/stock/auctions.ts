@@ -17,7 +17,7 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { playerId } from '../base/id.ts';
 import {
   type CarriedGoods,

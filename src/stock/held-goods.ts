@@ -3,7 +3,7 @@
 // A log asks before it removes the feature (`world/changes/removed-stock.ts`). The count reads the whole table, but only once.
 import { tableNamed, type WithTables } from '../world/core/counting.ts';
 import type { HeldGoods, StaffRight } from '../world/hooks/stock-traits.ts';
-import { call, type DescribedCall } from '../authoring/call.ts';
+import { call, type DescribedCall } from '../authoring/builder/call.ts';
 import { t } from '../wire/columns.ts';
 
 /** Each return sends one event, so this leaves most of an outbox to players. */

@@ -4,13 +4,13 @@
 // 1. A player has one party and one ticket at most.
 // 2. A ticket is matched once, whichever server dies, and is never split.
 // Kept code runs today's version of these rules. So a correction must check the API level or the log's revision.
-import type { OfferedBy, Offers } from '../authoring/feature.ts';
+import type { OfferedBy, Offers } from '../authoring/builder/feature.ts';
 import { call, t } from '../authoring/index.ts';
-import type { MadeStock } from '../authoring/names.ts';
+import type { MadeStock } from '../authoring/core/names.ts';
 import type { Mirrorable, MirrorSource } from '../authoring/mirrors/mirror-source.ts';
 import { mirroredTable } from '../authoring/mirrors/mirrored-table.ts';
-import type { SomeFeature } from '../authoring/plan.ts';
-import type { Event } from '../authoring/push.ts';
+import type { SomeFeature } from '../authoring/core/plan.ts';
+import type { Event } from '../authoring/core/push.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Call, FeatureOffer } from '../wire/calls/offer.ts';
 import type { DrawDeed } from '../world/test-players/deed.ts';

@@ -7,7 +7,7 @@
 //    since demoted. So a repeated request changes nothing.
 // 3. A player who asks to leave does leave. If they became the leader meanwhile, the guild is handed over first.
 import { actingFeature, call, eventTo, feature, push, type StockFeature } from '../authoring/index.ts';
-import { isRejection } from '../authoring/reject.ts';
+import { isRejection } from '../authoring/core/reject.ts';
 import { serviceCommand } from '../wire/calls/command.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import type { PersonalRow } from '../wire/personal.ts';

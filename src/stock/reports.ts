@@ -14,7 +14,7 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import type { Capability } from '../authoring/capability.ts';
+import type { Capability } from '../authoring/core/capability.ts';
 import { CHAT_TEXT_MAX, type ChatMessage } from '../wire/calls/regional-calls.ts';
 import { playerReported, reasons, REPORT_TEXT_MAX } from '../system/cases.ts';
 import { type Chat, messagesIn } from './chat.ts';

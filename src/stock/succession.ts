@@ -5,7 +5,7 @@
 // leader stays as an officer, and a deleted character leaves the guild.
 import { feature, stockFeature } from '../authoring/index.ts';
 import { describedVersion } from '../world/core/feature-versions.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { bannedForLong } from '../system/events/succession-events.ts';
 import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
 import type { Feature, NeededStates } from '../world/core/feature.ts';

@@ -2,7 +2,7 @@
 //
 // Sanctions, erasures, proofs and staff calls ask here. In a log without `characters.ts`, each player is their own
 // account, so those features decide as they always have.
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { reject } from '../authoring/index.ts';
 import { CHARACTERS } from '../wire/accounts/character-calls.ts';
 import type { Rejection } from '../wire/calls/offer.ts';

@@ -5,8 +5,8 @@
 // Guarantee: linearizable.
 // 1. A log-in name belongs to one player, until that player is erased.
 // 2. No player or session number is given out twice, even after a restore (`account-numbers.ts`).
-import type { Capability } from '../authoring/capability.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { Capability } from '../authoring/core/capability.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import {
   call,
   column,

@@ -2,8 +2,8 @@
 //
 // Each of these features is written once, as a function of `CarriedGoods`. Without a catalogue, the columns and
 // refusals below are empty. The feature then has the calls and the bytes of its released version.
-import type { OfferedBy } from '../authoring/feature.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { OfferedBy } from '../authoring/builder/feature.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { column, holdings, itemHoldings } from '../authoring/index.ts';
 import type { Column } from '../wire/columns.ts';
 import { type Props, propsSchema, type Stacks, stacksColumn } from '../wire/economy/goods.ts';

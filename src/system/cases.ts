@@ -15,8 +15,8 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import type { Capability } from '../authoring/capability.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { Capability } from '../authoring/core/capability.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import type { ObjectOf } from '../wire/columns.ts';
 import type { EventShape, PersonalEvent } from '../wire/events/events.ts';
 import type { PersonalMark } from '../wire/personal-marks.ts';

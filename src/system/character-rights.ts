@@ -1,9 +1,9 @@
 // Gives a character the sanctions and the kind of session that its account has.
 //
 // `characters.ts` includes these parts. They work on the tables of `moderation` and `proofs`, in the same entry.
-import type { Capability } from '../authoring/capability.ts';
-import type { Call } from '../authoring/entry.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { Capability } from '../authoring/core/capability.ts';
+import type { Call } from '../authoring/core/entry.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { isInForce, MODERATION, type Sanction } from '../wire/staff/sanction-calls.ts';
 import type { AccountBook } from './accounts.ts';
 import { type Desk, imposeAlone, maySignOut, signOutAlone, THE_PLAYER, updateTombstone } from './moderation.ts';

@@ -8,8 +8,8 @@
 //    Later characters can neither ask for it nor cancel it.
 // Guarantee: linearizable, in the log of `accounts`.
 import { firstWithin } from '../base/reached-limits.ts';
-import type { Capability } from '../authoring/capability.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { Capability } from '../authoring/core/capability.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import {
   call,
   type ContextOf,

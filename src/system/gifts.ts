@@ -38,7 +38,7 @@ import {
   type WithoutCatalogue,
 } from './carried-goods.ts';
 import { mintGoods, sortByCatalogue } from './new-goods.ts';
-import { WrittenRows } from '../authoring/rows.ts';
+import { WrittenRows } from '../authoring/core/rows.ts';
 import { lostNumbers } from '../world/rewinds/lost-numbers.ts';
 
 const DAY_MS = 86_400_000;

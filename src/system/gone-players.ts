@@ -1,8 +1,8 @@
 // Reads in the log of accounts which players are erased or deleted.
 //
 // `moderation.ts` keeps a tombstone for each of them among the sanctions, so that every log knows.
-import type { FeatureState } from '../authoring/feature-state.ts';
-import type { ReadRows } from '../authoring/rows.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
+import type { ReadRows } from '../authoring/core/rows.ts';
 import { CHARACTERS } from '../wire/accounts/character-calls.ts';
 import type { ObjectOf } from '../wire/columns.ts';
 import { SEARCHED_AT_ONCE, type searchedPage, type searchStart } from '../wire/staff/sanction-calls.ts';

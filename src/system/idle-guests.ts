@@ -4,8 +4,8 @@
 // 1. Each removal checks the guest again, so a guest who has just come back stays.
 // 2. No later player gets the number of a removed guest.
 // 3. A removed guest's devices stay for two days. No entry spans all logs, so the command may have to undo a removal.
-import type { Capability } from '../authoring/capability.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { Capability } from '../authoring/core/capability.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { call, feature, type StockFeature, stockFeature, t } from '../authoring/index.ts';
 import { guestNumbers } from '../wire/accounts/played.ts';
 import { type InLog, otherCharacters } from './account-characters.ts';

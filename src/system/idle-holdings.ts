@@ -6,8 +6,8 @@
 // 3. Without homes, so do the holdings of a player who lives in another shard or has goods there.
 // 4. Nothing records what a player started with. So the starting goods are those of today's `newPlayers`, or those of a
 //    world file without options. A guest who started under any other setting stays.
-import type { Capability } from '../authoring/capability.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { Capability } from '../authoring/core/capability.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { call, feature, ledger, type StockFeature, stockFeature } from '../authoring/index.ts';
 import { SHARDS } from '../wire/economy/journeys.ts';
 import { guestNumbers } from '../wire/accounts/played.ts';

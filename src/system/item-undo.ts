@@ -4,7 +4,7 @@
 // 1. A stack is taken like gold. Its locked part waits until it's free.
 // 2. An equipped item isn't locked, so it's taken at once. It comes back with its number and properties, unequipped.
 // 3. Stacks that a player paid to the exploit are refunded like gold, even into a full bag.
-import type { OfferedBy } from '../authoring/feature.ts';
+import type { OfferedBy } from '../authoring/builder/feature.ts';
 import { call, feature, itemLedger, type ObjectOf, push, reject, stockFeature, t, table } from '../authoring/index.ts';
 import { HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { column, saidSchema } from '../wire/columns.ts';

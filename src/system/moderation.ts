@@ -18,9 +18,9 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import type { Capability } from '../authoring/capability.ts';
-import type { Call } from '../authoring/entry.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
+import type { Capability } from '../authoring/core/capability.ts';
+import type { Call } from '../authoring/core/entry.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
 import { sessionPlace } from '../wire/calls/command.ts';
 import {
   ABOUT_MAX,

@@ -4,7 +4,7 @@
 // stack, and a kind that the catalogue lacks is a refusal.
 import type { itemHoldings } from '../authoring/index.ts';
 import { STACK_MAX, type Stacks, STAKE_KINDS_MAX } from '../wire/economy/goods.ts';
-import { reject } from '../authoring/reject.ts';
+import { reject } from '../authoring/core/reject.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
 import type { CarriedGoods } from './carried-goods.ts';
 

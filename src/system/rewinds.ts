@@ -1,9 +1,9 @@
 // Shows other features in the log of accounts when the world last lost a part of its history.
 //
 // Staff calls, cases and appeals ask. No released log has a jump, so the entries of releases replay as they were.
-import type { Capability } from '../authoring/capability.ts';
-import type { FeatureState } from '../authoring/feature-state.ts';
-import { WrittenRows } from '../authoring/rows.ts';
+import type { Capability } from '../authoring/core/capability.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
+import { WrittenRows } from '../authoring/core/rows.ts';
 import { LOSS_PREFIX } from '../wire/staff/outside-call.ts';
 import { latestJump, type Numbering } from './account-numbers.ts';
 

@@ -28,7 +28,7 @@ import { verdicts } from './taint/verdicts.ts';
 import type { Holder, Stake } from '../world/ledger/ledger.ts';
 import { homeHooksOf } from '../world/division/home-hooks.ts';
 import type { WideTravel } from '../world/shards/transfers.ts';
-import { WrittenRows } from '../authoring/rows.ts';
+import { WrittenRows } from '../authoring/core/rows.ts';
 import { lostNumbers } from '../world/rewinds/lost-numbers.ts';
 
 export const PLANS_MAX = 100;

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from 'bluemarble';
-import type { FeatureState } from '../../src/authoring/feature-state.ts';
-import { MOVED_RETRIES_MAX } from '../../src/authoring/hidden-names.ts';
+import type { FeatureState } from '../../src/authoring/core/feature-state.ts';
+import { MOVED_RETRIES_MAX } from '../../src/authoring/core/hidden-names.ts';
 import { Random } from '../../src/base/random.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { integer } from '../../src/wire/schema.ts';

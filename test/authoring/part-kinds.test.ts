@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type AuthoredFeature, type Capability, feature, reject, t, table, takes, world } from 'bluemarble';
 import { InvalidInputError } from '../../src/base/errors.ts';
-import { startFeature } from '../../src/authoring/feature.ts';
-import type { PartKind } from '../../src/authoring/part-kind.ts';
+import { startFeature } from '../../src/authoring/builder/feature.ts';
+import type { PartKind } from '../../src/authoring/core/part-kind.ts';
 import { PART_KINDS } from '../../src/authoring/part-kinds.ts';
-import type { OwnTable } from '../../src/authoring/state-extension.ts';
+import type { OwnTable } from '../../src/authoring/core/state-extension.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 
 interface Cooldown {

@@ -1,7 +1,7 @@
 // A new player's first `joined` finds their holdings open.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { OPENING_MS } from '../../src/authoring/visits-feature.ts';
+import { OPENING_MS } from '../../src/authoring/visits/visits-feature.ts';
 import { joined } from '../../src/base/bytes.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { slicesOf } from '../../src/protocols/state-machine.ts';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, holdings, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
-import { editFaultIn } from '../../src/authoring/row-edits.ts';
+import { editFaultIn } from '../../src/authoring/staff/row-edits.ts';
 
 export const board = feature('linearizable', {
   notes: table({ id: t.id, text: t.visibleText(200) }).foundBy({

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature } from '../../src/authoring/define-feature.ts';
-import { table } from '../../src/authoring/table.ts';
+import { table } from '../../src/authoring/core/table.ts';
 import { world } from '../../src/authoring/world.ts';
 import { playerId } from '../../src/base/id.ts';
 import { ZoneCheck } from '../../src/sim/simulate/zone-check.ts';

@@ -1,7 +1,7 @@
 // A small sandbox with chests, corpses and costs, for the tests of goods in regions.
-import { call } from '../../src/authoring/call.ts';
+import { call } from '../../src/authoring/builder/call.ts';
 import { feature, holdings, reject, t, table } from '../../src/authoring/index.ts';
-import { takes } from '../../src/authoring/takes.ts';
+import { takes } from '../../src/authoring/builder/takes.ts';
 import { world } from '../../src/authoring/world.ts';
 
 export const wares = holdings.with({

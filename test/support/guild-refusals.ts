@@ -1,6 +1,6 @@
 // Everything that guilds refuse, once: `refusals.test.ts` asks for it.
 import { GOLD_MAX } from '../../src/wire/calls/calls.ts';
-import type { FeatureState } from '../../src/authoring/feature-state.ts';
+import type { FeatureState } from '../../src/authoring/core/feature-state.ts';
 import {
   GUILD_BANS_MAX,
   GUILD_INVITATIONS_MAX,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { reserved } from '../../src/authoring/reject.ts';
+import { reserved } from '../../src/authoring/core/reject.ts';
 import type { CommonRefusal } from '../../src/wire/clients/player.ts';
 import type { SanctionRefusal } from '../../src/wire/staff/sanction-calls.ts';
 import { ACROSS_ZONES } from '../../src/wire/zones/zones.ts';

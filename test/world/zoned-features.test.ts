@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import demo from '../../examples/demo.ts';
 import { feature } from '../../src/authoring/define-feature.ts';
-import { type Table, table } from '../../src/authoring/table.ts';
+import { type Table, table } from '../../src/authoring/core/table.ts';
 import { world } from '../../src/authoring/world.ts';
 import { worldFeatures } from '../../src/presets/registry.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';

@@ -25,7 +25,7 @@ export const inItems: readonly PlantedFault[] = [
     what: 'a rule changes the properties of an item that is in an offer',
     changes: [
       {
-        file: 'authoring/item-holdings.ts',
+        file: 'authoring/goods/item-holdings.ts',
         from: `if (row.lockedIn !== 0) return call.refuse('holdings.setProps', 'item-locked');`,
         to: ``,
       },
@@ -50,14 +50,14 @@ export const inItems: readonly PlantedFault[] = [
   {
     name: 'filled-bag-loses-its-row',
     what: 'a rule deletes a row whose bag holds goods',
-    changes: [{ file: 'authoring/bags/goods-moves.ts', from: `!ledger.isFilled(bagNumber(bag))`, to: `true` }],
+    changes: [{ file: 'authoring/goods/goods-moves.ts', from: `!ledger.isFilled(bagNumber(bag))`, to: `true` }],
   },
   {
     name: 'put-replaces-a-bag',
     what: 'a replaced row gets a new bag, and its goods stay in the former one',
     changes: [
       {
-        file: 'authoring/bags/row-bags.ts',
+        file: 'authoring/goods/row-bags.ts',
         from: `(former?.[name] as Bag | null | undefined) ?? bagOf(`,
         to: `bagOf(`,
       },

@@ -7,7 +7,7 @@ export const inMirrors: readonly PlantedFault[] = [
     what: 'a shard answers for a player who has left it, so the mirror shows a state that the player never had',
     changes: [
       {
-        file: 'authoring/mirrors/mirrored-goods.ts',
+        file: 'authoring/goods/mirrored-goods.ts',
         from: `if (home === undefined) return here.number;`,
         to: `if (home === undefined || here.number !== here.hub) return here.number;`,
       },

@@ -9,7 +9,7 @@ export const inRealm: readonly PlantedFault[] = [
     what: "a rejected call keeps what it wrote into another feature's table",
     changes: [
       {
-        file: 'authoring/entry.ts',
+        file: 'authoring/core/entry.ts',
         from: `  if (decision.kind === 'rejected') takeBack();`,
         to: `  if (o.isStock && decision.kind === 'rejected') takeBack();`,
       },

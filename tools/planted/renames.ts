@@ -14,7 +14,7 @@ export const inRenames: readonly PlantedFault[] = [
     what: 'the progress of a timer stays under the former name of its column',
     changes: [
       {
-        file: 'authoring/hidden-names.ts',
+        file: 'authoring/core/hidden-names.ts',
         from: `const name = moves.get(row.name);`,
         to: `const name = row.name.includes('.') ? row.name : moves.get(row.name);`,
       },

@@ -7,7 +7,7 @@ export const inRequests: readonly PlantedFault[] = [
     what: 'a region forgets that a command has asked, so a repeat of the command asks again',
     changes: [
       {
-        file: 'authoring/replies-feature.ts',
+        file: 'authoring/requests/replies-feature.ts',
         from: `  const { player, here, emit } = context;`,
         to: `  const { player, here, emit } = context;\n  nestedContextOf(context).undo();`,
       },
@@ -18,7 +18,7 @@ export const inRequests: readonly PlantedFault[] = [
     what: 'a new primary has lost the open requests, and ignores their replies',
     changes: [
       {
-        file: 'authoring/replies-feature.ts',
+        file: 'authoring/requests/replies-feature.ts',
         from: `tables: [open, doubtful] as readonly unknown[]`,
         to: `tables: [doubtful] as readonly unknown[]`,
       },

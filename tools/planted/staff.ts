@@ -45,7 +45,7 @@ export const inStaffLimits: readonly PlantedFault[] = [
     what: 'staff take gold that a player does not have',
     changes: [
       {
-        file: 'authoring/ledger-holdings.ts',
+        file: 'authoring/goods/ledger-holdings.ts',
         from: `if (holder.gold.balance < amount(gold))\n      return this.#absent.refuse('holdings.spend', 'not-enough-gold', player, gold);`,
         to: ``,
       },

@@ -7,8 +7,8 @@ import type { AnyColumn, Trait } from '../../wire/columns.ts';
 import { namesPlayers } from '../../wire/personal-marks.ts';
 import { formOf } from '../../wire/schema.ts';
 import { GROUP_BYTES_MAX, GROUPS_MAX } from '../../wire/space/audiences.ts';
-import type { FeaturePlan, SomeFeature } from '../plan.ts';
-import { type Table, isTable } from '../table.ts';
+import type { FeaturePlan, SomeFeature } from '../core/plan.ts';
+import { type Table, isTable } from '../core/table.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function refuseAudiences(features: Readonly<Record<string, SomeFeature>>): void {

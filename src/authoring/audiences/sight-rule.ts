@@ -7,13 +7,13 @@ import { GROUP_BYTES_MAX, GROUPS_MAX, NO_GROUPS, SHOWN_TO_MAX } from '../../wire
 import type { Feature } from '../../world/core/feature.ts';
 import { isIdle } from '../../world/core/idle-promise.ts';
 import type { PlayerSight } from '../../world/hooks/player-sight.ts';
-import type { FeatureState } from '../feature-state.ts';
-import { type FeaturePlan, isFeature } from '../plan.ts';
-import { decide } from '../rule.ts';
-import { ofPlayer } from '../shown-parts.ts';
-import { outsideTest } from '../visits.ts';
-import type { SomeParts } from '../some-part.ts';
-import { isTable } from '../table.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import { type FeaturePlan, isFeature } from '../core/plan.ts';
+import { decide } from '../core/rule.ts';
+import { ofPlayer } from '../places/shown-parts.ts';
+import { outsideTest } from '../visits/visits.ts';
+import type { SomeParts } from '../core/some-part.ts';
+import { isTable } from '../core/table.ts';
 
 /** A former primary takes no more changes. Beyond this many, the state stops noting them. */
 const CHANGED_MAX = 65_536;

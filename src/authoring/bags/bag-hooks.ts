@@ -5,13 +5,13 @@ import { FIRST_LEVELS } from '../../base/api-level.ts';
 import { type Bag, bagNumber } from '../../wire/economy/bags.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
-import type { FeatureState } from '../feature-state.ts';
-import { readItems } from '../item-holdings.ts';
-import type { FeaturePlan } from '../plan.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import { readItems } from '../goods/item-holdings.ts';
+import type { FeaturePlan } from '../core/plan.ts';
 import { isEmpty, type WithOrders } from '../region-goods/orders-state.ts';
-import { BAG_COUNT } from './row-bags.ts';
+import { BAG_COUNT } from '../goods/row-bags.ts';
 import { strandingRisks } from './stranding-risks.ts';
-import type { WithLedger } from '../held-record.ts';
+import type { WithLedger } from '../goods/held-record.ts';
 
 type State = FeatureState & WithLedger & WithOrders;
 

@@ -6,11 +6,11 @@ import { t } from '../../wire/columns.ts';
 import { isBagNumber } from '../../wire/economy/bags.ts';
 import { stacksColumn } from '../../wire/economy/goods.ts';
 import { bagRefusals, giveRefusals } from '../../world/ledger/item-ledger.ts';
-import { call } from '../call.ts';
-import { helperFeature } from '../feature.ts';
-import { itemLedger } from '../goods-parts.ts';
-import { reject } from '../reject.ts';
-import type { SomeFeature } from '../plan.ts';
+import { call } from '../builder/call.ts';
+import { helperFeature } from '../builder/feature.ts';
+import { itemLedger } from '../goods/goods-parts.ts';
+import { reject } from '../core/reject.ts';
+import type { SomeFeature } from '../core/plan.ts';
 
 export function bagStaffCalls(): SomeFeature {
   const goods = {

@@ -10,13 +10,13 @@ import { READ_MAX, rowsBehind } from '../../world/personal/find-rows.ts';
 import { isGone } from '../../world/core/player-status.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Table } from '../../world/tables/table.ts';
-import { anything } from '../answer.ts';
-import type { FeatureState } from '../feature-state.ts';
-import type { FeaturePlan } from '../plan.ts';
-import { rowKey } from '../shown-tables.ts';
+import { anything } from '../core/answer.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import type { FeaturePlan } from '../core/plan.ts';
+import { rowKey } from '../staff/shown-tables.ts';
 import { isFilled } from './bag-hooks.ts';
-import { bagFactsOf } from './row-bags.ts';
-import { isTable } from '../table.ts';
+import { bagFactsOf } from '../goods/row-bags.ts';
+import { isTable } from '../core/table.ts';
 
 /** `after` is the `next` of the previous page. */
 const page = object({ table: text(1, 64), after: nullable(rowKey) });

@@ -10,11 +10,11 @@ import { isGone } from '../../world/core/player-status.ts';
 import { HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { t } from '../../wire/columns.ts';
 import { type Bag, bagOf } from '../../wire/economy/bags.ts';
-import { type ContextOf, helperFeature } from '../feature.ts';
-import { itemHoldings } from '../goods-parts.ts';
-import type { ItemHoldings } from '../item-holdings.ts';
-import type { FeaturePlan } from '../plan.ts';
-import { removed, table } from '../table.ts';
+import { type ContextOf, helperFeature } from '../builder/feature.ts';
+import { itemHoldings } from '../goods/goods-parts.ts';
+import type { ItemHoldings } from '../goods/item-holdings.ts';
+import type { FeaturePlan } from '../core/plan.ts';
+import { removed, table } from '../core/table.ts';
 import { type bequeathed, type Carried, GOODS } from '../../wire/economy/orders.ts';
 
 // Logs replay by these figures, so they must stay.

@@ -3,8 +3,8 @@
 // `logged-feature.ts` calls it at the end of each entry. Such a row would otherwise stay until a map takes its plot.
 import type { EntryContext } from '../../world/core/feature.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
-import type { FeatureState } from '../feature-state.ts';
-import type { Row } from '../rows.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import type { Row } from '../core/rows.ts';
 import type { WithPlots } from '../maps/world-maps.ts';
 
 export function endLateRows({ plots, tables, undoLog }: FeatureState & WithPlots, context: EntryContext): void {

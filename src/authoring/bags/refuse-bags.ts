@@ -3,9 +3,9 @@
 // `world()` asks for each feature.
 import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { FeaturePlan } from '../plan.ts';
-import { type Table, isTable } from '../table.ts';
-import { bagColumnsOf, hasHeir } from './row-bags.ts';
+import type { FeaturePlan } from '../core/plan.ts';
+import { type Table, isTable } from '../core/table.ts';
+import { bagColumnsOf, hasHeir } from '../goods/row-bags.ts';
 import { strandingRisks } from './stranding-risks.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */

@@ -2,12 +2,12 @@
 //
 // From API level 4 on, `refuse-bags.ts` refuses such a column. Older code gets the same sentence as a warning.
 import type { ColumnFacts } from '../../wire/columns.ts';
-import type { FeaturePlan } from '../plan.ts';
-import { playerStatus } from '../player-status.ts';
+import type { FeaturePlan } from '../core/plan.ts';
+import { playerStatus } from '../players/player-status.ts';
 import { placedColumnsOf } from '../maps/placed-columns.ts';
-import { type Table, isTable } from '../table.ts';
+import { type Table, isTable } from '../core/table.ts';
 import { playersOf } from '../zones/table-homes.ts';
-import { bagFactsOf, hasHeir } from './row-bags.ts';
+import { bagFactsOf, hasHeir } from '../goods/row-bags.ts';
 
 /** Returns a sentence for each such column, which says what to write. */
 export function strandingRisks(feature: string, plan: FeaturePlan): readonly string[] {

@@ -15,13 +15,13 @@ import { withPlayer } from '../../world/visits/region-visits.ts';
 import { ofTables } from '../../world/tables/of-tables.ts';
 import { ABSENT_MS } from '../../world/division/zone-guard.ts';
 import type { ZoneGuard } from '../../world/partitions/zoning.ts';
-import { type RuleOptions, runRule } from '../entry.ts';
-import type { FeatureState } from '../feature-state.ts';
-import { type Described, optionsOf } from '../described.ts';
+import { type RuleOptions, runRule } from '../core/entry.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import { type Described, optionsOf } from '../core/described.ts';
 import { playersPlan } from '../mirrors/copies.ts';
 import { mirroredIn } from '../mirrors/mirror-source.ts';
-import type { ChangedRun } from '../plan.ts';
-import { playerStatus } from '../player-status.ts';
+import type { ChangedRun } from '../core/plan.ts';
+import { playerStatus } from '../players/player-status.ts';
 import { type Feed, mirrorFeed, statusFeed } from './feed.ts';
 import { SeenValues, SeenZoning } from './seen-values.ts';
 

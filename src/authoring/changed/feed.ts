@@ -7,7 +7,7 @@ import { exclusionAmong, type PlayerStatus, statusBy } from '../../world/core/pl
 import type { SanctionList } from '../../world/core/sanctions.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
-import type { FeatureState } from '../feature-state.ts';
+import type { FeatureState } from '../core/feature-state.ts';
 import type { Copies } from '../mirrors/copies.ts';
 
 /** This digest stands for an active player, or for one without mirrored rows. */

@@ -8,7 +8,7 @@ import type { Table } from '../../world/tables/table.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
 import { playerTable, TableZoning } from '../../world/partitions/table-zoning.ts';
 import type { CarriedRow } from '../../world/partitions/zoning.ts';
-import type { FeatureState } from '../feature-state.ts';
+import type { FeatureState } from '../core/feature-state.ts';
 import { type Feed, NOTHING, type OpenFeed } from './feed.ts';
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);

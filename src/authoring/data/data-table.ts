@@ -5,7 +5,7 @@
 import { type CsvCells, type CsvFile, noteDataTable } from '../../base/data-file.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns, Named, ValueOf } from '../../wire/columns.ts';
-import { type Impossible, type KeyOf, mustBeColumns } from '../table.ts';
+import { type Impossible, type KeyOf, mustBeColumns } from '../core/table.ts';
 import type { DecimalMark } from './cell-numbers.ts';
 import { checkedRows, namesWith } from './checked-rows.ts';
 import { csvRows } from './csv-rows.ts';

@@ -7,7 +7,7 @@ import type { EventShape } from '../../wire/events/events.ts';
 import { markOfFields, type PersonalMark, type PersonalMarks } from '../../wire/personal-marks.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { type EffectOutcome, EFFECTS } from '../../world/sagas/effects.ts';
-import { anything } from '../answer.ts';
+import { anything } from '../core/answer.ts';
 
 export type Values = Readonly<Record<string, unknown>>;
 /** The value stands under its effect's name, so that one mark describes the values of all effects. */

@@ -1,7 +1,7 @@
 // Plugs effects into the core. Rules get a starter, their feature handles the outcomes, and `$effects` runs the tries.
 import type { Feature } from '../../world/core/feature.ts';
-import { formOfColumns } from '../argument-shapes.ts';
-import type { PartKind } from '../part-kind.ts';
+import { formOfColumns } from '../core/argument-shapes.ts';
+import type { PartKind } from '../core/part-kind.ts';
 import type { Effect } from './effect.ts';
 import { effectsOf, starterOf, withOutcomeHandlers } from './effect-rules.ts';
 import { effectsFeature } from './effects-feature.ts';

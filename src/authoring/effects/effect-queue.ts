@@ -25,7 +25,7 @@ import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
-import { anything } from '../answer.ts';
+import { anything } from '../core/answer.ts';
 import {
   type ByEffect,
   fieldsMark,

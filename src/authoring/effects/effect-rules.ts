@@ -9,10 +9,10 @@ import { EVENT_NAME_MAX } from '../../wire/events/events.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import { EFFECTS, INPUT_BYTES_MAX, toJsonBytes } from '../../world/sagas/effects.ts';
-import { fittingJson } from '../answer.ts';
-import { outcomeForm, shapeOfPart } from '../argument-shapes.ts';
-import type { Call } from '../entry.ts';
-import type { FeaturePlan, FinishedRun, SomeFeature, TakenRun } from '../plan.ts';
+import { fittingJson } from '../core/answer.ts';
+import { outcomeForm, shapeOfPart } from '../core/argument-shapes.ts';
+import type { Call } from '../core/entry.ts';
+import type { FeaturePlan, FinishedRun, SomeFeature, TakenRun } from '../core/plan.ts';
 import { canRead, type Finished, finished, outcomeMark, started, type Values } from './effect-events.ts';
 import type { DescribedEffect, Effects, EffectStarter, Effect } from './effect.ts';
 

@@ -6,8 +6,8 @@ import type { Rejection } from '../../wire/calls/offer.ts';
 import { type Columns, keptSchema, type Named, type ObjectOf, type Shown } from '../../wire/columns.ts';
 import { nothing } from '../../wire/schema.ts';
 import type { EffectLimits, EffectOutcome, EffectTry, KnownEffect, RetryAfter } from '../../world/sagas/effects.ts';
-import { readerOf } from '../event-schema.ts';
-import { mustBeColumns } from '../table.ts';
+import { readerOf } from '../core/event-schema.ts';
+import { mustBeColumns } from '../core/table.ts';
 import { type WorkMarks, workMarks } from './effect-events.ts';
 
 declare const TYPES: unique symbol;

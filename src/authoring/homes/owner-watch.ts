@@ -7,8 +7,8 @@ import { keysOf } from '../../world/tables/plan.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { AnyRow as Row } from '../../world/tables/row-form.ts';
-import type { AccessWatch } from '../rows.ts';
-import type { StateExtension } from '../state-extension.ts';
+import type { AccessWatch } from '../core/rows.ts';
+import type { StateExtension } from '../core/state-extension.ts';
 
 export const ownedTables: StateExtension = {
   open({ tables }) {

@@ -4,9 +4,9 @@
 import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
-import type { FeaturePlan } from '../plan.ts';
-import { partNamed } from '../push.ts';
-import { type Table, isTable } from '../table.ts';
+import type { FeaturePlan } from '../core/plan.ts';
+import { partNamed } from '../core/push.ts';
+import { type Table, isTable } from '../core/table.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function refuseOwners(feature: string, plan: FeaturePlan): void {

@@ -5,10 +5,10 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
 import type { HomeHooks } from '../../world/division/home-hooks.ts';
 import { rowName, type RowTimers } from '../../world/partitions/slot-part.ts';
-import { type DueRow, TimedRows } from '../due-rows.ts';
-import type { FeatureState } from '../feature-state.ts';
-import { duePerEntry, dueRules, seeTo } from '../due-work.ts';
-import type { Described } from '../described.ts';
+import { type DueRow, TimedRows } from '../core/due-rows.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import { duePerEntry, dueRules, seeTo } from '../core/due-work.ts';
+import type { Described } from '../core/described.ts';
 
 /** A row whose job was given up is due again after this time. No job waits that long for a shard. */
 const REST_MS = 25_000;

@@ -7,7 +7,7 @@ import type { SlotGuard, SlotPart } from '../../world/partitions/slot-part.ts';
 import { type Fields, keyName, type Plan } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { TableZoning } from '../../world/partitions/table-zoning.ts';
-import type { FeatureState } from '../feature-state.ts';
+import type { FeatureState } from '../core/feature-state.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;
 const carriedRows = list(object({ table: text(0, MANY), key: text(0, MANY), bytes: octets(MANY) }), MANY);

@@ -2,7 +2,7 @@
 import type { Spot } from '../../wire/spot.ts';
 import type { TileToGenerate } from '../../world/layers/generated-tiles.ts';
 import type { LayerCode } from '../../world/layers/region-layers.ts';
-import type { Impossible, Table } from '../table.ts';
+import type { Impossible, Table } from '../core/table.ts';
 
 declare const SHAPE: unique symbol;
 

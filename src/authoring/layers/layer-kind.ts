@@ -1,8 +1,8 @@
 // Plugs layers into the core. A table stores a layer's edits, and rules get tiles in place of its rows.
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import type { TablesState } from '../../world/tables/of-tables.ts';
-import type { OwnTable } from '../state-extension.ts';
-import type { PartKind } from '../part-kind.ts';
+import type { OwnTable } from '../core/state-extension.ts';
+import type { PartKind } from '../core/part-kind.ts';
 import type { Layer } from './layer-api.ts';
 import { joinLayer } from './rule-layers.ts';
 

@@ -23,8 +23,8 @@ import {
 import { formOf } from '../../wire/schema.ts';
 import { packedSchema, packValues } from '../../world/layers/packed-values.ts';
 import { indexIn, misfit, type TileField, TileForm } from '../../world/layers/tile-form.ts';
-import { unawaited } from '../rule.ts';
-import { mustBeColumns, type Table, table } from '../table.ts';
+import { unawaited } from '../core/rule.ts';
+import { mustBeColumns, type Table, table } from '../core/table.ts';
 import type { Layer, LayerOptions } from './layer-api.ts';
 
 const COLUMNS_MAX = 8;

@@ -17,8 +17,8 @@ import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import { shown } from '../../world/tables/row-form.ts';
 import type { Table } from '../../world/tables/table.ts';
-import type { Call } from '../entry.ts';
-import type { FeaturePlan } from '../plan.ts';
+import type { Call } from '../core/entry.ts';
+import type { FeaturePlan } from '../core/plan.ts';
 import { ground } from '../zones/rule-ground.ts';
 import type { TileAddress, Tiles } from './layer-api.ts';
 

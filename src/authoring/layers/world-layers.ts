@@ -1,11 +1,11 @@
 // Finds the tile layers of a world, and checks them against its maps. `world-maps.ts` gives them to `$plots`.
 import { supports } from '../../base/api-level.ts';
-import { tileGenerator } from '../rule-stand-ins.ts';
+import { tileGenerator } from '../core/rule-stand-ins.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { LAYERS_MAX } from '../../base/tile-layers.ts';
 import type { LayerCode } from '../../world/layers/region-layers.ts';
 import type { Atlas } from '../../world/terrain/atlas.ts';
-import type { SomeFeature } from '../plan.ts';
+import type { SomeFeature } from '../core/plan.ts';
 import type { Layer } from './layer-api.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */

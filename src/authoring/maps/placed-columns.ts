@@ -3,7 +3,7 @@
 // `world-maps.ts` gives the result to `$plots`.
 import type { Trait } from '../../wire/columns.ts';
 import type { PlacedColumns } from '../../world/terrain/placed-rows.ts';
-import { type Table, having } from '../table.ts';
+import { type Table, having } from '../core/table.ts';
 
 /** Returns `undefined` for a table without a place. */
 export function placedColumnsOf(table: Table): PlacedColumns | undefined {

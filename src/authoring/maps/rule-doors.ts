@@ -9,7 +9,7 @@ import type { Plots } from '../../world/maps/plots.ts';
 import type { Grounds } from '../../world/maps/walks.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import type { ShownRow } from '../../world/hooks/shown-rows.ts';
-import type { Call } from '../entry.ts';
+import type { Call } from '../core/entry.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { supports } from '../../base/api-level.ts';
 

@@ -11,7 +11,7 @@ import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
-import type { Call, Entry } from '../entry.ts';
+import type { Call, Entry } from '../core/entry.ts';
 import { mustBeUncovered, needCover } from '../layers/rule-layers.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';

@@ -9,8 +9,8 @@ import { type Atlas, type Blueprint, MAPS_MAX, PLAYER_SPEED_MAX } from '../../wo
 import { LARGE_MAPS_MAX, MAP_METRES_MAX } from '../../world/terrain/plot-grid.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
-import type { Capability } from '../capability.ts';
-import type { Call } from '../entry.ts';
+import type { Capability } from '../core/capability.ts';
+import type { Call } from '../core/entry.ts';
 import { blankBlueprintOf, type BlankMap, isBlankMap } from './blank-map.ts';
 import { blueprintOf, type MapUse } from './blueprint.ts';
 import { checkedEdges, mapDataOf, type PlainGrid, type TiledJson } from './map-data.ts';

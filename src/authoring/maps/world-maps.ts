@@ -11,14 +11,14 @@ import type { Plots, WorldMaps } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
 import { layersOf } from '../layers/world-layers.ts';
-import type { SomeFeature } from '../plan.ts';
-import { type Table, having, isTable } from '../table.ts';
+import type { SomeFeature } from '../core/plan.ts';
+import { type Table, having, isTable } from '../core/table.ts';
 import { digestOf } from './blueprint.ts';
 import { placedColumnsOf } from './placed-columns.ts';
 import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
-import type { StateExtension } from '../state-extension.ts';
+import type { StateExtension } from '../core/state-extension.ts';
 import { zonedRulesOf } from '../zones/zoned-rules.ts';
-import type { SomeParts } from '../some-part.ts';
+import type { SomeParts } from '../core/some-part.ts';
 
 /** Returns `undefined` for a world without maps. Throws `InvalidInputError` with a sentence for the author. */
 export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): WorldMaps | undefined {

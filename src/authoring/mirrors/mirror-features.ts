@@ -3,8 +3,8 @@
 // `world()` calls it. A world without a mirror gets no feature.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Feature } from '../../world/core/feature.ts';
-import type { Names } from '../names.ts';
-import type { SomeFeature } from '../plan.ts';
+import type { Names } from '../core/names.ts';
+import type { SomeFeature } from '../core/plan.ts';
 import { copiesFeature } from './copies-feature.ts';
 import { SOURCES_MAX } from './copies.ts';
 import { mirroredIn } from './mirror-source.ts';

@@ -3,8 +3,8 @@
 // `mirrored-table.ts` and `mirrored-goods.ts` are sources. Any other part becomes one by the field `~mirror`.
 import type { NeededStates, Surroundings } from '../../world/core/feature.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
-import type { Names } from '../names.ts';
-import type { SomeParts } from '../some-part.ts';
+import type { Names } from '../core/names.ts';
+import type { SomeParts } from '../core/some-part.ts';
 
 /** A source as its own log sees it. */
 export interface SourceRows {

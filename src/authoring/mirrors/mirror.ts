@@ -1,9 +1,9 @@
 // `mirror()`: a part by which a regional feature reads players' rows of another log, without waiting for that log.
 import { InvalidInputError } from '../../base/errors.ts';
 import { MIRRORS } from '../../wire/events/mirrors.ts';
-import type { Capability } from '../capability.ts';
-import type { SomeFeature, Other, PartsThatAre } from '../plan.ts';
-import type { Table } from '../table.ts';
+import type { Capability } from '../core/capability.ts';
+import type { SomeFeature, Other, PartsThatAre } from '../core/plan.ts';
+import type { Table } from '../core/table.ts';
 import type { Copies } from './copies.ts';
 import type { Mirrorable, MirrorSource } from './mirror-source.ts';
 import { type MirroredTable, mirroredTable } from './mirrored-table.ts';

@@ -6,11 +6,11 @@ import { type AnyColumn, type Columns, keptSchema } from '../../wire/columns.ts'
 import { SENDER_PREFIX } from '../../wire/events/mirrors.ts';
 import { decodeWith, encodeWith, type Schema } from '../../wire/schema.ts';
 import { describedVersion } from '../../world/core/feature-versions.ts';
-import type { FeatureState } from '../feature-state.ts';
-import type { SomeFeature } from '../plan.ts';
-import type { ReadRows, Row } from '../rows.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import type { SomeFeature } from '../core/plan.ts';
+import type { ReadRows, Row } from '../core/rows.ts';
 import type { MirrorSource, Sender } from './mirror-source.ts';
-import { type Table, isTable } from '../table.ts';
+import { type Table, isTable } from '../core/table.ts';
 
 /** The methods by which a regional rule reads the mirror of a table. */
 export interface MirroredTable<Row> {

@@ -1,6 +1,6 @@
 // Makes one value for each player in a stock feature the source of a mirror, such as their name.
 import { SENDER_PREFIX } from '../../wire/events/mirrors.ts';
-import type { FeatureState } from '../feature-state.ts';
+import type { FeatureState } from '../core/feature-state.ts';
 import type { MirrorSource, SourceRows } from './mirror-source.ts';
 
 /** Regions keep the values as JSON, so their form must never change. */

@@ -19,10 +19,10 @@ import {
   sendToEconomy,
   type WithOrders,
 } from './orders-state.ts';
-import { bagFactsOf, heirOf } from '../bags/row-bags.ts';
-import type { Table } from '../table.ts';
+import { bagFactsOf, heirOf } from '../goods/row-bags.ts';
+import type { Table } from '../core/table.ts';
 import { FeatureZoning } from '../zones/feature-zoning.ts';
-import type { SomeParts } from '../some-part.ts';
+import type { SomeParts } from '../core/some-part.ts';
 
 /** One entry doubts this many copies, and the next entry goes on. */
 const CHECKED_PER_ENTRY_MAX = 4_096;

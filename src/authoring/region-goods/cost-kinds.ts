@@ -5,8 +5,8 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { GOODS_BYTES_MAX } from '../../wire/economy/orders.ts';
-import { fittingJson } from '../answer.ts';
-import type { ItemHoldings, ItemStake } from '../item-holdings.ts';
+import { fittingJson } from '../core/answer.ts';
+import type { ItemHoldings, ItemStake } from '../goods/item-holdings.ts';
 import type { Cost } from './cost-types.ts';
 import { checkedStake } from './rule-orders.ts';
 

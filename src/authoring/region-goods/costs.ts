@@ -29,13 +29,13 @@ import { nestedContext, nestedContextOf } from '../../world/core/nested-context.
 import { replyOf, sendable } from '../../world/core/replies.ts';
 import { hasSpareRoom } from '../../world/visits/spare-room.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
-import { fittingJson } from '../answer.ts';
-import type { Entry, RuleOptions } from '../entry.ts';
-import type { FeatureState } from '../feature-state.ts';
-import type { Run } from '../plan.ts';
-import { TOO_BUSY } from '../reject.ts';
-import { answerCommand, partNamed } from '../replies-feature.ts';
-import { decide } from '../rule.ts';
+import { fittingJson } from '../core/answer.ts';
+import type { Entry, RuleOptions } from '../core/entry.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import type { Run } from '../core/plan.ts';
+import { TOO_BUSY } from '../core/reject.ts';
+import { answerCommand, partNamed } from '../requests/replies-feature.ts';
+import { decide } from '../core/rule.ts';
 import { type Cost, costRefusals } from './cost-types.ts';
 import {
   answerEconomy,
@@ -48,13 +48,13 @@ import {
 } from './orders-state.ts';
 import { callerOf, checkedStake } from './rule-orders.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
-import { lookAfter } from '../sight.ts';
+import { lookAfter } from '../core/sight.ts';
 import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
-import type { ItemStake } from '../item-holdings.ts';
+import type { ItemStake } from '../goods/item-holdings.ts';
 import { demandOf } from './cost-kinds.ts';
 import type { Payment } from './order-types.ts';
-import { mustBeStake } from '../goods-arguments.ts';
+import { mustBeStake } from '../goods/goods-arguments.ts';
 
 /** A command waits this long for its reservation. After that, its position data is too old. */
 const RESERVING_MS_MAX = 20_000;

@@ -4,9 +4,9 @@
 // notice that, so this reads each rule's own source. It doesn't follow calls into other functions.
 import { InvalidInputError } from '../../base/errors.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
-import { rulesIn } from '../declared-steps.ts';
-import type { FeaturePlan } from '../plan.ts';
-import { isCapability } from '../capability.ts';
+import { rulesIn } from '../core/declared-steps.ts';
+import type { FeaturePlan } from '../core/plan.ts';
+import { isCapability } from '../core/capability.ts';
 
 const COMMENT_OR_TEXT = /\/\/.*|\/\*[^]*?\*\/|(['"`])(?:\\[^]|(?!\1)[^\\])*\1/g;
 const METHOD = /([\w$]+)\s*\.(move|take|give|earn|spend|pay|useUp|make|try\.\w+)\(/g;

@@ -5,11 +5,11 @@
 import { type Bag, bagNumber, bagSize, isBag } from '../../wire/economy/bags.ts';
 import { stackList } from '../../wire/economy/goods.ts';
 import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
-import type { ItemStake } from '../item-holdings.ts';
+import type { ItemStake } from '../goods/item-holdings.ts';
 import { type BagChange, BagForecast, type BagGoods, NO_GOODS, UNNUMBERED } from './bag-forecast.ts';
 import type { OrderedWork } from './order-types.ts';
 import type { OrdersState } from './orders-state.ts';
-import { isGift } from '../bags/goods-moves.ts';
+import { isGift } from '../goods/goods-moves.ts';
 
 type Leaving = Extract<OrderedWork, { readonly kind: 'move' | 'take' }>;
 

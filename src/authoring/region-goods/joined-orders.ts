@@ -8,14 +8,14 @@ import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts
 import { BAG_BUSY, bagNumber, isBag } from '../../wire/economy/bags.ts';
 import type { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { type Caller, joined, type SentOrder } from '../../wire/economy/orders.ts';
-import type { Call, RuleOptions } from '../entry.ts';
+import type { Call, RuleOptions } from '../core/entry.ts';
 import { Foresight } from './foresight.ts';
 import type { OrderedWork, Payment } from './order-types.ts';
 import { bagsNamedBy, namesPlayer } from './order-work.ts';
 import { nextEventId, type OrdersState, sendToEconomy } from './orders-state.ts';
 import { refusalOf } from '../../wire/economy/restriction-calls.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
-import { restrictedAs } from '../bags/goods-moves.ts';
+import { restrictedAs } from '../goods/goods-moves.ts';
 
 export interface ReadyOrder {
   readonly work: OrderedWork;

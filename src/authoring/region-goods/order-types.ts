@@ -3,8 +3,8 @@ import type { Rejection } from '../../wire/calls/offer.ts';
 import type { Bag } from '../../wire/economy/bags.ts';
 import type { Props } from '../../wire/economy/item-catalogue.ts';
 import type { Restriction } from '../../wire/economy/restriction-calls.ts';
-import type { MoveOptions, MoveRefusal, Owner } from '../bags/goods-moves.ts';
-import type { ItemHoldings, ItemStake, OwnedItem } from '../item-holdings.ts';
+import type { MoveOptions, MoveRefusal, Owner } from '../goods/goods-moves.ts';
+import type { ItemHoldings, ItemStake, OwnedItem } from '../goods/item-holdings.ts';
 import type { CostRefusal } from './cost-types.ts';
 
 /** The reasons for which an order can be refused. `no-such-bag` means that no row of this region has the bag. */

@@ -3,9 +3,9 @@
 // `goods-feature.ts` runs it within a rule, so a refusal takes all of that rule's moves back.
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
-import { holderIn, isGift, type Owner } from '../bags/goods-moves.ts';
-import type { CallUnderWay } from '../capability.ts';
-import type { ItemHoldings } from '../item-holdings.ts';
+import { holderIn, isGift, type Owner } from '../goods/goods-moves.ts';
+import type { CallUnderWay } from '../core/capability.ts';
+import type { ItemHoldings } from '../goods/item-holdings.ts';
 import type { OrderedWork } from './order-types.ts';
 
 export interface OrderTools {

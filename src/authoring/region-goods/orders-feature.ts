@@ -5,7 +5,7 @@
 // 2. The economy sends a bag's contents ahead of the outcome, and both follow the row. So a player reads their own move.
 import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { noteCall } from '../../base/rule-call.ts';
-import { formOfColumns, OutcomeShape } from '../argument-shapes.ts';
+import { formOfColumns, OutcomeShape } from '../core/argument-shapes.ts';
 import { shape } from '../../wire/calls/call-shape.ts';
 import {
   contentsSent,
@@ -22,10 +22,10 @@ import { command, type EventContext, type Feature, taker } from '../../world/cor
 import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { ofTables, withLaterTables } from '../../world/tables/of-tables.ts';
 import { playerTable, TableZoning } from '../../world/partitions/table-zoning.ts';
-import { type RuleOptions, runRule } from '../entry.ts';
-import type { FeatureState } from '../feature-state.ts';
-import type { ReportedRun } from '../plan.ts';
-import { answerCommand, partNamed, replyTo } from '../replies-feature.ts';
+import { type RuleOptions, runRule } from '../core/entry.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import type { ReportedRun } from '../core/plan.ts';
+import { answerCommand, partNamed, replyTo } from '../requests/replies-feature.ts';
 import { checkCopies, sendReviews } from './copied-bags.ts';
 import { doubtOrdered, namesIn, pursueCosts, rejectionOf, takeKeptReply, takeReserved, takeSettled } from './costs.ts';
 import { costsPlan, OrdersState } from './orders-state.ts';

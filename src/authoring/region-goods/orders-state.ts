@@ -27,7 +27,7 @@ import { keyText } from '../../world/partitions/table-zoning.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
 import type { OrderAlerts } from '../../world/findings/order-alerts.ts';
 import { serialAfter } from '../../world/core/serials.ts';
-import type { StateExtension } from '../state-extension.ts';
+import type { StateExtension } from '../core/state-extension.ts';
 
 /** The limits of bags, commands and answers keep each text far shorter. */
 const TEXT_MAX: number = 2 ** 26;

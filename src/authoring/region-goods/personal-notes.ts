@@ -6,7 +6,7 @@ import type { OrderOutcome } from '../../wire/economy/orders.ts';
 import type { EventShape, PersonalEvent } from '../../wire/events/events.ts';
 import type { PersonalMark } from '../../wire/personal-marks.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { personalEvent } from '../event-schema.ts';
+import { personalEvent } from '../core/event-schema.ts';
 
 export interface NotedRule {
   readonly feature: string;

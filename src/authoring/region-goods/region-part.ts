@@ -7,20 +7,20 @@ import { type Bag, BAG_BUSY, BAG_NOT_EMPTY, bagNumber, isBag } from '../../wire/
 import { stackCounts, stackList } from '../../wire/economy/goods.ts';
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
-import { bagColumnsOf } from '../bags/row-bags.ts';
-import { type Capability, type DroppedBag, isCapability } from '../capability.ts';
-import type { Call } from '../entry.ts';
-import type { ItemStake } from '../item-holdings.ts';
-import { type FeaturePlan, isFeature } from '../plan.ts';
+import { bagColumnsOf } from '../goods/row-bags.ts';
+import { type Capability, type DroppedBag, isCapability } from '../core/capability.ts';
+import type { Call } from '../core/entry.ts';
+import type { ItemStake } from '../goods/item-holdings.ts';
+import { type FeaturePlan, isFeature } from '../core/plan.ts';
 import type { RegionGoods } from './order-types.ts';
 import { isBusy, isEmpty, type OrdersState } from './orders-state.ts';
 import { checkedStake, RuleOrders } from './rule-orders.ts';
 import { UNNUMBERED } from './bag-forecast.ts';
 import { Foresight } from './foresight.ts';
 import type { BagChange } from './bag-forecast.ts';
-import { countIn, mustBeStake } from '../goods-arguments.ts';
-import type { SomeParts } from '../some-part.ts';
-import { isTable } from '../table.ts';
+import { countIn, mustBeStake } from '../goods/goods-arguments.ts';
+import type { SomeParts } from '../core/some-part.ts';
+import { isTable } from '../core/table.ts';
 
 type Reading = Pick<RegionGoods, 'of' | 'item' | 'kind' | 'isEmpty'>;
 

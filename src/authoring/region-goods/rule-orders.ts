@@ -19,10 +19,10 @@ import {
   type SentOrder,
 } from '../../wire/economy/orders.ts';
 import { commandIn } from '../../world/ledger/booked.ts';
-import { fittingJson } from '../answer.ts';
-import type { Call, Entry, RuleOptions, SentAtEnd } from '../entry.ts';
-import type { ItemStake } from '../item-holdings.ts';
-import { wholeStake } from '../ledger-holdings.ts';
+import { fittingJson } from '../core/answer.ts';
+import type { Call, Entry, RuleOptions, SentAtEnd } from '../core/entry.ts';
+import type { ItemStake } from '../goods/item-holdings.ts';
+import { wholeStake } from '../goods/ledger-holdings.ts';
 import type { OrderedWork, Payment } from './order-types.ts';
 import { type OrdersState, sendToEconomy } from './orders-state.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';

@@ -3,7 +3,7 @@
 // `logged-feature.ts` makes one for each such feature. It changes neither the feature's version nor its saved bytes.
 import type { NeededStates } from '../../world/core/feature.ts';
 import { TableZoning, type ZonedTable, type ZonedState } from '../../world/partitions/table-zoning.ts';
-import type { FeaturePlan } from '../plan.ts';
+import type { FeaturePlan } from '../core/plan.ts';
 import type { WatchedTable } from './row-watch.ts';
 import { hasId, tableHomes } from './table-homes.ts';
 import { ZonedRules } from './zoned-rules.ts';
@@ -11,8 +11,8 @@ import type { LatLon } from '../../base/earth.ts';
 import { OBJECT_IDS } from '../../world/terrain/atlas.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/terrain/terrain.ts';
-import type { PlannedTable } from '../table-plans.ts';
-import type { NewState, StateExtension } from '../state-extension.ts';
+import type { PlannedTable } from '../core/table-plans.ts';
+import type { NewState, StateExtension } from '../core/state-extension.ts';
 
 /** The state of a needed feature, if rules can read its rows. */
 interface Reachable {

@@ -2,7 +2,7 @@
 //
 // `feature.ts` passes each rule through here.
 import { reach } from '../../world/findings/rule-reach.ts';
-import { type DeclaredSteps, withSteps } from '../declared-steps.ts';
+import { type DeclaredSteps, withSteps } from '../core/declared-steps.ts';
 
 /** The options of every rule. With `perZone`, a regional rule accepts the rows of one zone. */
 export interface PerZone extends DeclaredSteps {

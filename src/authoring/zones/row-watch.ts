@@ -13,7 +13,7 @@ import { isPlaced, keyText } from '../../world/partitions/table-zoning.ts';
 import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import { ground } from './rule-ground.ts';
 import type { ReachedTable, TableReach } from './table-reach.ts';
-import type { AccessWatch } from '../rows.ts';
+import type { AccessWatch } from '../core/rows.ts';
 
 /** Holds the guard of the rule under way. */
 export interface Guarded {

@@ -5,9 +5,9 @@
 // before.
 // The faults say "slot" for a partition. Logs reply with these sentences, so their wording must stay.
 import type { Home } from '../../world/partitions/table-zoning.ts';
-import type { FeaturePlan, SavedTable } from '../plan.ts';
-import { type Table, having } from '../table.ts';
-import { storedTables } from '../part-kind.ts';
+import type { FeaturePlan, SavedTable } from '../core/plan.ts';
+import { type Table, having } from '../core/table.ts';
+import { storedTables } from '../core/part-kind.ts';
 
 export interface TableHomes {
   /** By part. It lacks the tables that have a fault. */

@@ -10,7 +10,7 @@ import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { keyText, type ZonedState, type ZonedTable } from '../../world/partitions/table-zoning.ts';
 import { hasAllRows, hasRowsAround, isGone } from '../../world/zones/zone-knowledge.ts';
-import { NEAR_METRES_MAX } from '../near-rows.ts';
+import { NEAR_METRES_MAX } from '../core/near-rows.ts';
 import { ground, NO_MAP } from './rule-ground.ts';
 
 /** `placeOfObject` is set only in a world with maps. */

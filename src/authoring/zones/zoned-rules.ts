@@ -7,14 +7,14 @@ import type { RunningFeature } from '../../world/core/running-features.ts';
 import { zoneGuardOf } from '../../world/division/zone-guard.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { ZoneGuard } from '../../world/partitions/zoning.ts';
-import type { ReadRows, Row } from '../rows.ts';
+import type { ReadRows, Row } from '../core/rows.ts';
 import { type Guarded, RowWatch, touch, type WatchedTable } from './row-watch.ts';
 import { ground, type Movement, type RuleContext } from './rule-ground.ts';
 import { TableReach } from './table-reach.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import type { Value } from '../../world/tables/slots.ts';
-import type { RuleGuard, Call } from '../entry.ts';
+import type { RuleGuard, Call } from '../core/entry.ts';
 
 export interface ViewedTable extends WatchedTable {
   /** The objects by which rules reach the table. */

@@ -14,7 +14,7 @@ import { Timers } from '../core/timers.ts';
 
 /** So long a player may be without a link before they count as gone. */
 export const RETURN_MS = 5_000;
-/** Well below `SILENT_MS` of `authoring/visits-feature.ts`. */
+/** Well below `SILENT_MS` of `authoring/visits/visits-feature.ts`. */
 export const ALIVE_EVERY_MS = 5_000;
 const LOOK_EVERY_MS = 500;
 const AGAIN_MS = 250;

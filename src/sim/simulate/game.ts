@@ -34,7 +34,7 @@ import type { Feature } from '../../world/core/feature.ts';
 import { shardsForbidden } from '../../world/findings/findings.ts';
 import { MOVED_PUSH } from '../../world/hooks/shown-rows.ts';
 import { isSetup } from '../../world/core/world-setup.ts';
-import { visitsBy } from '../../authoring/visits-feature.ts';
+import { visitsBy } from '../../authoring/visits/visits-feature.ts';
 import { BEHIND, type CopiedStates } from '../cluster/copied-state.ts';
 import { VirtualSpace } from '../cluster/virtual-space.ts';
 import { areLogsOpen, areRegionsLevel, haveLivingCopiesApplied, isGroupLevel } from '../cluster/levels.ts';

@@ -2,10 +2,10 @@
 //
 // `game.ts` has one for `game.zoning()` and `game.findings()`. Tables name their faults at once. A finding shows only
 // when a test runs its rule.
-import type { FeatureState } from '../../authoring/feature-state.ts';
+import type { FeatureState } from '../../authoring/core/feature-state.ts';
 import { API_LEVEL } from '../../base/api-level.ts';
 import { ruleUnderWay } from '../../base/rule-guard.ts';
-import { shownTables } from '../../authoring/shown-tables.ts';
+import { shownTables } from '../../authoring/staff/shown-tables.ts';
 import type { Finding } from '../../wire/status/findings.ts';
 import type { Feature, NeededStates } from '../../world/core/feature.ts';
 import { checkedFeature } from '../../world/findings/checked-feature.ts';

@@ -2,9 +2,9 @@
 //
 // `twin-judge.ts` has one for each log. After each try, this file sends a push of its own. A log that takes the try back
 // takes that push back too. So the entry's pushes say which tries were decided, whatever protocol made them.
-import type { DueRow } from '../../authoring/due-rows.ts';
-import { runRule, type RuleTap } from '../../authoring/entry.ts';
-import type { FeatureState } from '../../authoring/feature-state.ts';
+import type { DueRow } from '../../authoring/core/due-rows.ts';
+import { runRule, type RuleTap } from '../../authoring/core/entry.ts';
+import type { FeatureState } from '../../authoring/core/feature-state.ts';
 import { type OpenCost, OrdersState } from '../../authoring/region-goods/orders-state.ts';
 import { isEqual } from '../../base/bytes.ts';
 import { type Decision, done, invariant } from '../../base/errors.ts';

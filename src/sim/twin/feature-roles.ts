@@ -1,8 +1,8 @@
 // Says which features the twin test runs on both sides, and which ones only give rules their surroundings.
 //
 // The features that carry calls and rows between logs are in neither list: the whole world needs none of their work.
-import type { FeatureState } from '../../authoring/feature-state.ts';
-import { Call } from '../../authoring/entry.ts';
+import type { FeatureState } from '../../authoring/core/feature-state.ts';
+import { Call } from '../../authoring/core/entry.ts';
 import { REGION_VISITS, WHEREABOUTS } from '../../wire/accounts/region-visits.ts';
 import { BAG_STAFF } from '../../wire/economy/bags.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';

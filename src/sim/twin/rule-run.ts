@@ -1,5 +1,5 @@
 // Describes one run of a rule in the divided world, with all that the whole world needs to repeat it.
-import type { DueRow } from '../../authoring/due-rows.ts';
+import type { DueRow } from '../../authoring/core/due-rows.ts';
 import type { Decision } from '../../base/errors.ts';
 import type { Restriction } from '../../wire/economy/restriction-calls.ts';
 import { type Chance, EntryChance } from '../../world/core/chance.ts';

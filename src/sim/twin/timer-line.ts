@@ -1,8 +1,8 @@
 // Checks that each timer of the divided world runs once, and before the calls that find its row.
 //
 // `twin-judge.ts` has one for each whole log. It takes the due rows from that log's own timers.
-import type { DueRow } from '../../authoring/due-rows.ts';
-import type { Row } from '../../authoring/rows.ts';
+import type { DueRow } from '../../authoring/core/due-rows.ts';
+import type { Row } from '../../authoring/core/rows.ts';
 import { contrasted, type Effects, hasEffect, textOf } from './effects.ts';
 import { isAuthored } from './feature-roles.ts';
 import type { RuleRun } from './rule-run.ts';

@@ -1,6 +1,6 @@
 // How a region's primary reports arrivals and departures to its log, and how that log reports them to the economy.
 //
-// `services/space/arrivals.ts` makes the call, and `world/visits/region-visits.ts` answers it. `authoring/whereabouts.ts`
+// `services/space/arrivals.ts` makes the call, and `world/visits/region-visits.ts` answers it. `authoring/events/whereabouts.ts`
 // takes the event.
 import { shape } from '../calls/call-shape.ts';
 import type { EventShape } from '../events/events.ts';

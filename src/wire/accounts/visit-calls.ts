@@ -1,6 +1,6 @@
 // How gateways report to a log which players are connected, so that its features learn who joins and leaves.
 //
-// `services/gateway/visits.ts` sends the reports, and `authoring/visits-feature.ts` keeps them. Each gateway numbers
+// `services/gateway/visits.ts` sends the reports, and `authoring/visits/visits-feature.ts` keeps them. Each gateway numbers
 // its reports, and starts again after a restart.
 import { shape } from '../calls/call-shape.ts';
 import { boolean, type Infer, integer, list, object } from '../schema.ts';

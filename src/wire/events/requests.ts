@@ -1,6 +1,6 @@
 // A request on its way from a region to the log that decides it, and the reply that stands in for its answer.
 //
-// `authoring/ask.ts` sends the event, and `authoring/requests-feature.ts` takes it. The answer returns as a shard's does.
+// `authoring/requests/ask.ts` sends the event, and `authoring/requests/requests-feature.ts` takes it. The answer returns as a shard's does.
 import { type Decision, rejected } from '../../base/errors.ts';
 import { shape } from '../calls/call-shape.ts';
 import { decodeReply, type ServiceCall } from '../calls/command.ts';

@@ -1,6 +1,6 @@
 // Describes the nearby players that a region's primary writes into an entry, for rules that need them.
 //
-// `services/space/turns.ts` collects them ten times a second, and `authoring/turns.ts` runs the rules. So every copy
+// `services/space/turns.ts` collects them ten times a second, and `authoring/places/turns.ts` runs the rules. So every copy
 // and every replay sees the same players.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { type Shape, shape } from '../calls/call-shape.ts';

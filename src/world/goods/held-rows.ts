@@ -1,6 +1,6 @@
 // The record of the gold and items that one feature has set aside.
 //
-// `authoring/held-record.ts` writes it, and `removed-goods.ts` reads it once the feature is removed. It is a hidden table. It is
+// `authoring/goods/held-record.ts` writes it, and `removed-goods.ts` reads it once the feature is removed. It is a hidden table. It is
 // saved first, so that it can be read without the feature's other rows.
 import { ByteReader } from '../../base/bytes.ts';
 import { atOnce, type Slices } from '../../base/slices.ts';

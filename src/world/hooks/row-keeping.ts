@@ -1,6 +1,6 @@
 // Defines what a restore needs to know of a feature whose whole state lies in tables.
 //
-// `authoring/row-keeping.ts` implements it. `host/checkpoints` uses it to give single rows their newest state.
+// `authoring/staff/row-keeping.ts` implements it. `host/checkpoints` uses it to give single rows their newest state.
 import type { AnyRow } from '../tables/row-form.ts';
 import type { Value } from '../tables/slots.ts';
 import type { Table } from '../tables/table.ts';

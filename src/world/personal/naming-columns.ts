@@ -1,6 +1,6 @@
 // Tells which columns of a table name players, and whether an index finds a player's rows.
 //
-// `find-rows.ts` reads other tables page by page. So `authoring/table-plans.ts` keeps those in the order of their keys.
+// `find-rows.ts` reads other tables page by page. So `authoring/core/table-plans.ts` keeps those in the order of their keys.
 import { namesPlayers, type PersonalMarks } from '../../wire/personal-marks.ts';
 import { type Fields, keyName, type Plan } from '../tables/plan.ts';
 

@@ -7,7 +7,7 @@ import { studioFeatures } from '../core/stock-mark.ts';
 /** A message names this many rules, and counts the others. */
 const NAMED_MAX = 30;
 
-/** A feature of tables names such rules itself (`authoring/rules-without-spends.ts`). */
+/** A feature of tables names such rules itself (`authoring/goods/rules-without-spends.ts`). */
 export interface KnowsItsSpending {
   rulesWithoutSpends?(): readonly string[];
   uncheckedRules?(): readonly string[];

@@ -1,6 +1,6 @@
 // A change of rules tells a feature about renames, and the operator about lost values.
 //
-// `handed-over.ts` fills these in, and `authoring/hidden-names.ts` implements `Renaming`.
+// `handed-over.ts` fills these in, and `authoring/core/hidden-names.ts` implements `Renaming`.
 
 /** How a studio's feature keeps hidden state by the names of its tables. Hidden tables have names that begin with `$`. */
 export interface Renaming<State = unknown> {

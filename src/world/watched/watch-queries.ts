@@ -1,6 +1,6 @@
 // Builds the queries by which gateways watch a feature: `$run` and `$news`.
 //
-// `authoring/watched.ts` and `system/watched-holdings.ts` say how a player's query runs.
+// `authoring/queries/watched.ts` and `system/watched-holdings.ts` say how a player's query runs.
 import { type Decision, done } from '../../base/errors.ts';
 import { NOT_HERE } from '../../wire/accounts/region-visits.ts';
 import { NEWS, news, RUN, run, type RunResult } from '../../wire/clients/live-news.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, layer, noise, removed, t, tilemaps, world } from 'bluemarble';
-import type { FeatureState } from '../../../src/authoring/feature-state.ts';
+import type { FeatureState } from '../../../src/authoring/core/feature-state.ts';
 import { readMaps } from '../../../src/authoring/maps/rule-maps.ts';
 import { Random } from '../../../src/base/random.ts';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';

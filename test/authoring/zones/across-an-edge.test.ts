@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, mirror, t, table, takes, world } from 'bluemarble';
-import { whereaboutsIn } from '../../../src/authoring/whereabouts.ts';
+import { whereaboutsIn } from '../../../src/authoring/events/whereabouts.ts';
 import { tileAt } from '../../../src/base/zone-tiles.ts';
 import { Arrivals } from '../../../src/services/space/arrivals.ts';
 import { onlyThese } from '../../../src/world/core/feature-versions.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature } from '../../../src/authoring/define-feature.ts';
-import type { SomeFeature } from '../../../src/authoring/plan.ts';
-import { table } from '../../../src/authoring/table.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import type { SomeFeature } from '../../../src/authoring/core/plan.ts';
+import { table } from '../../../src/authoring/core/table.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { playerId } from '../../../src/base/id.ts';
 import { tileAt } from '../../../src/base/zone-tiles.ts';

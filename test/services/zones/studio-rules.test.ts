@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 import stalls from '../../../examples/stalls.ts';
 import { event, feature, push, t, table } from '../../../src/authoring/index.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { readWorldFile } from '../../../src/host/core/world-file.ts';
 import { EdgeTown } from '../../support/edge-town.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { feature, reject, t, table } from '../../../src/authoring/index.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { EdgeWorld, GATEWAY, northOfEdge, SPLIT, ZONE } from '../../support/edge-world.ts';
 

@@ -3,7 +3,7 @@
 // The leader may die at any step. The ledger's invariants must hold after each answer. Undo must take and refund its
 // stacks once, although some are locked at first. The remaining goods then pass through a row's bag.
 import { feature, holdings, reject, t, table } from '../../../src/authoring/index.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { itemShapes, type ItemsView } from '../../../src/wire/economy/goods.ts';

@@ -5,7 +5,7 @@
 // 2. A slot holds one item, and home always shows an item in it.
 // 3. Travel changes no property.
 import { feature, holdings, reject, t } from '../../../src/authoring/index.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';

@@ -5,7 +5,7 @@
 // 2. A ticket is matched once.
 // 3. A ticket is never split.
 import { feature, t, table } from '../../../src/authoring/index.ts';
-import type { FeatureState } from '../../../src/authoring/feature-state.ts';
+import type { FeatureState } from '../../../src/authoring/core/feature-state.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { homeIn, surroundingsOf } from '../../../src/services/topology/surroundings.ts';

@@ -3,7 +3,7 @@
 // The leader may die at any step, and every message may be lost or repeated. After each call, and in the end, the
 // index must give the order and the ranks that sorting all rows gives.
 import { feature, reject, t, table } from '../../../src/authoring/index.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';

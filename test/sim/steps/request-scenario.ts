@@ -3,7 +3,7 @@
 // Any leader may die at any step, any message may be lost, late or doubled, and the code may change. In the end, each
 // request was decided once and has had one reply. A player who calls the request directly is refused.
 import { feature, holdings as purses, reject, t, table } from '../../../src/authoring/index.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { withOlderShards } from '../../../src/services/topology/shards.ts';

@@ -2,7 +2,7 @@
 //
 // `sim/steps/rename-scenario.ts` publishes it under one set of names after another.
 import { feature, t, table } from '../../../src/authoring/index.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table } from '../../../src/authoring/index.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { type AskLog, eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
 import { placeIn, QUARTERS, zoneGame } from '../../sim/steps/zones/zone-game.ts';

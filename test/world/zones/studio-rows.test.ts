@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, reject, t, table } from '../../../src/authoring/index.ts';
-import { takes } from '../../../src/authoring/takes.ts';
+import { takes } from '../../../src/authoring/builder/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { placeIn } from '../../sim/steps/zones/zone-game.ts';
 import { EAST, type Said, type TailedLog } from '../../sim/steps/zones/zoned-region.ts';

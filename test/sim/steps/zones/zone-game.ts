@@ -2,7 +2,7 @@
 //
 // `zone-play.ts` plays it on a region with two zones. Each command and event has an ID, and counts its runs in `runs`.
 import { event, feature, reject, t, table } from '../../../../src/authoring/index.ts';
-import { takes } from '../../../../src/authoring/takes.ts';
+import { takes } from '../../../../src/authoring/builder/takes.ts';
 import { world } from '../../../../src/authoring/world.ts';
 import type { LatLon } from '../../../../src/base/earth.ts';
 import { quartersOf, type ZoneTile } from '../../../../src/base/zone-tiles.ts';

@@ -1,0 +1,41 @@
+// Describes a feature within its world, and gives its rules their options.
+//
+// `world.ts` and `stock-feature.ts` describe each feature that lives in a log.
+import { supports } from '../../base/api-level.ts';
+import type { RuleOptions } from './entry.ts';
+import type { Names } from './names.ts';
+import type { FeaturePlan } from './plan.ts';
+import { sentEvents, sentPushes, type Route } from './push.ts';
+import { readerOf } from './event-schema.ts';
+
+export interface Described {
+  readonly name: string;
+  readonly plan: FeaturePlan;
+  readonly names: Names;
+  /** Finds the logs that get one of its events. Without it, no feature handles them. */
+  readonly routeOf?: (event: string) => OwnRoute;
+}
+
+type OwnRoute = Pick<Route, 'to' | 'aimed' | 'emitIn'>;
+
+const NOWHERE: OwnRoute = { to: () => [] };
+
+/** `at` names the rule in messages. */
+export function optionsOf({ name, plan, names, routeOf }: Described, at: string): RuleOptions {
+  const isStock = plan.isStock === true;
+  const events = sentEvents(name, plan.parts, (event) => ({
+    shape: names.event(plan, event, name),
+    ...(routeOf?.(event) ?? NOWHERE),
+    keep: 'always',
+  }));
+  return {
+    at,
+    pushes: sentPushes(name, plan.parts, isStock),
+    events,
+    isStock,
+    findings: plan.findings,
+    reports: plan.reported && new Map(plan.reported.map((rule) => [rule.name, readerOf(rule.values, rule.name)])),
+    author: isStock ? undefined : { feature: name, rule: at, apiLevel: plan.apiLevel },
+    heedsOwners: supports(plan, 'restricted-owners'),
+  };
+}

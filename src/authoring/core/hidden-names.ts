@@ -1,0 +1,86 @@
+// Moves a feature's hidden state to the new names when its tables or columns are renamed.
+//
+// `logged-feature.ts` hands it to the log, which calls it when the rules change. The hidden state is the last number of each
+// `t.id`, the progress of each `.at`, the rows to try again, and the names that tables and columns had before.
+// The former state never changes: a log that refuses the new rules goes on with it.
+import { InvalidInputError } from '../../base/errors.ts';
+import { END_OF_PASS, type HeldTable } from '../../world/goods/held-rows.ts';
+import type { MovedNames, Renaming } from '../../world/tables/renaming.ts';
+import type { Table } from '../../world/tables/table.ts';
+import type { AgainRow, ReachedRow } from './due-rows.ts';
+
+/** Longer names than authors give. */
+export const NAME_MAX = 256;
+/** Begins the name of a row in `reached` that lists earlier names. No table's name begins so. */
+export const EARLIER = '$was ';
+/** A rename copies the rows to try again in one turn, and one entry may change only twice as many. */
+export const MOVED_RETRIES_MAX = 50_000;
+
+export interface HiddenTables {
+  readonly reached: Table<ReachedRow>;
+  readonly again: Table<AgainRow>;
+  /** Former names under which code of the first API level may have left rows, each with today's name. */
+  readonly aliases: ReadonlyMap<string, string>;
+}
+
+interface WithHidden {
+  readonly hidden: HiddenTables | undefined;
+  readonly held: HeldTable | undefined;
+}
+
+export function renamingOf(isCorrected: boolean): Renaming<WithHidden> {
+  return {
+    isCorrected,
+    earlierNames({ hidden }, path) {
+      const row = hidden?.reached.get(EARLIER + path);
+      return row === undefined ? [] : (JSON.parse(row.key) as readonly string[]);
+    },
+    follow({ hidden, held }, { hidden: former, held: formerHeld }, names) {
+      if (formerHeld !== undefined) held?.takeOver(formerHeld as unknown as Table);
+      // The feature may return in the middle of a release.
+      held?.delete(held.keyOf(END_OF_PASS));
+      if (hidden === undefined || former === undefined) return;
+      moveReached(hidden.reached, former, names);
+      moveAgain(hidden.again, former, names);
+    },
+  };
+}
+
+function moveReached(
+  next: Table<ReachedRow>,
+  { reached, aliases }: HiddenTables,
+  { moves, earlier }: MovedNames,
+): void {
+  const targets = new Set(moves.values());
+  for (const row of reached) {
+    if (row.name.startsWith(EARLIER) || aliases.has(row.name)) continue;
+    const name = moves.get(row.name);
+    // A deleted table keeps its row, so that it never repeats a number if it returns.
+    if (name !== undefined || !targets.has(row.name)) next.put({ ...row, name: name ?? row.name });
+  }
+  for (const [alias, formerName] of aliases) {
+    const [row, name] = [reached.get(alias), moves.get(formerName) ?? formerName];
+    if (row !== undefined && !next.has(name)) next.insert({ ...row, name });
+  }
+  for (const [path, names] of earlier) {
+    const name = EARLIER + path;
+    if (names.length > 0 && name.length <= NAME_MAX) next.insert({ name, count: 0, key: JSON.stringify(names) });
+  }
+}
+
+function moveAgain(next: Table<AgainRow>, { again, aliases }: HiddenTables, { moves }: MovedNames): void {
+  const isRenamed = aliases.size > 0 || [...moves].some(([from, to]) => from !== to);
+  const staying = [...moves].filter(([from, to]) => from === to && !aliases.has(from));
+  const moving = again.size - staying.reduce((sum, [name]) => sum + again.count('at', name), 0);
+  if (!isRenamed || moving === 0) return next.takeOver(again as unknown as Table);
+  if (again.size > MOVED_RETRIES_MAX) {
+    throw new InvalidInputError(
+      `${again.size} rows are overdue for their .at rules, and a rename can move at most ${MOVED_RETRIES_MAX}. ` +
+        'Publish without the rename, and rename once the rules have handled these rows',
+    );
+  }
+  for (const row of again) {
+    const at = moves.get(aliases.get(row.at) ?? row.at);
+    if (at !== undefined) next.put({ ...row, at });
+  }
+}

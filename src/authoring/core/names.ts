@@ -1,0 +1,64 @@
+// Finds the name that `world({ … })` gives a feature, because a feature doesn't know its own.
+import { supports } from '../../base/api-level.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import type { EventShape } from '../../wire/events/events.ts';
+import { eventSchema, personalEvent } from './event-schema.ts';
+import type { SomeFeature } from './plan.ts';
+import { partNamed } from './push.ts';
+
+export class Names {
+  readonly #names: ReadonlyMap<object, string>;
+  readonly #features: Readonly<Record<string, SomeFeature>>;
+  /** The sender and all handlers of an event share one shape. */
+  readonly #events = new Map<string, EventShape<unknown>>();
+
+  constructor(features: Readonly<Record<string, SomeFeature>>) {
+    this.#features = features;
+    // The steps of a feature share their parts.
+    this.#names = new Map(Object.entries(features).map(([name, { parts }]) => [parts, name]));
+  }
+
+  /** `asker` names the feature that uses this one, for messages. */
+  of(feature: Pick<SomeFeature, 'parts'>, asker: string): string {
+    const name = this.#names.get(feature.parts);
+    if (name === undefined) {
+      if (isMadeStock(feature)) throw notListed(feature);
+      throw new InvalidInputError(
+        `"${asker}" works with a feature that is not in this world: add that feature to world({ … })`,
+      );
+    }
+    return name;
+  }
+
+  event(from: Pick<SomeFeature, 'parts'>, event: string, asker: string): EventShape<unknown> {
+    const sender = this.of(from, asker);
+    const name = `${sender}.${event}`;
+    const known = this.#events.get(name);
+    if (known !== undefined) return known;
+    const { apiLevel } = (this.#features[sender] as SomeFeature)['~plan'];
+    const columns = partNamed(from.parts, event, 'event');
+    // Releases before 0.2.0 end at a log in which two features take one event.
+    const isShared = supports({ apiLevel }, 'event-routes');
+    const shape = { name, args: eventSchema(columns, apiLevel), personal: personalEvent(columns), isShared };
+    this.#events.set(name, shape);
+    return shape;
+  }
+}
+
+/** A stock feature with options. List it in `stock`, and pass it to `.on` or `mirror`. */
+export interface MadeStock<Name extends string = string> extends SomeFeature {
+  /** The feature's name. Its calls are named `name.call`. */
+  readonly name: Name;
+  /** Throws `InvalidInputError` if the feature can't work beside the studio's features. Your rules don't use it. */
+  readonly '~stock': (own: readonly SomeFeature[]) => void;
+}
+
+export function isMadeStock(value: unknown): value is MadeStock {
+  return typeof value === 'object' && value !== null && '~stock' in value;
+}
+
+export function notListed({ name }: MadeStock): InvalidInputError {
+  return new InvalidInputError(
+    `"${name}" is a stock feature: call ${name}() once, and list its result in world({ … }, { stock: [ … ] })`,
+  );
+}

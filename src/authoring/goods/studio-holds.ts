@@ -1,0 +1,58 @@
+// Lets `endOffers: 'all'` reach the goods that a studio's own features have set aside.
+//
+// `goods-moves.ts` calls it. Only a feature knows which of its rows name those goods, so its own rule frees them.
+// A feature without such a rule keeps them. A real world reports that and goes on, because a refused death would let
+// the player keep everything.
+import { supports } from '../../base/api-level.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
+import { ruleUnderWay } from '../../base/rule-guard.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { FAILS_EARLY } from '../../world/findings/rule-reach.ts';
+import { GOLD, STACKS } from '../../world/goods/held-rows.ts';
+import { homeHooksOf } from '../../world/division/home-hooks.ts';
+import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import type { CallUnderWay } from '../core/capability.ts';
+import { onRecord } from './own-locks.ts';
+
+/** A feature with `.endOffers` rules has this method. It runs them inside the rule that takes the goods. */
+export interface EndsOffers<State = unknown> {
+  '~endOffers'?(state: State, player: number, outer: CallUnderWay): void;
+}
+
+type Holder = Feature & EndsOffers & { readonly authoredLevel?: number };
+
+export function endStudioHolds(ledger: ItemLedger, call: CallUnderWay, player: number): void {
+  const parts: readonly { readonly feature: Holder; readonly state: unknown }[] = runningFeaturesOf(call);
+  for (const { feature, state } of parts) feature['~endOffers']?.(state, player, call);
+  // This run will be undone, and the next one sees all goods.
+  if (homeHooksOf(call)?.isLacking === true) return;
+  const locked = lockedGoods(ledger, player);
+  for (const { feature, state } of parts) {
+    // The engine's own features hold only reserved costs, whose rules may have run. `forfeits.ts` follows those.
+    if (feature['~endOffers'] !== undefined || feature.name.startsWith('$')) continue;
+    const rows = feature.goods?.rowsOf(state);
+    if (locked.some((item) => onRecord(ledger, rows, { player, item }) > 0)) reportKept(feature, call);
+  }
+}
+
+/** Names them as the column of `HeldRow` does. */
+function lockedGoods({ rows, stacks }: ItemLedger, player: number): readonly number[] {
+  return [
+    ...((rows.balance(player)?.goldLocked ?? 0) > 0 ? [GOLD] : []),
+    ...rows.itemsOf(player).flatMap(({ id, lockedIn }) => (lockedIn === 0 ? [] : [id])),
+    ...stacks.of(player).flatMap(({ kind, locked }) => (locked === 0 ? [] : [STACKS + stacks.numberOf(kind)])),
+  ];
+}
+
+function reportKept({ name, authoredLevel: apiLevel }: Holder, { here }: CallUnderWay): void {
+  const isStrict = supports({ apiLevel }, 'guarded-trade');
+  if (isStrict && FAILS_EARLY in here) {
+    throw new InvalidInputError(
+      `${ruleUnderWay()} passes endOffers: 'all', but the player would keep the goods that "${name}" holds. ` +
+        `Give "${name}" a rule that frees them: .endOffers(({ goods, player }) => …). An empty rule lets them stay`,
+    );
+  }
+  noteLimit(isStrict ? 'unended-holds' : 'kept-holds', `${ruleUnderWay()}, with the holds of "${name}",`);
+}

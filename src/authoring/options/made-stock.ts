@@ -1,0 +1,38 @@
+// Stock features that a world file makes with options, such as `parties({ max: 5 })`.
+//
+// `world()` moves them from `stock` to the studio's features. Their options are code, so the digest must name them.
+// They're then kept, published, replayed and retired like the studio's own.
+import { InvalidInputError } from '../../base/errors.ts';
+import type { SomeFeature } from '../core/plan.ts';
+import { type MadeStock, isMadeStock, notListed } from '../core/names.ts';
+
+type Features = Readonly<Record<string, SomeFeature>>;
+
+/** The studio's features, and the stock features with options among `Listed`. */
+export type WithMadeStock<F, Listed> = [Extract<Listed, MadeStock>] extends [never]
+  ? F
+  : F & { readonly [Made in Extract<Listed, MadeStock> as Made['name']]: Made };
+
+/** Returns all features that `world()` builds, and its options without those. Throws `InvalidInputError`. */
+export function takeMadeStock(own: Features, options: unknown): { features: Features; options: unknown } {
+  const misplaced = [...Object.values(own), options].find(isMadeStock);
+  if (misplaced !== undefined) throw notListed(misplaced);
+  const { stock } = Object(options) as { readonly stock?: unknown };
+  const made = Array.isArray(stock) ? stock.filter(isMadeStock) : [];
+  if (!Array.isArray(stock) || made.length === 0) return { features: own, options };
+  for (const [place, { name, '~stock': check }] of made.entries()) {
+    if (made.findIndex((other) => other.name === name) !== place) {
+      throw new InvalidInputError(`stock lists "${name}" twice: call ${name}() once, and use its result everywhere`);
+    }
+    if (Object.hasOwn(own, name)) {
+      throw new InvalidInputError(
+        `"${name}" is your own feature and also is in stock: remove ${name} from stock, or give yours another name`,
+      );
+    }
+    check(Object.values(own));
+  }
+  return {
+    features: { ...Object.fromEntries(made.map((each) => [each.name, each])), ...own },
+    options: { ...(options as object), stock: stock.filter((each) => !isMadeStock(each)) },
+  };
+}

@@ -1,0 +1,302 @@
+// Keeps the open requests of a region. For each reply, it runs the rules of `.replied()` and answers the player.
+//
+// `world()` adds this feature to a world with requests, and `ask.ts` opens requests in it.
+// 1. A reply closes its request, runs the rules and fills the player's session in one entry. So it takes effect once.
+// 2. Open requests are replicated state, so a new primary takes their replies.
+// 3. A request never times out, because the other log may have done it.
+// 4. A restore or an accepted loss may lose replies. So the requests that were open then no longer count toward the
+//    limit, and are forgotten after some days. No rule runs for them without a reply: an undo could double goods.
+// 5. With zones, a request stays open in the log that asked, which fetches the player's rows for the reply. If the rules
+//    need a row that has left, the request joins the player's partition, and the reply follows that row.
+import { type Decision, done, InvalidInputError, invariant, rejected } from '../../base/errors.ts';
+import { playerId } from '../../base/id.ts';
+import { noteCall } from '../../base/rule-call.ts';
+import { decodeReply, encodeReply } from '../../wire/calls/command.ts';
+import { type CommandId, encodeEvent } from '../../wire/events/events.ts';
+import {
+  DOUBTFUL_REQUESTS,
+  OPEN_REQUESTS,
+  regionRestored,
+  REPLIES,
+  replyPassed,
+  REQUEST_BYTES_MAX,
+  requested,
+  REQUESTS,
+} from '../../wire/events/requests.ts';
+import { decodeWith, encodeExactly, formOf, integer, nothing, text } from '../../wire/schema.ts';
+import {
+  command as commandBy,
+  type CommandContext,
+  type EntryContext,
+  type EventContext,
+  type Feature,
+  taker,
+} from '../../world/core/feature.ts';
+import { isIdle, vouched } from '../../world/core/idle-promise.ts';
+import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { nestedContextOf } from '../../world/core/nested-context.ts';
+import { ANSWERED_EVENTS_MAX } from '../../world/core/outboxes.ts';
+import { isRevised } from '../../world/core/revision.ts';
+import type { RunningFeature } from '../../world/core/running-features.ts';
+import { type Answer, answered } from '../../world/shards/events.ts';
+import { createTable, ofTables } from '../../world/tables/of-tables.ts';
+import type { RowOf } from '../../world/tables/plan.ts';
+import type { Table } from '../../world/tables/table.ts';
+import { UndoLog } from '../../world/tables/undo-log.ts';
+import { playerTable, TableZoning } from '../../world/partitions/table-zoning.ts';
+import { type LateReply, zoneHooksOf } from '../../world/division/zone-guard.ts';
+import { anything } from '../core/answer.ts';
+import { OutcomeShape } from '../core/argument-shapes.ts';
+import { type RuleOptions, runRule } from '../core/entry.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import type { RepliedRun } from '../core/plan.ts';
+import { TOO_BUSY } from '../core/reject.ts';
+import { type KnownRequest, readArgs, type Requests } from './requests.ts';
+import { runsHere } from '../zones/runs-here.ts';
+import { ZonedRules } from '../zones/zoned-rules.ts';
+import { routesOf } from '../../world/homes/routes-feature.ts';
+
+/** This covers a full outbox, and as many requests that wait for a shard. Further commands that ask are `unavailable`. */
+const OPEN_REQUESTS_MAX: number = ANSWERED_EVENTS_MAX;
+
+const DAY_MS = 86_400_000;
+/** A restored region waits this many days for older replies. Downtime counts as one day, however long it was. */
+const RESTORED_WAIT_DAYS = 8;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const name = text(1, 64);
+/** `feature` and `command` name the command that asked. `call` and `args` are those of its request. */
+const columns = {
+  id: name,
+  player: count,
+  feature: name,
+  command: name,
+  call: name,
+  args: text(0, REQUEST_BYTES_MAX),
+};
+type OpenRequest = RowOf<typeof columns>;
+
+/** An erasure leaves this in place of a request's arguments. No JSON is empty. */
+const ERASED_ARGS = '';
+
+/** Begins the ID of a request whose reply is on its way to another zone. */
+const PASSED = '>';
+
+/** With this mark, support and exports find a player's open requests. */
+const personal = { player: { kind: 'player' } } as const;
+const openPlan = { name: OPEN_REQUESTS, columns, key: 'id', told: [], isFrozen: false, personal } as const;
+const zoning = new TableZoning([
+  { ...playerTable(OPEN_REQUESTS, openPlan), travels: ({ id }) => String(id).startsWith(PASSED) },
+]);
+
+type Reply = Pick<Answer, 'session' | 'number' | 'reply' | 'isUndone'>;
+
+function create() {
+  const undoLog = new UndoLog();
+  const open = createTable(openPlan, undoLog);
+  /** These requests were open when the region was restored. */
+  const doubtful = createTable(
+    {
+      name: DOUBTFUL_REQUESTS,
+      columns: { ...columns, daysLeft: count, nextDayMs: count },
+      key: 'id',
+      timer: { column: 'nextDayMs', of: 'player', isInRow: true },
+      told: [],
+      isFrozen: false,
+      // These rows can stay for days, and their arguments may have the player's texts.
+      personal: { ...personal, args: { kind: 'text', blank: ERASED_ARGS } },
+    },
+    undoLog,
+  );
+  const zoned = new ZonedRules(REPLIES);
+  return { undoLog, tables: [open, doubtful] as readonly unknown[] as readonly Table[], open, doubtful, zoned };
+}
+type State = ReturnType<typeof create>;
+
+/** A rule of `.replied()`, with the feature that has it and the request that it's for. */
+export interface ReplyRule {
+  readonly feature: string;
+  readonly request: KnownRequest;
+  readonly run: RepliedRun['run'];
+  readonly options: RuleOptions;
+}
+
+/** `askers` names the world's regional features. */
+export function repliesFeature(
+  requests: Requests,
+  askers: readonly string[],
+  rules: readonly ReplyRule[],
+): Feature<State> {
+  const runRules = (state: State, open: OpenRequest, answer: Reply, context: EventContext): void => {
+    close(state, open);
+    const outcome = outcomeOf(answer);
+    const asker = partNamed(open.feature, context);
+    const request = requests.find(open.call);
+    for (const rule of open.args === ERASED_ARGS ? [] : rules) {
+      if (rule.request === request && rule.feature === asker?.feature.name)
+        runReplied(rule, asker.state as FeatureState, { open, outcome, context });
+    }
+    const reply = replyTo(open, outcome, context);
+    const { session, number } = answer;
+    answerCommand({ feature: REPLIES, player: open.player, session, number, reply }, context);
+  };
+  // A passed reply is a new event, so the request names the seed.
+  const finish: typeof runRules = (state, open, answer, context) => {
+    const reruns = zoneHooksOf(context)?.reruns;
+    if (reruns === undefined) runRules(state, open, answer, context);
+    else reruns.seeded(`reply ${open.player} ${idOf(answer)}`, () => runRules(state, open, answer, context));
+  };
+  const take = (state: State, answer: Answer, context: EventContext): void => {
+    const open = openWith(state, idOf(answer));
+    // A region that went back to an older checkpoint doesn't know the request.
+    if (open === undefined) return;
+    const guard = state.zoned.follow(context);
+    if (guard === undefined) return finish(state, open, answer, context);
+    guard.touches(open.player);
+    if (!runsHere(guard, context, () => finish(state, open, answer, context))) passOn(state, open, answer, context);
+    // The trial has cleared the guard. If the partition is absent, `$zones` undoes all this, and the reply waits for
+    // the partition.
+    guard.touches(open.player);
+  };
+  const takePassed = (state: State, answer: Reply & { readonly player: number }, context: EventContext): void => {
+    state.zoned.follow(context)?.touches(answer.player);
+    const open = openWith(state, PASSED + idOf(answer));
+    if (open !== undefined) finish(state, open, answer, context);
+  };
+  return vouched<Feature<State>>({
+    ...ofTables<State>(create),
+    name: REPLIES,
+    promise: 'regional',
+    version: 1,
+    needs: askers,
+    zoning,
+    tables: ({ tables }) => tables,
+    commands: { restored: commandBy('service', regionRestored.shape, doubtOpenRequests) },
+    queries: {},
+    events: [taker(answered, take), taker(replyPassed, takePassed)],
+    advance: countDays,
+    [isIdle]: () => true,
+  });
+}
+
+/** Replaces `AWAITS_REPLY` in the player's session. With zones, the entry then needs their partition. */
+export function answerCommand(late: LateReply, context: EntryContext): void {
+  const { session, number, reply } = late;
+  nestedContextOf(context).answerLate({ session, number, reply, isUndone: false });
+  zoneHooksOf(context)?.answerLate(late);
+}
+
+function openWith({ open, doubtful }: State, id: string): OpenRequest | undefined {
+  return open.get(id) ?? doubtful.get(id);
+}
+
+function close({ open, doubtful }: State, { id }: OpenRequest): void {
+  if (doubtful.has(id)) doubtful.delete(id);
+  else open.delete(id);
+}
+
+/** Sends the reply to this log again, in a form that any log of the region can take. */
+function passOn(state: State, request: OpenRequest, answer: Reply, { here, emit }: EventContext): void {
+  const { id, player, feature, command, call, args } = request;
+  const { session, number, reply, isUndone } = answer;
+  close(state, request);
+  state.open.put({ id: PASSED + id, player, feature, command, call, args });
+  if (!emit(replyPassed, { session, number, player, reply, isUndone }, { to: here.number, keep: 'always' }))
+    throw new InvalidInputError('the reply found no room on its way to another zone, because too many events wait');
+}
+
+function doubtOpenRequests(
+  { open, doubtful }: State,
+  _none: null,
+  { nowMs, here }: CommandContext,
+): Decision<number, never> {
+  // A passed request has its reply, and must still travel with its player.
+  const requests = [...open].filter(({ id }) => !id.startsWith(PASSED) || !isRevised(here, 'passed-replies'));
+  for (const request of requests) {
+    open.delete(request.id);
+    doubtful.put({ ...request, daysLeft: RESTORED_WAIT_DAYS, nextDayMs: nowMs + DAY_MS });
+  }
+  return done(requests.length);
+}
+
+function countDays({ doubtful }: State, nowMs: number): void {
+  for (let row = doubtful.first('nextDayMs'); row && row.nextDayMs <= nowMs; row = doubtful.first('nextDayMs')) {
+    if (row.daysLeft === 1) doubtful.delete(row.id);
+    else doubtful.update(row.id, { daysLeft: row.daysLeft - 1, nextDayMs: nowMs + DAY_MS });
+  }
+}
+
+export interface NewRequest extends Pick<OpenRequest, 'feature' | 'command' | 'args'> {
+  readonly request: KnownRequest;
+}
+
+/** Sends a request of the entry's command, and notes it. Returns `false` if too many requests or events wait. */
+export function openRequest({ feature, command, request, args }: NewRequest, context: CommandContext): boolean {
+  const state = partNamed(REPLIES, context)?.state as State | undefined;
+  invariant(state !== undefined, 'a region with requests keeps the open ones');
+  const { session, number } = nestedContextOf(context);
+  const { player, here, emit } = context;
+  const { call } = request;
+  const to = here.homeOf(request.feature);
+  if (to === undefined || state.open.size >= OPEN_REQUESTS_MAX) return false;
+  state.open.put({ id: idOf({ session, number }), player, feature, command, call, args });
+  const [asked, routes] = [{ session, number, player, call, args }, routesOf(context)];
+  if (routes?.hub === to) return routes.send(player, { taker: REQUESTS, body: encodeEvent(requested, asked) });
+  return emit(requested, asked, { to, keep: 'always' });
+}
+
+function outcomeOf({ reply: bytes, isUndone }: Reply): Decision<unknown> {
+  // A shard had no room for the request. The command can't be repeated under its number, because its changes stay.
+  if (isUndone) return rejected(TOO_BUSY);
+  const reply = decodeReply(bytes);
+  return reply.kind === 'done' ? done(decodeWith(anything, reply.value)) : rejected(reply.reason, reply.detail);
+}
+
+/** If the rule throws, the log keeps the reply as a skipped event, and the request stays open until a retry. */
+function runReplied(
+  { request, run, options }: ReplyRule,
+  state: FeatureState,
+  o: { readonly open: OpenRequest; readonly outcome: Decision<unknown>; readonly context: EventContext },
+): void {
+  const { open, outcome, context } = o;
+  const checked = readArgs(request, open.args);
+  // After a publish, the request may no longer take these arguments. The rule must still undo the first step.
+  const args: unknown = checked instanceof InvalidInputError ? JSON.parse(open.args) : checked;
+  const entry = { ...context, player: playerId(open.player) };
+  // Each rule gets its own copy, so that none changes the player's answer.
+  const copy: unknown = JSON.parse(JSON.stringify(outcome));
+  noteCall(options.at, open.player, { outcome, args }, new OutcomeShape(() => ({ args: formOf(request.args) })));
+  runRule(state, entry, options, (given) => run(given, copy, args));
+  if (state.call.isCrowded)
+    throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
+}
+
+/** Writes the outcome as the asking command's answer. It has this entry's place, so the player reads what the rules did. */
+export function replyTo(
+  open: Pick<OpenRequest, 'feature' | 'command'>,
+  outcome: Decision<unknown>,
+  context: EventContext,
+): Uint8Array {
+  const { order } = context;
+  if (outcome.kind === 'rejected') return encodeReply({ ...outcome, order });
+  const schema = partNamed(open.feature, context)?.feature.commands[open.command]?.value ?? anything;
+  const value = schema === nothing ? null : outcome.value;
+  try {
+    return encodeReply({ kind: 'done', order, value: encodeExactly(schema, value) });
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError)) throw cause;
+    // A repeat gets the same refusal if a publish has changed the result of a command that is done.
+    nestedContextOf(context).failed(`${open.feature}.${open.command}`, cause);
+    return encodeReply({ ...rejected('already-answered', "it's done, but its result no longer fits the call"), order });
+  }
+}
+
+/** A publish may have renamed or removed the feature since it asked. */
+export function partNamed(feature: string, context: Pick<EventContext, 'here'>): RunningFeature | undefined {
+  const parts = runningFeaturesOf(context);
+  return parts.find((part) => part.feature.name === feature) ?? parts.find((part) => part.feature.formerly === feature);
+}
+
+function idOf({ session, number }: CommandId): string {
+  return `${session}.${number}`;
+}

@@ -1,0 +1,88 @@
+// A rule can declare a larger budget, and code from before the budgets gets spare steps.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { call, feature, t, table, takes, world } from 'bluemarble';
+import { addReadSteps, addSteps, countStep } from '../../../src/base/step-budget.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
+import { createVersionedMachine } from '../../../src/world/group-machine.ts';
+import { REVISE } from '../../../src/world/core/revision.ts';
+import { AuthoredGroup } from '../../support/authored-group.ts';
+import { ALONE } from '../../support/unrevised-machine.ts';
+
+/** Takes the steps of a long loop without its time. */
+function work(millions: number, add = addReadSteps): number {
+  for (let done = 0; done < millions; done++) {
+    add(999_999);
+    countStep();
+  }
+  return millions;
+}
+
+const size = { millions: t.int };
+const steps = 200_000_000;
+const league = feature('linearizable', { seasons: table({ id: t.id, endsAt: t.time }) })
+  .commands({
+    rank: takes(size, (_, { millions }) => work(millions)),
+    write: takes(size, (_, { millions }) => work(millions, addSteps)),
+    open: ({ seasons, now }) => void seasons.insert({ endsAt: now + 1 }),
+  })
+  .queries({
+    look: takes(size, (_, { millions }) => work(millions)),
+    has: ({ seasons }) => seasons.get(1) !== undefined,
+  });
+const declaring = league
+  .commands({
+    close: takes(size, (_, { millions }) => work(millions), { steps }),
+    fill: takes(size, (_, { millions }) => work(millions, addSteps), { steps }),
+    crown: call({ takes: size, returns: t.int, steps }, (_, { millions }) => work(millions)),
+  })
+  .queries({ survey: takes(size, (_, { millions }) => work(millions)) }, { steps })
+  .at('seasons.endsAt', ({ seasons }, { id }) => void (work(150) && seasons.delete(id)), { steps });
+
+test('without apiLevel, a rule may compute for 100 million steps, but writes no more than before', () => {
+  const ann = new AuthoredGroup(world({ league })).player(1);
+  for (const name of ['league.rank', 'league.look'])
+    assert.deepEqual([ann(name, { millions: 100 }), ann(name, { millions: 101 })], [100, 'faulty-call']);
+  assert.deepEqual([ann('league.write', { millions: 20 }), ann('league.write', { millions: 21 })], [20, 'faulty-call']);
+});
+
+test('entries that 0.3.0 decided get no spare steps', () => {
+  const group = new AuthoredGroup(world({ league }));
+  group.machine = createVersionedMachine({ ...onlyThese(group.features), foundingRevision: 1 }, ALONE).machine;
+  const ann = group.player(1);
+  assert.equal(ann('league.rank', { millions: 21 }), 'faulty-call');
+  group.apply(REVISE);
+  assert.equal(ann('league.rank', { millions: 21 }), 21);
+});
+
+test('commands, queries and timers get the steps that they declare, and other rules keep theirs', () => {
+  const group = new AuthoredGroup(world({ league: declaring }, { apiLevel: 4 }));
+  const ann = group.player(1);
+  for (const name of ['league.close', 'league.crown', 'league.survey'])
+    assert.deepEqual([ann(name, { millions: 200 }), ann(name, { millions: 201 })], [200, 'faulty-call']);
+  ann('league.open');
+  group.timeMs += 20_000;
+  assert.equal(ann('league.rank', { millions: 21 }), 'faulty-call');
+  assert.match(group.faults.join(), /league.rank took more than 20000000 steps.*option `steps`/);
+  assert.equal(ann('league.has'), false);
+});
+
+test('declared steps allow no more writes, and the error says so', () => {
+  const group = new AuthoredGroup(world({ league: declaring }, { apiLevel: 4 }));
+  const ann = group.player(1);
+  assert.deepEqual([ann('league.fill', { millions: 20 }), ann('league.fill', { millions: 21 })], [20, 'faulty-call']);
+  assert.match(group.faults.join(), /no larger budget, because it makes too many objects, texts or writes/);
+});
+
+test('a rule that keeps running out of its declared steps gets the reduced budget', () => {
+  const group = new AuthoredGroup(world({ league: declaring }, { apiLevel: 4 }));
+  for (const player of [1, 2, 3]) group.player(player)('league.close', { millions: 201 });
+  assert.equal(group.player(4)('league.close', { millions: 1 }), 'faulty-call');
+});
+
+test('steps need level 4, and a number within the limits', () => {
+  for (const each of [declaring, league.joined(() => {}, { steps }), league.at('seasons.endsAt', () => {}, { steps })])
+    assert.throws(() => world({ each }, { apiLevel: 3 }), /has the option steps: write apiLevel: 4/);
+  for (const wrong of [5, Infinity, 30_000_000.5, 500_000_001])
+    assert.throws(() => league.joined(() => {}, { steps: wrong }), /give a whole number from 20000000 to 500000000/);
+});
