@@ -69,6 +69,32 @@ const WORLD_FOLDERS = [
   'test-players',
   'checks',
 ];
+const AUTHORING_FOLDERS = [
+  'core',
+  'data',
+  'homes',
+  'events',
+  'zones',
+  'layers',
+  'maps',
+  'mirrors',
+  'players',
+  'changed',
+  'visits',
+  'places',
+  'queries',
+  'audiences',
+  'requests',
+  'effects',
+  'staff',
+  'merging',
+  'goods',
+  'region-goods',
+  'builder',
+  'bags',
+  'region-goods/hub',
+  'options',
+];
 const SERVICE_FOLDERS = [
   'topology',
   'calls',
@@ -136,6 +162,7 @@ const HOST_FOLDERS = [
  */
 export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
   world: WORLD_FOLDERS,
+  authoring: AUTHORING_FOLDERS,
   services: SERVICE_FOLDERS,
   host: HOST_FOLDERS,
 };
