@@ -2,7 +2,7 @@
 //
 // Code that treats kinds differently names them all, in a switch or a record. A new kind then fails to compile there.
 
-/** What a value looks like in JSON, for those who ask a person for one. It is plain data, and promises nothing. */
+/** Describes a value's JSON as plain data, for tools such as input forms and code generators. It validates nothing. */
 export type Form =
   | { readonly kind: 'integer'; readonly min: number; readonly max: number }
   | DecimalForm

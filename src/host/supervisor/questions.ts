@@ -47,9 +47,9 @@ export type Answer =
   | { readonly kind: 'shards'; readonly shards: readonly ShardView[] }
   | Extract<SkipAnswer, { readonly kind: 'skipped' }>
   | { readonly kind: 'published'; readonly published: Published }
-  /** What was done, in the order of the nodes. */
+  /** Lists the supervisor's actions, in the order of the nodes. */
   | { readonly kind: 'acted'; readonly deeds: readonly Deed[] }
-  /** What was done to the links, and the faults that lie on them now. */
+  /** `text` describes the change to the links, and `faults` lists their current faults. */
   | { readonly kind: 'network'; readonly text: string; readonly faults: readonly string[] }
   /** `isUsage`: the question itself is wrong; else the world is in no state for it, now or ever. `endsByItself`: see `patience.ts`. */
   | {
