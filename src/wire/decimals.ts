@@ -63,6 +63,17 @@ export function exactDecimals(form: Form, value: unknown, path: string): unknown
   return mapDecimals(form, value, (number, decimal) => exactDecimal(number, decimal, path));
 }
 
+/**
+ * Returns a value that was written earlier, perhaps by code with other places. Throws `InvalidInputError` if a column
+ * would round it. Such a value has no noise, so even 1e-9 is a further place.
+ */
+export function storedDecimals(form: Form, value: unknown, path: string): unknown {
+  return mapDecimals(form, value, (number, decimal) => {
+    if (rounded(number, decimal) === number) return number;
+    throw new InvalidInputError(`${path} has ${number}, but takes at most ${placesText(decimal)}`);
+  });
+}
+
 export function exactDecimal(value: number, form: Places, path: string): number {
   const exact = withoutNoise(value, form);
   if (exact !== undefined) return exact;

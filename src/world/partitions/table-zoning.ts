@@ -5,6 +5,8 @@
 // Invariant: every copy takes the same rows in the same order. A row with a place precedes the rows that belong to it.
 import type { LatLon } from '../../base/earth.ts';
 import { isInside, TILE_SHIFT_MIN, tileAt, type ZoneTile } from '../../base/zone-tiles.ts';
+import { hasDecimals, storedDecimals } from '../../wire/decimals.ts';
+import { type Form, formOf } from '../../wire/schema.ts';
 import { type Fields, type InnerFields, keyName, type Plan } from '../tables/plan.ts';
 import type { AnyRow } from '../tables/row-form.ts';
 import type { GroupOf, RowGroups } from '../tables/row-groups.ts';
@@ -62,6 +64,8 @@ interface KnownTable extends ZonedTable {
   readonly fields: InnerFields;
   readonly names: Pick<CarriedValues, 'renames' | 'was'>;
   readonly groupOf: GroupOf;
+  /** An insert would round the values of these columns. */
+  readonly decimals: readonly (readonly [name: string, form: Form])[];
 }
 
 type Anchor = Required<CarriedRow>['anchor'];
@@ -92,7 +96,9 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
         home.kind === 'place'
           ? (row) => numberOf(tileAt(row[home.column] as LatLon, TILE_SHIFT_MIN))
           : (row) => row[home.column] as Value;
-      return { ...table, fields, groupOf, names: { renames: renamesIn(fields), was: plan.wasNamed } };
+      const forms = Object.entries(plan.columns).map(([name, schema]) => [name, formOf(schema)] as const);
+      const decimals = forms.filter(([, form]) => hasDecimals(form));
+      return { ...table, fields, groupOf, decimals, names: { renames: renamesIn(fields), was: plan.wasNamed } };
     });
   }
 
@@ -137,6 +143,7 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     const stored = storedIn(state, table);
     let inserted: AnyRow;
     try {
+      for (const [column, form] of table.decimals) storedDecimals(form, row[column], `${table.name}.${column}`);
       inserted = stored.insert(row);
     } catch (cause) {
       // A table checks a row before it changes. A studio's `foundBy` may throw anything meanwhile.
