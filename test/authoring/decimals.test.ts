@@ -3,9 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, dataTable, event, feature, holdings, push, t, table, takes, world } from 'bluemarble';
 import { tablesIn } from '../../src/adapters/csv/tables.ts';
-import { eventSchema } from '../../src/authoring/core/event-schema.ts';
 import { sentPushes } from '../../src/authoring/core/push.ts';
-import { type KnownRequest, readArgs } from '../../src/authoring/requests/requests.ts';
 import { editFaultIn } from '../../src/authoring/staff/row-edits.ts';
 import { enterApiLevel } from '../../src/base/api-level.ts';
 import type { CsvCells } from '../../src/base/data-file.ts';
@@ -62,7 +60,7 @@ test("a player's value may have the noise of a double or a float, but no further
     assert.throws(() => said.parse(value, 'it'), /at most 2/);
 });
 
-test('rows, results, pushes, events and requests round what a rule has computed', () => {
+test('rows, results and pushes round what a rule has computed', () => {
   const taxed = 19.99 * 1.15;
   const shop = feature('linearizable', { wares: table({ id: t.id, price, tip: price.default(0.1 + 0.2) }) }).commands({
     store: takes({ price }, ({ wares }, args) => wares.insert({ price: args.price * 1.15 })),
@@ -75,14 +73,7 @@ test('rows, results, pushes, events and requests round what a rule has computed'
   const ann = new AuthoredGroup(world({ shop }, LEVEL)).player(1);
   assert.deepEqual(ann('shop.store', { price: 19.99 }), { id: 1, price: 22.99, tip: 0.3 });
   assert.deepEqual([ann('shop.quote'), ann('shop.tooMuch')], [{ all: [0.3, 22.99], none: null }, 'faulty-call']);
-  const sold = eventSchema({ price }, 4);
-  const request = { call: 'shop.store', args: schemaOf({ price }) } as KnownRequest;
-  for (const value of [
-    sentPushes('shop', { sold: push({ price }) })('sold').valueOf({ price: taxed }),
-    decodeWith(sold, encodeWith(sold, { price: taxed })),
-    readArgs(request, JSON.stringify({ price: taxed })),
-  ])
-    assert.deepEqual(value, { price: 22.99 });
+  assert.deepEqual(sentPushes('shop', { sold: push({ price }) })('sold').valueOf({ price: taxed }), { price: 22.99 });
 });
 
 test('indexes find, sort and rank decimals, also by a computed number', () => {

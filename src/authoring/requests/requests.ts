@@ -4,7 +4,7 @@
 import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
-import { roundDecimals } from '../../wire/decimals.ts';
+import { roundDecimals, storedDecimals } from '../../wire/decimals.ts';
 import { REQUEST_BYTES_MAX } from '../../wire/events/requests.ts';
 import { formOf, type Schema } from '../../wire/schema.ts';
 import { fittingJson, plain } from '../core/answer.ts';
@@ -80,7 +80,12 @@ export function writtenArgs({ call, run, args: schema }: KnownRequest, given: un
   const { args: taken } = run;
   // An author may pass a whole row. Only the described fields travel.
   const said = taken === undefined ? null : isStandard(taken) ? given : picked(taken as Columns, given ?? {});
-  const json = fittingJson(plain(said), `the arguments of ${call} have`, REQUEST_BYTES_MAX);
+  // A rule has computed them, so its decimals are rounded.
+  const json = fittingJson(
+    roundDecimals(formOf(schema), plain(said)),
+    `the arguments of ${call} have`,
+    REQUEST_BYTES_MAX,
+  );
   schema.parse(JSON.parse(json), call);
   return json;
 }
@@ -88,8 +93,7 @@ export function writtenArgs({ call, run, args: schema }: KnownRequest, given: un
 /** Returns the checked arguments, or the error that says why the request doesn't take them. */
 export function readArgs({ call, args: schema }: KnownRequest, json: string): unknown {
   try {
-    // A rule has computed them, so its decimals are rounded.
-    return schema.parse(roundDecimals(formOf(schema), JSON.parse(json)), call);
+    return schema.parse(storedDecimals(formOf(schema), JSON.parse(json), call), call);
   } catch (cause) {
     if (cause instanceof InvalidInputError) return cause;
     throw cause;
