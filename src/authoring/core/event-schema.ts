@@ -8,9 +8,10 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { type Columns, keptSchema, personalMarks } from '../../wire/columns.ts';
+import { hasDecimals, storedDecimals } from '../../wire/decimals.ts';
 import { EVENT_BYTES_MAX, type PersonalEvent } from '../../wire/events/events.ts';
 import { markOfFields } from '../../wire/personal-marks.ts';
-import { decodeWith, type Schema } from '../../wire/schema.ts';
+import { decodeWith, formOf, type Schema } from '../../wire/schema.ts';
 
 /** Values by position never begin with these bytes: no number, length, flag or place does. */
 const BY_NAME: Uint8Array = new Uint8Array(12).fill(0xff);
@@ -18,6 +19,7 @@ const BY_NAME: Uint8Array = new Uint8Array(12).fill(0xff);
 /** `apiLevel`: of the feature that sends the event. */
 export function eventSchema(columns: Columns, apiLevel: number): Schema<unknown> {
   const byPosition = keptSchema(columns) as Schema<unknown>;
+  const parse = storedParser(byPosition);
   return {
     ...byPosition,
     encode(writer, value) {
@@ -31,7 +33,7 @@ export function eventSchema(columns: Columns, apiLevel: number): Schema<unknown>
     decode(reader) {
       const bytes = reader.rawView(reader.remaining);
       const sent = sentByName(bytes);
-      return sent === undefined ? decodeWith(byPosition, bytes) : byPosition.parse(valuesFor(columns, sent), 'event');
+      return sent === undefined ? decodeWith(byPosition, bytes) : parse(valuesFor(columns, sent), 'event');
     },
   };
 }
@@ -84,11 +86,21 @@ function valuesFor(columns: Columns, sent: Readonly<Record<string, unknown>>): R
   return values;
 }
 
-/** Returns a function that takes an object's fields by name, fills in defaults, and checks them. `what` is for errors. */
-export function readerOf(columns: Columns, what: string): (given: unknown) => unknown {
-  const schema = keptSchema(columns);
+/** Parses values that other code may have written. It refuses a decimal that the schema would round. */
+function storedParser(schema: Schema<unknown>): Schema<unknown>['parse'] {
+  const form = formOf(schema);
+  return hasDecimals(form) ? (value, path) => schema.parse(storedDecimals(form, value, path), path) : schema.parse;
+}
+
+/**
+ * Returns a function that takes an object's fields by name, fills in defaults, and checks them. `what` is for errors.
+ * It rounds the decimals of `computed` values, and never those of `stored` ones.
+ */
+export function readerOf(columns: Columns, what: string, values: 'computed' | 'stored'): (given: unknown) => unknown {
+  const schema = keptSchema(columns) as Schema<unknown>;
+  const parse = values === 'stored' ? storedParser(schema) : schema.parse;
   return (given) => {
     const fields = Object.entries(Object(given) as object).filter(([, value]) => value !== undefined);
-    return schema.parse(valuesFor(columns, Object.fromEntries(fields)), what);
+    return parse(valuesFor(columns, Object.fromEntries(fields)), what);
   };
 }

@@ -50,7 +50,7 @@ export function starterOf(name: string, effect: DescribedEffect, call: Call): Ef
     const { entry, heedsOwners } = call;
     addSteps(STEPS_OF.message);
     homeHooksOf(entry)?.guard.needsHub(`the effect ${name}`);
-    const input = effect.readInput(given) as Values;
+    const input = effect.readComputedInput(given) as Values;
     fittingJson(input, `the input of ${name} has`, INPUT_BYTES_MAX);
     const to = entry.here.homeOf(EFFECTS);
     const start = { effect: name, key: newKey(entry), input: { [name]: input }, ...marked };
@@ -91,7 +91,7 @@ function namedEffects(
 function handlerOf(name: string, effect: DescribedEffect, run: FinishedRun | undefined): TakenRun {
   const read = (event: unknown): readonly [outcome: unknown, input: unknown] => {
     const { $outcome: outcome } = event as Finished;
-    const known = outcome.kind === 'done' ? { ...outcome, value: effect.readResult(outcome.value) } : outcome;
+    const known = outcome.kind === 'done' ? { ...outcome, value: effect.readStoredResult(outcome.value) } : outcome;
     return [known, effect.readInput(event)];
   };
   const shape = {

@@ -50,6 +50,9 @@ export interface DescribedEffect extends KnownEffect {
   readonly takes: Columns;
   readonly returns: Columns;
   readonly marks: WorkMarks;
+  /** `readInput` reads a stored input, and `readResult` a computed result. These two read the other cases. */
+  readComputedInput(given: unknown): unknown;
+  readStoredResult(given: unknown): unknown;
 }
 
 export type Effects = ReadonlyMap<string, DescribedEffect>;
@@ -104,8 +107,10 @@ export function effect<
     refuses: wordsIn(options.refuses, 'refuses'),
     secrets: wordsIn(options.secrets, 'secrets'),
     result: options.returns === undefined ? nothing : keptSchema(returns),
-    readInput: readerOf(takes, 'input'),
-    readResult: options.returns === undefined ? () => null : readerOf(returns, 'result'),
+    readInput: readerOf(takes, 'input', 'stored'),
+    readComputedInput: readerOf(takes, 'input', 'computed'),
+    readResult: options.returns === undefined ? () => null : readerOf(returns, 'result', 'computed'),
+    readStoredResult: options.returns === undefined ? () => null : readerOf(returns, 'result', 'stored'),
     run: run as KnownEffect['run'],
   };
   return { kind: 'effect', '~effect': described };

@@ -34,6 +34,8 @@ import type { HasOrderAlerts, OrderAlerts } from '../../world/findings/order-ale
 
 export interface ReportRule extends ReportedRun, NotedRule {
   readonly options: RuleOptions;
+  /** Reads the values that an order has stored. */
+  readonly read: (values: unknown) => unknown;
 }
 
 /** `settling-calls.ts` expects these counts. No job of a player waits here. */
@@ -107,11 +109,11 @@ function takeOutcome(
     // The search sends the outcome to the bag's zone, behind the bag's contents.
     for (const bag of sent.bags.slice(0, 1)) state.find(bag);
   } else {
-    const { name, run, options } = rule;
-    const [own, read] = [part?.state as FeatureState, options.reports?.get(name)];
+    const { run, options, read } = rule;
+    const own = part?.state as FeatureState;
     const got = { outcome: outcome(), values: JSON.parse(report.note) as unknown };
     noteCall(options.at, by.player, got, new OutcomeShape(() => ({ values: formOfColumns(rule.values) })));
-    runRule(own, context, options, (given) => run(given, got.outcome, read?.(got.values)));
+    runRule(own, context, options, (given) => run(given, got.outcome, read(got.values)));
     if (own.call.isCrowded)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
   }

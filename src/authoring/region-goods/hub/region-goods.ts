@@ -6,6 +6,7 @@ import { InvalidInputError } from '../../../base/errors.ts';
 import type { Catalogue } from '../../../wire/economy/item-catalogue.ts';
 import type { Feature } from '../../../world/core/feature.ts';
 import { type Described, optionsOf } from '../../core/described.ts';
+import { readerOf } from '../../core/event-schema.ts';
 import { contentsFeature } from './contents-feature.ts';
 import { goodsFeature, type Assemble } from './goods-feature.ts';
 import { ordersFeature } from '../orders-feature.ts';
@@ -30,6 +31,7 @@ export function regionGoodsFeatures(
       feature: o.name,
       formerly: o.plan.formerly,
       options: optionsOf(o, `${o.name} reported ${rule.name}`),
+      read: readerOf(rule.values, rule.name, 'stored'),
     })),
   );
   const isLevel4 = using.some(({ plan }) => supports(plan, 'bag-heirs'));
