@@ -5,6 +5,8 @@ import { ByteReader, ByteWriter, joined } from '../../base/bytes.ts';
 import { atOnce } from '../../base/slices.ts';
 import { CALL_NAME_MAX } from '../../wire/clients/player.ts';
 import { firstFeatures } from '../../wire/calls/stock-facts.ts';
+import { hasDecimals } from '../../wire/decimals.ts';
+import { formOf } from '../../wire/schema.ts';
 import { isSystemName } from '../../system/system-features.ts';
 import { ERRANDS } from '../../world/convergent/outbox-tasks.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
@@ -200,8 +202,12 @@ function commandFault(name: string, all: readonly Feature[]): string | undefined
     return 'and no feature has that command: name it as `feature.command`, or say isOutside';
   }
   if (feature.promise !== 'linearizable') return `which is ${feature.promise}: a saga asks linearizable features`;
-  if (feature.commands[word]?.by === 'service') return undefined;
-  return "which services may not ask: make it command('service', ...)";
+  const command = feature.commands[word];
+  if (command?.by !== 'service') return "which services may not ask: make it command('service', ...)";
+  // A step has only whole numbers, so the command would read its 15 as 0.15.
+  if ([command.args, command.value].map(formOf).some(hasDecimals))
+    return 'which has a t.decimal, and a step has none: count its smallest unit in a t.int, as 15 for 0.15';
+  return undefined;
 }
 
 /** The trial needs some realistic time. */

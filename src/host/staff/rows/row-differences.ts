@@ -4,7 +4,9 @@
 import { StartError } from '../../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { isOfStore } from '../../../services/calls/group-calls.ts';
+import { storedDecimals } from '../../../wire/decimals.ts';
 import type { RowValues } from '../../../wire/personal.ts';
+import { formOf } from '../../../wire/schema.ts';
 import { type FoundRow, isSameValue, type RestoredRow } from '../../../wire/staff/row-search.ts';
 import { PLAYERS_MAX } from '../../../wire/staff/staff-calls.ts';
 import type { Correctable, Restorable } from '../../../world/rows/corrections.ts';
@@ -99,7 +101,10 @@ function differenceOf(o: Comparing, name: string, now: FoundRow | undefined): Di
 
 function faultOf({ feature, table, plan, features, nowMs }: Comparing, edit: RestoredRow): string | undefined {
   try {
-    for (const [column, value] of Object.entries(edit.set ?? {})) plan.columns[column]?.parse(value, column);
+    for (const [column, value] of Object.entries(edit.set ?? {})) {
+      const schema = plan.columns[column];
+      schema?.parse(storedDecimals(formOf(schema), value, column), column);
+    }
     return feature.rowFault(table, edit, features, nowMs);
   } catch (cause) {
     return cause instanceof InvalidInputError ? cause.message : `its .checkedBy has thrown: ${String(cause)}`;
