@@ -1,7 +1,8 @@
 // Refuses a regional rule that uses its goods as a linearizable rule would.
 //
-// `take(…) ?? give(…)` compiles, but an order is never `undefined`, so the player would pay for nothing. No run can
-// notice that, so this reads each rule's own source. It doesn't follow calls into other functions.
+// `take(…) ?? give(…)` compiles, but an order is never `undefined`, so the player would pay for nothing. This reads
+// each rule's own source, so it refuses the file before a player meets the mistake. It doesn't follow calls into other
+// functions. There, `base/untestable.ts` throws when the line runs.
 import { InvalidInputError } from '../../base/errors.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 import { rulesIn } from '../core/declared-steps.ts';
