@@ -1,7 +1,7 @@
 // Exports `bluemarble/feature`, the API for hand-written features.
 //
 // Nobody inside imports it. docs/reference/feature-interface.md shows a whole feature that needs nothing else, and
-// `bluemarble sim --world` runs it.
+// `bluemarble fault sim --world` runs it.
 export { type ByteReader, ByteWriter } from './base/bytes.ts';
 export { CowMap } from './base/cow-map.ts';
 export { CorruptionError, type Decision, done, InvalidInputError, invariant, rejected } from './base/errors.ts';

@@ -110,7 +110,7 @@ export const FIRST_LEVELS = {
   'checked-goods': 4,
   /** A bag may have an owner or an heir. A file or a publish is refused if goods could lose their row without one. */
   'bag-heirs': 4,
-  /** A difference in the twin test refuses `shard add`, `zone split` and `publish`. */
+  /** A difference in the twin test refuses `shard add`, `region zone split` and `publish`. */
   'binding-twin': 3,
   /** A saga's idempotency keys have its start, so they differ from those of a lost saga with its number. */
   'unique-saga-keys': 3,

@@ -1,4 +1,4 @@
-// `bluemarble chaos --each`: a drill with each nemesis alone, one with all together, and a table of them.
+// `bluemarble fault chaos --each`: a drill with each nemesis alone, one with all together, and a table of them.
 //
 // The CLI calls it. Each drill has a world, a seed and a folder of its own, so that any of them can be run
 // again alone by the line that it prints. It goes on after a broken promise and after a drill that can't

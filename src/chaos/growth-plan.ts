@@ -1,4 +1,4 @@
-// Plans the changes that the operator of `chaos --grow` makes.
+// Plans the changes that the operator of `fault chaos --grow` makes.
 //
 // `run.ts` draws the plan before the players come, because their histories depend on it. The seed orders the tasks.
 // Each step chooses its nodes when its turn comes, because earlier steps and replacements change them.

@@ -1,4 +1,4 @@
-// The operator of `chaos --grow`: makes the planned changes while faults strike, and kills nodes in their middle.
+// The operator of `fault chaos --grow`: makes the planned changes while faults strike, and kills nodes in their middle.
 //
 // `run.ts` starts it beside the nemesis. Changes take the way of the operator's commands, through the control socket.
 // Faults make commands fail, so the operator repeats each one until it's finished. That must be safe.

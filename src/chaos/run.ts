@@ -1,4 +1,4 @@
-// `bluemarble chaos`: one drill from the first process to the verdict.
+// `bluemarble fault chaos`: one drill from the first process to the verdict.
 //
 // The CLI calls `runChaos`. In order: draw and print the schedule, start a world, let the players in, strike
 // while they play, heal, wait until the world is whole, read everything, judge, draw the picture.

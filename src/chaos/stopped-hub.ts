@@ -1,4 +1,4 @@
-// `chaos --stop-hub`: takes the hub's majority away for the whole drill, and checks that the other homes go on.
+// `fault chaos --stop-hub`: takes the hub's majority away for the whole drill, and checks that the other homes go on.
 //
 // Traders also deal with the hub's players, so their slots soon wait there. The neighbours of this file deal only with
 // each other, one gift after the other.

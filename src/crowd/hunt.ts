@@ -1,6 +1,7 @@
 // What a simulated player does about things in sight: picks up what lies there, and strikes beasts.
 //
-// Test players of the crowd and the fighters of `chaos` call it again and again. Their walker takes them there meanwhile.
+// Test players of the crowd and the fighters of `fault chaos` call it again and again. Their walker takes them there
+// meanwhile.
 import { distanceMm } from '../base/earth.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { CallOptions, SeenThing } from '../client/index.ts';
@@ -21,12 +22,17 @@ export interface Hunter {
 
 /** The nearest thing of these; `undefined` where there is none nearby. */
 export function nearestOf({ player, walker }: Hunter, isWanted: (thing: SeenThing) => boolean): SeenThing | undefined {
-  const near = [...player.client.things.values()].filter(isWanted).map((thing) => ({ thing, mm: distanceMm(walker.place, thing.place) }));
+  const near = [...player.client.things.values()]
+    .filter(isWanted)
+    .map((thing) => ({ thing, mm: distanceMm(walker.place, thing.place) }));
   return near.filter(({ mm }) => mm <= SEEN_METRES * 1_000).sort((a, b) => a.mm - b.mm)[0]?.thing;
 }
 
 /** Picks the thing up or strikes it, if it is within reach; else sets out for it, and `undefined` is returned. */
-export async function reachFor({ player, walker, options = {} }: Hunter, { of, key, place }: SeenThing): Promise<Outcome<unknown> | undefined> {
+export async function reachFor(
+  { player, walker, options = {} }: Hunter,
+  { of, key, place }: SeenThing,
+): Promise<Outcome<unknown> | undefined> {
   if (distanceMm(walker.place, place) > ARM_METRES * 1_000) {
     walker.headFor(place);
     return undefined;

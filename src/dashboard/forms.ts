@@ -104,7 +104,7 @@ function read(form: ShownForm, text: string): unknown {
   }
 }
 
-/** Whether the form is a list of `{ kind, count }`. People type that as in `bluemarble gift --stacks`. */
+/** Whether the form is a list of `{ kind, count }`. People type that as in `bluemarble player gift --stacks`. */
 export function areStacks(form: ShownForm): boolean {
   return form.kind === 'list' && form.of.kind === 'object' && Object.keys(form.of.fields).join() === 'kind,count';
 }

@@ -146,7 +146,7 @@ export class DevFolder {
     return trackedLogIns(this.#logIns.get(digest) ?? keptLogIns(this.path, digest));
   }
 
-  /** Returns the skips that `bluemarble skip` has stored here. */
+  /** Returns the skips that `bluemarble feature skip` has stored here. */
   skips(): readonly Skip[] {
     return keptSkips(codeFolder(this.path));
   }

@@ -1,4 +1,4 @@
-// Names a rule that hangs in `bluemarble dev`, and leaves the notes that `bluemarble skip` needs.
+// Names a rule that hangs in `bluemarble dev`, and leaves the notes that `bluemarble feature skip` needs.
 //
 // `cli/dev.ts` calls it once, before the world starts.
 import { announceHangs, HANGING_RULE } from '../adapters/node/processes/watchdog.ts';

@@ -1,7 +1,7 @@
 // Runs the twin test before a command divides a world, or gives a divided world new code.
 //
-// `shard add`, `shard switch`, `zone split` and `publish` call it. It writes nothing. A difference refuses the command
-// from API level 3 on. Older code only gets a warning, because its operators' scripts must keep working.
+// `shard add`, `shard switch`, `region zone split` and `publish` call it. It writes nothing. A difference refuses the
+// command from API level 3 on. Older code only gets a warning, because its operators' scripts must keep working.
 import { readJson } from '../adapters/node/files/process-files.ts';
 import { isOperatorsFolder } from '../host/machines/operators-folder.ts';
 import { count } from '../host/core/lines.ts';

@@ -1,6 +1,6 @@
 // Taking a world's folder for one run: nobody else runs it meanwhile, and nothing stands in its way.
 //
-// `up.ts` and the drills of `chaos` claim the folder before they start a node. In order: the control
+// `up.ts` and the drills of `fault chaos` claim the folder before they start a node. In order: the control
 // socket, what a dead supervisor or a restore that was cut off left behind, the ports, the files that nodes
 // read, the key.
 // Invariants: nothing is written to a folder that is in use; nothing that is left in the folder blocks the

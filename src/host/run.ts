@@ -291,7 +291,7 @@ export class Run {
     return here && new MultiMachineSupervisor({ folder, ...now });
   }
 
-  /** `bluemarble invite` turns a world on one machine into one on several while it runs. */
+  /** `bluemarble world invite` turns a world on one machine into one on several while it runs. */
   async #serveMachines(): Promise<void> {
     this.#apart ??= this.#openApart();
     await this.#apart?.openServer((question, holder) =>

@@ -347,8 +347,8 @@ function foundWorld(options: UpPlanOptions): World | undefined {
 }
 
 /**
- * A service file keeps the options that founded the world before `invite` opened it. Its world file may have changed,
- * and one machine with other features would stop their calls on all machines.
+ * A service file keeps the options that founded the world before `world invite` opened it. Its world file may have
+ * changed, and one machine with other features would stop their calls on all machines.
  */
 function withoutFirstOptions(options: UpPlanOptions, found: World | undefined): UpPlanOptions {
   const topology = (found ?? options.joined)?.topology;

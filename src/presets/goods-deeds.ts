@@ -1,7 +1,7 @@
 // Lets simulated players trade, mail and auction the stacks and items of a world with a catalogue.
 //
-// `sim`, `chaos` and the rehearsal of `publish` mix these actions into the studio's own. Players offer what they last saw
-// in their bags. That may be outdated, so some calls are refused.
+// `fault sim`, `fault chaos` and the rehearsal of `publish` mix these actions into the studio's own. Players offer what
+// they last saw in their bags. That may be outdated, so some calls are refused.
 import type { Random } from '../base/random.ts';
 import { LOT_MS_MIN } from '../stock/auctions.ts';
 import type { ItemsView, Stacks } from '../wire/economy/goods.ts';

@@ -141,7 +141,7 @@ function openParts(setting: LinkedSetting, storage: Storage, probe: GlobalProbe)
   return { groupLoop, logged, auditor, held, route, forwarding, outboxes, requestServer, clusterJoin, witness };
 }
 
-/** In the middle of a change, only the log knows who votes. `promote --accept-loss` needs that. */
+/** In the middle of a change, only the log knows who votes. `node promote --accept-loss` needs that. */
 function statusOf(
   [number, group]: [number, OperatedGroup],
   { topology }: NodeSetting,

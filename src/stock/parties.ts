@@ -42,7 +42,10 @@ export interface Parties<Queue extends string = string>
   readonly guarantee: 'linearizable';
   /** The event `matched` has the queue's name and the players, leader first. */
   readonly parts: { readonly matched: Event<{ queue: Queue; players: readonly number[] }> };
-  /** Draws a party call for the test players of `sim` and `chaos`. Call it from your world file's `nextAction`. */
+  /**
+   * Draws a party call for the test players of `fault sim` and `fault chaos`. Call it from your world file's
+   * `nextAction`.
+   */
   readonly nextAction: DrawDeed;
 }
 

@@ -1,4 +1,4 @@
-// Draws what the test players of `sim` and `chaos` do with parties. `parties()` offers it as `nextAction`.
+// Draws what the test players of `fault sim` and `fault chaos` do with parties. `parties()` offers it as `nextAction`.
 import type { DrawDeed } from '../world/test-players/deed.ts';
 import type { PartySizes } from './party-options.ts';
 

@@ -1,6 +1,6 @@
 // Records how many of the world's erasures a region has applied.
 //
-// `services/erasures` writes it, and `bluemarble erasures` reads it too. If an operator restores the
+// `services/erasures` writes it, and `bluemarble player erasures` reads it too. If an operator restores the
 // region, the number goes back too, and later erasures run again. Guarantee: regional.
 import { call, feature, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import { shape } from '../wire/calls/call-shape.ts';

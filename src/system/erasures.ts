@@ -38,7 +38,7 @@ export const REPEATED_MAX = 1_000;
 /** Erasures repeat in the CRDT store for this long, because an isolated replica may still bring data back. */
 const RECENT_MS: number = 7 * DAY_MS;
 const RECENT_MAX = 10_000;
-/** `bluemarble erasures` waits a day for every erasure, which covers shorter delays. */
+/** `bluemarble player erasures` waits a day for every erasure, which covers shorter delays. */
 const LATE_MS: number = DAY_MS / 2;
 
 const player = { player: t.player };

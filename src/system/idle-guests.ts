@@ -1,6 +1,7 @@
 // Removes the accounts of guests who logged in once and never came back, to make room for other players.
 //
-// `bluemarble remove-guests` calls it, and then `idle-holdings.ts`. Guarantee: linearizable, in the log of `accounts`.
+// `bluemarble player remove-guests` calls it, and then `idle-holdings.ts`. Guarantee: linearizable, in the log of
+// `accounts`.
 // 1. Each removal checks the guest again, so a guest who has just come back stays.
 // 2. No later player gets the number of a removed guest.
 // 3. A removed guest's devices stay for two days. No entry spans all logs, so the command may have to undo a removal.

@@ -1,6 +1,7 @@
 // Closes the holdings of removed guests, if they still hold only the starting goods.
 //
-// `bluemarble remove-guests` calls it after `idle-guests.ts`. Guarantee: linearizable, in the first log of `holdings`.
+// `bluemarble player remove-guests` calls it after `idle-guests.ts`. Guarantee: linearizable, in the first log of
+// `holdings`.
 // 1. The gold and items go back to the mint, so sums balance.
 // 2. Open offers and letters need their players' holdings, so these count as in use.
 // 3. Without homes, so do the holdings of a player who lives in another shard or has goods there.

@@ -1,7 +1,7 @@
 // Ends the sessions of all players at once, for example after tokens have leaked.
 //
-// `bluemarble end-sessions` calls it. It adds one sanction, which reaches every log and gateway like a ban. Devices
-// stay known, because a guest has no other way back in.
+// `bluemarble access end-sessions` calls it. It adds one sanction, which reaches every log and gateway like a ban.
+// Devices stay known, because a guest has no other way back in.
 // It's a separate feature so that no log sees such a sanction before every node can read it.
 import { call, feature, type StockFeature, stockFeature } from '../authoring/index.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';

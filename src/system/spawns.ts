@@ -1,7 +1,7 @@
 // Spawn points: set where players may appear in a region. If a region has none, they appear anywhere on land.
 //
 // The region's primary checks them whenever a player enters from elsewhere. Guarantee: regional. Operators set them:
-// `bluemarble call spawns.set '{"name":"harbour","place":{"lat":…,"lon":…},"metres":50}' --region eu`
+// `bluemarble feature call spawns.set '{"name":"harbour","place":{"lat":…,"lon":…},"metres":50}' --region eu`
 import { call, feature, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import { distanceMm } from '../base/earth.ts';
 

@@ -1,6 +1,6 @@
 // Undo: takes back what players gained from an exploit, once per player, and returns it if that was a mistake.
 //
-// `bluemarble undo` traces the exploit through the audit log and saves a plan here. Staff review it, and a second
+// `bluemarble world undo` traces the exploit through the audit log and saves a plan here. Staff review it, and a second
 // person approves it. Then one staff call per player carries it out. Guarantee: linearizable, in the log of `holdings`.
 // 1. Nothing is taken before the plan's current revision is approved. Nobody loses more than planned, even on retries.
 // 2. Goods locked in letters, lots and offers wait until they're free. Goods that the player no longer has aren't

@@ -1,6 +1,6 @@
 // Whether a history is linearizable: what a model says, and how sure that is.
 //
-// `bluemarble verify`, the simulator and the drills ask it. Each part of a history is judged apart. Where
+// `bluemarble fault verify`, the simulator and the drills ask it. Each part of a history is judged apart. Where
 // all answers claim their place in the system's log, that order is checked first, in one pass; it is a
 // witness and never believed. Where it fails, every other order is searched, and both are reported: a
 // history that is linearizable only in another order than claimed is a violation too. A search that
@@ -9,14 +9,7 @@ import { InvalidInputError, invariant } from '../base/errors.ts';
 import type { History, Operation } from './history.ts';
 import { OBSERVATIONS } from './invariants.ts';
 import { type Action, type Model, type Part, partsByKey, type Problem } from './model.ts';
-import {
-  claimedOrder,
-  claims,
-  type Contradiction,
-  contradiction,
-  floorsOf,
-  realTime,
-} from './schedule.ts';
+import { claimedOrder, claims, type Contradiction, contradiction, floorsOf, realTime } from './schedule.ts';
 import { type Obstacle, search } from './search.ts';
 
 /** Configurations explored in a part beyond one for each operation: some seconds, and some 200 MB. */
@@ -92,17 +85,11 @@ function operationsFor(
     if (model.functions.includes(f)) return true;
     if (OBSERVATIONS.has(f)) return false;
     const list = model.functions.join(', ');
-    throw new InvalidInputError(
-      `line ${invokedLine}: the model ${model.name} knows no ${f}, only ${list}`,
-    );
+    throw new InvalidInputError(`line ${invokedLine}: the model ${model.name} knows no ${f}, only ${list}`);
   });
 }
 
-function judge<State, Step extends Action>(
-  part: Part,
-  problem: Problem<State, Step>,
-  statesMax: number,
-): PartVerdict {
+function judge<State, Step extends Action>(part: Part, problem: Problem<State, Step>, statesMax: number): PartVerdict {
   const { operations } = part;
   const reported = { part: part.name, operations: operations.length, stuckAt: undefined };
   const claimed = judgeOrder(part, problem, statesMax);
@@ -151,11 +138,7 @@ function judgeOrder<State, Step extends Action>(
   return { ...none, order: 'contradicts', violations: [violation], explored };
 }
 
-function unexplained(
-  fault: Violation['fault'],
-  operations: readonly Operation[],
-  obstacle: Obstacle,
-): Violation {
+function unexplained(fault: Violation['fault'], operations: readonly Operation[], obstacle: Obstacle): Violation {
   const operation = operations[obstacle.action];
   invariant(operation !== undefined, 'an obstacle is one of the operations');
   const beside = operations.filter((other) => {

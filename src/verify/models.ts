@@ -1,4 +1,4 @@
-// The stock models by name: those that `bluemarble verify --model` takes.
+// The stock models by name: those that `bluemarble fault verify --model` takes.
 import { type Checker, checkerOf } from './linearizability.ts';
 import { appendList } from './models/append-list.ts';
 import { bank } from './models/bank.ts';

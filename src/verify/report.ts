@@ -1,6 +1,6 @@
 // The report of a check: the verdict on a history, for people and for scripts.
 //
-// `bluemarble verify` prints it; the simulator and the drills put it beside the history. `reportOf` runs
+// `bluemarble fault verify` prints it; the simulator and the drills put it beside the history. `reportOf` runs
 // the checks, `describeReport` says in sentences what was found.
 import { InvalidInputError } from '../base/errors.ts';
 import { CHANGES, checkChanges } from './changes/changes.ts';
@@ -66,8 +66,7 @@ export function reportOf(history: History, model: string, options: CheckOptions 
   const isViolated = parts.violated > 0 || invariants.some(({ held }) => !held);
   const { failed, uncertain, processes, operations } = history;
   // A recorder that wrote nothing down must not read as a system that kept its promises.
-  const isJudged =
-    verdicts.length + invariants.length > 0 && operations.some(({ isKnown }) => isKnown);
+  const isJudged = verdicts.length + invariants.length > 0 && operations.some(({ isKnown }) => isKnown);
   const isOk = isJudged && parts.unknown === 0 && invariants.every(({ open }) => !isAny(open));
   return {
     verdict: isViolated ? 'violated' : isOk ? 'ok' : 'unknown',

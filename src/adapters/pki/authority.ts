@@ -1,7 +1,8 @@
 // The authority of one world: issues the certificates by which its machines know each other.
 //
-// `host/machines/certs` asks it for `bluemarble certs`; no other process loads the library behind it. Elliptic keys on P-256, since
-// every TLS has them. Times go back an hour: machines whose clocks differ a little believe a new certificate at once.
+// `host/machines/certs` asks it for `bluemarble world certs`; no other process loads the library behind it. Elliptic
+// keys on P-256, since every TLS has them. Times go back an hour: machines whose clocks differ a little believe a new
+// certificate at once.
 import { createPrivateKey, webcrypto } from 'node:crypto';
 
 import { Integer, Utf8String } from 'asn1js';

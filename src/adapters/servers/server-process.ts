@@ -1,7 +1,7 @@
 // A server of somebody else's, started for a while: found on this machine, kept in a folder, ended with us.
 //
-// `postgres.ts` and its sisters start one with it, for `bluemarble engines up` and for tests. It sits in a process group
-// of its own. A shell stands guard: when this process dies in whatever way, the server is told to end.
+// `postgres.ts` and its sisters start one with it, for `bluemarble world engines up` and for tests. It sits in a
+// process group of its own. A shell stands guard: when this process dies in whatever way, the server is told to end.
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import {
   accessSync,

@@ -1,6 +1,6 @@
 // Reads all that blocks on a map, with or without the option `blocks`, and says what its author should check.
 //
-// Imports and the command `maps` call it, so both show the same walls, refusals and warnings.
+// Imports and the command `feature maps` call it, so both show the same walls, refusals and warnings.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Blocks, EdgeBlocks, MapPick, Obstacles, ReadReport } from '../../base/map-blocks.ts';
 import { WALL, WATER } from '../../base/tile-grid.ts';

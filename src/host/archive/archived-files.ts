@@ -1,6 +1,6 @@
 // Finds out which audit files an archive has whole, so that they may be trimmed.
 //
-// `archive --trim` and each node's own trimming ask here.
+// `world archive --trim` and each node's own trimming ask here.
 import { type FullAuditFile, linesBeyond } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Archive, ArchivedLog, ArchiveGap, EngineAnswer } from '../../runtime/ports.ts';
 import { COVERED, FOLLOWS, RESUMED } from '../../wire/staff/audit-log.ts';

@@ -1,4 +1,5 @@
-// `bluemarble archive`: enters the audit log of all nodes on this machine into an archive, at once and to the end.
+// `bluemarble world archive`: enters the audit log of all nodes on this machine into an archive, at once and to the
+// end.
 //
 // Needs no running world, and does not disturb one that keeps the same archive.
 import { openArchive } from '../../adapters/archive/open.ts';

@@ -1,4 +1,4 @@
-// Prepares an archive for `archive --rebuild`, and keeps the rows whose lines were trimmed.
+// Prepares an archive for `world archive --rebuild`, and keeps the rows whose lines were trimmed.
 //
 // `command.ts` calls it. A region's lines only replace or remove rows, so the archive can take them a second time.
 // A group's lines add to balances, so its rows must go first. That needs the group's whole audit log.

@@ -1,6 +1,6 @@
 // Reads a player's chat messages from this machine's audit logs, because regions drop old messages from their state.
 //
-// `export` calls it, and other machines answer with it (`machine-questions.ts`).
+// `player export` calls it, and other machines answer with it (`machine-questions.ts`).
 import { auditPages } from '../../adapters/node/audit/audit-log-pages.ts';
 import { type LogSpan, ReadSpans } from '../../wire/staff/audit-spans.ts';
 import type { PersonalRow } from '../../wire/personal.ts';

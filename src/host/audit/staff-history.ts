@@ -123,8 +123,8 @@ function lookIn(row: Row): StaffCall {
 }
 
 /**
- * Redacts a call for the player to read. It drops arguments that name other players. For example, an `undo` plan lists
- * what each player did and loses.
+ * Redacts a call for the player to read. It drops arguments that name other players. For example, an `world undo` plan
+ * lists what each player did and loses.
  */
 export function shownTo(player: number, call: StaffCall): StaffCall {
   const namesOthers = [...call.args.matchAll(new RegExp(PLAYER, 'g'))].some(([, named]) => Number(named) !== player);

@@ -94,7 +94,7 @@ export interface WantedAuditLog {
 
 /**
  * Writes a log's audit files. They reach its base state at least, and a node writes the rest as it replays. Lines that
- * the bucket lacks become a marked gap, which `audit` reports.
+ * the bucket lacks become a marked gap, which `world audit` reports.
  */
 export async function fetchAuditLog(bucket: Bucket, { timeline, log, upTo, folders }: WantedAuditLog): Promise<void> {
   const pieces = (await listPieces(bucket, auditFolder(timeline, log))).filter(({ after }) => after < upTo);

@@ -37,7 +37,7 @@ import { renameKeptSources } from '../../adapters/node/code/kept-module.ts';
 
 /** A region whose primary has just died has another one by then. */
 const CALM_MS_MAX = 15_000;
-/** Of a world on one machine. On several, each machine is given its own by `bluemarble certs`. */
+/** Of a world on one machine. On several, each machine is given its own by `bluemarble world certs`. */
 const KEYS = [KEY_FILE, 'operator.key', 'certs'];
 
 /** Well below the silence after which a supervisor lets another backup begin. */

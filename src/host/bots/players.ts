@@ -1,4 +1,4 @@
-// `bluemarble players`: the crowd's process, started by `up` or by a person beside a running world.
+// `bluemarble world players`: the crowd's process, started by `up` or by a person beside a running world.
 //
 // With a supervisor above it, it reports every second, ends when it is asked to, and leaves the verdict to the
 // one report at the end; alone it shows its own lines and judges what it saw itself.

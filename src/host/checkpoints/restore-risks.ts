@@ -1,6 +1,6 @@
 // Describes the reasons why a restore may double or lose goods.
 //
-// `restore` names each of them before it acts, and `--json` lists them under `risks`.
+// `region restore` names each of them before it acts, and `--json` lists them under `risks`.
 
 export type RestoreRisk = { readonly text: string } & (
   | {

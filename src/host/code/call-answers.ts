@@ -1,6 +1,6 @@
 // Asks the TypeScript compiler for the result types and refusal reasons of a world file's calls.
 //
-// `bluemarble describe` calls it. Features that aren't built with `feature()` describe their own calls.
+// `bluemarble feature describe` calls it. Features that aren't built with `feature()` describe their own calls.
 import { declaredTypes, type Project, projectOf } from '../../adapters/node/code/studio-project.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { describedWorld } from '../../services/calls/described-world.ts';

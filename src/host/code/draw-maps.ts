@@ -1,6 +1,6 @@
 // Draws the walls and water of a world file's maps, or of one map file, as text.
 //
-// `bluemarble maps` calls it. It reads the files as `up` does, so it shows what servers would enforce.
+// `bluemarble feature maps` calls it. It reads the files as `up` does, so it shows what servers would enforce.
 import { LDTK_FILE } from '../../adapters/ldtk/ldtk-project.ts';
 import { readLevelNames } from '../../adapters/node/code/map-files.ts';
 import { readObstacles } from '../../adapters/node/code/map-import.ts';

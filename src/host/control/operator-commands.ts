@@ -1,7 +1,8 @@
 // The operator's commands: ask the supervisor of the world in a folder, show what it answers.
 //
-// `bluemarble status`, `kill`, `partition` and their like are `askAndShow` with one question each. The exit code is 0 when it
-// was done, 1 when it was not or no world runs there, 2 when what was asked makes no sense in that world.
+// `bluemarble status`, `fault kill`, `fault partition` and their like are `askAndShow` with one question each. The exit
+// code is 0 when it was done, 1 when it was not or no world runs there, 2 when what was asked makes no sense in that
+// world.
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { type SagaAction, SAGAS_TOLD_MAX } from '../../wire/calls/saga-calls.ts';

@@ -1,4 +1,4 @@
-// Finds ports for a temporary world. `chaos` and `load` call it.
+// Finds ports for a temporary world. `fault chaos` and `world load` call it.
 import { takenPort } from '../../adapters/node/http/listen.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { seedTopology } from '../../services/topology/topology.ts';

@@ -291,8 +291,8 @@ export async function takePublished(
 }
 
 // A world file's description is stored beside it: `world.calls.json` for `world.ts`. `call-answers.ts` writes it for
-// `bluemarble describe`. That is a build step, so no server needs a compiler. A description names its code, and is
-// ignored for any other code.
+// `bluemarble feature describe`. That is a build step, so no server needs a compiler. A description names its code, and
+// is ignored for any other code.
 
 export interface DescribedFile extends WorldDescription {
   /** The digest of the code that is described. */

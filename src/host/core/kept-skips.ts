@@ -7,7 +7,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { type Skip, skipSchema } from '../../wire/status/hangs.ts';
 import { orRefuse } from './refusals.ts';
 
-/** Supervisors send all skips with each report. `bluemarble skip` refuses more. */
+/** Supervisors send all skips with each report. `bluemarble feature skip` refuses more. */
 export const SKIPS_MAX = 1_000;
 const FILE = /^skip-[0-9a-f]+\.json$/;
 

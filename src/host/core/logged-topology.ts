@@ -44,7 +44,7 @@ export function nodesHere(
   { here, topology }: Omit<PlacedWorld, 'folder'>,
   later: Topology,
 ): readonly string[] | undefined {
-  // No other machine can join before this one has saved that `invite` has opened the world.
+  // No other machine can join before this one has saved that `world invite` has opened the world.
   const isOpened = networkOf(topology) === undefined && networkOf(later) !== undefined;
   if (here === undefined) return isOpened ? later.nodes.map(({ name }) => name) : undefined;
   const hosts = topology.nodes.filter(({ name }) => here.includes(name)).map(({ host }) => host);

@@ -1,7 +1,7 @@
 // Reads a time in the past as people write it: `10m ago`, `14:05` or `2026-05-01 14:05`.
 //
-// `undo` and every `--at` use it. A time without a date means its latest occurrence. A time without a zone is in UTC,
-// like every time that BlueMarble prints.
+// `world undo` and every `--at` use it. A time without a date means its latest occurrence. A time without a zone is in
+// UTC, like every time that BlueMarble prints.
 import { parseDuration } from './duration.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,7 +1,7 @@
 // Topology files: read for a node or for a world, checked, and written so that a person can edit them.
 //
-// `node-code.ts` reads the one that it is given, `up.ts` one for `bluemarble up --topology`, and `bluemarble topology` prints that of
-// the default world to start from.
+// `node-code.ts` reads the one that it is given, `up.ts` one for `bluemarble up --topology`, and
+// `bluemarble world topology` prints that of the default world to start from.
 import { keptTopologyIn } from '../../adapters/node/files/data-folder.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { readTopologyFile } from '../../adapters/node/files/process-files.ts';
@@ -111,9 +111,10 @@ const LISTS = ['nodes', 'groups', 'regions'] as const;
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * `bluemarble topology --check`: everything that is wrong with a topology file, at once. `up` and `node` stop at the first field
- * that is not as it should be; here each is judged by itself, in a topology that is sound otherwise. What fields mean together is
- * judged once all of them can be read. Sentences; none where the world can be run. Throws `StartError` for a file that is no JSON.
+ * `bluemarble world topology --check`: everything that is wrong with a topology file, at once. `up` and `node` stop at
+ * the first field that is not as it should be; here each is judged by itself, in a topology that is sound otherwise.
+ * What fields mean together is judged once all of them can be read. Sentences; none where the world can be run. Throws
+ * `StartError` for a file that is no JSON.
  */
 export function topologyFaults(file: string, own: readonly Feature[]): readonly string[] {
   const json = readTopologyFile(file);

@@ -1,7 +1,7 @@
 // Reads a studio's world file, a module whose default export is a list of features.
 //
-// `up`, `node`, `chaos` and the simulator read it. The export `drawDeed` chooses the actions of simulated players (see
-// `world/test-players/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
+// `up`, `node`, `fault chaos` and the simulator read it. The export `drawDeed` chooses the actions of simulated players
+// (see `world/test-players/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
 // would be left out. Otherwise that feature's guarantee would only seem to hold.
 import { issuerPackages } from '../../adapters/issuers/known-issuer.ts';
 import {

@@ -1,4 +1,4 @@
-// `bluemarble deploy` writes the files that run a studio's game on its servers. It starts and sends nothing.
+// `bluemarble world deploy` writes the files that run a studio's game on its servers. It starts and sends nothing.
 import { secretFolders, writeProjectFile } from '../../adapters/node/files/deploy-files.ts';
 import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';

@@ -2,7 +2,7 @@
 import { type NodePlan, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { HTTP_PORT, PEER_PORT, type PodSet, statefulSet } from './pods.ts';
 
-/** The manifest's `certs` command makes certificates for so many gateways. */
+/** The manifest's `world certs` command makes certificates for so many gateways. */
 const GATEWAYS_MAX = 32;
 
 export interface ManifestFacts {

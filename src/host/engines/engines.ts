@@ -1,4 +1,4 @@
-// `bluemarble engines up`: real servers on loopback, for as long as the command runs.
+// `bluemarble world engines up`: real servers on loopback, for as long as the command runs.
 import type { Engine } from '../../adapters/servers/engine.ts';
 import { etcd } from '../../adapters/servers/etcd.ts';
 import { kafka } from '../../adapters/servers/kafka.ts';

@@ -1,7 +1,7 @@
 // Tracks the faults injected into a world's links. It adds and removes them by name, and notifies the affected nodes.
 //
 // `run.ts` owns one for the operator, and `chaos/cluster` one for its fault tests. A link may have several faults:
-// delays add up, and the worst cut wins. The latencies of `--wan` aren't faults, so `heal` leaves them. Each node
+// delays add up, and the worst cut wins. The latencies of `--wan` aren't faults, so `fault heal` leaves them. Each node
 // applies faults to what it sends. So a fault from A to B goes to A, and again when A restarts.
 import {
   DELAY_MS_MAX,

@@ -1,6 +1,6 @@
 // Which nodes an operator means: names, or the part that a node plays at this moment.
 //
-// `bluemarble kill leader:economy` must hit whoever leads now, so the running supervisor resolves it
+// `bluemarble fault kill leader:economy` must hit whoever leads now, so the running supervisor resolves it
 // against its latest view. `all` is every node; `follower:GROUP` and `replica:REGION` are the first one
 // that is up, `replicas:REGION` all nodes that hold a copy besides the primary.
 import { notThere } from '../core/refusals.ts';

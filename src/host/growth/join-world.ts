@@ -31,7 +31,7 @@ export interface JoinOptions {
   readonly folder: string;
   /** Machines of the world, each as `HOST` or `HOST:PORT`. */
   readonly join?: readonly string[] | undefined;
-  /** The token that `bluemarble invite` has printed for this machine. */
+  /** The token that `bluemarble world invite` has printed for this machine. */
   readonly token?: string | undefined;
   /** A gateway that adds itself at the start, and drains itself at the end. */
   readonly gateway?: AddNodes | undefined;

@@ -1,7 +1,8 @@
 // Finds out from a node's folder whether its copy has run an entry to its end.
 //
-// `bluemarble skip` asks before it decides, and each node asks again before it accepts a skip. Checkpoints and recorded
-// outcomes show most finished entries. Both are written late, so a node also records each slow entry as it ends.
+// `bluemarble feature skip` asks before it decides, and each node asks again before it accepts a skip. Checkpoints and
+// recorded outcomes show most finished entries. Both are written late, so a node also records each slow entry as it
+// ends.
 import { lookInto } from '../../adapters/node/files/disk.ts';
 import { publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import type { EntryName } from '../../adapters/node/processes/watchdog.ts';

@@ -1,4 +1,4 @@
-// `bluemarble skip`: skips a rule that hangs, and waits until the nodes serve again.
+// `bluemarble feature skip`: skips a rule that hangs, and waits until the nodes serve again.
 //
 // The log may hold more calls that hang in the same rule. The command skips those too, and finally turns the rule off.
 import { serveControl, supervisorOf } from '../../adapters/node/processes/control.ts';

@@ -1,4 +1,5 @@
-// Answers a supervisor's requests about skips: an operator's `bluemarble skip`, and the steps of another machine's.
+// Answers a supervisor's requests about skips: an operator's `bluemarble feature skip`, and the steps of another
+// machine's.
 //
 // `run.ts` passes each request here.
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -16,7 +17,7 @@ import { missingSkips, SKIPS_MAX } from '../core/kept-skips.ts';
 const QUERY_MS_MAX = 5_000;
 /** Each hang stops nodes. After so many players, the next hang turns the query off. */
 const HUNG_PLAYERS_MAX = 3;
-/** The rest is left for operators. Beyond it, a hanging query waits for `bluemarble skip`. */
+/** The rest is left for operators. Beyond it, a hanging query waits for `bluemarble feature skip`. */
 const AUTOMATIC_SKIPS_MAX: number = SKIPS_MAX / 2;
 
 export interface SkipDeskOptions extends Pick<HangingWorld, 'machines'> {

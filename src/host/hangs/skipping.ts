@@ -1,6 +1,6 @@
 // Decides whether a hanging rule may be skipped, and leads all machines through the skip.
 //
-// A supervisor calls it for `bluemarble skip`. If no world runs, the command calls it by itself.
+// A supervisor calls it for `bluemarble feature skip`. If no world runs, the command calls it by itself.
 // Invariant: a skip is stored only after most copies have stopped, and none that answers has finished the entry.
 import { familyOf } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';

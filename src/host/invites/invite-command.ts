@@ -1,4 +1,4 @@
-// `bluemarble invite`: makes a token for each new machine, and prints the line that starts it.
+// `bluemarble world invite`: makes a token for each new machine, and prints the line that starts it.
 //
 // Invariant: a token's secret goes only to standard output. The supervisor gets its digest.
 import { isPublicHost } from '../../adapters/node/http/player-address.ts';

@@ -187,7 +187,7 @@ function ownMachine({ folder, topology }: World, { host }: InviteQuestion): Netw
   return own;
 }
 
-/** A machine is replaced only if `bluemarble replace` would replace each of its nodes. */
+/** A machine is replaced only if `bluemarble node replace` would replace each of its nodes. */
 async function whyNotReplace(world: GrowingWorld, lost: string | null): Promise<string | undefined> {
   const nodes = world.topology().nodes.filter(({ host }) => host === lost);
   return (await Promise.all(nodes.map(({ name }) => replacementHindrance(world, name)))).find(Boolean)?.sentence;

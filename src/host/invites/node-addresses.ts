@@ -1,4 +1,4 @@
-// Keeps a node listening wherever its topology says, so that `bluemarble invite` restarts no node.
+// Keeps a node listening wherever its topology says, so that `bluemarble world invite` restarts no node.
 //
 // `node-http.ts` has one. On every machine, the loopback addresses of the first machine go on serving players. If their
 // node drains, the machine's first region node takes them over. So no proxy needs a change.

@@ -1,7 +1,7 @@
 // Fetches the staff half of `world.key` for a new machine that stores data.
 //
-// `certs --add` can't know what a new node will be, so it hands out a gateway's key. `joining.ts` calls this at each
-// start. Other machines answer only once an operator has added the asker as a node that stores data.
+// `world certs --add` can't know what a new node will be, so it hands out a gateway's key. `joining.ts` calls this at
+// each start. Other machines answer only once an operator has added the asker as a node that stores data.
 import { loadWorldKey, staffHalfOf, writeWorldKey } from '../../adapters/node/keys/world-key.ts';
 import type { MachineReport } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';

@@ -1,6 +1,6 @@
 // Turns the samples of a load test into figures, and says whether the work was done.
 //
-// `load-steps.ts` calls it for each step. `bluemarble load --json` prints these types. It's pure.
+// `load-steps.ts` calls it for each step. `bluemarble world load --json` prints these types. It's pure.
 import type { OwnUsage, ProcessUsage } from '../../adapters/node/processes/usage.ts';
 import type { RuleCost } from '../../wire/status/status.ts';
 import { count, grouped } from '../core/lines.ts';

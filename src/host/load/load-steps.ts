@@ -1,6 +1,7 @@
 // Runs a load test: it adds bots in steps, lets them warm up, and measures each step.
 //
-// `bluemarble load` and the benchmark of a whole game call it. The bots and the servers have stopped when it returns.
+// `bluemarble world load` and the benchmark of a whole game call it. The bots and the servers have stopped when it
+// returns.
 import type { Clock } from '../../runtime/ports.ts';
 import { spanOf } from '../core/duration.ts';
 import { count, grouped, milliseconds } from '../core/lines.ts';

@@ -68,7 +68,10 @@ const OPEN_LINKS =
 export interface NodeCredentials {
   readonly key: Uint8Array;
   readonly wire: Wire;
-  /** Loads the node's certificate once `invite` has opened the world, and returns a wire with TLS. Throws `StartError`. */
+  /**
+   * Loads the node's certificate once `world invite` has opened the world, and returns a wire with TLS. Throws
+   * `StartError`.
+   */
   secure(): Wire;
   /** The certificate for players who connect with `wss`, if there is one. */
   readonly players: PlayersCertificate | undefined;
@@ -119,7 +122,7 @@ export function loadNodeCredentials(o: {
     return secureWire({ world, certificates, letsPlain, handshakeMs: TLS_MS_MAX });
   };
   if (networkOf(topology) !== undefined) return { key, wire: secure(), secure, players, trouble };
-  // `invite` writes the certificates before it opens the world.
+  // `world invite` writes the certificates before it opens the world.
   const isSecure = hasCertificates(folder, name) && (isFar || !hasMachineAuthority(folder));
   return { key, wire: isSecure ? secure(o.letsPlain) : PLAIN, secure, players, trouble };
 }

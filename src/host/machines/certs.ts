@@ -1,4 +1,5 @@
-// `bluemarble certs`: creates the credentials with which a world's machines authenticate, in one folder per machine.
+// `bluemarble world certs`: creates the credentials with which a world's machines authenticate, in one folder per
+// machine.
 //
 // A later run renews certificates that expire soon, and creates missing ones. It keeps the authority and the world's
 // key. It sends the files nowhere: the operator copies each folder to its machine.

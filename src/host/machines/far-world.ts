@@ -1,7 +1,8 @@
 // Sends requests to a world that has no supervisor on this machine. The caller needs a certificate of that world.
 //
-// `ask-supervisor.ts` uses it when nothing answers in the folder itself. That is an operator's folder from `bluemarble certs`, or
-// the folder of a machine whose supervisor is down. Every supervisor answers for the whole world.
+// `ask-supervisor.ts` uses it when nothing answers in the folder itself. That is an operator's folder from
+// `bluemarble world certs`, or the folder of a machine whose supervisor is down. Every supervisor answers for the whole
+// world.
 import { Certificates, certifiedIn } from '../../adapters/node/keys/certificates.ts';
 import type { ControlAnswer } from '../../adapters/node/processes/control.ts';
 import { MachineCaller } from '../../adapters/node/http/machine-server.ts';

@@ -43,7 +43,9 @@ export async function machineAuthority(folder: string, host: string): Promise<Pe
   return machineAuthority(folder, host);
 }
 
-/** Does nothing in a world that `invite` hasn't opened. Throws `StartError` if a file can't be read or written. */
+/**
+ * Does nothing in a world that `world invite` hasn't opened. Throws `StartError` if a file can't be read or written.
+ */
 export async function keepCertificates({
   folder,
   topology,
@@ -55,7 +57,7 @@ export async function keepCertificates({
   const certs = `${folder}/${CERTS_FOLDER}`;
   const file = `${certs}/${AUTHORITY_FILE}`;
   const before = hasFile(file) ? readPemText(file, 'let this user read it') : '';
-  // After a restore, `certs` may have given all machines one new authority.
+  // After a restore, `world certs` may have given all machines one new authority.
   if (own === undefined && !trusted.some((each) => before.includes(each))) return;
   const certificate = [...new Set([...trusted, own?.certificate ?? ''])].join('');
   if (certificate !== before) writePem({ certificate: file }, { certificate, key: '' });

@@ -1,4 +1,4 @@
-// Reads the history of a player or an item for the support console, as `bluemarble audit` does for a terminal.
+// Reads the history of a player or an item for the support console, as `bluemarble world audit` does for a terminal.
 //
 // `support-desk.ts` hands the question in. This process may be the supervisor, so it reads in pages, and within limits.
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -11,7 +11,7 @@ import { openOthers } from '../machines/far-world.ts';
 import { type AuditLineWithStaff, causeOf, changesOf, storyAbout } from '../staff/audit.ts';
 import type { World } from '../core/world-folder.ts';
 
-/** `bluemarble audit` shows the older ones. */
+/** `bluemarble world audit` shows the older ones. */
 const LINES_MAX = 100;
 const READ_MAX: StoryLimit = { bytes: 64 * 1024 * 1024, lines: 2_000 };
 /** Each reader holds one file of an audit log in memory. Further questions are refused. */

@@ -127,7 +127,8 @@ export async function openPage(o: {
 }
 
 // What a page shows of a studio's tables, for whoever has the operator's key: which there are, and their rows. The
-// description is the gateways' own (`GET /v1/calls`), and rows are read as an operator reads them with `bluemarble call`.
+// description is the gateways' own (`GET /v1/calls`), and rows are read as an operator reads them with
+// `bluemarble feature call`.
 
 interface TablesSource {
   world(): World;

@@ -111,7 +111,7 @@ export function tryChange(
   });
 }
 
-/** Names the stored entry in which the thread hangs or has ended. Its note stays, for `bluemarble skip`. */
+/** Names the stored entry in which the thread hangs or has ended. Its note stays, for `bluemarble feature skip`. */
 function hangInReplay({ folder, topology }: ChangeToTry, hasEnded: boolean): string | undefined {
   const hang = readHang(folder);
   // The change itself has no term.

@@ -1,4 +1,4 @@
-// `bluemarble move-log economy etcd`: closes a group on its nodes, moves its log, and reopens it.
+// `bluemarble world move-log economy etcd`: closes a group on its nodes, moves its log, and reopens it.
 //
 // `operator.ts` answers as soon as the move has begun. `status` shows it in progress, and the supervisor reports the
 // result as an event. `services/calls/operation` describes the steps.

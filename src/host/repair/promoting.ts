@@ -1,4 +1,4 @@
-// `bluemarble promote`: changes a region's primary, or accepts a loss so that a region or group can continue.
+// `bluemarble node promote`: changes a region's primary, or accepts a loss so that a region or group can continue.
 //
 // `operator.ts` calls it. Placement and the groups make the decision. This file refuses requests that can't work,
 // notifies the deciding node, and polls for the result. Without `acceptLoss`, it can't lose an acknowledged write.
@@ -40,7 +40,7 @@ const NOT_NEWEST = 'Only a copy with all entries can take over. `bluemarble stat
 /** Witnesses that were given up go on counting until their leases have ended. */
 const NOT_FAILED_YET = "The other copies don't count as failed yet.";
 
-/** Nobody can read the lost entries any more, so the warning can't name their calls as `restore` does. */
+/** Nobody can read the lost entries any more, so the warning can't name their calls as `region restore` does. */
 const ONE_SIDED =
   'Other logs keep the requests and events of lost entries, so their goods may be doubled or lost. ' +
   'Regions log each request that has lost its reply as `request-unanswered`. ' +

@@ -1,4 +1,4 @@
-// Implements `bluemarble replace` in the supervisor.
+// Implements `bluemarble node replace` in the supervisor.
 //
 // `operator.ts` calls it. The new node gets a new identity, an empty folder and its predecessor's role. The old folder
 // is kept beside the new one. The topology records the replacement. All supervisors and running nodes then adopt it, so

@@ -1,4 +1,4 @@
-// `bluemarble checkpoint`: asks the supervisor to save the copies of regions, and shows how far they are.
+// `bluemarble region checkpoint`: asks the supervisor to save the copies of regions, and shows how far they are.
 //
 // The CLI calls it. `save-copies.ts` does the work in the supervisor.
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';

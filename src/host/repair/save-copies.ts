@@ -24,9 +24,10 @@ interface SavingWorld {
 }
 
 /**
- * `bluemarble checkpoint`: makes all running copies of a region and its zones, or of all regions, save their state, and waits. A
- * copy that is already saving ignores the request. So the request is repeated until the copy's durable checkpoint
- * covers what it had applied when it first answered. Returns one answer for each node with copies, in node order.
+ * `bluemarble region checkpoint`: makes all running copies of a region and its zones, or of all regions, save their
+ * state, and waits. A copy that is already saving ignores the request. So the request is repeated until the copy's
+ * durable checkpoint covers what it had applied when it first answered. Returns one answer for each node with copies,
+ * in node order.
  */
 export async function saveCopies(
   world: SavingWorld,

@@ -1,4 +1,4 @@
-// Implements `bluemarble transfer`: a group's leader hands over to another member.
+// Implements `bluemarble node transfer`: a group's leader hands over to another member.
 //
 // `operator.ts` calls it with a group and one of its members.
 import { invariant } from '../../base/errors.ts';

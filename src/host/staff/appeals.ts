@@ -1,4 +1,4 @@
-// `bluemarble appeals`: lists and decides the appeals of banned and muted players, who ask for a second review.
+// `bluemarble player appeals`: lists and decides the appeals of banned and muted players, who ask for a second review.
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
 import { callOrReport, worldIn } from './calls.ts';
 import { playerLabel, namesOf } from './cases.ts';

@@ -1,4 +1,5 @@
-// `bluemarble audit player 12`, `audit item 77` and `audit staff`: shows a history from all members' audit logs.
+// `bluemarble world audit player 12`, `world audit item 77` and `world audit staff`: shows a history from all members'
+// audit logs.
 //
 // Each member records the entries that it applies. It copies the others from other members, and this command
 // reports what nobody has. The world may be running or stopped. If it has an archive, that is read first, and the files

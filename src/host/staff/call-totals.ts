@@ -13,7 +13,7 @@ export interface CallTotals {
   readonly players: number;
 }
 
-/** Reads the losses of a plan of `undo`. */
+/** Reads the losses of a plan of `world undo`. */
 export type LossesOf = (plan: number) => AsyncIterable<Pick<Loss, 'verdict' | 'gold' | 'items' | 'stacks'>>;
 
 /** The argument `stacks` counts only in a world that has stacks. */

@@ -1,4 +1,5 @@
-// `bluemarble call` and `bluemarble key`: calls that only operators and a studio's services may make.
+// `bluemarble feature call` and `bluemarble access service-key`: calls that only operators and a studio's services may
+// make.
 //
 // The command calls a region node over HTTP, as a service does. It signs a short-lived key with the world's key. From
 // an operator's own folder, a supervisor does that (`operators-folder.ts`). An undecided call is retried with the same

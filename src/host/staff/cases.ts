@@ -1,4 +1,4 @@
-// `bluemarble reports`: shows players' reports to moderators.
+// `bluemarble player reports`: shows players' reports to moderators.
 //
 // The accounts log holds the cases, and each region's log holds its chat.
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';

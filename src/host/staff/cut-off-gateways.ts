@@ -1,4 +1,4 @@
-// Names the gateways that may not know the latest sanctions. `bluemarble sanctions` prints these warnings.
+// Names the gateways that may not know the latest sanctions. `bluemarble player sanctions` prints these warnings.
 //
 // A gateway decides convergent calls and movement without a log. So it can refuse them only once it has heard of a ban.
 import type { NodeCondition, NodeView } from '../../wire/status/world-view.ts';

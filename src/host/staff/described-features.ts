@@ -18,7 +18,7 @@ export async function readDescription({ folder, topology }: World): Promise<Worl
   return undefined;
 }
 
-/** Returns the features, calls and requests that `close` can stop. */
+/** Returns the features, calls and requests that `feature close` can stop. */
 export function closableIn({ features, requests = [] }: WorldDescription): ReadonlySet<string> {
   const calls = Object.entries(features).flatMap(([name, feature]) =>
     Object.keys(feature.calls).map((call) => `${name}.${call}`),

@@ -1,4 +1,4 @@
-// Finds an erasure that is already asked for, so that `erase` and `confirm` never postpone it.
+// Finds an erasure that is already asked for, so that `player erase` and `access confirm` never postpone it.
 //
 // The log's rule replaces an earlier erasure, and old entries must replay by that rule. So the commands look first.
 import type { Clock } from '../../runtime/ports.ts';

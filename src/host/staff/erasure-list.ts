@@ -1,4 +1,4 @@
-// Reads the list that `bluemarble erasures --json` printed, for `erasures --repeat`.
+// Reads the list that `bluemarble player erasures --json` printed, for `player erasures --repeat`.
 //
 // `erasures.ts` calls it. A shell or an editor may have saved the list in another encoding.
 import { readGivenJson } from '../../adapters/node/files/process-files.ts';

@@ -1,4 +1,4 @@
-// `bluemarble erase` and `erasures`: erases players' data, and shows the progress.
+// `bluemarble player erase` and `player erasures`: erases players' data, and shows the progress.
 //
 // Once an erasure is due, logs blank the rows within a minute. The nodes' files keep the old data for some days. Each
 // node reports the age of its oldest file.
@@ -105,7 +105,7 @@ function reasonFor(player: number): (reason: string) => string | undefined {
   };
 }
 
-/** `file` holds what `bluemarble erasures --json` printed before the world was restored. */
+/** `file` holds what `bluemarble player erasures --json` printed before the world was restored. */
 export async function repeatErasures(
   { file, why }: { readonly file: string; readonly why: string },
   { folder }: Pick<AskOptions, 'folder'>,

@@ -1,4 +1,4 @@
-// `bluemarble export`: prints all data that a world has about a player, to give to that player.
+// `bluemarble player export`: prints all data that a world has about a player, to give to that player.
 //
 // It reads every log and the CRDT store page by page. So no log is blocked, and a million rows don't fill the memory.
 // The export includes what others wrote about the player, but not who reported them. The audit log adds transfers of

@@ -1,4 +1,4 @@
-// `bluemarble keys`: manages revocable keys for a studio's programs, such as a web shop.
+// `bluemarble access keys`: manages revocable keys for a studio's programs, such as a web shop.
 //
 // The key's text is created here and printed once. The world gets only its name and its number.
 import { openSecrets, systemEntropy } from '../../adapters/node/keys/secrets.ts';

@@ -1,4 +1,4 @@
-// `bluemarble keys keep` and `staff keep`: reactivates keys that a restore or a loss has paused.
+// `bluemarble access keys keep` and `access staff keep`: reactivates keys that a restore or a loss has paused.
 //
 // The world may have lost a key's revocation, so only a person can decide which keys stay valid.
 import type { ShownCaller } from '../../system/staff-callers.ts';

@@ -1,4 +1,4 @@
-// `bluemarble remove-guests`: frees the space used by guests who never played.
+// `bluemarble player remove-guests`: frees the space used by guests who never played.
 //
 // It goes through all player numbers, a few hundred at a time. It removes the account before the holdings, so no player
 // ever enters without them. Then it checks again, and brings back each guest who got goods or a row meanwhile.

@@ -1,4 +1,4 @@
-// `bluemarble replace-key` and `end-sessions`: recover from a leak of the world's key or of tokens.
+// `bluemarble access replace-key` and `access end-sessions`: recover from a leak of the world's key or of tokens.
 //
 // Nodes authenticate each other with the key, so it can change only while none of them runs.
 import { supervisorOf } from '../../adapters/node/processes/control.ts';
@@ -31,7 +31,7 @@ export async function endSessions(why: string, { folder, isJson }: AskOptions, p
 }
 
 export interface KeyReplacement extends AskOptions {
-  /** The folder that `bluemarble certs` has made, for a world on several machines. */
+  /** The folder that `bluemarble world certs` has made, for a world on several machines. */
   readonly certs: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-// `bluemarble reset`: creates a login code for a player who has lost their password or device.
+// `bluemarble player reset-password`: creates a login code for a player who has lost their password or device.
 //
 // The code is created here and only printed. The world gets its SHA-256, so no log, audit line or backup has the code.
 import { digest, systemEntropy } from '../../adapters/node/keys/secrets.ts';

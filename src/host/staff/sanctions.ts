@@ -1,7 +1,7 @@
-// `bluemarble ban` and related commands: apply staff sanctions through calls to the feature `moderation`.
+// `bluemarble player ban` and related commands: apply staff sanctions through calls to the feature `moderation`.
 //
-// The accounts log decides, and every other log and gateway is notified immediately. `sanctions` lists those that
-// haven't received it yet.
+// The accounts log decides, and every other log and gateway is notified immediately. `player sanctions` lists those
+// that haven't received it yet.
 import { shortened } from '../../base/shortened.ts';
 import { isBagNumber } from '../../wire/economy/bags.ts';
 import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/staff/sanction-calls.ts';

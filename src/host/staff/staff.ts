@@ -1,4 +1,4 @@
-// `bluemarble staff`: manages the studio's people, their roles and their keys.
+// `bluemarble access staff`: manages the studio's people, their roles and their keys.
 //
 // Anyone who can read the world's folder is an operator. All others need their own key, which works from any computer.
 import type { StaffRole } from '../../wire/staff/staff-calls.ts';

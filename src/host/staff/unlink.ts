@@ -1,4 +1,4 @@
-// `bluemarble unlink`: lists the accounts at other services that a player has linked, or removes one of them.
+// `bluemarble player unlink`: lists the accounts at other services that a player has linked, or removes one of them.
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../core/commands.ts';
 import { callOrReport } from './calls.ts';
 import type { AnswerOf } from './operator-calls.ts';

@@ -1,4 +1,4 @@
-// Defines the sections that `bluemarble who` and the dashboard show about a player.
+// Defines the sections that `bluemarble player who` and the dashboard show about a player.
 //
 // Each section is a query and a formatter for its answer. To add one, add a line to the list. Use `ofPlayer` for a call
 // that the player could make, or `ofStaff` for an operator's call. A section that names a stock feature in `needs` is

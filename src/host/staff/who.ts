@@ -1,4 +1,4 @@
-// `bluemarble who ada`: shows everything about one player in a few lines.
+// `bluemarble player who ada`: shows everything about one player in a few lines.
 //
 // The dashboard uses it, too. Sections are read in parallel. If one can't be read, the output names it and shows the
 // others. Gateways record which staff member viewed which player (`services/outside/looks.ts`).

@@ -1,8 +1,8 @@
 // Compares each group's members with the topology after nodes were replaced or lost, and computes the next step.
 //
-// `finishing.ts` takes that step at every poll, and `view.ts` shows what is left. `bluemarble promote` reports what a
-// loss costs. The topology is the only record of a replacement or a loss, so no restart can forget one. These functions
-// are pure.
+// `finishing.ts` takes that step at every poll, and `view.ts` shows what is left. `bluemarble node promote` reports
+// what a loss costs. The topology is the only record of a replacement or a loss, so no restart can forget one. These
+// functions are pure.
 import type { NodeId } from '../../base/id.ts';
 import { hasQuorum, majority } from '../../base/quorum.ts';
 import { holdersOf } from '../../services/topology/growth.ts';

@@ -1,6 +1,6 @@
 // Describes the rules that nodes hang in, and names the command that helps.
 //
-// `view.ts` shows them as troubles, and `up`, `publish` and `skip` print them. It's pure.
+// `view.ts` shows them as troubles, and `up`, `publish` and `feature skip` print them. It's pure.
 import { shellWord } from '../../base/shell-word.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import { STORE_NAME } from '../../services/topology/store-plan.ts';

@@ -1,6 +1,6 @@
 // Says what a world survives, which machine it can't lose, and what helps.
 //
-// `status`, `up`, `topology --check` and the commands that choose nodes print these sentences.
+// `status`, `up`, `world topology --check` and the commands that choose nodes print these sentences.
 import { goalOf } from '../../services/changes/log-members.ts';
 import { storeCopies } from '../../services/topology/store-plan.ts';
 import { machineLosses } from '../../services/topology/machine-losses.ts';

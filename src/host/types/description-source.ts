@@ -1,4 +1,4 @@
-// Gets a world's description from a gateway, a world file, or the output of `bluemarble describe`.
+// Gets a world's description from a gateway, a world file, or the output of `bluemarble feature describe`.
 //
 // `write-types.ts` calls it. `codegen/read-description.ts` checks the description.
 import { readGivenJson } from '../../adapters/node/files/process-files.ts';

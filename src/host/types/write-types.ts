@@ -1,4 +1,4 @@
-// `bluemarble types --csharp`: gets a world's description, and writes or checks the C# file for it.
+// `bluemarble feature types --csharp`: gets a world's description, and writes or checks the C# file for it.
 //
 // `cli/types-command.ts` calls it.
 // 1. It replaces the file atomically, and only if it generated that file.

@@ -1,7 +1,8 @@
 // What players may call in a world, as JSON for programs that make typed clients in other languages.
 //
-// Gateways serve it at `/v1/calls`, and `bluemarble describe` writes it into a file. `wire/calls/world-description.ts` has its
-// fields. `wire/calls/described-calls.ts` has the few facts of it that a client of this package needs at each log-in.
+// Gateways serve it at `/v1/calls`, and `bluemarble feature describe` writes it into a file.
+// `wire/calls/world-description.ts` has its fields. `wire/calls/described-calls.ts` has the few facts of it that a
+// client of this package needs at each log-in.
 import { crc32c } from '../../base/crc32c.ts';
 import { accountCalls } from '../../wire/calls/calls.ts';
 import type { PromiseKind } from '../../wire/calls/feature-calls.ts';

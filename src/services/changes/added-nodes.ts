@@ -44,7 +44,7 @@ export interface SetNode extends GatewaySettings {
 const ID_MAX = 65_535;
 /** As in the default world, a node's two ports are this far apart. */
 const PEER_PORT_OFFSET = 50;
-/** `certs` writes the operator's certificate under this name. */
+/** `world certs` writes the operator's certificate under this name. */
 const OPERATOR = 'operator';
 /** A node's folder lies beside these in the world's folder. */
 const NAMES_TAKEN: readonly string[] = [OPERATOR, 'authority', 'certs', 'code'];

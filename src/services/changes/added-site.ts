@@ -1,4 +1,4 @@
-// Gives a site its own placement group, and the regions that lie in it: `bluemarble site add`.
+// Gives a site its own placement group, and the regions that lie in it: `bluemarble world site add`.
 //
 // It only writes the goal. `placement/site-moves.ts` then hands the regions over. Running it again changes nothing,
 // except that regions whose copies have moved into the site since then are handed over, too.

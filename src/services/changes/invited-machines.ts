@@ -1,4 +1,4 @@
-// Takes a machine from its invitation to its share of the logs: `bluemarble invite` and `up --join --token`.
+// Takes a machine from its invitation to its share of the logs: `bluemarble world invite` and `up --join --token`.
 //
 // Supervisors send these three changes (`host/invites`). Each is one revision of the topology, so no crash leaves half.
 // Invariant: a token admits one authority. Only that authority can use the token again.

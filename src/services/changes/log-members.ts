@@ -1,4 +1,4 @@
-// Sets the nodes that a group or a region is to have: `bluemarble members`.
+// Sets the nodes that a group or a region is to have: `bluemarble world members`.
 //
 // It only writes `wanted`. The log's leader or primary carries the change out, and records its end.
 // Invariant: a log has one change at a time. Another one is refused until the first is finished or cancelled.

@@ -1,4 +1,4 @@
-// Gives a node a new identity through the topology's log: `bluemarble replace`.
+// Gives a node a new identity through the topology's log: `bluemarble node replace`.
 //
 // The change names the old ID, which is never used again. So a second change for the same ID changes nothing.
 // It never waits for an unfinished change, because that change may need the new node for its majority.

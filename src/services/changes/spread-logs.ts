@@ -1,6 +1,6 @@
-// Moves copies until the world survives the loss of any one machine: `bluemarble members all --spread`.
+// Moves copies until the world survives the loss of any one machine: `bluemarble world members all --spread`.
 //
-// It only writes goals, as `members` does. Logs that are spread already stay as they are.
+// It only writes goals, as `world members` does. Logs that are spread already stay as they are.
 import { object, oneOf } from '../../wire/schema.ts';
 import { storeCopies } from '../topology/store-plan.ts';
 import { isSpread, spreadNodes } from '../topology/spread-copies.ts';

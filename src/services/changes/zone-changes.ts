@@ -1,4 +1,4 @@
-// Splits a region into zones, and merges a zone back: `bluemarble zone split` and `zone merge`.
+// Splits a region into zones, and merges a zone back: `bluemarble region zone split` and `region zone merge`.
 //
 // It only writes the goal. The primaries move the tiles (`services/zones/tile-mover.ts`).
 import { integer, nullable, object, oneOf } from '../../wire/schema.ts';

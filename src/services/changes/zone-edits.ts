@@ -1,7 +1,7 @@
 // Writes the goals and the progress of zones into the topology.
 //
-// `zone split` and `zone merge` write the goals, and `tile-mover.ts` records each finished step. Each edit may run again
-// after it has been made, and then changes nothing.
+// `region zone split` and `region zone merge` write the goals, and `tile-mover.ts` records each finished step. Each
+// edit may run again after it has been made, and then changes nothing.
 import type { NodeId } from '../../base/id.ts';
 import { isInside, tileName, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
 import type { Feature } from '../../world/core/feature.ts';

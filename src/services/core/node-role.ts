@@ -201,7 +201,9 @@ export interface GivenSetting extends WorldCode {
   readonly ports: NodePorts;
   /** Whether the world's nodes are started separately, so that other nodes may run another release. */
   readonly isApart?: boolean;
-  /** Says that `bluemarble invite` may open this world to other machines. Its nodes count as apart from then on. */
+  /**
+   * Says that `bluemarble world invite` may open this world to other machines. Its nodes count as apart from then on.
+   */
   readonly mayOpen?: boolean;
 }
 

@@ -150,7 +150,7 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
     const isRegion = this.#o.regions.includes(to);
     const known = isRegion ? await this.#upToOf(ask) : from;
     if (known === undefined) return undefined;
-    // The region went back. Record that first, so that `erasures` also waits for its restored files.
+    // The region went back. Record that first, so that `player erasures` also waits for its restored files.
     if (isRegion && known < recorded) return known;
     let upTo = from;
     for (;;) {

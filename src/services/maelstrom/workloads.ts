@@ -1,4 +1,4 @@
-// The workloads that `bluemarble maelstrom` knows, by name, and the two that need no other node.
+// The workloads that `bluemarble fault maelstrom` knows, by name, and the two that need no other node.
 import { fieldOf } from '../../wire/peers/maelstrom.ts';
 import { openGCounter, openPNCounter } from './counter.ts';
 import { openBroadcast, openGSet } from './grow-only-set.ts';

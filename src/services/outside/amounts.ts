@@ -1,6 +1,6 @@
 // Reads from a call's arguments how much it gives, and whom it acts on.
 //
-// Gateways count that against daily limits, and `bluemarble confirm` shows it to the second person.
+// Gateways count that against daily limits, and `bluemarble access confirm` shows it to the second person.
 import { shortened } from '../../base/shortened.ts';
 import type { Stack, Stacks } from '../../wire/economy/goods.ts';
 import { SHOWN_ARGS_MAX } from '../../wire/staff/staff-calls.ts';

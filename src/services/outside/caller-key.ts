@@ -1,8 +1,9 @@
 // Keys of a studio's programs, as the log of staff calls knows them: each can be revoked.
 //
-// `bluemarble keys add` makes one. Its text has a name and a number, signed with the world's key, so a gateway refuses an invented
-// one by itself. What it may do is in that log (`system/staff-callers.ts`), which never gets the text.
-// The number is a hash of a secret in the text. So a folder with the log and the world's key can't make the key again.
+// `bluemarble access keys add` makes one. Its text has a name and a number, signed with the world's key, so a gateway
+// refuses an invented one by itself. What it may do is in that log (`system/staff-callers.ts`), which never gets the
+// text. The number is a hash of a secret in the text. So a folder with the log and the world's key can't make the key
+// again.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Entropy, Secrets } from '../../runtime/ports.ts';

@@ -33,7 +33,7 @@ export function withForwardedCalls(setting: LinkedSetting, askHere: Ask): Ask {
   };
 }
 
-/** `who` asks each gateway with a key from the shared half. That key opens nothing else. */
+/** `player who` asks each gateway with a key from the shared half. That key opens nothing else. */
 function isAboutOwnPlayers({ ports, topology }: NodeSetting, { call, confirms, key }: OutsideCall): boolean {
   return (
     call === WHEREABOUTS &&

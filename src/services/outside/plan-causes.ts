@@ -1,6 +1,7 @@
-// Reads the cause of a plan of `undo` back from its text, and finds the plans that would take the same gains.
+// Reads the cause of a plan of `world undo` back from its text, and finds the plans that would take the same gains.
 //
-// Gateways ask before a second person approves a plan (`waiting-guard.ts`), and `bluemarble undo` asks before it saves one. Pure.
+// Gateways ask before a second person approves a plan (`waiting-guard.ts`), and `bluemarble world undo` asks before it
+// saves one. Pure.
 import type { Plan } from '../../system/undo.ts';
 import type { Cause } from '../../system/taint/taint.ts';
 

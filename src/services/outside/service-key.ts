@@ -1,7 +1,8 @@
 // Keys for calls from outside: an operator's, and those of a studio's services, such as a web shop.
 //
-// `bluemarble key` makes them out of the world's key, gateways read them. A key names what it allows and when it ends, with
-// a tag over both, so no node needs a list of keys. Only after a drain does `issued-keys.ts` look a key up.
+// `bluemarble access service-key` makes them out of the world's key, gateways read them. A key names what it allows and
+// when it ends, with a tag over both, so no node needs a list of keys. Only after a drain does `issued-keys.ts` look a
+// key up.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Entropy, Secrets } from '../../runtime/ports.ts';

@@ -16,7 +16,7 @@ import type { Topology } from '../topology/topology.ts';
 import { AddedEntries, type PastLog, rowsIn } from './past-log.ts';
 
 const DAY_MS = 86_400_000;
-/** `bluemarble erasures` shows this as the author. */
+/** `bluemarble player erasures` shows this as the author. */
 const BY = 'restore';
 const STANDING = { name: `${erasures.name}.standing`, shape: erasuresStanding };
 

@@ -1,6 +1,6 @@
 // Finds the nodes that can run another zone of a region.
 //
-// `zone split` chooses among them, and `status` suggests `node add` if there is none.
+// `region zone split` chooses among them, and `status` suggests `node add` if there is none.
 import type { NodePlan, RegionPlan, Topology } from './topology.ts';
 import { canHold } from '../../wire/topology/node-kinds.ts';
 

@@ -1,7 +1,7 @@
 // Works out what the loss of each machine would stop, and how many nodes a world can lose.
 //
 // Nodes with the same `host` share a machine.
-// `status`, `up`, `topology --check` and the commands that choose nodes report it.
+// `status`, `up`, `world topology --check` and the commands that choose nodes report it.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { MachineView } from '../../wire/status/world-view.ts';

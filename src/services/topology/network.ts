@@ -1,4 +1,4 @@
-// Describes a world that `bluemarble invite` has opened to the network: its machines, and who may still join.
+// Describes a world that `bluemarble world invite` has opened to the network: its machines, and who may still join.
 //
 // Each machine has an authority of its own, whose key never leaves it. The topology lists the public certificates, so
 // a machine that leaves the topology loses all trust. See docs/decisions/0186-machines-join-by-invitation.md.
@@ -74,7 +74,9 @@ export const networkSchema: Schema<Network> = object({
   ),
 });
 
-/** Returns `undefined` for a world that `invite` hasn't opened, or that a restore has put on one machine again. */
+/**
+ * Returns `undefined` for a world that `world invite` hasn't opened, or that a restore has put on one machine again.
+ */
 export function networkOf({ network, nodes }: Placed): Network | undefined {
   return network !== undefined && nodes.some(({ host }) => !isLoopback(host)) ? network : undefined;
 }

@@ -1,6 +1,6 @@
 // Records in a topology which certificates are revoked.
 //
-// Drains and replacements write the list. Nodes and supervisors check it, and `certs` issues the next generation.
+// Drains and replacements write the list. Nodes and supervisors check it, and `world certs` issues the next generation.
 // A generation is the highest node ID at the revocation. So a repeat changes nothing, and no clock decides.
 import { highestOf } from './growth.ts';
 import type { Topology } from './topology.ts';

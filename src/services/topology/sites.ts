@@ -22,7 +22,9 @@ export function worldGroupOf(topology: Pick<Topology, 'groups'>): GroupPlan | un
   return groupOfSite(topology, undefined);
 }
 
-/** Returns the group that appoints this region. During `site add`, the site's group may have taken over already. */
+/**
+ * Returns the group that appoints this region. During `world site add`, the site's group may have taken over already.
+ */
 export function placementGroupOf(
   topology: Pick<Topology, 'groups'>,
   { site }: Pick<RegionPlan, 'site'>,

@@ -1,6 +1,7 @@
 // Chooses nodes for a log so that it keeps its majority without any one machine.
 //
-// `topology --hosts`, `members all --spread`, `node drain` and `site add` call it. It changes as few nodes as it can.
+// `world topology --hosts`, `world members all --spread`, `node drain` and `world site add` call it. It changes as few
+// nodes as it can.
 // Invariant: a log's first node stays, because it's a region's preferred primary.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';

@@ -61,7 +61,7 @@ export class StartFile {
   #edited(now: Topology): Topology {
     if (this.#last === undefined) return this.#file;
     const edited = withoutOldValues(this.#self, this.#file, this.#before(now), now);
-    // `bluemarble invite` gives a running node its new address.
+    // `bluemarble world invite` gives a running node its new address.
     const isOpened = networkOf(now) !== undefined && networkOf(this.#listening) === undefined;
     return isOpened ? edited : withAddressesOf(this.#listening, edited);
   }

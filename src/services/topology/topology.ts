@@ -169,11 +169,11 @@ export interface RegionPlan {
   readonly admitted?: readonly NodeId[];
   /** The site that appoints this region's primary. Without it, the group `world` does. */
   readonly site?: string;
-  /** The site that is taking this region over from the group `world`. Only `site add` writes it. */
+  /** The site that is taking this region over from the group `world`. Only `world site add` writes it. */
   readonly wantedSite?: string;
-  /** The number of the region that this log is a zone of. Only `zone split` writes it. */
+  /** The number of the region that this log is a zone of. Only `region zone split` writes it. */
   readonly zoneOf?: number;
-  /** Whether `zone merge` is emptying this zone. */
+  /** Whether `region zone merge` is emptying this zone. */
   readonly isMerging?: boolean;
   /** Whether this zone has been merged. It owns no tile, and a later split may use it again. */
   readonly isSpare?: boolean;
@@ -181,7 +181,7 @@ export interface RegionPlan {
   readonly tooLarge?: string;
   /** What a new zone takes, until the other log's primary has chosen the tiles. */
   readonly takes?: TakenArea;
-  /** Identifies the last `zone split` that has used this zone, so that its repeats make no second one. */
+  /** Identifies the last `region zone split` that has used this zone, so that its repeats make no second one. */
   readonly nonce?: number;
 }
 
@@ -206,7 +206,7 @@ export interface Topology {
   readonly retired?: readonly NodeId[];
   /** The stock features that the world has given up. Only a change of its features writes this list. */
   readonly removed?: readonly RemovedStock[];
-  /** The IDs of members that were given up with `promote --accept-loss`. The other nodes ignore them. */
+  /** The IDs of members that were given up with `node promote --accept-loss`. The other nodes ignore them. */
   readonly lost?: readonly NodeId[];
   /**
    * When the world was last restored from a backup or accepted a loss. Releases before 0.2.0 can't read a topology with
@@ -237,7 +237,9 @@ export interface Topology {
   readonly revoked?: readonly { readonly name: string; readonly below: number }[];
   /** Part of every signature, once a drain has removed a machine. */
   readonly salts?: Salts;
-  /** The machines and their invitations, once `bluemarble invite` has opened the world. Only commands write it. */
+  /**
+   * The machines and their invitations, once `bluemarble world invite` has opened the world. Only commands write it.
+   */
   readonly network?: Network;
   /** The gateways whose machine has the data and the key of a drained node. A name stays while its gateway is stopped. */
   readonly besideData?: readonly string[];

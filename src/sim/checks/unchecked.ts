@@ -1,6 +1,6 @@
 // Lists the checks that a set of runs left out, because the world lacks their features or no player exercised them.
 //
-// `bluemarble sim` prints the list with its verdict, so that a pass claims no more than the runs have shown.
+// `bluemarble fault sim` prints the list with its verdict, so that a pass claims no more than the runs have shown.
 import { startingGoodsOf } from '../../system/holdings.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
 import { includesStock } from '../../world/core/stock-mark.ts';

@@ -1,7 +1,7 @@
 // Draws how the operator of a simulated world changes its topology, and the faults that aim at those changes.
 //
-// `bluemarble sim` adds it to every plan. A step names only its kind, because its nodes and logs may not exist yet.
-// `nemesis/growth.ts` chooses them when the step is due.
+// `bluemarble fault sim` adds it to every plan. A step names only its kind, because its nodes and logs may not exist
+// yet. `nemesis/growth.ts` chooses them when the step is due.
 import { Random } from '../../base/random.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { inWilds } from '../wilds/wild-plan.ts';

@@ -122,7 +122,7 @@ export function settleIn(stage: Stage, gateway: () => number, player: number, se
   });
 }
 
-// Calls of operators and of a studio's own services, as `bluemarble call` makes them: whoever is no player.
+// Calls of operators and of a studio's own services, as `bluemarble feature call` makes them: whoever is no player.
 
 /** Neither a session nor a player. */
 const NOBODY: Identity = { client: 0, player: 0, session: 0, expiresAtMs: 0, shard: 0 };

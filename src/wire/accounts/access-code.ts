@@ -1,7 +1,7 @@
 // Formats and parses recovery codes for players who can't log in. `12-7KQF-9XMB-2TRC-0WHE` is for player 12.
 //
-// `bluemarble reset` makes one, and gateways take it (`account.logInByCode`). People read them aloud and type them, so letters that
-// look like digits count as those (Crockford's base 32).
+// `bluemarble player reset-password` makes one, and gateways take it (`account.logInByCode`). People read them aloud
+// and type them, so letters that look like digits count as those (Crockford's base 32).
 
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 /** 80 bits: nobody finds one out of its SHA-256 in the hour for which it is good. */

@@ -1,6 +1,6 @@
 // Defines the query that asks a log, or the store, which of some guests have played there.
 //
-// `remove-guests` asks it. It shows no row, so gateways record no look at the guests.
+// `player remove-guests` asks it. It shows no row, so gateways record no look at the guests.
 import { shape } from '../calls/call-shape.ts';
 import { column, schemaOf, t } from '../columns.ts';
 import { checkedPlace, type PersonalPlace } from '../personal.ts';

@@ -1,6 +1,6 @@
 // The JSON in which a gateway describes its world to programs that make clients in other languages: `GET /v1/calls`.
 //
-// `services/calls/described-world.ts` makes it, `bluemarble describe` finds out what only the compiler knows.
+// `services/calls/described-world.ts` makes it, `bluemarble feature describe` finds out what only the compiler knows.
 // docs/reference/description.md has each field and the rules by which the description grows.
 import type { PromiseKind } from './feature-calls.ts';
 import type { Form } from '../schema.ts';

@@ -1,6 +1,7 @@
 // Calls about the gold and items that a removed feature still holds. Every log answers them by itself.
 //
-// `world/changes/removed-goods.ts` answers them, `status` shows the answers, and staff make the release with `bluemarble call`.
+// `world/changes/removed-goods.ts` answers them, `status` shows the answers, and staff make the release with
+// `bluemarble feature call`.
 import { type Shape, shape } from '../calls/call-shape.ts';
 import { boolean, integer, list, nothing, nullable, object, text } from '../schema.ts';
 

@@ -1,6 +1,7 @@
 // Calls about the events that a log has skipped and keeps, because a handler threw or no rule could read them.
 //
-// `world/core/skipped-events.ts` answers them, `status` shows the counts, and staff make the commands with `bluemarble call`.
+// `world/core/skipped-events.ts` answers them, `status` shows the counts, and staff make the commands with
+// `bluemarble feature call`.
 import { type Shape, shape } from '../calls/call-shape.ts';
 import { EVENT_NAME_MAX } from './events.ts';
 import { integer, list, nothing, object, text } from '../schema.ts';

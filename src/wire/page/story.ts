@@ -1,7 +1,7 @@
 // Encodes a recording of the dashboard's messages, for a later replay.
 //
-// The dashboard records its last minutes, `chaos` records a fault test, and `sim` records a failed seed. `bluemarble
-// replay` and the dashboard open recordings. Each message is a line of JSON, in time order. Times are Unix
+// The dashboard records its last minutes, `fault chaos` records a fault test, and `fault sim` records a failed seed.
+// `bluemarble replay` and the dashboard open recordings. Each message is a line of JSON, in time order. Times are Unix
 // milliseconds, or virtual ones in a simulation.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Crowd, Dot, FromWorld } from './watch.ts';

@@ -1,7 +1,7 @@
 // The audit log: a line for each entry of a log that moved gold or items, or changed a row of the archive.
 //
 // Features note moves and facts, each member of the log writes its lines down (`adapters/node/audit/audit-log-file`),
-// `bluemarble audit` reads them and the archive is made of them.
+// `bluemarble world audit` reads them and the archive is made of them.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError, readable } from '../../base/errors.ts';
 import { writeJson } from '../json-bytes.ts';

@@ -1,6 +1,7 @@
 // Describes which positions of a log an audit log covers, and which it lacks.
 //
-// Nodes compare these spans to copy history. `audit` and `export` join them to find out whether a history is complete.
+// Nodes compare these spans to copy history. `world audit` and `player export` join them to find out whether a history
+// is complete.
 import { type AuditLine, RESUMED, TRIMMED, UNRECORDED } from './audit-log.ts';
 import { boolean, integer, list, object, type Schema } from '../schema.ts';
 

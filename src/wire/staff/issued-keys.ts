@@ -1,4 +1,5 @@
-// The calls of the list of service keys that `bluemarble key` has issued: `world/built-in/issued-keys-feature.ts`.
+// The calls of the list of service keys that `bluemarble access service-key` has issued:
+// `world/built-in/issued-keys-feature.ts`.
 import { type Shape, shape } from '../calls/call-shape.ts';
 import { boolean, integer, nothing, object, text } from '../schema.ts';
 

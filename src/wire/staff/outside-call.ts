@@ -1,7 +1,7 @@
 // A call from outside of the game, as HTTP carries it to a region node: `POST /v1/calls/FEATURE.CALL`.
 //
-// A studio's programs send it with any HTTP client. Arguments and outcome are JSON. `bluemarble call` and older keys
-// use `POST /v1/call/FEATURE.CALL`, whose body has only the arguments.
+// A studio's programs send it with any HTTP client. Arguments and outcome are JSON. `bluemarble feature call` and older
+// keys use `POST /v1/call/FEATURE.CALL`, whose body has only the arguments.
 import type { Outcome } from '../../base/errors.ts';
 
 export const CALL_PATH = '/v1/call/';

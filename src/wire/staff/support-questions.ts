@@ -1,6 +1,7 @@
 // Describes the requests of the dashboard's support view, and their answers. They need the operator's key.
 //
-// `host/page/support-desk.ts` answers, `dashboard/support.tsx` shows it. `bluemarble who` shows the same of a player.
+// `host/page/support-desk.ts` answers, `dashboard/support.tsx` shows it. `bluemarble player who` shows the same of a
+// player.
 import type { StaffAnswer } from './outside-call.ts';
 import type { PersonalRow, RowValues } from '../personal.ts';
 import type { Form } from '../schema.ts';
@@ -23,7 +24,7 @@ export interface FoundPlayer {
   readonly logIn: string;
   /** What they are called in the game; `undefined` for a player who has claimed no name. */
   readonly name: string | undefined;
-  /** `remove-guests` has removed the account, so `logIn` is empty. */
+  /** `player remove-guests` has removed the account, so `logIn` is empty. */
   readonly isRemoved?: true;
 }
 

@@ -37,7 +37,7 @@ export function callNameText({ log, index, id }: CallName): string {
   return id === undefined ? `${log}:${index}` : `${log}:${index}+${id}`;
 }
 
-/** It also reads `economy/812`, as `undo` does. Returns `undefined` for any other text. */
+/** It also reads `economy/812`, as `world undo` does. Returns `undefined` for any other text. */
 export function parseCallName(text: string): CallName | undefined {
   const [, log, index, id] = NAME.exec(text) ?? [];
   return log === undefined ? undefined : { log, index: Number(index), id };

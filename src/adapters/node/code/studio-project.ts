@@ -150,8 +150,8 @@ function failuresIn(text: string): string {
   return `${shown.trim()}${cut ? '\n…' : ''}`;
 }
 
-// The types that follow from the studio's code: `bluemarble describe` and `bluemarble dev` ask the compiler what calls
-// return. It writes declarations into a temporary folder. The project itself stays as it is.
+// The types that follow from the studio's code: `bluemarble feature describe` and `bluemarble dev` ask the compiler
+// what calls return. It writes declarations into a temporary folder. The project itself stays as it is.
 
 /**
  * The declarations of a module with this text, which may import files of the project by absolute paths. `undefined` if the

@@ -1,6 +1,6 @@
 // Finds the data that repairs, moves and restores have set aside. No erasure reaches it.
 //
-// A node reports its age, so that `bluemarble erasures` calls no erasure done too early.
+// A node reports its age, so that `bluemarble player erasures` calls no erasure done too early.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 

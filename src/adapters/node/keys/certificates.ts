@@ -1,8 +1,8 @@
 // Loads the certificates with which the machines of a world authenticate each other.
 //
-// Nodes use them for their links, and supervisors for their servers. `bluemarble certs` makes the files, which are in
-// `certs` beside the topology file. They are the authority's certificate, and a certificate and key for each local
-// node. The next connection uses renewed files.
+// Nodes use them for their links, and supervisors for their servers. `bluemarble world certs` makes the files, which
+// are in `certs` beside the topology file. They are the authority's certificate, and a certificate and key for each
+// local node. The next connection uses renewed files.
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,8 @@
 // Gives this process a private network, in which the kernel drops, refuses or delays packets on demand.
 //
-// `bluemarble chaos --kernel` enters it before it starts a world. It's a network namespace with only a loopback, so its
-// rules affect no other process. The kernel removes it when its last process ends, so nothing needs cleaning up. Each
-// node gets its own address, from 127.0.1.1 on.
+// `bluemarble fault chaos --kernel` enters it before it starts a world. It's a network namespace with only a loopback,
+// so its rules affect no other process. The kernel removes it when its last process ends, so nothing needs cleaning up.
+// Each node gets its own address, from 127.0.1.1 on.
 import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { StartError } from '../start-error.ts';

@@ -1,6 +1,6 @@
 // Gives a studio's effects their secrets from the environment, and keeps their faults from ending the process.
 //
-// Nodes and `dev` open it. `chaos` and `load` start their nodes with `WITHOUT_EFFECTS`.
+// Nodes and `dev` open it. `fault chaos` and `world load` start their nodes with `WITHOUT_EFFECTS`.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { checkFreeSteps } from '../../../base/step-budget.ts';
 import type { EffectHost } from '../../../runtime/ports.ts';

@@ -1,7 +1,7 @@
 // Runs the present command in a process that outlives its terminal.
 //
-// `restore --force` uses it, because that command stops nodes and must start them again. The process has a session of
-// its own, so Ctrl-C, a closed connection and a kill of the visible command don't reach it.
+// `region restore --force` uses it, because that command stops nodes and must start them again. The process has a
+// session of its own, so Ctrl-C, a closed connection and a kill of the visible command don't reach it.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Terminal } from '../terminal.ts';

@@ -1,6 +1,6 @@
 // Ends synchronous work that doesn't return in time.
 //
-// `restore` replays entries under it, and `query-limit.ts` runs queries, because a studio's rule may hang.
+// `region restore` replays entries under it, and `query-limit.ts` runs queries, because a studio's rule may hang.
 import { type Context, createContext, Script } from 'node:vm';
 import { abandonRule } from '../../../base/rule-guard.ts';
 import { runDepth } from '../../../base/running-rule.ts';

@@ -1,4 +1,5 @@
-// `bluemarble confirm 4711` and `bluemarble decline 4711`: a second person decides a call that someone else requested.
+// `bluemarble access confirm 4711` and `bluemarble access decline 4711`: a second person decides a call that someone
+// else requested.
 //
 // The log of staff calls checks who may decide (`system/staff.ts`).
 import { hasStacks } from '../../../system/item-holdings.ts';
@@ -47,7 +48,7 @@ export async function listWaiting({ folder, isJson }: AskOptions, ports: Command
   return 0;
 }
 
-/** `bluemarble confirm 4711 --preview`: shows one call with all its receivers, and confirms nothing. */
+/** `bluemarble access confirm 4711 --preview`: shows one call with all its receivers, and confirms nothing. */
 export async function previewWaiting(
   staffCall: number,
   { folder, isJson }: AskOptions,

@@ -1,4 +1,5 @@
-// Resolves `bluemarble gift --to …`: everybody, the players online on a day, a file's players, or a query's result.
+// Resolves `bluemarble player gift --to …`: everybody, the players online on a day, a file's players, or a query's
+// result.
 //
 // `send-gift.ts` calls it. If one name is unknown or matches two players, nobody gets anything, and the names are
 // listed.

@@ -1,4 +1,4 @@
-// `bluemarble gift`: sends gold, items and a letter to many players at once.
+// `bluemarble player gift`: sends gold, items and a letter to many players at once.
 //
 // A few calls send the receivers to the world. The last call opens the gift, once a second person has confirmed it. A
 // repeated command continues the same gift (`addressing.ts`).

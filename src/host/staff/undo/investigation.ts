@@ -1,4 +1,5 @@
-// `bluemarble undo quests.claim --from 10:00`: traces an exploit through the audit logs, and saves a plan to undo it.
+// `bluemarble world undo quests.claim --from 10:00`: traces an exploit through the audit logs, and saves a plan to undo
+// it.
 //
 // The world may be running or stopped. If it's stopped, the findings are shown but no plan is saved.
 import { openArchive } from '../../../adapters/archive/open.ts';

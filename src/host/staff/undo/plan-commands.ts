@@ -1,4 +1,5 @@
-// `bluemarble undo 3`: shows a saved plan, judges its players, carries it out, and returns goods taken by mistake.
+// `bluemarble world undo 3`: shows a saved plan, judges its players, carries it out, and returns goods taken by
+// mistake.
 //
 // A killed run can be repeated. The world tracks what is left of each loss, and takes no more than that.
 import { crc32c } from '../../../base/crc32c.ts';

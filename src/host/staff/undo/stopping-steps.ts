@@ -1,12 +1,13 @@
 // Says which commands stop an exploit.
 //
-// `investigation.ts` prints them. The audit log also names events and staff's calls, which `close` doesn't take.
+// `investigation.ts` prints them. The audit log also names events and staff's calls, which `feature close` doesn't
+// take.
 import type { WorldDescription } from '../../../wire/calls/world-description.ts';
 import { closableIn } from '../described-features.ts';
 
 export type AdvisedStep = readonly [command: string, effect: string];
 
-/** `cause` is a name from the audit log. It advises no `close` that the world would refuse. */
+/** `cause` is a name from the audit log. It advises no `feature close` that the world would refuse. */
 export function stoppingSteps(
   cause: string | undefined,
   described: WorldDescription | undefined,
