@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, effect, event, feature, holdings, t, table, takes, world } from 'bluemarble';
 import { integer, nothing, object, saga, sagaFeature } from 'bluemarble/feature';
-import { eventSchema } from '../../src/authoring/event-schema.ts';
+import { eventSchema } from '../../src/authoring/core/event-schema.ts';
 import { PastTable } from '../../src/host/staff/rows/past-table.ts';
 import { differencesOf, restoredTable } from '../../src/host/staff/rows/row-differences.ts';
 import { refuseUnsound } from '../../src/presets/sound-features.ts';
