@@ -72,6 +72,7 @@ const WORLD_FOLDERS = [
 const AUTHORING_FOLDERS = [
   'core',
   'data',
+  'timers',
   'homes',
   'events',
   'zones',

@@ -13,7 +13,7 @@ import { type FeatureState, createState } from './core/feature-state.ts';
 import { TablePlans } from './core/table-plans.ts';
 import { renamingOf } from './core/hidden-names.ts';
 import { beginQuery, commandOf, queryOf, takerOf, type Assembled } from './logged-calls.ts';
-import { dueRules, dueWork, waitingWork } from './core/due-work.ts';
+import { dueRules, dueWork, waitingWork } from './timers/due-work.ts';
 import { type Described, optionsOf } from './core/described.ts';
 import { withGates } from './maps/rule-doors.ts';
 import { pushesOf } from './core/push.ts';

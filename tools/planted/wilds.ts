@@ -43,7 +43,7 @@ export const inLooks: readonly PlantedFault[] = [
         to: `    due: ({ due: rows, turns }) => (turns.nextMs === undefined ? rows.nextMs : Math.min(turns.nextMs, rows.nextMs ?? Infinity)),`,
       },
       {
-        file: 'authoring/core/due-work.ts',
+        file: 'authoring/timers/due-work.ts',
         from: `  return (state, entry) => {
     for (let count = `,
         to: `  return (state, entry) => {

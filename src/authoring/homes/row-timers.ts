@@ -7,7 +7,7 @@ import type { HomeHooks } from '../../world/division/home-hooks.ts';
 import { rowName, type RowTimers } from '../../world/partitions/slot-part.ts';
 import { type DueRow, TimedRows } from '../core/due-rows.ts';
 import type { FeatureState } from '../core/feature-state.ts';
-import { duePerEntry, dueRules, seeTo } from '../core/due-work.ts';
+import { duePerEntry, dueRules, seeTo } from '../timers/due-work.ts';
 import type { Described } from '../core/described.ts';
 
 /** A row whose job was given up is due again after this time. No job waits that long for a shard. */

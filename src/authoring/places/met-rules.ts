@@ -8,7 +8,7 @@ import { CLOSE_METRES, type MetRow, type MetRows, type MetRule } from '../../wor
 import type { ResetRows } from '../../world/terrain/reset-rows.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { type FeatureState, tableNamed } from '../core/feature-state.ts';
-import { dueRules } from '../core/due-work.ts';
+import { dueRules } from '../timers/due-work.ts';
 import type { Described } from '../core/described.ts';
 import { cellCountWithin, cellsWithin, NEAR } from '../core/near-rows.ts';
 import type { Row } from '../core/rows.ts';

@@ -22,7 +22,7 @@ import { isRevised } from '../../world/core/revision.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { DueRow } from '../core/due-rows.ts';
 import type { FeatureState } from '../core/feature-state.ts';
-import { dueRules, seeTo } from '../core/due-work.ts';
+import { dueRules, seeTo } from '../timers/due-work.ts';
 import type { Described } from '../core/described.ts';
 import { LOOK_METRES_MAX, mustLocate, wantedBy } from './looks.ts';
 import { metRows, metRules } from './met-rules.ts';

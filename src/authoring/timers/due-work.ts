@@ -5,7 +5,7 @@ import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { StepLimitError } from '../../base/step-budget.ts';
 import { type ArgumentShape, noteCall } from '../../base/rule-call.ts';
-import { shapeOfPart } from './argument-shapes.ts';
+import { shapeOfPart } from '../core/argument-shapes.ts';
 import type { EntryContext } from '../../world/core/feature.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { isRevised } from '../../world/core/revision.ts';
@@ -13,12 +13,12 @@ import { rowId } from '../../world/zones/pointers.ts';
 import { keyText } from '../../world/partitions/table-zoning.ts';
 import { ABSENT_MS, attempt, zoneHooksOf } from '../../world/division/zone-guard.ts';
 import type { ZoneGuard } from '../../world/partitions/zoning.ts';
-import { type DueRow, DueRows, type DueWork } from './due-rows.ts';
-import { type Entry, type RuleOptions, runRule } from './entry.ts';
-import type { FeatureState } from './feature-state.ts';
-import type { DueRun } from './plan.ts';
-import type { ReadRows, Row } from './rows.ts';
-import { type Described, optionsOf } from './described.ts';
+import { type DueRow, DueRows, type DueWork } from '../core/due-rows.ts';
+import { type Entry, type RuleOptions, runRule } from '../core/entry.ts';
+import type { FeatureState } from '../core/feature-state.ts';
+import type { DueRun } from '../core/plan.ts';
+import type { ReadRows, Row } from '../core/rows.ts';
+import { type Described, optionsOf } from '../core/described.ts';
 
 // Logs replay by these figures, so they must stay.
 /** One entry runs this many timers, and the next entry goes on. */
