@@ -99,9 +99,10 @@ test('no text in the engine or its services names a feature that a world can do 
   );
 });
 
-test("the world's core has no code for zones, homes or shards", () => {
-  // `feature.ts` has the released fields, and `revision.ts` only names behaviours.
-  const lines = codeIn('world/core').filter((line) => !/^world\/core\/(feature|revision)\.ts/.test(line));
+test('the cores of world and authoring have no code for zones, homes or shards', () => {
+  // `feature.ts` and `table.ts` have released fields, and `revision.ts` only names behaviours.
+  const released = /^(?:world\/core\/(?:feature|revision)|authoring\/core\/table)\.ts/;
+  const lines = ['world/core', 'authoring/core'].flatMap(codeIn).filter((line) => !released.test(line));
   const naming = lines.filter((line) => /zon(e|ing)|homes|shards/i.test(line));
   assert.deepEqual(naming, []);
 });

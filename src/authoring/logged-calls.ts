@@ -105,7 +105,7 @@ export function queryOf(o: Assembled, call: string, run: Run): Query<FeatureStat
   const read = (state: FeatureState, args: unknown, asked: QueryContext): Decision<unknown> => {
     const { player, nowMs, here } = asked;
     const { reading } = state;
-    const guard = state.call.zoned?.follow(asked);
+    const guard = state.call.guard?.follow(asked);
     // Only the log with the player's slot knows whether they have joined.
     if (isOutside !== undefined) guard?.touches(player);
     // Only stock features get `here`, for `partsOf`.
@@ -124,7 +124,7 @@ export function queryOf(o: Assembled, call: string, run: Run): Query<FeatureStat
 /** Starts to look for the findings of a query. */
 export function beginQuery(rule: CheckedRule, { call }: FeatureState, asked: QueryContext): void {
   reach.begin(rule, asked.here);
-  if (rule.findings !== undefined) call.zoned?.check(asked, 'query');
+  if (rule.findings !== undefined) call.guard?.check(asked, 'query');
 }
 
 export function takerOf(

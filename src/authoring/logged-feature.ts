@@ -31,6 +31,7 @@ import { lookingRules, turnCommands } from './places/turns.ts';
 import { forVisitors, hearing, outsideTest, visitNeeds, regionVisitors } from './visits/visits.ts';
 import { watchedQueries } from './queries/watched.ts';
 import { homeHooksOf } from '../world/division/home-hooks.ts';
+import { zonedRulesOf } from './zones/zoned-rules.ts';
 import { rowTimers } from './homes/row-timers.ts';
 import { tableSlots } from './homes/table-slots.ts';
 import { endLateRows } from './bags/late-rows.ts';
@@ -176,7 +177,7 @@ function watchingQueries({ name, plan }: Described): Feature<FeatureState>['quer
     plan,
     reading: (state) => state.reading,
     partsOf: (state) => state.watched,
-    guardOf: (state, context) => state.call.zoned?.follow(context),
+    guardOf: (state, context) => zonedRulesOf(state.call)?.follow(context),
     begin: (state, context, call) =>
       beginQuery({ at: `${name}.${call}`, findings: plan.findings, hasCaller: true }, state, context),
     isOutside: outsideTest(name, plan),

@@ -14,8 +14,7 @@ import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { withPlayer } from '../../world/visits/region-visits.ts';
 import { ofTables } from '../../world/tables/of-tables.ts';
 import { ABSENT_MS } from '../../world/division/zone-guard.ts';
-import type { ZoneGuard } from '../../world/partitions/zoning.ts';
-import { type RuleOptions, runRule } from '../core/entry.ts';
+import { type FollowedRule, type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { type Described, optionsOf } from '../core/described.ts';
 import { playersPlan } from '../mirrors/copies.ts';
@@ -103,14 +102,14 @@ type PlayersEntry = EntryContext & { readonly player: number };
 function runFor(state: SeenValues, rules: Rules, entry: PlayersEntry): void {
   const { player, nowMs } = entry;
   if (!state.isOutdated(player, nowMs)) return state.settle(player, nowMs);
-  const guard = state.owner.call.zoned?.follow(entry, true);
+  const guard = state.owner.call.guard?.follow(entry, true);
   const run = (): boolean => tryRules(state, rules, entry, guard);
   const hasRun = guard === undefined ? run() : withPlayer(rules.options.at, player, entry, run);
   if (!hasRun) state.players.update(player, { dueMs: nowMs + ABSENT_MS });
 }
 
 /** Returns `false` if another zone has a player whom the rules need. The caller then undoes them. */
-function tryRules(state: SeenValues, { runs, options }: Rules, entry: PlayersEntry, guard?: ZoneGuard): boolean {
+function tryRules(state: SeenValues, { runs, options }: Rules, entry: PlayersEntry, guard?: FollowedRule): boolean {
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
   let isDone = false;

@@ -34,7 +34,8 @@ export function optionsOf({ name, plan, names, routeOf }: Described, at: string)
     events,
     isStock,
     findings: plan.findings,
-    reports: plan.reported && new Map(plan.reported.map((rule) => [rule.name, readerOf(rule.values, rule.name, 'computed')])),
+    reports:
+      plan.reported && new Map(plan.reported.map((rule) => [rule.name, readerOf(rule.values, rule.name, 'computed')])),
     author: isStock ? undefined : { feature: name, rule: at, apiLevel: plan.apiLevel },
     heedsOwners: supports(plan, 'restricted-owners'),
   };

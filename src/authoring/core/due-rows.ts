@@ -7,7 +7,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { CarriedTimers } from '../../world/partitions/carried-values.ts';
-import type { MovingTimers } from '../../world/partitions/table-zoning.ts';
+import type { MovingTimers } from '../../world/partitions/moving-timers.ts';
 import type { Row } from './rows.ts';
 
 /** A column that a rule waits for. */

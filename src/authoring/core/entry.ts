@@ -22,11 +22,10 @@ import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
 import { EntryStandIn } from './rule-stand-ins.ts';
 import { type Reach, type Seen, sightWithin } from './sight.ts';
-import { homeHooksOf } from '../../world/division/home-hooks.ts';
+import { divisionIn } from '../../world/core/event-division.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
-import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import type { Row } from './rows.ts';
 
 export interface RuleOptions extends CheckedRule {
@@ -39,7 +38,7 @@ export interface RuleOptions extends CheckedRule {
   readonly author?: RuleAuthor | undefined;
   /** Whether the rule is rejected if it takes the goods of a restricted owner. */
   readonly heedsOwners: boolean;
-  /** Whether the rule must run in this log, though a row that it looks for has gone to another zone. */
+  /** Whether the rule must run in this log, though a row that it looks for has gone to another log. */
   readonly staysHere?: true;
   /** Has a function for each rule of `.reported()`, which checks its values. */
   readonly reports?: ReadonlyMap<string, (values: unknown) => unknown> | undefined;
@@ -65,11 +64,20 @@ export interface RuleTap {
   ): Decision<unknown>;
 }
 
+/** Watches one rule in a log that may lack some of its rows. */
+export interface FollowedRule {
+  /** The rule reads or writes a row of this player. */
+  touches(player: number): void;
+  /** Returns whether the rule has needed something that another log has. The caller must then undo it. */
+  wasAbsent(): boolean;
+}
+
 /** Hears what each rule touches, in a feature whose rows may lie in several logs. */
 export interface RuleGuard {
-  readonly guard: Pick<ZoneGuard, 'touches'> | undefined;
+  /** Reports a player whom the current rule needs. */
+  touches(player: number): void;
   /** Begins to follow the next rule. Returns `undefined` if this log has all rows. */
-  follow(context: { readonly here?: Surroundings | undefined }, staysHere?: boolean): ZoneGuard | undefined;
+  follow(context: { readonly here?: Surroundings | undefined }, staysHere?: boolean): FollowedRule | undefined;
   /** Looks for findings in the rule that has just begun. */
   check(context: { readonly here?: Surroundings | undefined }, movement: 'moves' | 'query' | 'stays'): void;
   /** Reports the row of a timer, which its rule gets without asking. */
@@ -135,7 +143,7 @@ function runAtomically(
   const context = call.begin(entry, o);
   let decision: Decision<unknown>;
   reach.begin(o, entry.here);
-  if (o.findings !== undefined) call.zoned?.check(entry, o.staysHere === true ? 'stays' : 'moves');
+  if (o.findings !== undefined) call.guard?.check(entry, o.staysHere === true ? 'stays' : 'moves');
   try {
     decision = decideRule(call, context, o, work);
   } catch (cause) {
@@ -210,7 +218,7 @@ export class Call implements CallUnderWay {
   /** In a world with maps, it corrects the places of players whom an earlier entry has moved to another map. */
   placed: ((entry: Entry) => Entry) | undefined;
   /** Only a regional feature has it. */
-  zoned: RuleGuard | undefined;
+  guard: RuleGuard | undefined;
   tap: RuleTap | undefined;
   /** Only a regional feature that lists the goods has these two. */
   orders: SentAtEnd | undefined;
@@ -257,7 +265,7 @@ export class Call implements CallUnderWay {
     const entry = this.placed === undefined ? given : this.placed(given);
     this.#entry = entry;
     this.#o = o;
-    this.zoned?.follow(entry, o.staysHere);
+    this.guard?.follow(entry, o.staysHere);
     this.refused = undefined;
     this.restricted = undefined;
     this.isCrowded = false;
@@ -346,10 +354,10 @@ export class Call implements CallUnderWay {
     return this.#now.at;
   }
 
-  /** Lets later rules see the player at this place. In a region with zones, that news travels with the player's rows. */
+  /** Lets later rules see the player at this place. In a divided region, that news travels with the player's rows. */
   moved(player: number, place: Place, isOnMap: boolean = false): void {
     if (!isRevised(this.here, 'kept-moves') || !Number.isSafeInteger(player) || player < 1) return;
-    this.zoned?.guard?.touches(player);
+    this.guard?.touches(player);
     movesOf(this)?.note(player, place, isOnMap);
   }
 
@@ -412,8 +420,7 @@ export class Call implements CallUnderWay {
   readonly trySend = (event: string, value: unknown, aim?: unknown): boolean => {
     addSteps(STEPS_OF.message);
     const { here, origin } = this.#now;
-    // The economy's events keep one order, because only the hub sends them.
-    homeHooksOf(this.#now)?.guard.needsHub(`send('${event}')`);
+    divisionIn(this.#now)?.sends(event);
     const { name, shape, to, aimed, keep, columns, emitIn } = this.#rule.events(event);
     const emit = emitIn === undefined ? this.#now.emit : emitIn(this.#now);
     const args =

@@ -14,7 +14,7 @@ import type { Fields, Plan } from '../../world/tables/plan.ts';
 import type { Table as Stored } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
 import type { WatchedPart } from '../../world/watched/watched-parts.ts';
-import type { MovingTimers } from '../../world/partitions/table-zoning.ts';
+import type { MovingTimers } from '../../world/partitions/moving-timers.ts';
 import {
   type AgainRow,
   type DueColumn,

@@ -77,7 +77,7 @@ function refuseOptions(at: string, { sees, max, locates }: LookOptions): void {
 }
 
 /** Returns the command with the look that its options ask for. `at` is its name. */
-export function lookingCommand<State extends { readonly reading: object; readonly call: Pick<Call, 'zoned'> }>(
+export function lookingCommand<State extends { readonly reading: object; readonly call: Pick<Call, 'guard'> }>(
   at: string,
   { apiLevel }: LookingPlan,
   rule: LookOptions,
@@ -90,7 +90,7 @@ export function lookingCommand<State extends { readonly reading: object; readonl
     wants: ({ reading }, args, { player, nowMs }) => wantedBy(at, rule, { ...reading, player, now: nowMs }, args),
     apply(state, args, context) {
       const { others: { near = [], located = [] } = {}, player, nowMs } = context;
-      state.call.zoned?.follow(context);
+      state.call.guard?.follow(context);
       // The primary finds nobody if `locates` throws. So it runs again here, where the log reports the error.
       if (located.length === 0) mustLocate(at, rule, { ...state.reading, player, now: nowMs }, args);
       const looking = { ...context, look: { near, located, metres: rule.sees ?? 0 } };

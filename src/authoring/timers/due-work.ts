@@ -12,9 +12,8 @@ import { isRevised } from '../../world/core/revision.ts';
 import { rowId } from '../../world/zones/pointers.ts';
 import { keyText } from '../../world/partitions/table-zoning.ts';
 import { ABSENT_MS, attempt, zoneHooksOf } from '../../world/division/zone-guard.ts';
-import type { ZoneGuard } from '../../world/partitions/zoning.ts';
 import { type DueRow, DueRows, type DueWork } from '../core/due-rows.ts';
-import { type Entry, type RuleOptions, runRule } from '../core/entry.ts';
+import { type Entry, type FollowedRule, type RuleOptions, runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { DueRun } from '../core/plan.ts';
 import type { ReadRows, Row } from '../core/rows.ts';
@@ -94,7 +93,7 @@ function fromOwnRow({ plan }: Described, { at, run }: DueRun): DueRun['run'] {
  * Returns `false` if the rule was undone, because another zone has rows of a player that it needs.
  */
 export function seeTo(state: FeatureState, entry: Entry, task: DueTask): boolean {
-  const { zoned } = state.call;
+  const zoned = state.call.guard;
   const guard = zoned?.follow(entry, true);
   if (zoned === undefined || guard === undefined || !isRevised(entry.here, 'steady-reruns'))
     return runDue(state, entry, task, guard);
@@ -128,7 +127,7 @@ export function waitingWork(o: Described): (state: FeatureState, entry: EntryCon
   };
 }
 
-function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask, guard?: ZoneGuard): boolean {
+function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask, guard?: FollowedRule): boolean {
   const againMs = entry.nowMs + AGAIN_MS;
   state.call.tap?.due(due);
   noteCall(rule.options.at, 0, due.row, rule.rowShape);

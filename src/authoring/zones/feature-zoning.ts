@@ -16,7 +16,7 @@ import type { NewState, StateExtension } from '../core/state-extension.ts';
 
 /** The state of a needed feature, if rules can read its rows. */
 interface Reachable {
-  readonly call?: { readonly zoned: ZonedRules | undefined };
+  readonly call?: { readonly guard: ZonedRules | undefined };
   readonly zoned?: ZonedRules;
 }
 
@@ -53,10 +53,10 @@ export class FeatureZoning<State extends ZonedState = ZonedState> extends TableZ
       views: created.find((each) => each.part === part)?.views ?? [],
     }));
     const others = [...needed.values()] as readonly (Reachable | undefined)[];
-    call.zoned = new ZonedRules(
+    call.guard = new ZonedRules(
       this.#feature,
       tables,
-      others.flatMap((state) => state?.call?.zoned ?? state?.zoned ?? []),
+      others.flatMap((state) => state?.call?.guard ?? state?.zoned ?? []),
     );
     return { placeOfObject };
   }

@@ -63,6 +63,10 @@ export class ZonedRules implements Guarded, RuleGuard {
     return guard;
   }
 
+  touches(player: number): void {
+    this.guard?.touches(player);
+  }
+
   /** Reports the row of a timer or turn, and its owner. The rule has the row without asking for it. */
   runsFor(name: string, row: Row): void {
     const table = this.#tables.find((each) => each.name === name);
@@ -135,5 +139,5 @@ export class ZonedRules implements Guarded, RuleGuard {
 
 /** Returns `undefined` unless the call belongs to a regional feature. */
 export function zonedRulesOf(call: Call | undefined): ZonedRules | undefined {
-  return call?.zoned as ZonedRules | undefined;
+  return call?.guard as ZonedRules | undefined;
 }

@@ -1,4 +1,4 @@
-// Declares the part of a log's `Division` that takes events, and hands it to `events.ts` by way of the surroundings.
+// Declares the part of a log's `Division` that sends and takes events, and hands it to `events.ts` by way of the surroundings.
 //
 // It stands apart from `division.ts`, because the running features include the log's events.
 import type { EventContext, EventTaker, Feature, Surroundings } from './feature.ts';
@@ -13,6 +13,8 @@ export interface BoundTaker {
 }
 
 export interface EventDivision {
+  /** A rule is about to send this event. The division may have to run that rule in another log. */
+  sends(event: string): void;
   /** Returns whether the log takes this event now. `hasRoom` says whether its answers would fit into the outbox. */
   accepts(origin: number, body: Uint8Array, hasRoom: boolean): boolean;
   /** Runs an event's handler by `run`. Returns `undefined` if the event waits, or goes on to another log. */

@@ -61,6 +61,8 @@ export class Undivided implements Division {
     return false;
   }
 
+  sends(_event: string): void {}
+
   /** A zone or a home may write before this log runs their protocol. Its letters must wait, because nobody could repeat them. */
   accepts(_origin: number, body: Uint8Array, hasRoom: boolean): boolean {
     return hasRoom && !isHomePiece(body) && !isRouted(body) && !isLetterPiece(body);

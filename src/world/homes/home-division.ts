@@ -78,6 +78,11 @@ export class HomeDivision extends ShardDivision {
     return false;
   }
 
+  /** The economy's events keep one order, because only the hub sends them. */
+  override sends(event: string): void {
+    this.#holder.hooks?.guard.needsHub(`send('${event}')`);
+  }
+
   /** Letters between shards wait only until homes are on. */
   override accepts(origin: number, body: Uint8Array, hasRoom: boolean): boolean {
     const homes = this.#holder.hooks;

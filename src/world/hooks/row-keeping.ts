@@ -4,7 +4,7 @@
 import type { AnyRow } from '../tables/row-form.ts';
 import type { Value } from '../tables/slots.ts';
 import type { Table } from '../tables/table.ts';
-import type { MovingTimers } from '../partitions/table-zoning.ts';
+import type { MovingTimers } from '../partitions/moving-timers.ts';
 
 export interface TimedRow {
   readonly table: string;

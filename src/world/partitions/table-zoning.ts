@@ -13,8 +13,8 @@ import type { GroupOf, RowGroups } from '../tables/row-groups.ts';
 import type { Value } from '../tables/slots.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
+import type { MovingTimers } from './moving-timers.ts';
 import {
-  type CarriedTimers,
   type CarriedValues,
   converted,
   decodeCarried,
@@ -43,13 +43,6 @@ export interface ZonedTable {
   readonly home: Home;
   /** Selects the rows that move with their partition. Without it, all do. */
   readonly travels?: (row: AnyRow) => boolean;
-}
-
-/** Timers whose progress is kept outside the rows. */
-export interface MovingTimers {
-  /** Forgets the timers of a row that leaves, and returns them. */
-  leave(table: Table<AnyRow>, row: AnyRow): CarriedTimers | undefined;
-  arrive(table: Table<AnyRow>, row: AnyRow, timers: CarriedTimers): void;
 }
 
 export interface ZonedState {
