@@ -59,6 +59,7 @@ const WORLD_FOLDERS = [
   'watched',
   'rewinds',
   'shards',
+  'shards/older',
   'personal',
   'convergent',
   'changes',

@@ -20,7 +20,7 @@ import {
 import { type CheckedRule, reach } from '../world/findings/rule-reach.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
 import { callName } from '../world/core/named-calls.ts';
-import { waitsForSpending } from '../world/shards/event-spending.ts';
+import { waitsForSpending } from '../world/shards/older/event-spending.ts';
 import { answerOf, asDescribed, shapeOf } from './core/arguments.ts';
 import { applyAsking } from './requests/ask.ts';
 import { type RuleOptions, runRule } from './core/entry.ts';

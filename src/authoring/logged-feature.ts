@@ -6,7 +6,7 @@ import type { Feature, NeededStates } from '../world/core/feature.ts';
 import type { HasFindings } from '../world/findings/findings.ts';
 import { isIdle, vouched } from '../world/core/idle-promise.ts';
 import { PLOTS } from '../world/terrain/terrain.ts';
-import type { KnowsItsSpending } from '../world/shards/missing-spends.ts';
+import type { KnowsItsSpending } from '../world/shards/older/missing-spends.ts';
 import { SHOWN_PUSH } from '../world/hooks/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, createState } from './core/feature-state.ts';

@@ -12,7 +12,7 @@ import { itemHoldingsStaff } from '../system/item-holdings-staff.ts';
 import { itemUndo } from '../system/item-undo.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { Feature } from '../world/core/feature.ts';
-import { itemShards } from '../world/shards/item-feature.ts';
+import { itemShards } from '../world/shards/older/item-feature.ts';
 
 /** A log finds a stock feature by name and version alone. So the catalogue may change its descriptions, and nothing else. */
 const VERSIONS: readonly ((catalogue?: Catalogue) => Feature)[] = [

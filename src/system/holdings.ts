@@ -32,7 +32,7 @@ import { bookedAs } from '../world/ledger/booked.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { runningFeaturesOf } from '../world/core/log-features.ts';
 import { Shards } from '../world/shards/state.ts';
-import { openAtHome } from '../world/shards/transfers.ts';
+import { openAtHome } from '../world/shards/older/transfers.ts';
 import { setupOf } from '../world/core/world-setup.ts';
 import {
   ALREADY_MADE,

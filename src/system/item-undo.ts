@@ -21,7 +21,7 @@ import type { Schema } from '../wire/schema.ts';
 import type { Feature } from '../world/core/feature.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
-import type { WideTravel } from '../world/shards/transfers.ts';
+import type { WideTravel } from '../world/shards/older/transfers.ts';
 import {
   addLosses,
   type Desk,

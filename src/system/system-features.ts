@@ -2,7 +2,7 @@
 //
 // `presets/registry.ts` adds the stock features that a world lists. A world with options can't use these names.
 import type { Feature } from '../world/core/feature.ts';
-import { shards } from '../world/shards/feature.ts';
+import { shards } from '../world/shards/older/feature.ts';
 import { accounts } from './accounts.ts';
 import { attendance } from './attendance.ts';
 import { cases } from './cases.ts';

@@ -27,7 +27,7 @@ import { CARRIED_ITEMS_MAX } from '../wire/economy/journeys.ts';
 import { verdicts } from './taint/verdicts.ts';
 import type { Holder, Stake } from '../world/ledger/ledger.ts';
 import { homeHooksOf } from '../world/division/home-hooks.ts';
-import type { WideTravel } from '../world/shards/transfers.ts';
+import type { WideTravel } from '../world/shards/older/transfers.ts';
 import { WrittenRows } from '../authoring/core/rows.ts';
 import { lostNumbers } from '../world/rewinds/lost-numbers.ts';
 

@@ -5,7 +5,7 @@ import { type ContextOf, event, feature, holdings, reject, t, table, takes, worl
 import { addShard } from '../../src/services/changes/added-shards.ts';
 import { warningsOf } from '../../src/services/changes/changes.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
-import { missingSpends } from '../../src/world/shards/missing-spends.ts';
+import { missingSpends } from '../../src/world/shards/older/missing-spends.ts';
 import { reasonOf } from '../support/asked-group.ts';
 import { LinkedShards, SECOND, threeShards } from '../support/linked-shards.ts';
 import { unrevisedMachine } from '../support/unrevised-logs.ts';

@@ -17,7 +17,7 @@ import { retryEvents } from '../../src/wire/events/skipped-events.ts';
 import type { FeatureVersion } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { ALWAYS_EVENTS_MAX } from '../../src/world/core/outboxes.ts';
-import { shards } from '../../src/world/shards/feature.ts';
+import { shards } from '../../src/world/shards/older/feature.ts';
 import { AskedGroup, serviceCommand } from '../support/asked-group.ts';
 import { EU, HUB, SECOND, threeShards } from '../support/linked-shards.ts';
 import { LogLinks } from '../support/log-links.ts';

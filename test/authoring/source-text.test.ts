@@ -6,7 +6,7 @@ import { simulate } from 'bluemarble/test';
 import { nothing } from '../../src/wire/schema.ts';
 import { command, type Feature } from '../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
-import { missingSpends } from '../../src/world/shards/missing-spends.ts';
+import { missingSpends } from '../../src/world/shards/older/missing-spends.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { unrevisedMachine } from '../support/unrevised-machine.ts';
 

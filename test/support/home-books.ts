@@ -8,7 +8,7 @@ import type { Archive } from '../../src/runtime/ports.ts';
 import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
 import { onlyThese } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
-import { inAllShards } from '../../src/world/shards/feature.ts';
+import { inAllShards } from '../../src/world/shards/older/feature.ts';
 import { LinkedHomes, type Loose, type WatchedLog } from './linked-homes.ts';
 
 export const PLAYERS = [1, 2, 3, 4, 5, 6];

@@ -32,7 +32,7 @@ import { mail } from '../../src/stock/mail.ts';
 import { rewards } from '../../src/stock/rewards.ts';
 import { stash } from '../../src/demo/stash.ts';
 import { trade } from '../../src/system/trade.ts';
-import { shards } from '../../src/world/shards/feature.ts';
+import { shards } from '../../src/world/shards/older/feature.ts';
 import { type Answer, AskedGroup, START_MS } from './asked-group.ts';
 import { LogLinks } from './log-links.ts';
 

@@ -10,7 +10,7 @@ import { command, type Feature } from '../../src/world/core/feature.ts';
 import { auctions } from '../../src/stock/auctions.ts';
 import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../src/system/holdings.ts';
 import { Ledger } from '../../src/world/ledger/ledger.ts';
-import { shards } from '../../src/world/shards/feature.ts';
+import { shards } from '../../src/world/shards/older/feature.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { entryContext } from '../support/entry-context.ts';
 

@@ -7,7 +7,7 @@ import { idleHoldings } from '../../src/system/idle-holdings.ts';
 import { trade } from '../../src/system/trade.ts';
 import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
-import { shards } from '../../src/world/shards/feature.ts';
+import { shards } from '../../src/world/shards/older/feature.ts';
 import type { Answer } from '../support/asked-group.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 import { valueIn } from '../support/idle-world.ts';

@@ -40,7 +40,7 @@ export const inItemShards: readonly PlantedFault[] = [
     what: "a player's home shows no weapon while the weapon visits another shard",
     changes: [
       {
-        file: 'world/shards/remote-commands.ts',
+        file: 'world/shards/older/remote-commands.ts',
         from: `  state.lend(player, purse, 'command');\n`,
         to: ``,
       },

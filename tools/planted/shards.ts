@@ -7,7 +7,7 @@ export const inShards: readonly PlantedFault[] = [
     what: 'gold that a refused command took to another shard does not come home',
     changes: [
       {
-        file: 'world/shards/transfers.ts',
+        file: 'world/shards/older/transfers.ts',
         from: `    const purse: Purse = { gold: isFirst ? free.gold : 0,`,
         to: `    const purse: Purse = { gold: isFirst ? free.gold * 0 : 0,`,
       },
@@ -18,7 +18,7 @@ export const inShards: readonly PlantedFault[] = [
     what: 'a log forgets that it has sent a command to another shard, and sends the repeat too',
     changes: [
       {
-        file: 'world/shards/remote-commands.ts',
+        file: 'world/shards/older/remote-commands.ts',
         from: `  if (fate.kind === 'no-room') within.undo();`,
         to: `  within.undo();`,
       },
@@ -40,7 +40,7 @@ export const inShards: readonly PlantedFault[] = [
     what: 'gold that a step of a saga takes from another shard stays there, too',
     changes: [
       {
-        file: 'world/shards/transfers.ts',
+        file: 'world/shards/older/transfers.ts',
         from: `\n  state.ledger.release(holder, purse);`,
         to: `\n  state.ledger.release(holder, { gold: purse.gold * 0, items: purse.items });`,
       },

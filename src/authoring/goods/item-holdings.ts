@@ -6,7 +6,7 @@ import { type StackCounts, stackCounts, stackList, type Stacks } from '../../wir
 import type { Props } from '../../wire/economy/item-catalogue.ts';
 import type { HeldTable } from '../../world/goods/held-rows.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../../world/ledger/item-ledger.ts';
-import { wholeIfRevised } from '../../world/shards/whole-goods.ts';
+import { wholeIfRevised } from '../../world/shards/older/whole-goods.ts';
 import { AbsentGoods } from './absent-goods.ts';
 import type { CallUnderWay } from '../core/capability.ts';
 import { noteStacks } from './held-record.ts';

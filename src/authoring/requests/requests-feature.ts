@@ -10,7 +10,7 @@ import { decodeWith, encodeExactly, encodeWith, nothing } from '../../wire/schem
 import { type Command, type EventContext, type Feature, taker } from '../../world/core/feature.ts';
 import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
-import { answerRequest, carryRequest } from '../../world/shards/remote-commands.ts';
+import { answerRequest, carryRequest } from '../../world/shards/older/remote-commands.ts';
 import { refused } from '../../world/shards/state.ts';
 import { ofTables, type TablesState } from '../../world/tables/of-tables.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';

@@ -32,7 +32,7 @@ import {
 import { orRefuse } from './refusals.ts';
 import { planChange, type OwnFeatures } from './world-change.ts';
 import type { WorldFile } from './world-file.ts';
-import { missingSpendsRefusal } from '../../world/shards/missing-spends.ts';
+import { missingSpendsRefusal } from '../../world/shards/older/missing-spends.ts';
 import type { TopologyName } from '../../wire/topology/topology-names.ts';
 import { wantsHomes } from '../../services/topology/homes.ts';
 

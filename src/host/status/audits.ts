@@ -10,7 +10,7 @@ import { auditShards } from '../../wire/economy/shard-calls.ts';
 import type { GroupAudit, NodeAudit } from '../../wire/status/status.ts';
 import type { HoldingsTotals, TroubleView } from '../../wire/status/world-view.ts';
 import { compareByNeed } from '../../world/sagas/running-saga.ts';
-import { inAllShards } from '../../world/shards/feature.ts';
+import { inAllShards } from '../../world/shards/older/feature.ts';
 import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-totals.ts';
 import type { CopyReader } from '../core/ask-node.ts';
 import { HOMES_AUDIT } from '../../wire/economy/homes.ts';

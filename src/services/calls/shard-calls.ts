@@ -13,7 +13,7 @@ import { redirectOf, carriedReply, carry, firstHomeOf, shardOf } from '../../wir
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { settlePlayer, whereLives } from '../../wire/economy/shard-calls.ts';
 import type { Travel } from '../../world/core/feature.ts';
-import { wholeGoods } from '../../world/shards/whole-goods.ts';
+import { wholeGoods } from '../../world/shards/older/whole-goods.ts';
 import { highestOf } from '../topology/growth.ts';
 import { shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';

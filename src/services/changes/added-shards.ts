@@ -3,7 +3,7 @@
 // The change names the shard, so a second one changes nothing. The hub's leader opens the shard, and records that.
 import { boolean, nullable, object, oneOf } from '../../wire/schema.ts';
 import { shardsForbidden } from '../../world/findings/findings.ts';
-import { missingSpendsRefusal, uncheckedRuleWarnings } from '../../world/shards/missing-spends.ts';
+import { missingSpendsRefusal, uncheckedRuleWarnings } from '../../world/shards/older/missing-spends.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { shardsOf, withShardAdded } from '../topology/shards.ts';
 import { goalOf, membersFault, plainName, plainNames } from './log-members.ts';

@@ -8,7 +8,7 @@ import { HOMES_AUDIT, type HomesAudit } from '../../wire/economy/homes.ts';
 import { auditShards, type ShardsAudit } from '../../wire/economy/shard-calls.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import type { NamedCall } from '../../world/core/named-calls.ts';
-import { inAllShards } from '../../world/shards/feature.ts';
+import { inAllShards } from '../../world/shards/older/feature.ts';
 import { stacksInAllShards } from '../../world/shards/stack-totals.ts';
 
 /** A busy shard never rests, so the answer then comes with a warning. */

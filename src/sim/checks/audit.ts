@@ -14,7 +14,7 @@ import type { Feature } from '../../world/core/feature.ts';
 import { land } from '../../demo/land.ts';
 import { rewards } from '../../stock/rewards.ts';
 import { callOf } from '../../world/core/named-calls.ts';
-import { inAllShards } from '../../world/shards/feature.ts';
+import { inAllShards } from '../../world/shards/older/feature.ts';
 import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-totals.ts';
 import type { StartingGoods } from '../../system/holdings.ts';
 import type { Verdicts } from './violation.ts';

@@ -11,7 +11,7 @@ import type { Command, CommandContext, EventContext } from '../core/feature.ts';
 import type { NestedCommand } from '../core/nested-context.ts';
 import type { LocatedCall, RollbackScope, Step } from '../core/rollback-scope.ts';
 import type { RunningFeature } from '../core/running-features.ts';
-import { ShardDivision } from '../shards/shard-division.ts';
+import { ShardDivision } from '../shards/older/shard-division.ts';
 import type { HomeHolder } from './home-holder.ts';
 import type { HomeLog } from './home-log.ts';
 

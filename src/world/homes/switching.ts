@@ -15,7 +15,7 @@ import { runningFeaturesOf } from '../core/log-features.ts';
 import { nestedContextOf } from '../core/nested-context.ts';
 import { isRevised } from '../core/revision.ts';
 import type { Shards } from '../shards/state.ts';
-import { returnGoods } from '../shards/transfers.ts';
+import { returnGoods } from '../shards/older/transfers.ts';
 import { traitsOf } from '../core/stock-mark.ts';
 import type { HomeState } from './home-state.ts';
 

@@ -18,7 +18,7 @@ import { done } from '../../../src/base/errors.ts';
 import { type Feature, query } from '../../../src/world/core/feature.ts';
 import { createGroupMachine } from '../../../src/world/group-machine.ts';
 import { joinRules, RULES_JOIN } from '../../../src/world/core/feature-versions.ts';
-import { inAllShards } from '../../../src/world/shards/feature.ts';
+import { inAllShards } from '../../../src/world/shards/older/feature.ts';
 import { hubMark } from '../../../src/world/shards/hub-mark.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { type TradingWorld, tradingWorld } from '../../support/trading-world.ts';

@@ -18,7 +18,7 @@ import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
 import { settlePlayer } from '../../../src/wire/economy/shard-calls.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { callOf } from '../../../src/world/core/named-calls.ts';
-import { shards } from '../../../src/world/shards/feature.ts';
+import { shards } from '../../../src/world/shards/older/feature.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { IN_SPACE, simulated } from '../../../src/sim/play/worlds.ts';
 import { dispatchFor, playersCommand, SteppedGroup } from './group.ts';

@@ -16,7 +16,7 @@ import type { Feature } from '../../../src/world/core/feature.ts';
 import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../../src/system/holdings.ts';
 import { trade } from '../../../src/system/trade.ts';
 import { type SagaFeature, sagaFeature } from '../../../src/world/sagas/feature.ts';
-import { shards } from '../../../src/world/shards/feature.ts';
+import { shards } from '../../../src/world/shards/older/feature.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { NAMELESS, stockOf, titles } from '../../../src/sim/play/shop.ts';
 import { buyTitle, stall } from '../worlds/stall.ts';

@@ -16,7 +16,7 @@ import { auditShards, settlePlayer } from '../../../src/wire/economy/shard-calls
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../../src/system/holdings.ts';
 import { acceptOffer, give, makeOffer, trade } from '../../../src/system/trade.ts';
-import { shards } from '../../../src/world/shards/feature.ts';
+import { shards } from '../../../src/world/shards/older/feature.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { dispatchFor, SteppedGroup } from './group.ts';
 import type { InjectedFault, Played, Scenario } from './scenario.ts';

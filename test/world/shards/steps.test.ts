@@ -9,7 +9,7 @@ import { integer, list, nothing, object } from '../../../src/wire/schema.ts';
 import { command, type Feature, travelling } from '../../../src/world/core/feature.ts';
 import type { Ledger } from '../../../src/world/ledger/ledger.ts';
 import { consumeItem } from '../../../src/system/events/crafting-events.ts';
-import { WAIT_MS } from '../../../src/world/shards/transfers.ts';
+import { WAIT_MS } from '../../../src/world/shards/older/transfers.ts';
 import { reasonOf } from '../../support/asked-group.ts';
 import { EU, HUB, LinkedShards, SECOND, THIRD } from '../../support/linked-shards.ts';
 

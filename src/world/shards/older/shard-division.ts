@@ -1,14 +1,14 @@
 // The division of a log that runs the older protocol of shards: goods travel to the command that needs them.
 //
 // `log-division.ts` chooses it for a log with the feature `shards`. Homes extend it, because a log may switch to them.
-import { SHARDS } from '../../wire/economy/journeys.ts';
-import type { Command } from '../core/feature.ts';
-import type { NestedCommand } from '../core/nested-context.ts';
-import type { LocatedCall } from '../core/rollback-scope.ts';
-import { Undivided } from '../division/undivided.ts';
-import { type Shards, homeElsewhere } from './state.ts';
+import { SHARDS } from '../../../wire/economy/journeys.ts';
+import type { Command } from '../../core/feature.ts';
+import type { NestedCommand } from '../../core/nested-context.ts';
+import type { LocatedCall } from '../../core/rollback-scope.ts';
+import { Undivided } from '../../division/undivided.ts';
+import { type Shards, homeElsewhere } from '../state.ts';
 import { waitsForGoods } from './transfers.ts';
-import type { RunningFeature } from '../core/running-features.ts';
+import type { RunningFeature } from '../../core/running-features.ts';
 
 export class ShardDivision extends Undivided {
   /** A service or an operator may spend the goods of a player who lives in another shard. The log fetches them first. */

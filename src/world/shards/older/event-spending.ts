@@ -2,17 +2,17 @@
 //
 // `.on(…, { spends })` calls it before the handler. The event comes back with the goods, addressed to that handler
 // alone. So each of several handlers runs once.
-import { InvalidInputError } from '../../base/errors.ts';
-import { GOLD_MAX } from '../../wire/calls/calls.ts';
-import { addressedEvent, encodeEvent, type EventShape } from '../../wire/events/events.ts';
-import { CARRIED_ITEMS_MAX, CARRY, SHARDS } from '../../wire/economy/journeys.ts';
-import { integer, list } from '../../wire/schema.ts';
-import type { EventContext, Travel } from '../core/feature.ts';
-import { runningFeaturesOf } from '../core/log-features.ts';
-import { nestedContextOf } from '../core/nested-context.ts';
-import type { Shards } from './state.ts';
+import { InvalidInputError } from '../../../base/errors.ts';
+import { GOLD_MAX } from '../../../wire/calls/calls.ts';
+import { addressedEvent, encodeEvent, type EventShape } from '../../../wire/events/events.ts';
+import { CARRIED_ITEMS_MAX, CARRY, SHARDS } from '../../../wire/economy/journeys.ts';
+import { integer, list } from '../../../wire/schema.ts';
+import type { EventContext, Travel } from '../../core/feature.ts';
+import { runningFeaturesOf } from '../../core/log-features.ts';
+import { nestedContextOf } from '../../core/nested-context.ts';
+import type { Shards } from '../state.ts';
 import { wholeIfRevised } from './whole-goods.ts';
-import { homeHooksOf } from '../division/home-hooks.ts';
+import { homeHooksOf } from '../../division/home-hooks.ts';
 
 /** The event travels together with 16 items. */
 const SPENDING_EVENT_BYTES_MAX = 1_200;

@@ -2,19 +2,19 @@
 //
 // `presets/catalogue-versions.ts` puts it in place of version 1. It still takes that version's events, because a publish
 // reaches the shards one by one.
-import { done } from '../../base/errors.ts';
-import { auditShards } from '../../wire/economy/shard-calls.ts';
-import type { Piece } from '../../wire/events/wide-events.ts';
-import { type EntryContext, type EventTaker, type Feature, query, taker } from '../core/feature.ts';
-import { vouched } from '../core/idle-promise.ts';
-import { Ledger, ledgerOf } from '../ledger/ledger.ts';
+import { done } from '../../../base/errors.ts';
+import { auditShards } from '../../../wire/economy/shard-calls.ts';
+import type { Piece } from '../../../wire/events/wide-events.ts';
+import { type EntryContext, type EventTaker, type Feature, query, taker } from '../../core/feature.ts';
+import { vouched } from '../../core/idle-promise.ts';
+import { Ledger, ledgerOf } from '../../ledger/ledger.ts';
 import { auditOf, shards, takePiece } from './feature.ts';
-import { itemGone, itemVersionOf, piece } from './item-events.ts';
-import { ItemShards } from './item-shards.ts';
+import { itemGone, itemVersionOf, piece } from '../item-events.ts';
+import { ItemShards } from '../item-shards.ts';
 import { carryLater } from './remote-commands.ts';
-import type { Shards } from './state.ts';
+import type { Shards } from '../state.ts';
 import { returnAll, sendGoods } from './transfers.ts';
-import { homeHooksOf } from '../division/home-hooks.ts';
+import { homeHooksOf } from '../../division/home-hooks.ts';
 
 const plain = shards as unknown as Feature<ItemShards>;
 const plainTakers: readonly EventTaker<ItemShards>[] = plain.events ?? [];

@@ -1,10 +1,10 @@
 // A player's command that another shard decides, and its answer.
 //
 // `feature.ts` hands in the commands that gateways carry, and the events by which shards send commands and answers.
-import { firstWithin } from '../../base/reached-limits.ts';
-import { type Decision, done, invariant, rejected } from '../../base/errors.ts';
-import { playerId } from '../../base/id.ts';
-import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
+import { firstWithin } from '../../../base/reached-limits.ts';
+import { type Decision, done, invariant, rejected } from '../../../base/errors.ts';
+import { playerId } from '../../../base/id.ts';
+import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../../wire/events/events.ts';
 import {
   type CarriedCommand,
   CARRIED_ITEMS_MAX,
@@ -12,17 +12,17 @@ import {
   type Journey,
   LATER,
   SHARDS,
-} from '../../wire/economy/journeys.ts';
-import type { CommandContext, EntryContext, EventContext, Surroundings } from '../core/feature.ts';
-import { runningFeaturesOf } from '../core/log-features.ts';
-import { type NestedCommand, nestedContextOf } from '../core/nested-context.ts';
-import { isRevised } from '../core/revision.ts';
-import { isOwnFeature } from '../core/stock-mark.ts';
-import { type Answer, answered, type CommandOf, type RemoteCommand, remoteCommand } from './events.ts';
-import { homeElsewhere, hubOf, NO_GOODS, refused, type Shards } from './state.ts';
+} from '../../../wire/economy/journeys.ts';
+import type { CommandContext, EntryContext, EventContext, Surroundings } from '../../core/feature.ts';
+import { runningFeaturesOf } from '../../core/log-features.ts';
+import { type NestedCommand, nestedContextOf } from '../../core/nested-context.ts';
+import { isRevised } from '../../core/revision.ts';
+import { isOwnFeature } from '../../core/stock-mark.ts';
+import { type Answer, answered, type CommandOf, type RemoteCommand, remoteCommand } from '../events.ts';
+import { homeElsewhere, hubOf, NO_GOODS, refused, type Shards } from '../state.ts';
 import { returnAll } from './transfers.ts';
 import { wholeIfRevised } from './whole-goods.ts';
-import { homeHooksOf } from '../division/home-hooks.ts';
+import { homeHooksOf } from '../../division/home-hooks.ts';
 
 interface Destination {
   readonly to: number;

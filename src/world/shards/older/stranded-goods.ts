@@ -2,15 +2,15 @@
 //
 // In those releases, one event that couldn't be sent stopped all returns, and the shard forgot which were due.
 // `log-division.ts` runs this once, in the entry that revises the log.
-import { done } from '../../base/errors.ts';
-import { SHARDS } from '../../wire/economy/journeys.ts';
-import { changeRules } from '../core/feature-versions.ts';
-import { type Command, command, type EntryContext } from '../core/feature.ts';
-import { nestedContextOf } from '../core/nested-context.ts';
-import type { RunningFeature } from '../core/running-features.ts';
-import type { LocatedCall } from '../core/rollback-scope.ts';
-import { returnDue } from './events.ts';
-import { Shards } from './state.ts';
+import { done } from '../../../base/errors.ts';
+import { SHARDS } from '../../../wire/economy/journeys.ts';
+import { changeRules } from '../../core/feature-versions.ts';
+import { type Command, command, type EntryContext } from '../../core/feature.ts';
+import { nestedContextOf } from '../../core/nested-context.ts';
+import type { RunningFeature } from '../../core/running-features.ts';
+import type { LocatedCall } from '../../core/rollback-scope.ts';
+import { returnDue } from '../events.ts';
+import { Shards } from '../state.ts';
 import { returnGoods } from './transfers.ts';
 
 /** One entry returns the goods of this many players. An event to the log itself goes on with the others. */

@@ -1,8 +1,8 @@
 // Lists a studio's rules that may fail for players outside the hub, because they don't say which goods they need.
 //
 // `shard add` and `up --shards` ask before they add a shard. The list decides no entry.
-import type { Feature } from '../core/feature.ts';
-import { studioFeatures } from '../core/stock-mark.ts';
+import type { Feature } from '../../core/feature.ts';
+import { studioFeatures } from '../../core/stock-mark.ts';
 
 /** A message names this many rules, and counts the others. */
 const NAMED_MAX = 30;

@@ -6,16 +6,16 @@
 // 2. Goods are fetched for what is decided where their player does not live: events about the player, and commands of services.
 //    A feature says what an event needs (`Ledger.others`). What waits for the goods is decided by the entry that brings them,
 //    so that nothing else can spend them meanwhile. What is left returns.
-import { playerId } from '../../base/id.ts';
-import { inBatches } from '../../base/in-batches.ts';
-import { noteLimit } from '../../base/reached-limits.ts';
-import { GOLD_MAX } from '../../wire/calls/calls.ts';
-import { NO_STACKS, type Stacks } from '../../wire/economy/goods.ts';
-import { CARRIED_ITEMS_MAX } from '../../wire/economy/journeys.ts';
-import type { EntryContext, EventContext, Surroundings, Travel } from '../core/feature.ts';
-import type { Purse } from '../ledger/ledger.ts';
-import { redeliverOf, nestedContextOf } from '../core/nested-context.ts';
-import { isRevised } from '../core/revision.ts';
+import { playerId } from '../../../base/id.ts';
+import { inBatches } from '../../../base/in-batches.ts';
+import { noteLimit } from '../../../base/reached-limits.ts';
+import { GOLD_MAX } from '../../../wire/calls/calls.ts';
+import { NO_STACKS, type Stacks } from '../../../wire/economy/goods.ts';
+import { CARRIED_ITEMS_MAX } from '../../../wire/economy/journeys.ts';
+import type { EntryContext, EventContext, Surroundings, Travel } from '../../core/feature.ts';
+import type { Purse } from '../../ledger/ledger.ts';
+import { redeliverOf, nestedContextOf } from '../../core/nested-context.ts';
+import { isRevised } from '../../core/revision.ts';
 import {
   type Before,
   type Brought,
@@ -27,8 +27,8 @@ import {
   goodsReturned,
   newsWanted,
   type Waiting,
-} from './events.ts';
-import { hubOf, isEmpty, NO_GOODS, refused, type Shards, type WaitingCommand } from './state.ts';
+} from '../events.ts';
+import { hubOf, isEmpty, NO_GOODS, refused, type Shards, type WaitingCommand } from '../state.ts';
 import { wholeIfRevised } from './whole-goods.ts';
 
 const PART_BYTES_MAX = 1_800;

@@ -2,9 +2,9 @@
 //
 // An economy with one shard ignores those values, so no test there finds a wrong one. They only say what to fetch.
 // So this rounds up, and leaves out what no player can own. The rule then decides as it does with one shard.
-import { STACK_MAX, stackList, type Stacks, summedStacks } from '../../wire/economy/goods.ts';
-import type { Surroundings, Travel } from '../core/feature.ts';
-import { isRevised } from '../core/revision.ts';
+import { STACK_MAX, stackList, type Stacks, summedStacks } from '../../../wire/economy/goods.ts';
+import type { Surroundings, Travel } from '../../core/feature.ts';
+import { isRevised } from '../../core/revision.ts';
 
 type Named = Pick<Travel, 'gold' | 'items' | 'stacks'>;
 

@@ -6,9 +6,9 @@
 // 2. The other log decides, with these goods in the player's name. What is left returns, and so does what the player gets later.
 // 3. The player's log has the answer. A repeat of the command finds it, or waits for it; nothing is decided twice.
 // Events carry all of it, exactly once and in order, so no time limit ever frees what may still be spent.
-import { done } from '../../base/errors.ts';
-import type { Audit } from '../../wire/calls/calls.ts';
-import { carry, firstHomeOf, SHARDS } from '../../wire/economy/journeys.ts';
+import { done } from '../../../base/errors.ts';
+import type { Audit } from '../../../wire/calls/calls.ts';
+import { carry, firstHomeOf, SHARDS } from '../../../wire/economy/journeys.ts';
 import {
   auditPlainShards,
   MOVED_AT_ONCE,
@@ -18,8 +18,8 @@ import {
   type ShardsAudit,
   underWay,
   whereLives,
-} from '../../wire/economy/shard-calls.ts';
-import { type Piece, widePiece } from '../../wire/events/wide-events.ts';
+} from '../../../wire/economy/shard-calls.ts';
+import { type Piece, widePiece } from '../../../wire/events/wide-events.ts';
 import {
   command,
   type EntryContext,
@@ -28,10 +28,10 @@ import {
   query,
   type QueryContext,
   taker,
-} from '../core/feature.ts';
-import { isIdle, vouched } from '../core/idle-promise.ts';
-import { ledgerOf } from '../ledger/ledger.ts';
-import { nestedContextOf, redeliverOf } from '../core/nested-context.ts';
+} from '../../core/feature.ts';
+import { isIdle, vouched } from '../../core/idle-promise.ts';
+import { ledgerOf } from '../../ledger/ledger.ts';
+import { nestedContextOf, redeliverOf } from '../../core/nested-context.ts';
 import {
   answered,
   commandDue,
@@ -42,10 +42,10 @@ import {
   newsWanted,
   remoteCommand,
   returnDue,
-} from './events.ts';
-import { lead, wrappedSum } from './flow-totals.ts';
+} from '../events.ts';
+import { lead, wrappedSum } from '../flow-totals.ts';
 import { applyCarry, spoilRemoteCommand, takeAnswer, takeRemoteCommand } from './remote-commands.ts';
-import { type Flow, Shards } from './state.ts';
+import { type Flow, Shards } from '../state.ts';
 import { returnStranded } from './stranded-goods.ts';
 import {
   takeReturned,
@@ -59,8 +59,8 @@ import {
   reportLocked,
   waitsUntilMs,
 } from './transfers.ts';
-import { homeHooksOf } from '../division/home-hooks.ts';
-import type { HomesAudit } from '../../wire/economy/homes.ts';
+import { homeHooksOf } from '../../division/home-hooks.ts';
+import type { HomesAudit } from '../../../wire/economy/homes.ts';
 
 export const shards: Feature<Shards> = vouched<Feature<Shards>>({
   name: SHARDS,

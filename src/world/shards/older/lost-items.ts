@@ -1,13 +1,13 @@
 // Makes the hub of older shards leave out the IDs of items that its lost entries may have made.
 //
 // `log-division.ts` runs it in the entry that records an accepted loss.
-import { done } from '../../base/errors.ts';
-import { SHARDS } from '../../wire/economy/journeys.ts';
-import { type Command, command } from '../core/feature.ts';
-import type { LocatedCall } from '../core/rollback-scope.ts';
-import type { RunningFeature } from '../core/running-features.ts';
-import { Shards } from './state.ts';
-import { MARGIN, rewindShape } from '../rewinds/lost-numbers.ts';
+import { done } from '../../../base/errors.ts';
+import { SHARDS } from '../../../wire/economy/journeys.ts';
+import { type Command, command } from '../../core/feature.ts';
+import type { LocatedCall } from '../../core/rollback-scope.ts';
+import type { RunningFeature } from '../../core/running-features.ts';
+import { Shards } from '../state.ts';
+import { MARGIN, rewindShape } from '../../rewinds/lost-numbers.ts';
 
 const call = command('service', rewindShape, ({ ledger }: Shards) => {
   ledger.skipItems(MARGIN);
