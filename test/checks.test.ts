@@ -63,6 +63,16 @@ for (const [room, order] of Object.entries(FOLDER_ORDER)) {
     assert.deepEqual(paths.sort(), order.toSorted());
   });
 
+  test(`ARCHITECTURE.md lists the folders of src/${room} in the linter's order`, () => {
+    const [, section = ''] = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8').split(`### Folders of \`${room}\``);
+    const [table = ''] = section.split('\n#');
+    const cells = Array.from(table.matchAll(/^\|([^|]*)/gm), ([, cell = '']) => cell).join('');
+    assert.deepEqual(
+      Array.from(cells.matchAll(/`(.+?)`/g), ([, folder]) => folder),
+      order,
+    );
+  });
+
   test(`the core of src/${room} has at most ${CORE_LINES_MAX} lines`, () => {
     const core = join(root, 'src', room, 'core');
     const texts = readdirSync(core).map((name) => readFileSync(join(core, name), 'utf8'));
