@@ -15,6 +15,8 @@ export const SPARE_STEPS_MAX = 100_000_000;
 export const DECLARED_STEPS_MAX = 500_000_000;
 /** A rule whose estimated memory passes this gets only `STEPS_MAX`. With more steps, it could fill the heap. */
 const BYTES_MAX = 800_000_000;
+/** From API level 4, a rule ends at this estimate. Small objects could fill the heap within `STEPS_MAX`. */
+const SEALED_BYTES_MAX = 1_600_000_000;
 /** Writes and messages take memory until the rule ends. */
 const BYTES_PER_ADDED_STEP = 80;
 /** With `STEPS_MAX` steps, a rule can make 320 MB through built-in functions. */
@@ -35,6 +37,8 @@ export const STEPS_OF = {
 export const FREE_STEPS = 100_000;
 /** It's the largest number that engines store without an allocation. */
 const UNLIMITED: number = 2 ** 30 - 1;
+const OVERRUN_ADVICE =
+  'Look for an endless loop, or spread the work over several calls or timers. Repeated overruns lower the limit';
 
 /** Thrown inside a rule that has used up its steps. */
 export class StepLimitError extends Error {
@@ -78,7 +82,20 @@ export function countStep(): void {
 
 /** Counts memory that the running rule may keep. It never throws: the rule's next step does. */
 export function countBytes(bytes: number): void {
-  if (bytesLeft >= 0 && (bytesLeft -= bytes) < 0) lowerBudget();
+  if (bytesLeft < 0) countLateBytes(bytes);
+  else if ((bytesLeft -= bytes) < 0) lowerBudget();
+}
+
+function countLateBytes(bytes: number): void {
+  if (!isSealed() || runningLimit === undefined || reserve?.rule === runningRule || overrun !== undefined) return;
+  if ((bytesLeft -= bytes) >= BYTES_MAX - SEALED_BYTES_MAX) return;
+  stepsLeft = -1;
+  overrun = new StepLimitError(
+    `${runningRule} made more than about ${SEALED_BYTES_MAX / 1e9} GB of objects, texts or writes. ${OVERRUN_ADVICE}`,
+    false,
+  );
+  stackFrom(overrun, countBytes);
+  limits.exceeded(runningRule);
 }
 
 /**
@@ -239,9 +256,7 @@ function runOut(counter: Counter, hint: string): void {
   }
   if (overrun === undefined) {
     overrun = new StepLimitError(
-      `${runningRule} took more than ${runningLimit} steps. ` +
-        'Look for an endless loop, or spread the work over several calls or timers. Repeated overruns lower the limit' +
-        hint +
+      `${runningRule} took more than ${runningLimit} steps. ${OVERRUN_ADVICE}${hint}` +
         (runningLimit >= STEPS_MAX ? budgetAdvice() : ''),
       runningLimit < STEPS_MAX,
     );

@@ -2,38 +2,107 @@
 //
 // `adapters/node/code/sized-values.ts` finds such values in a studio's code. Only code of API level 4 pays for them.
 // Logs replay by these figures. Change one only together with the API level (`api-level.ts`).
+import { stackFrom } from './errors.ts';
 import { isSealed } from './sealing/stand-in.ts';
 import { countKeptBytes } from './step-budget.ts';
 
-/** `length` is the argument that says how long a new list will be. */
-export type SizeKind = 'length' | 'list' | 'text' | 'object';
+/**
+ * `length` is the argument that says how long a new list will be, and `deep` is the argument of a deep copy.
+ * A `listing` may consist of new pairs, and `pieces` of new texts. `spread` has the elements that a list gains.
+ */
+export type SizeKind = 'length' | 'deep' | 'list' | 'listing' | 'pieces' | 'spread' | 'text' | 'object';
 
-const BYTES_OF = { character: 2, element: 8, entry: 32 } as const;
+type Counter = <Value>(value: Value) => Value;
 
-/** Each counter returns its value unchanged, or throws because the rule has used up its steps. */
-export const SIZE_COUNTERS: Readonly<Record<SizeKind, <Value>(value: Value) => Value>> = {
+const BYTES_OF = { character: 2, element: 8, entry: 32, object: 48, pair: 80, collection: 160 } as const;
+/** V8 stores an object with more fields as a hash table. */
+const PLAIN_FIELDS_MAX = 128;
+/** No row is this deep, so the value has a cycle or a long chain. */
+const TREE_DEPTH_MAX = 100;
+/** No rule has the steps for more. */
+const DEEP_BYTES_MAX = 8e9;
+
+/** Each counter returns its value, or throws because the rule has used up its steps. */
+export const SIZE_COUNTERS: Readonly<Record<SizeKind, Counter>> = {
   length: counterOf((asked) => lengthIn(asked) * BYTES_OF.element),
+  deep: counterOf(bytesWithin),
   list: counterOf(bytesOfList),
-  text: counterOf((text) => (typeof text === 'string' ? text.length * BYTES_OF.character : 0)),
-  object: counterOf((object) => Object.keys(object ?? {}).length * BYTES_OF.entry),
+  listing: counterOf(bytesOfListing),
+  pieces: counterOf((list) => (Array.isArray(list) ? list.length * BYTES_OF.entry : 0)),
+  spread: countSpread,
+  text: counterOf(bytesOfText),
+  object: counterOf((object) => bytesOfFields(Object.keys(object ?? {}).length)),
 };
 
-function counterOf(bytesOf: (value: unknown) => number): <Value>(value: Value) => Value {
+function counterOf(bytesOf: (value: unknown) => number): Counter {
   return function counter(value) {
     if (isSealed()) countKeptBytes(bytesOf(value), counter);
     return value;
   };
 }
 
+/** An iterator has no size, so the spread gets a list of its values. `quote` names the value in V8's own error. */
+function countSpread<Value>(value: Value, quote?: string): Value {
+  if (quote !== undefined && (value === undefined || value === null)) {
+    const error = new TypeError(`${quote} is not iterable (cannot read property ${String(value)})`);
+    stackFrom(error, countSpread);
+    throw error;
+  }
+  if (!isSealed() || !(Symbol.iterator in Object(value))) return value;
+  const list = Array.isArray(value) ? value : [...(value as Iterable<unknown>)];
+  countKeptBytes(bytesOfListing(list), countSpread);
+  return list as Value;
+}
+
 /** A wrong length counts as nothing, so that the built-in function reports it. */
 function lengthIn(asked: unknown): number {
+  if (typeof asked === 'string') return asked.length;
   const length = typeof asked === 'object' && asked !== null && 'length' in asked ? asked.length : asked;
   return typeof length === 'number' && length > 0 && length < Infinity ? length : 0;
+}
+
+function bytesOfText(text: unknown): number {
+  return typeof text === 'string' ? text.length * BYTES_OF.character : 0;
+}
+
+function bytesOfFields(count: number): number {
+  return count * (count > PLAIN_FIELDS_MAX ? BYTES_OF.entry : BYTES_OF.element);
 }
 
 /** A slice of a text shares its characters, so it counts as nothing. */
 function bytesOfList(list: unknown): number {
   if (Array.isArray(list)) return list.length * BYTES_OF.element;
-  if (list instanceof Map || list instanceof Set) return list.size * BYTES_OF.entry;
-  return ArrayBuffer.isView(list) ? list.byteLength : 0;
+  if (list instanceof Map || list instanceof Set) return BYTES_OF.collection + list.size * BYTES_OF.entry;
+  return ArrayBuffer.isView(list) || list instanceof ArrayBuffer ? list.byteLength : 0;
+}
+
+/** `[...map]` makes a pair for each entry. Only the result shows that, so a copied list of pairs counts the same. */
+function bytesOfListing(list: unknown): number {
+  const hasPairs = Array.isArray(list) && Array.isArray(list[0]) && list[0].length === 2;
+  return hasPairs ? list.length * BYTES_OF.pair : bytesOfList(list);
+}
+
+/** Rows are frozen, and copies of a log differ in which parts their rows share. So a frozen part counts each time. */
+function bytesWithin(root: unknown): number {
+  const seen = new Set<object>();
+  const waiting = [{ parts: [root], depth: 0 }];
+  let [bytes, isTree] = [0, true];
+  for (let next = waiting.pop(); next !== undefined && bytes < DEEP_BYTES_MAX; next = waiting.pop()) {
+    isTree &&= next.depth < TREE_DEPTH_MAX;
+    for (const part of next.parts) {
+      bytes += bytesOfText(part);
+      if (typeof part !== 'object' || part === null || seen.has(part)) continue;
+      const isBinary = ArrayBuffer.isView(part) || part instanceof ArrayBuffer;
+      if (!isTree || !(isBinary || Object.isFrozen(part))) seen.add(part);
+      const parts = isBinary ? [] : partsOf(part);
+      bytes += BYTES_OF.object + (bytesOfList(part) || bytesOfFields(parts.length));
+      waiting.push({ parts, depth: next.depth + 1 });
+    }
+  }
+  return bytes;
+}
+
+function partsOf(holder: object): unknown[] {
+  if (holder instanceof Map) return [...holder.keys(), ...holder.values()];
+  return holder instanceof Set ? [...holder] : Object.values(holder);
 }

@@ -17,6 +17,7 @@ import {
   useStepLimits,
   withinBudget,
 } from '../../src/base/step-budget.ts';
+import { SIZE_COUNTERS } from '../../src/base/value-sizes.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 type Functions = Record<string, () => unknown>;
@@ -190,7 +191,82 @@ test('a rule that would fill the heap through built-in functions runs out of ste
     assert.throws(() => asRule(rule, true), { stack: /^StepLimitError.*Large lists.*\n.*main\.ts/ }, name);
 });
 
+test('each common way to copy a large value costs steps by its size', async (t) => {
+  /** Each copy takes at least so many bytes for each of 1,000 elements. */
+  const copies = {
+    'structuredClone({ state: { rows } }).state': 64,
+    'structuredClone(new Map([[1, new Set([cells])]]))': 8,
+    'structuredClone(ring)': 64,
+    'JSON.parse(json).state': 64,
+    'JSON.stringify(rows)': 16,
+    'all.push(...big)': 8,
+    'all.unshift(0, ...big.slice(), ...big, 1)': 16,
+    'all.splice(0, 0, ...map.values())': 8,
+    'all.push(...map)': 64,
+    'all.push(...(big ?? []))': 8,
+    'all.push(...(big ? big : []))': 8,
+    'all.push(...[0].flatMap(() => big))': 8,
+    'Array.prototype.push.apply(all, big)': 8,
+    'Object.assign({}, byName).n1': 32,
+    'Object.assign({}, ...[byName])': 32,
+    '{ ...byName }': 32,
+    '(({ n1, ...rest }) => rest)(byName)': 32,
+    '(() => { const [head, ...tail] = big\n return tail })()': 8,
+    'Object.entries(byName)': 64,
+    'Object.entries(byName).toReversed().slice(1)': 64,
+    '[...map]': 64,
+    'Array.from(map)': 64,
+    'new Map(map)': 32,
+    'set.difference(new Set())': 32,
+    '[big].flat()': 8,
+    'new Float64Array(cells)': 8,
+    'cells.buffer.slice(0)': 8,
+    'Buffer.alloc(8_000)': 8,
+    'json.toUpperCase()': 16,
+    "json.split(',')": 32,
+    "(() => { let text = 'ab'; for (let at = 0; at < 12; at++) text += text })()": 8,
+    "(() => { const it = { text: 'ab' }; for (let at = 0; at < 12; at++) it.text = `${it.text},${it.text}` })()": 8,
+  };
+  const [module] = await loadBoth(t, {
+    'main.ts': `const big = Array.from({ length: 1_000 }, (_, at) => at), cells = Float64Array.from(big)
+      const rows = big.map((at) => ({ x: at, y: at })), json = JSON.stringify({ state: { rows } })
+      const map = new Map(big.entries()), set = new Set(big), byName = Object.fromEntries(big.map((at) => ['n' + at, at]))
+      const ring = big.map(() => ({}))
+      ring.forEach((each, at) => Object.freeze(Object.assign(each, { last: ring.at(at - 1), first: ring[0] })))
+      export default [${Object.keys(copies).map((copy) => `(all = []) => { const made = ${copy} }`)}]`,
+  });
+  const rules = module?.['default'] as unknown as readonly (() => void)[];
+  for (const [at, [copy, bytes]] of Object.entries(copies).entries()) {
+    const stepsOf = (isSealed: boolean) => asRule(() => (rules[at]?.(), stepsTaken()), isSealed) as number;
+    const [before, steps] = [stepsOf(false), stepsOf(true)];
+    assert.ok(before < 20 && steps >= (bytes * 1_000) / 16 && steps < 100_000, `${copy}: ${before}, then ${steps}`);
+  }
+});
+
+test('a deep copy costs the same steps whether or not rows share their parts', () => {
+  const rowOf = (list: readonly number[]) => Object.freeze({ list: Object.freeze(list) });
+  const stepsOf = (value: unknown) => asRule(() => (SIZE_COUNTERS.deep(value), stepsTaken()), true);
+  const shared = [1, 2, 3];
+  assert.equal(stepsOf([rowOf(shared), rowOf(shared)]), stepsOf([rowOf([...shared]), rowOf([...shared])]));
+});
+
+test('from API level 4, a rule that makes too many small objects ends before its steps do', async (t) => {
+  const [{ grow } = {}] = await loadBoth(t, {
+    'main.ts': 'export function grow() { const all = []; for (let at = 0; at < 100; at++) all.push({ at }); return 1 }',
+  });
+  const late = () => (countBytes(1_600_000_000 - 10_000), grow?.());
+  assert.throws(() => asRule(late, true), { stack: /^StepLimitError: rule made more than about 1.6 GB.*\n.*main\.ts/ });
+  assert.equal(asRule(late, false), 1);
+});
+
 test('large values cost steps only from API level 4, and change no result or error', async (t) => {
+  const noLists =
+    `none; (none); list.missing; list.length; list[list.length]; list['no such']; list.slice(1)[20]; this.#own
+    list.slice(9).pop(); list.at(0); 'a'.match(/b/); JSON.parse('null'); none?.slice(); none ? list : none
+    list ? list.at(9) : 0; none ?? none; none && [1]; list.length ?? []; none.deep; list.missing()`.split(/[;\n]/);
+  const additions = noLists.flatMap((each) =>
+    [`...${each}`, `1, ...${each}`, `...${each}, 1`, `...list, ...${each}`].map((all) => `(none) => [].push(${all})`),
+  );
   const source = `const list = [3, 1, 2], clans = { join: () => 9e15, from: (at) => at, repeat: (ms) => ms }
       const cells = Array(1_000).fill(0), grid = { values: () => cells }, pet = { move: () => 0 }
       export function copy() { const seen = grid.values(); return [...new Array(1_000).fill(0)].length + [].concat(list).length }
@@ -206,9 +282,22 @@ test('large values cost steps only from API level 4, and change no result or err
       export const spreading = () => { const made = [...list.missing] }
       export const iterating = () => { for (const each of JSON.parse('1')); }
       export const unpacking = () => { const { one } = JSON.parse('null') }
+      export function adding() {
+        const all = [], [one, ...others] = list, { length, ...fields } = list
+        all.push(...new Set(list), ...'ab', ...list.slice(1), 0)
+        all.unshift(one, ...list.values())
+        let sum = 1; sum += sum
+        return [all, others, fields, sum, Object.assign({}, null, list, ...[{ a: 1 }]), JSON.parse('[1]')]
+      }
+      export const addingNothing = () => new (class {
+        #own
+        all = [${additions}]
+      })().all.map((add) => { try { add() } catch ({ message }) { return message } })
+      export const addingTo = () => clans.push(...list)
       export const negative = () => new Array(-1)`;
   const plain = runInNewContext(`${source.replaceAll('export ', '')}
-    ;({ results, minified, calling, spreading, iterating, unpacking, negative })`) as Functions;
+    ;({ results, minified, calling, spreading, iterating, unpacking, negative,
+      adding, addingNothing, addingTo })`) as Functions;
   const outcomeOf = (run: () => unknown) => {
     try {
       return JSON.stringify(run());

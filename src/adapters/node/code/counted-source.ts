@@ -10,7 +10,7 @@ import { SIZE_COUNTERS } from '../../../base/value-sizes.ts';
 import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
 import { LoadMarks, type MarkScope } from './load-marks.ts';
 import { estimateOf } from './memory-estimate.ts';
-import { sizedValuesOf } from './sized-values.ts';
+import { sizedRestsOf, type SizedValue, sizedValuesOf } from './sized-values.ts';
 import type { Position, SyntaxNode } from './syntax-node.ts';
 import { loadParser, treeOf } from './syntax-tree.ts';
 import { testedValuesOf } from './tested-values.ts';
@@ -42,8 +42,7 @@ interface Insertion extends Position {
   readonly asyncUntil?: Position;
 }
 
-interface CheckedValue {
-  readonly node: SyntaxNode;
+interface CheckedValue extends Omit<SizedValue, 'kind'> {
   readonly kind: keyof typeof VALUE_CHECKS;
 }
 
@@ -122,6 +121,7 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
     checked.push(...sizedValuesOf(node));
     for (const tested of testedValuesOf(node)) checked.push({ node: tested, kind: 'tested' });
     if (node.type === 'ExpressionStatement') statementStarts.add(node.loc.start.index);
+    if (node.type === 'BlockStatement') insertions.push(...restCountsIn(node.body as unknown as readonly SyntaxNode[]));
     if (!isStep(node)) continue;
     const { ofStep, ofStatements } = byteCountsIn(node);
     const insertion = insertionFor(node, ofStep);
@@ -130,7 +130,7 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
     else insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end } : insertion);
     for (const each of ofStatements) insertions.push(each);
   }
-  const closings = checked.map(({ node }) => ({ ...node.loc.end, text: ')' }));
+  const closings = checked.map(closingOf).reverse();
   const openings = checked.map((each) => openingOf(each, statementStarts.has(each.node.loc.start.index)));
   // The sort is stable, so a check's brackets end up inside all other text at the same place.
   return [...closings, ...insertions, ...openings].sort((one, other) => one.index - other.index);
@@ -139,7 +139,14 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
 /** A statement that begins with a bracket would continue the previous line, if that has no semicolon. Minified code may have `else` right before it. */
 function openingOf({ node, kind }: CheckedValue, beginsStatement: boolean): Insertion {
   const check = `(typeof ${CHECK}${kind}=="function"?${CHECK}${kind}:${UNCHANGED})(`;
+  // If a spread fails, V8 would quote a call there, but no index.
+  if (kind === 'spread') return { ...node.loc.start, text: `[${check}` };
   return { ...node.loc.start, text: beginsStatement ? ` 0,${check}` : check };
+}
+
+function closingOf({ node, kind, quote }: CheckedValue): Insertion {
+  const second = quote === undefined ? '' : `,${JSON.stringify(quote)}`;
+  return { ...node.loc.end, text: kind === 'spread' ? `${second})][0]` : ')' };
 }
 
 /** It yields a node for which `isClosed` holds, but nothing inside it. */
@@ -168,12 +175,28 @@ function byteCountsIn(step: SyntaxNode): { readonly ofStep: string; readonly ofS
     const count = byteCount(estimateOf(statement, nodesIn(statement, isStep)));
     return count === '' ? [] : { ...statement.loc.start, text: ` if(${count}0);else ` };
   });
-  return { ofStep: byteCount(estimateOf(step, parts)), ofStatements };
+  return { ofStep: byteCount(estimateOf(step, parts)) + restCount(step.params ?? []), ofStatements };
 }
 
 /** Returns a prefix for a condition, which keeps its value. */
 function byteCount(bytes: string | undefined): string {
   return bytes === undefined ? '' : `typeof ${BYTE_COUNTER}=="function"&&${BYTE_COUNTER}(${bytes})||`;
+}
+
+/** Counts `const [first, ...rest] = list` before the next statement. */
+function restCountsIn(statements: readonly SyntaxNode[]): readonly Insertion[] {
+  return statements.slice(1).flatMap(({ loc }, before) => {
+    const count = restCount(statements[before]?.declarations?.map(({ id }) => id) ?? []);
+    return count === '' ? [] : { ...loc.start, text: ` if(${count}0);` };
+  });
+}
+
+/** Returns a prefix for a condition, which keeps its value. */
+function restCount(patterns: readonly (SyntaxNode | undefined)[]): string {
+  const counts = patterns
+    .flatMap(sizedRestsOf)
+    .map(({ node, kind }) => `typeof ${CHECK}${kind}=="function"&&${CHECK}${kind}(${node.name})&&0||`);
+  return counts.join('');
 }
 
 function isAwait(node: SyntaxNode): boolean {

@@ -35,6 +35,8 @@ export interface SyntaxNode {
   readonly arguments?: readonly SyntaxNode[];
   readonly declarations?: readonly SyntaxNode[];
   readonly directives?: readonly SyntaxNode[];
+  readonly expressions?: readonly SyntaxNode[];
+  readonly params?: readonly SyntaxNode[];
   readonly properties?: readonly SyntaxNode[];
   readonly elements?: readonly (SyntaxNode | null)[];
 }
