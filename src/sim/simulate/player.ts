@@ -229,7 +229,7 @@ export class TestPlayer implements Carrier {
     const record = judged.cluster.world.record?.asks({ player: this.player, call, args });
     return time.until((settle, fail) => {
       const answered = (outcome: Outcome<unknown>): void => {
-        const cause = rules.thrownBy(call, outcome);
+        const cause = rules.thrownBy(call, outcome, this.player);
         note(describeOutcome(outcome, cause));
         record?.(outcome);
         if (cause === undefined) settle(outcome);

@@ -23,11 +23,23 @@ const TO_REPEAT = 'To stop in it, run this test with the same seed under `node -
 /** A call that threw several times is paused for its player, as in a real world. */
 export class PausedCallError extends RuleError {}
 
+/** A command with costs gets its answer in a later entry than the one in which its rule runs. */
+interface PaidRun {
+  readonly call: string;
+  readonly player: number;
+  /** Names the reservation, alike on all copies. */
+  readonly id: string;
+}
+
+type PaidRule = (state: unknown, args: unknown, context: CommandContext & { payment: { id: string } }) => unknown;
+
 export class WatchedRules {
   readonly #behind: number;
   readonly #calls = new Set<string>();
-  /** A command with costs gets its answer in a later entry than the one in which its rule threw. */
-  readonly #costly = new Set<string>();
+  /** By reservation. Each answers one call. */
+  readonly #paidFaults = new Map<string, PaidRun & { readonly cause: unknown; isAnswered: boolean }>();
+  /** It's `undefined` unless the rule that ran last had costs. */
+  #lastPaid: PaidRun | undefined;
   /** By call, and by entry where a call has one. */
   readonly #thrown = new Map<string, unknown>();
   /** Of the rule that ran last: what a log reports was thrown there, or right behind it. */
@@ -45,12 +57,12 @@ export class WatchedRules {
     if (!isOwnFeature(feature)) return feature;
     const { name, commands, queries, events } = feature;
     for (const call of [...Object.keys(commands), ...Object.keys(queries)]) this.#calls.add(`${name}.${call}`);
-    for (const [call, command] of Object.entries(commands)) if ('paid' in command) this.#costly.add(`${name}.${call}`);
     // Its own methods may stand in its prototype.
     return Object.create(feature, {
       commands: {
         value: mapped(commands, (command, call) => ({
           ...command,
+          ...('paid' in command && { paid: this.#watchedPaid(`${name}.${call}`, command.paid as { apply: PaidRule }) }),
           apply: (state: unknown, args: unknown, context: CommandContext) =>
             this.#run(`${name}.${call}`, String(context.order - this.#behind), () =>
               command.apply(state, args, context),
@@ -77,6 +89,14 @@ export class WatchedRules {
     }) as Feature;
   };
 
+  #watchedPaid(call: string, paid: { readonly apply: PaidRule }): typeof paid {
+    const apply: PaidRule = (state, args, context) => {
+      this.#lastPaid = { call, player: context.player, id: context.payment.id };
+      return paid.apply(state, args, context);
+    };
+    return { ...paid, apply };
+  }
+
   /** A `.trading` rule runs inside a stock call, so that call's player gets its error. */
   #watchedGuard({ '~trading': guard }: Feature & GuardsTrade): PropertyDescriptorMap {
     if (guard === undefined) return {};
@@ -93,7 +113,8 @@ export class WatchedRules {
     if (isError(cause)) cause.stack = withCall(withoutOurs(cause.stack), fault);
     // A value that can't be sent is noticed only after the rule.
     if (this.#calls.has(at) && !isVisitRule(at)) {
-      this.#keep(at, this.#lastEntry, cause);
+      if (this.#lastPaid?.call === at) this.#keepPaid(this.#lastPaid, cause);
+      else this.#keep(at, this.#lastEntry, cause);
       this.#thrown.set(`${at} ${LATEST}`, cause);
       return false;
     }
@@ -104,10 +125,12 @@ export class WatchedRules {
   }
 
   /** What the rule of a call threw; `undefined` for a call that ended otherwise. */
-  thrownBy(call: string, outcome: Outcome<unknown>): Error | undefined {
+  thrownBy(call: string, outcome: Outcome<unknown>, player?: number): Error | undefined {
     if (outcome.kind !== 'rejected' || outcome.reason !== ('faulty-call' satisfies GroupRefusal)) return undefined;
-    const otherwise = this.#costly.has(call) ? LATEST : '';
-    const thrown = this.#thrown.get(`${call} ${outcome.order ?? LATEST}`) ?? this.#thrown.get(`${call} ${otherwise}`);
+    const thrown =
+      this.#thrown.get(`${call} ${outcome.order ?? LATEST}`) ??
+      this.#takePaidFault(call, player) ??
+      this.#thrown.get(`${call} `);
     if (isError(thrown)) return thrown;
     if (thrown !== undefined) return new Error(`${call} threw ${String(thrown)}`, { cause: thrown });
     return new PausedCallError(
@@ -117,6 +140,7 @@ export class WatchedRules {
 
   #run<Result>(call: string, entry: string, rule: () => Result): Result {
     this.#lastEntry = entry;
+    this.#lastPaid = undefined;
     try {
       return guarded(call, () => decidedAtOnce(call, rule()));
     } catch (cause) {
@@ -133,6 +157,21 @@ export class WatchedRules {
     if (known !== undefined && (entry !== '' || String(known) === String(cause))) return;
     this.#thrown.set(key, cause);
     if (this.#thrown.size > KEPT_MAX) this.#thrown.delete(this.#thrown.keys().next().value ?? '');
+  }
+
+  #keepPaid(run: PaidRun, cause: unknown): void {
+    const faults = this.#paidFaults;
+    if (!faults.has(run.id)) faults.set(run.id, { ...run, cause, isAnswered: false });
+    if (faults.size > KEPT_MAX) faults.delete(faults.keys().next().value ?? '');
+  }
+
+  /** Returns the oldest exception that the player hasn't got yet. */
+  #takePaidFault(call: string, player: number | undefined): unknown {
+    const fault = this.#paidFaults
+      .values()
+      .find((each) => each.call === call && each.player === player && !each.isAnswered);
+    if (fault !== undefined) fault.isAnswered = true;
+    return fault?.cause;
   }
 }
 

@@ -1,7 +1,7 @@
 // A player pays nothing for a command that can't succeed.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, reject, takes, world } from 'bluemarble';
+import { feature, reject, t, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { CAMP_OPTIONS, wares as goods } from '../../support/camp-world.ts';
 
@@ -17,6 +17,22 @@ test('a command with costs that returns an order fails, and costs nothing', asyn
   const ann = await game.player('ann');
   await assert.rejects(async () => ann.forge.craft({}).orThrow(), /can't return an order/);
   assert.equal((await ann.holdings.mine().orThrow()).gold, 10);
+});
+
+test('each call with costs throws its own error in a test, and a paused one says so', async () => {
+  const fail = (why: string): never => assert.fail(why);
+  const priced = ({ at }: { at: string }) => (at.startsWith('cost') ? fail(at) : { gold: 1 });
+  const shop = feature('regional', { goods }).commands({
+    buy: takes({ at: t.text(16) }, (_, { at }) => fail(at), { costs: priced }),
+  });
+  const game = await simulate(world({ shop, bank }, CAMP_OPTIONS), { seed: 1 });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  const fails = (buyer: typeof ann, at: string, message = new RegExp(at)) =>
+    assert.rejects(async () => buyer.shop.buy({ at }), { message });
+  await Promise.all([fails(ann, 'rule 1'), fails(bob, 'rule 2'), fails(ann, 'rule 3')]);
+  for (const at of ['cost 1', 'cost 2', 'cost 3']) await fails(ann, at);
+  await fails(ann, 'rule 4', /shop.buy was not tried/);
+  await fails(bob, 'rule 5');
 });
 
 test('open reservations are refunded when the last regional feature drops the goods', async () => {
