@@ -68,6 +68,16 @@ const level = (...layerInstances: object[]) => ({
   layerInstances,
 });
 const project = (...levels: object[]) => ({ jsonVersion: '1.5.3', defaultGridSize: 8, defs, levels });
+const chest = (iid: string, __value: unknown = null) => ({
+  __identifier: 'Chest',
+  iid,
+  px: [0, 0],
+  __pivot: [0, 0],
+  width: 8,
+  height: 8,
+  fieldInstances: [{ __identifier: 'objectId', __value }],
+});
+const withEntities = (...entityInstances: object[]) => project(level(layer('Things', 'Entities', { entityInstances })));
 const reader = (saved: unknown) => (file: string) => parseTiled(JSON.stringify(saved), file);
 const open = (saved: unknown) => openLevel('a.ldtk', 'Town', reader(saved));
 
@@ -113,6 +123,14 @@ test('an entity becomes an object whose ID never changes', () => {
   ]);
 });
 
+test('the field objectId keeps the ID of an entity when one with the same ID comes or goes', () => {
+  const idsOf = (...entities: object[]) => objectsOn(open(withEntities(...entities))).map(({ id }) => id);
+  assert.deepEqual(idsOf(chest('a'), chest('a')), [426_610, 926_610]);
+  assert.deepEqual(idsOf(chest('a', 0), chest('a', 426_610)), [926_610, 426_610]);
+  assert.deepEqual(idsOf(chest('a', 926_610)), [926_610]);
+  assert.deepEqual(idsOf(chest('a'), chest('a', 926_610), chest('a', 426_610)), [926_611, 926_610, 426_610]);
+});
+
 test("levels of several worlds have their world's name", () => {
   const worlds = ['Day', 'Night'].map((identifier) => ({ identifier, levels: [level()] }));
   assert.deepEqual(levelNames('a.ldtk', reader({ ...project(), worlds })), ['Day/Town', 'Night/Town']);
@@ -131,6 +149,8 @@ for (const [what, saved, message] of [
     project(level(SPAWN), { ...level(), identifier: 'Copy' }),
     /leads to "Town" or "Copy"/,
   ],
+  ['a copied objectId', withEntities(chest('a', 7), chest('b', 7)), /two entities have the objectId 7\. Clear/],
+  ['an objectId that is a text', withEntities(chest('a', 'key')), /objectId of "Chest" .* Rename the field/],
   ['two levels of one name', project(level(), level()), /two levels are named "Town"/],
   ['an early version', { ...project(), jsonVersion: '0.9.3' }, /newer LDtk/],
 ] as const) {

@@ -7,12 +7,50 @@ import { REPEATED_IDS } from '../tiled/tiled-map.ts';
 import { type Fields, shown, TiledPart } from '../tiled/tiled-part.ts';
 import { offsetOf } from './level-tiles.ts';
 
+/** An entity with this field keeps its ID when another's `iid` gives the same one. A world's refusal names the field. */
+const ID_FIELD = 'objectId';
+/** A map has no higher IDs. */
+const CHOSEN_ID_MAX = 2 ** 20 - 1;
+
 interface Surroundings {
   readonly layer: TiledPart;
   /** The names of the project's levels, by their `iid`. LDtk 1.0 kept it when it duplicated a level. */
   readonly names: ReadonlyMap<string, readonly string[]>;
   /** The side of the map's tiles, in pixels. */
   readonly side: number;
+  /** The result of `chosenIdsIn`. */
+  readonly chosenIds: ReadonlySet<number>;
+}
+
+/** Returns the IDs that a level's entities have in their field `objectId`. */
+export function chosenIdsIn(layers: readonly TiledPart[]): ReadonlySet<number> {
+  const ids = new Set<number>();
+  for (const layer of layers) {
+    for (const id of layer.parts('entityInstances', []).flatMap((entity) => chosenIdOf(entity) ?? [])) {
+      if (ids.has(id))
+        throw layer.refusal(`two entities have the ${ID_FIELD} ${id}. Clear that field in the newer one.`);
+      ids.add(id);
+    }
+  }
+  return ids;
+}
+
+/** LDtk writes 0 for an empty field that can't be null. */
+function chosenIdOf(entity: TiledPart): number | undefined {
+  const field = entity.parts('fieldInstances', []).find((each) => each.text('__identifier') === ID_FIELD);
+  const id = field?.fields['__value'] ?? 0;
+  if (typeof id === 'number' && Number.isInteger(id) && id >= 0 && id <= CHOSEN_ID_MAX) return id || undefined;
+  throw entity.refusal(
+    `the field ${ID_FIELD} of ${shown(entity.text('__identifier'))} sets an object's ID, ` +
+      `so it must be an Integer from 1 to ${CHOSEN_ID_MAX}. Rename the field if it means something else.`,
+  );
+}
+
+function idOf(iid: string, { chosenIds }: Surroundings): number {
+  let id = createHash('sha256').update(iid).digest().readUInt32BE() % REPEATED_IDS;
+  if (chosenIds.has(id)) id += REPEATED_IDS;
+  while (chosenIds.has(id)) id += 1;
+  return id;
 }
 
 export function entityAsObject(entity: TiledPart, around: Surroundings): Fields {
@@ -21,7 +59,7 @@ export function entityAsObject(entity: TiledPart, around: Surroundings): Fields 
   const [width, height] = [entity.number('width'), entity.number('height')];
   const [[x = 0, y = 0], [pivotX = 0, pivotY = 0]] = [entity.numbers('px'), entity.numbers('__pivot')];
   return {
-    id: createHash('sha256').update(iid).digest().readUInt32BE() % REPEATED_IDS,
+    id: chosenIdOf(entity) ?? idOf(iid, around),
     name,
     // LDtk capitalises identifiers, but the engine knows `spawn` and `door`.
     type: name.toLowerCase(),

@@ -6,7 +6,7 @@ import { SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import { linkedPath, type ReadPart } from '../tiled/linked-files.ts';
 import { openTiledMap, type TiledMap } from '../tiled/tiled-map.ts';
 import { type Fields, shown, TiledPart } from '../tiled/tiled-part.ts';
-import { entityAsObject } from './ldtk-entities.ts';
+import { chosenIdsIn, entityAsObject } from './ldtk-entities.ts';
 import { LevelTiles, offsetOf } from './level-tiles.ts';
 
 export const LDTK_FILE: RegExp = /\.ldtk$/i;
@@ -33,13 +33,14 @@ export function openLevel(file: string, name: string, read: ReadPart): TiledMap 
   const grid = gridOf(level, given, project);
   const tiles = new LevelTiles(project.part('defs'), grid, given);
   const names = Map.groupBy(levels.keys(), (each) => levels.get(each)?.text('iid') ?? '');
+  const chosenIds = chosenIdsIn(given);
   const layers = given.map((layer): Fields => {
     const { x: offsetx, y: offsety } = offsetOf(layer);
     const placed = { name: layer.text('__identifier'), offsetx, offsety };
     if (layer.text('__type') === 'Entities') {
       const objects = layer
         .parts('entityInstances')
-        .map((entity) => entityAsObject(entity, { layer, names, side: grid.side }));
+        .map((entity) => entityAsObject(entity, { layer, names, side: grid.side, chosenIds }));
       return { ...placed, type: 'objectgroup', objects };
     }
     // A group that keeps its offset is refused if it blocks.
