@@ -635,7 +635,7 @@ class FeatureMachine implements StateMachine {
       checkStockChange(to, before, this.#rules, this.#here);
       const next = change.build(order, { number: this.#here.number, here: this.#here });
       this.#division.checkChange(before, next);
-      if (isRevised(this.#here, 'map-edits')) checkMapEdits(before, next, this.#rules);
+      if (isRevised(this.#here, 'map-edits')) checkMapEdits(before, next, this.#rules, this.#here);
       checkReachableBags(before, next);
       this.#parts = next;
       this.#scopes.close();

@@ -64,6 +64,8 @@ export const FIRST_REVISIONS = {
   'kept-moves': 1,
   /** A change of rules checks the edits of maps. */
   'map-edits': 1,
+  /** A refused edit tells how an LDtk entity keeps its ID. */
+  'ldtk-advice': 2,
   /** A closing instance vacates its plot, and `partOf` counts. */
   'vacated-plots': 1,
   /** Rules see all tiles of a gate, and `move` stops at closed doors. */

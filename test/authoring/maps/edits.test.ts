@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { feature, type PlainGrid, t, table, takes, tilemaps, type TilemapsOptions, world } from 'bluemarble';
 import { Random } from '../../../src/base/random.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
-import { REVISE } from '../../../src/world/core/revision.ts';
+import { REVISE, reviseTo } from '../../../src/world/core/revision.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
 import { EU, StoredWorld } from '../../support/stored-world.ts';
 
@@ -197,6 +197,27 @@ test('a map may lose empty tiles, but a tile with a row only by consent', () => 
 test("an object that takes another's ID is refused", () => {
   const objects = TOWN.objects.toSpliced(1, 0, { type: 'mob', x: 2.5, y: 1.5 });
   assert.match(new Region().edit({ town: { ...TOWN, objects } }), /object 2 \(door\) has another ID now.*id: 2/);
+});
+
+test('the refusal tells how an entity of LDtk gets its ID back', () => {
+  const chest = (id: number, x: number) => ({
+    id,
+    type: 'chest',
+    name: 'Chest',
+    x,
+    y: 1.5,
+    properties: { iid: `${x}` },
+  });
+  const withChests = (...chests: ReturnType<typeof chest>[]) => ({ town: { ...TOWN, objects: [spawn, ...chests] } });
+  const region = new Region(withChests(chest(7, 2.5)));
+  assert.match(
+    region.edit(withChests(chest(7, 3.5), chest(500_007, 2.5))),
+    /the Chest at tile 2, 1 has another ID now.*In LDtk, add an Integer field objectId to Chest, and set it to 7 /,
+  );
+  assert.equal(region.edit(withChests(chest(500_007, 3.5), chest(7, 2.5))), 'taken');
+  const released = new StoredWorld(fileWith(withChests(chest(7, 2.5))));
+  released.log(EU).apply(reviseTo(1));
+  assert.match(released.publish(fileWith(withChests(chest(7, 3.5), chest(500_007, 2.5)))).join(), /Give it id: 7/);
 });
 
 test('a wrong shift is refused with what to pass', () => {
