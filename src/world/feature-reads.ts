@@ -10,6 +10,7 @@ import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/calls/comm
 import { callerOf } from '../wire/calls/query-caller.ts';
 import { HELD_GOODS, heldGoods } from '../wire/economy/held-goods.ts';
 import { ELSEWHERE } from '../wire/economy/journeys.ts';
+import { SHARD_COUNT, shardCountReply } from '../wire/economy/shard-count.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
 import { FIND_PLAYED } from '../wire/accounts/played.ts';
 import { PREVIEW } from '../wire/calls/preview.ts';
@@ -121,6 +122,8 @@ export class FeatureReads {
       return playedReply(query, holdersIn(parts, this.#o.rules), index, (guest) => hasRowsUnderWay(parts.all, guest));
     if (query.call === HELD_GOODS && query.player === 0)
       return valueReply(heldGoods.value, done(goodsOfRemoved(parts, this.#o.rules)), index);
+    if (query.call === SHARD_COUNT.name && query.player === 0)
+      return shardCountReply((call) => this.#read({ ...query, call }, index, timeMs), index);
     const found = parts.query(query.call);
     if (found === undefined) return refusal('unknown-call', index);
     const { part, call } = found;
