@@ -1,17 +1,18 @@
 // Answers staff's `holdings.audit` with the totals of all shards, as `status` adds them up.
 //
-// Gateways and `simulate` ask it. A shard's goods fit its traffic only if nothing came or went while it counted.
+// Gateways and `simulate` ask it. A shard's goods fit its traffic only if both are of one moment.
 // Invariant: the answer is exact, or has the field `incomplete`.
 import { done, type Outcome } from '../../base/errors.ts';
 import type { ItemsAudit } from '../../wire/economy/goods.ts';
 import { HOMES_AUDIT, type HomesAudit } from '../../wire/economy/homes.ts';
 import { auditShards, type ShardsAudit } from '../../wire/economy/shard-calls.ts';
+import { auditIn, SHARD_COUNT } from '../../wire/economy/shard-count.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import type { NamedCall } from '../../world/core/named-calls.ts';
 import { inAllShards } from '../../world/shards/older/feature.ts';
 import { stacksInAllShards } from '../../world/shards/stack-totals.ts';
 
-/** A busy shard never rests, so the answer then comes with a warning. */
+/** A node of 0.3.0 needs a quiet moment. A busy shard has none, so the answer then comes with a warning. */
 const COUNTS_MAX = 3;
 const INCOMPLETE =
   'Goods kept moving between shards, so these totals may miss some, or count them twice. `bluemarble status` has exact ones.';
@@ -41,19 +42,27 @@ interface Count extends Flows {
 }
 
 /** Returns `undefined` if the hub alone has the answer. */
-export function readShardTotals({ name }: Pick<NamedCall, 'name'>, reads: TotalReads): Promise<Totals> | undefined {
-  return name === 'holdings.audit' && reads.shards.length > 1 ? totalsIn(reads) : undefined;
+export function readShardTotals(call: NamedQuery, reads: TotalReads): Promise<Totals> | undefined {
+  return call.name === 'holdings.audit' && reads.shards.length > 1 ? totalsIn(call, reads) : undefined;
 }
 
 type Totals = Outcome<unknown> & Pick<StaffAnswer, 'incomplete'>;
 
-async function totalsIn(reads: TotalReads): Promise<Totals> {
+async function totalsIn(call: NamedQuery, reads: TotalReads): Promise<Totals> {
   const counts: Count[] = [];
-  for (const outcome of await Promise.all(reads.shards.map((log) => countIn(log, reads)))) {
+  for (const outcome of await Promise.all(reads.shards.map((log) => countAtOnce(log, call, reads)))) {
     if (outcome.kind !== 'done') return outcome;
     counts.push(outcome.value);
   }
   return { ...done(summed(counts)), ...(counts.some(({ isExact }) => !isExact) && { incomplete: INCOMPLETE }) };
+}
+
+async function countAtOnce(log: number, call: NamedQuery, reads: TotalReads): Promise<Outcome<Count>> {
+  const count = await reads.ask(log, SHARD_COUNT);
+  if (count.kind === 'rejected' && count.reason === 'unknown-call') return countIn(log, reads);
+  if (count.kind !== 'done') return count;
+  const replies = count.value as readonly Uint8Array[];
+  return countIn(log, { ...reads, ask: async (_log, other = call) => auditIn(replies, other) });
 }
 
 async function countIn(log: number, reads: TotalReads): Promise<Outcome<Count>> {

@@ -19,6 +19,7 @@ import type { StoredPart } from '../checks/store-levels.ts';
 import type { AnswerChecker, Call, RegionalPart } from '../checks/answer-checker.ts';
 import type { Ended } from './stage.ts';
 import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
+import { SHARD_COUNT } from '../../wire/economy/shard-count.ts';
 import { GATHERED, wayOf } from '../../wire/economy/query-ways.ts';
 
 /** Between a player and their gateway, one way. */
@@ -219,8 +220,8 @@ export class TodaysCalls {
   /** A player's client sends names and values: gateways of other code put them into other bytes, or refuse. */
   isAskable(call: Call): boolean {
     const today = this.all.get(call.name);
-    // A log adds `$homes` by an entry, so no world lists its calls.
-    if (today === undefined) return call.name === HOMES_AUDIT.name;
+    // A log adds `$homes` by an entry, so no world lists its calls. No feature has the count of a shard.
+    if (today === undefined) return call.name === HOMES_AUDIT.name || call.name === SHARD_COUNT.name;
     const { args, value } = today;
     if (args === call.shape.args && value === call.shape.value) return true;
     const body = encodedAnew(call, args);

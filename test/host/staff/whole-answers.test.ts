@@ -124,6 +124,7 @@ test('answers from several shards are exact, or say that rows kept moving', asyn
   assert.deepEqual([counts.value.crops, page.value.length], [2, 2]);
   assert.equal(exported.rows.filter(({ of }: Loose) => of === 'farm.crops').length, 1);
   assert.deepEqual([counts, page, exported].map(warns), [false, false, false]);
+  assert.partialDeepStrictEqual(await world.ask('holdings.audit', null as never), { value: { players: 2 } });
 
   // From now on, each look finds one more letter on its way from the hub.
   const [node, [hub = 0, home = 0]] = [seed.node(REGION), openHomes(seed.topology)];

@@ -1,13 +1,14 @@
 // Publishes and totals take the goods of all shards into account, and not only the hub's.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, holdings, t, world } from 'bluemarble';
+import { feature, holdings, t, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 
 const [ALE, KEY] = [
   { kind: 'ale', stack: 20 },
   { kind: 'key', slot: 'hand' },
 ];
+const GOLD = { gold: 1 };
 
 function innOf(kinds: readonly { kind: string }[] = [ALE, KEY], bonusMax = 9) {
   const goods = holdings.with({ kinds, props: { bonus: t.int(0, bonusMax) } });
@@ -32,6 +33,35 @@ test("a catalogue must fit the goods of the hub's players, and those of another 
     await refuses(innOf([ALE, KEY], 3), 'item \\d+ has 9');
     await refuses(innOf([ALE, { ...KEY, slot: 'head' } as typeof KEY]), 'players wear "key"');
     await game.publish(innOf([ALE, KEY, { kind: 'mug' }]));
+  }
+});
+
+test('holdings.audit is exact while gold keeps moving between shards', async () => {
+  const bank = feature('linearizable', { holdings }).commands({
+    pay: takes(
+      { to: t.player },
+      (it, { to }) => it.holdings.hold(it.player, GOLD) ?? it.holdings.pass(it.player, to, GOLD),
+    ),
+  });
+  const options = { apiLevel: 4, stock: [], topology: 'small', newPlayers: { gold: 1_000 } } as const;
+  const game = await simulate(world({ bank }, options), { shards: 2 });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  let isCounting = true;
+  const pay = async (from: typeof ann, to: typeof ann): Promise<void> => {
+    await from.bank.pay({ to: to.session.player }).orThrow();
+    if (isCounting) await pay(from, to);
+  };
+  const payments = [ann, bob, ann, bob].map((from) => pay(from, from === ann ? bob : ann));
+  const answers = [];
+  try {
+    while (answers.length < 10) answers.push(await game.call('holdings.audit'));
+  } finally {
+    isCounting = false;
+  }
+  await Promise.all(payments);
+  for (const answer of answers) {
+    assert.partialDeepStrictEqual(answer, { value: { goldMinted: 2_000, goldHeld: 2_000 } });
+    assert.ok(!('incomplete' in answer));
   }
 });
 
