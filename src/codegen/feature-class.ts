@@ -40,7 +40,7 @@ export function featureClass(named: NamedFeature, namespace: string): readonly s
   const { name, feature, type } = named;
   // A nested type can't have the name of one of its own members.
   const scope = new Scope([...INHERITED, type, 'FromJson', 'ToJson', 'ToPlace']);
-  const types = new FeatureTypes(`global::${namespace}.${type}`, scope);
+  const types = new FeatureTypes(`global::${namespace}.${type}`, scope, feature);
   const open = { ...named, scope, types };
   for (const [table, shown] of Object.entries(feature.tables ?? {})) types.declareRow(name, table, shown);
   const calls = Object.entries(feature.calls).flatMap(([call, shown]) => callMethods(open, call, shown));

@@ -2,7 +2,12 @@
 //
 // `feature-class.ts` asks for the type of each form, and prints the declarations last. A type is named after the place
 // that uses it, and only rows are shared. So changing one call never renames a type of another call.
-import { ANSWER_CHARACTERS_MAX, type ShownForm, type ShownTable } from '../wire/calls/world-description.ts';
+import {
+  ANSWER_CHARACTERS_MAX,
+  type ShownFeature,
+  type ShownForm,
+  type ShownTable,
+} from '../wire/calls/world-description.ts';
 import { placesText } from '../wire/decimals.ts';
 import { grouped } from '../base/grouped.ts';
 import {
@@ -45,15 +50,17 @@ const LIMIT_MAX: number = 2 ** 51;
 export class FeatureTypes {
   readonly #path: string;
   readonly #scope: Scope;
+  readonly #hasDegrees: boolean;
   readonly #declarations: (readonly string[])[] = [];
   readonly #rows = new Map<string, CSharpType>();
   /** It holds the fields of each declared class, by the class's name. */
   readonly #fields = new Map<string, readonly Field[]>();
 
   /** `path` is the full name of the feature's class. `scope` holds the names of its members. */
-  constructor(path: string, scope: Scope) {
+  constructor(path: string, scope: Scope, feature: ShownFeature) {
     this.#path = path;
     this.#scope = scope;
+    this.#hasDegrees = hasDegrees(feature);
   }
 
   get declarations(): readonly (readonly string[])[] {
@@ -107,7 +114,7 @@ export class FeatureTypes {
       case 'optional':
         return optionalOf(this.held(form.of, name, depth));
       case 'object':
-        if (Object.keys(form.fields).length === 2 && hasPlace(form)) return PLACE;
+        if (Object.keys(form.fields).length === 2 && this.#hasPlace(form)) return PLACE;
         return (form.row === undefined ? undefined : this.#rows.get(form.row)) ?? this.#class(form, name);
       case 'either':
       case 'any':
@@ -157,6 +164,11 @@ export class FeatureTypes {
     );
     const reader = this.#reader(type, members);
     return { type, read: (reason) => `${reader}(${reason})` };
+  }
+
+  /** The compiler reports whole numbers and decimals alike as `number`. A `Place` would cut the fraction off degrees. */
+  #hasPlace({ fields: { lat, lon } }: ObjectForm): boolean {
+    return [lat, lon].every((form) => form?.kind === 'integer' || (form?.kind === 'number' && !this.#hasDegrees));
   }
 
   #words(words: readonly string[], wanted: string): CSharpType {
@@ -240,7 +252,9 @@ export class FeatureTypes {
       `public ${JSON_VALUE} ToJson() => ${JSON_VALUE}.Object()`,
       ...indented(fields.map(({ added, name }) => added(`this.${name}`))),
     ]);
-    const toPlace = hasPlace(form) ? [`public ${LIBRARY}.Place ToPlace() => ${LIBRARY}.Place.FromJson(ToJson());`] : [];
+    const toPlace = this.#hasPlace(form)
+      ? [`public ${LIBRARY}.Place ToPlace() => ${LIBRARY}.Place.FromJson(ToJson());`]
+      : [];
     const toText = ['public override string ToString() => ToJson().ToString();'];
     const head = [...(row === undefined ? [] : [docLine(row.about)]), `public sealed partial class ${type}`];
     this.#declarations.push(block(head, [row?.table ?? [], ...properties, fromJson, toJson, toPlace, toText]));
@@ -264,9 +278,19 @@ function enumMembers(members: ReadonlyMap<string, string>): readonly string[] {
   return [...members].flatMap(([word, member]) => [docLine(word), `${member},`]);
 }
 
-/** The compiler reports whole numbers as `number`, too. */
-function hasPlace({ fields: { lat, lon } }: ObjectForm): boolean {
-  return [lat, lon].every((form) => form?.kind === 'integer' || form?.kind === 'number');
+/** Returns whether the feature declares a decimal `lat` or `lon` anywhere. */
+function hasDegrees({ tables = {}, calls, pushes = {} }: ShownFeature): boolean {
+  return [
+    ...Object.values(tables).map(({ columns }): ShownForm => ({ kind: 'object', fields: columns })),
+    ...Object.values(calls).flatMap(({ args, value }) => [args, value]),
+    ...Object.values(pushes),
+  ].some((form) => holdsDegrees(form, ''));
+}
+
+function holdsDegrees(form: ShownForm, field: string): boolean {
+  if (form.kind === 'object') return Object.entries(form.fields).some(([name, each]) => holdsDegrees(each, name));
+  if ('of' in form) return [form.of].flat().some((each) => holdsDegrees(each, field));
+  return form.kind === 'decimal' && (field === 'lat' || field === 'lon');
 }
 
 function limitsOf(form: ShownForm): string {

@@ -60,3 +60,17 @@ test("a thing's class has its key and its seen columns, and compiles", { skip: w
   writeFileSync(file, source + game);
   await compileCSharp(t, 'game.dll', [...librarySources(), file]);
 });
+
+test("a result with `lat` and `lon` isn't a Place if its feature declares them as decimals", () => {
+  const pairOf = (form: object) => ({ kind: 'object', fields: { lat: form, lon: form } });
+  const [degrees, number] = [{ kind: 'decimal', places: 5, min: -180, max: 180 }, { kind: 'number' }];
+  const returnsPlace = (value: object, args: object, tables: object = {}): boolean =>
+    /Outcome<global::BlueMarble.Place,/.test(
+      sourceOf({ atlas: { guarantee: 'linearizable', tables, calls: { find: { ...query, args, value } } } }),
+    );
+  assert.equal(returnsPlace(pairOf(number), nothing), true);
+  assert.equal(returnsPlace(pairOf(number), pairOf(degrees)), false);
+  assert.equal(returnsPlace(pairOf(number), { kind: 'list', of: pairOf({ kind: 'optional', of: degrees }) }), false);
+  assert.equal(returnsPlace(pairOf(number), nothing, { pins: { columns: pairOf(degrees).fields } }), false);
+  assert.equal(returnsPlace(pairOf({ kind: 'integer' }), pairOf(degrees)), true);
+});
