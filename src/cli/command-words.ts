@@ -8,6 +8,13 @@ import { inCurrentSpelling, RELEASED_SPELLINGS } from './released-spellings.ts';
 const PROGRAM_OPTIONS = ['-h', '--help', '-V', '--version'];
 /** A word that needs more edits is another word. */
 const EDITS_MAX = 3;
+/** Other programs have these commands. */
+const USUAL_WORDS: readonly Candidate[] = [
+  { name: 'start', spelling: 'up' },
+  { name: 'stop', spelling: 'down' },
+  { name: 'init', spelling: 'new' },
+  { name: 'version', spelling: '--version' },
+];
 
 /** Returns the words to parse. For a mistyped command, it reports the nearest spelling and throws `CommanderError`. */
 export function wordsToParse(program: Command, typed: readonly string[]): readonly string[] {
@@ -16,27 +23,52 @@ export function wordsToParse(program: Command, typed: readonly string[]): readon
   if (first === undefined || first.startsWith('-'))
     return PROGRAM_OPTIONS.includes(first ?? '') ? typed : ['up', ...typed];
   const isHelp = first === 'help';
-  const words = inCurrentSpelling(isHelp ? others : typed);
+  const asked = isHelp ? others : typed;
+  const words = inCurrentSpelling(asked);
   const { command, rest } = commandAt(program, words);
-  refuseMistyped(program, command, rest[0]);
+  const named = words.slice(0, words.length - rest.length);
+  if (!isHelp && isGroup(command) && rest[0] === 'help')
+    return wordsToParse(program, ['help', ...named, ...rest.slice(1)]);
+  // If the second word has named a command, the first two are right.
+  const meant = rest.length < asked.length - 1 ? [] : meantByPair(program, asked);
+  refuseMistyped(program, command, rest[0], meant);
+  // `ban player` is valid if that is a player's name. So the hint appears only if the parser refuses the line.
+  if (meant.length > 0) command.showHelpAfterError(hintFor(meant));
+  // `node` also runs a node, so the parser would ask for its options.
+  if (!isHelp && command !== program && isGroup(command) && rest.length === 0) command.help({ error: true });
   if (!isHelp) return words;
   // The parser's `help` takes only one word. `test` would pass `--help` on, so the top level keeps that command.
-  const named = words.slice(0, words.length - rest.length);
   return named.length > 1 ? [...named, '--help'] : ['help', ...named];
 }
 
-function refuseMistyped(program: Command, command: Command, word: string | undefined): void {
+function isGroup(command: Command): boolean {
+  return command.commands.length > 0 && command.registeredArguments.length === 0;
+}
+
+function refuseMistyped(program: Command, command: Command, word: string | undefined, meant: readonly string[]): void {
   const expected = wordsAfter(command);
   if (word === undefined || word === 'help' || word.startsWith('-') || expected.includes(word)) return;
-  const isGroup = command.commands.length > 0 && command.registeredArguments.length === 0;
   const own = expected.map((name) => ({ name, spelling: `${spellingOf(command)} ${name}`.trimStart() }));
-  const nearest = nearestSpellings(word, own, isGroup ? allSpellings(program) : []);
+  const near = nearestSpellings(word, own, isGroup(command) ? allSpellings(program) : []);
   // The parser deals with a free argument, and lists the choices for a word that is near none of them.
-  if (nearest.length === 0 && !isGroup) return;
-  const hint =
-    nearest.length === 0 ? '' : `\n(Did you mean ${nearest.length > 1 ? 'one of ' : ''}${nearest.join(', ')}?)`;
+  if (near.length === 0 && !isGroup(command)) return;
+  const nearest = command === program && meant.length > 0 ? meant : near;
   const unknown = `${spellingOf(command)} ${word}`.trimStart();
+  const hint = nearest.length === 0 ? '' : `\n${hintFor(nearest)}`;
   command.error(`error: unknown command '${unknown}'${hint}`, { code: 'commander.unknownCommand' });
+}
+
+function hintFor(spellings: readonly string[]): string {
+  return `(Did you mean ${spellings.length > 1 ? 'one of ' : ''}${spellings.join(', ')}?)`;
+}
+
+/** Finds the commands whose noun and verb are the first two words, in either order and with one typo at most in each. */
+function meantByPair(program: Command, [a = '', b = '']: readonly string[]): readonly string[] {
+  const isNear = (word: string, command: Command | null): boolean =>
+    command !== null && editsBetween(word.toLowerCase(), command.name()) <= 1;
+  return commandsBelow(program)
+    .filter((each) => (isNear(a, each.parent) && isNear(b, each)) || (isNear(b, each.parent) && isNear(a, each)))
+    .map(spellingOf);
 }
 
 interface Candidate {
@@ -47,6 +79,7 @@ interface Candidate {
 
 function allSpellings(program: Command): readonly Candidate[] {
   return [
+    ...USUAL_WORDS,
     ...commandsBelow(program).map((each) => ({ name: each.name(), spelling: spellingOf(each) })),
     ...[...RELEASED_SPELLINGS].map(([name, words]) => ({ name, spelling: words.join(' ') })),
   ];
@@ -55,7 +88,7 @@ function allSpellings(program: Command): readonly Candidate[] {
 /** If candidates are equally near, those of the typed group win. */
 function nearestSpellings(word: string, own: readonly Candidate[], others: readonly Candidate[]): readonly string[] {
   const typed = word.toLowerCase();
-  for (let edits = 0; edits <= Math.min(EDITS_MAX, typed.length / 2); edits++) {
+  for (let edits = 0; edits <= Math.min(EDITS_MAX, (typed.length + 1) / 3); edits++) {
     for (const candidates of [own, others]) {
       const near = candidates.filter(({ name }) => editsBetween(typed, name) === edits);
       if (near.length > 0) return [...new Set(near.map(({ spelling }) => spelling))];

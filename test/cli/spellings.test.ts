@@ -55,11 +55,26 @@ test('only released words are hidden spellings, and none hides a command', () =>
 });
 
 test('each way to ask for help gives the help of the command, in its current spelling', () => {
-  for (const words of ['zone split --help', 'region zone split -h', 'help zone split', 'help region zone split'])
+  for (const words of [
+    'zone split --help',
+    'region zone split -h',
+    'help zone split',
+    'help region zone split',
+    'region help zone split',
+  ])
     assert.match(helpFor(...words.split(' ')), /^Usage: bluemarble region zone split /, words);
   assert.match(helpFor('help', 'ban'), /^Usage: bluemarble player ban /);
   assert.match(helpFor('help', 'test'), /^Usage: bluemarble test /);
+  assert.match(helpFor('node', 'help', 'add'), /^Usage: bluemarble node add /);
   assert.equal(helpFor('help'), helpFor('--help'));
+});
+
+test('a noun alone lists its commands', async () => {
+  for (const noun of ['player', 'node', 'zone']) assert.match(await refusalOf(noun), /^Usage: [^]*\nCommands:\n/, noun);
+});
+
+test('a released command takes an argument that is also a noun', () => {
+  assert.deepEqual(wordsToParse(makeProgram(''), ['who', 'player']), ['player', 'who', 'player']);
 });
 
 test('no command stands under one that takes a free argument', () => {
@@ -71,7 +86,19 @@ test('a mistyped command gets the nearest spelling, at any depth', async () => {
   for (const [typed, nearest] of [
     ['statsu', 'status'],
     ['STATUS', 'status'],
-    ['plyer ban ada', 'player'],
+    ['plyer', 'player'],
+    ['plyer bna ada', 'player ban'],
+    ['add shard economy-2', 'shard add'],
+    ['drain nodes eu', 'node drain'],
+    ['who player ada', 'player who'],
+    ['ban player ada', 'player ban'],
+    ['players ban ada', 'player ban'],
+    ['shards add economy-2', 'shard add'],
+    ['start', 'up'],
+    ['stop', 'down'],
+    ['logs', undefined],
+    ['player who ada bob', undefined],
+    ['who ada bob', undefined],
     ['player bna ada', 'player ban'],
     ['bna ada', 'player ban'],
     ['reset-password ada', 'player reset-password'],
