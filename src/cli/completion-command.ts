@@ -18,13 +18,22 @@ const HOOKS = {
     current=\${typed[\${#typed[@]}-1]}
     typed=("\${typed[@]:0:\${#typed[@]}-1}")
   fi
+  if [[ $current == --*=* ]]; then
+    typed+=("\${current%%=*}")
+    current=\${current#*=}
+  fi
   _bluemarble_offer "$current" "\${typed[@]:1}"
   COMPREPLY=($(compgen -W "$offer" -- "$current"))
 }
 complete -o default -F _bluemarble bluemarble`,
   zsh: `_bluemarble() {
   local offer
-  _bluemarble_offer "$PREFIX" "\${(@)words[2,CURRENT-1]}"
+  local -a typed=("\${(@)words[2,CURRENT-1]}")
+  if [[ $PREFIX == --*=* ]]; then
+    typed+=("\${PREFIX%%=*}")
+    compset -P 1 '*='
+  fi
+  _bluemarble_offer "$PREFIX" "\${typed[@]}"
   if [[ -n $offer ]]; then compadd -- \${=offer}; else _files; fi
 }
 (( $+functions[compdef] )) || { autoload -Uz compinit && compinit; }

@@ -17,7 +17,9 @@ const OFFERS = [
   ['zone s', 'split'],
   ['completion ', 'bash zsh'],
   ['fault sim --topology sm', 'small'],
+  ['new game --template=q', 'quest'],
   ['up --world ', ''],
+  ['up --world=', ''],
   ['player who ban ', ''],
 ] as const;
 
@@ -38,7 +40,8 @@ test('bash completes commands, options and choices', () => {
 
 test('zsh completes the same', { skip: spawnSync('zsh', ['--version']).status !== 0 && 'zsh is not installed' }, () => {
   // Zsh has these only at a terminal.
-  const before = 'compdef() { :; }; _files() { echo; }; compadd() { shift; echo ${(M)@:#$PREFIX*}; }';
+  const before =
+    'compset() { PREFIX=${PREFIX#*=}; }; compdef() { :; }; _files() { echo; }; compadd() { shift; echo ${(M)@:#$PREFIX*}; }';
   assertOffers('zsh', before, (line) => {
     const words = line.split(' ');
     return `words=('${words.join("' '")}'); CURRENT=${words.length}; PREFIX='${words.at(-1)}'; _bluemarble`;
