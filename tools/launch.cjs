@@ -79,11 +79,11 @@ function targetOf(words) {
 
 /**
  * npm prepares a package after `npm ci`, and before the first `npx bluemarble`. In a clone both are in vain: whatever
- * starts the program builds what it needs. Who installs from this folder, or from git, needs it built.
+ * starts the program builds what it needs. `npm pack`, and an install from this folder or from git, need it built.
  * pnpm's `npm install` in its clone looks like a contributor's. It then runs the script `prepack`, which builds.
  */
 function isPreparedLater() {
-  const isByHand = /^run/.test(process.env.npm_command || 'run');
+  const isByHand = /^run/.test(process.env.npm_command || 'run') || process.env.npm_lifecycle_event === 'prepack';
   return !isByHand && process.env.npm_config_local_prefix === ROOT && !CLONE_OF_NPM.test(ROOT);
 }
 

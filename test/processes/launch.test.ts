@@ -140,8 +140,12 @@ test('npm prepares a package for others, and no clone that prepares itself', (co
       encoding: 'utf8',
       env: { ...environment(folder), ...npm },
     }).stdout;
-  // As npm names itself: `npm run prepare`, then `npx bluemarble` and `npm ci` in the clone, then a project of a user.
+  // As npm names itself: `npm run prepare`, `npm pack`, `npx bluemarble` and `npm ci` in the clone, then a project of a user.
   assert.equal(prepare({ npm_command: 'run', npm_config_local_prefix: folder }), 'built\n');
+  assert.equal(
+    prepare({ npm_command: 'pack', npm_lifecycle_event: 'prepack', npm_config_local_prefix: folder }),
+    'built\n',
+  );
   assert.equal(prepare({ npm_command: 'exec', npm_config_local_prefix: folder }), '');
   assert.equal(prepare({ npm_command: 'ci', npm_config_local_prefix: folder }), '');
   assert.equal(prepare({ npm_command: 'install', npm_config_local_prefix: '/their/game' }), 'built\n');
