@@ -47,7 +47,7 @@ export async function buildProgram(folder: string): Promise<void> {
 }
 
 /** The sources behind the entries of package.json. */
-function exported(): readonly string[] {
+export function exported(): readonly string[] {
   const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
     readonly exports: Readonly<Record<string, string | { readonly 'bm-source': string }>>;
   };

@@ -2,13 +2,14 @@
 //
 // npm calls it when it installs from git, and `pack.ts` for the archive.
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { buildPage } from './build-page.ts';
-import { buildProgram } from './build-program.ts';
+import { buildProgram, exported } from './build-program.ts';
 import { publishedManifest } from './published-manifest.ts';
 
 const ROOT: string = join(import.meta.dirname, '..');
+const RELATIVE_IMPORT = /\b(?:from |import[ (])["'](\.\.?\/[^"']+)\.[jt]s["']/g;
 
 /** Throws when a step fails. */
 export async function buildAll(folder: string): Promise<void> {
@@ -18,7 +19,19 @@ export async function buildAll(folder: string): Promise<void> {
   const words = [compiler, '-p', join(ROOT, 'tsconfig.build.json'), '--outDir', folder, '--noCheck'];
   const { status, stdout } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`the types could not be built:\n${stdout}`);
+  removeUnusedTypes(folder);
   addDataFileTypes(folder);
+}
+
+/** The compiler declares every module. A studio can reach only those that the exports refer to. */
+function removeUnusedTypes(folder: string): void {
+  const used = new Set(exported().map((name) => join(folder, `${name}.d.ts`)));
+  for (const file of used) {
+    for (const [, path] of readFileSync(file, 'utf8').matchAll(RELATIVE_IMPORT))
+      used.add(join(dirname(file), `${path}.d.ts`));
+  }
+  for (const name of globSync('**/*.d.ts', { cwd: folder }))
+    if (!used.has(join(folder, name))) rmSync(join(folder, name));
 }
 
 /** The compiler neither copies a declaration file nor keeps the reference to it. */

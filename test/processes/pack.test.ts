@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -39,6 +39,7 @@ function run(file: string, ...words: readonly string[]): string {
     cwd: user,
     encoding: 'utf8',
     env: environment,
+    maxBuffer: 2 ** 26,
   });
   assert.equal(status, 0, `${file} ${words.join(' ')}\n${stdout}${stderr}`);
   return stdout;
@@ -253,6 +254,27 @@ test('the files of the recipes are checked strictly', () => {
 
 test('the package leaves the records of decisions out', () => {
   assert.equal(existsSync(join(installed, 'docs/decisions')), false);
+});
+
+test('the package declares all that its exports need, and nothing else', () => {
+  const { exports } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
+  const entries = Object.values<{ readonly types?: string }>(exports).flatMap(({ types }) =>
+    types ? join(installed, types) : [],
+  );
+  const traced = run(
+    process.execPath,
+    join(root, 'node_modules/typescript/bin/tsc'),
+    '--listFilesOnly',
+    '--traceResolution',
+    '--module',
+    'nodenext',
+    ...entries,
+  );
+  assert.deepEqual(traced.match(/Module name '\.[^']*' was not resolved/g), null);
+  const unused = globSync('dist/**/*.d.ts', { cwd: installed }).filter(
+    (name) => !traced.includes(`bluemarble/${name}\n`),
+  );
+  assert.deepEqual(unused, []);
 });
 
 test('a world file imports its data with types, in the package’s commands and in plain Node', () => {
