@@ -174,6 +174,15 @@ test("a designer's cell is read exactly, or refused", () => {
   assert.throws(() => dataTable([{ price: 0.155 }], { price }), /write 0.16 instead of 0.155/);
 });
 
+test("a data table's index finds a computed decimal, and rounds no search", () => {
+  const loot = dataTable([{ kind: 'ore', chance: 0.3 }], { kind: t.text(8).key, chance: t.decimal(2, 0, 1).index });
+  assert.deepEqual(
+    [0.3, 0.1 + 0.2, Math.fround(0.3), 0.304].map((chance) => loot.by('chance', chance).length),
+    [1, 1, 1, 0],
+  );
+  assert.throws(() => dataTable([{ chance: 0.3 }], { chance: t.decimal(2, 0, 1).key }), /decimal/);
+});
+
 test('random calls draw decimals that fit', () => {
   const [random, args] = [new Random(1), schemaOf({ chance: t.decimal(3, 0.25, 0.75) })];
   const drawn = Array.from({ length: 50 }, () => JSON.stringify(argsFor(args, random, new Map())));

@@ -3,6 +3,7 @@
 // `data-table.ts` describes it to the compiler. The rows are part of the code, so no log or snapshot has them.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
+import { soughtIn } from '../../wire/decimals.ts';
 import { RowKey } from '../../world/tables/compound-key.ts';
 import { type DataRow, namesWith } from './checked-rows.ts';
 import type { Atlas } from '../../world/terrain/atlas.ts';
@@ -55,7 +56,7 @@ export class DataRows {
   by(column: string, value: unknown): readonly DataRow[] {
     const index = this.#indexes.get(column);
     if (index === undefined) throw new InvalidInputError(`"${column}" has no index: write .index behind the column`);
-    return index.get(value) ?? NONE;
+    return index.get(soughtIn(this.columns[column]?.['~column'].kept.form, value)) ?? NONE;
   }
 
   refersTo(target: unknown, column: string, options?: { readonly except?: readonly unknown[] }): this {
