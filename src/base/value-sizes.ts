@@ -17,10 +17,6 @@ type Counter = <Value>(value: Value) => Value;
 const BYTES_OF = { character: 2, element: 8, entry: 32, object: 48, pair: 80, collection: 160 } as const;
 /** V8 stores an object with more fields as a hash table. */
 const PLAIN_FIELDS_MAX = 128;
-/** No row is this deep, so the value has a cycle or a long chain. */
-const TREE_DEPTH_MAX = 100;
-/** No rule has the steps for more. */
-const DEEP_BYTES_MAX = 8e9;
 
 /** Each counter returns its value, or throws because the rule has used up its steps. */
 export const SIZE_COUNTERS: Readonly<Record<SizeKind, Counter>> = {
@@ -82,27 +78,50 @@ function bytesOfListing(list: unknown): number {
   return hasPairs ? list.length * BYTES_OF.pair : bytesOfList(list);
 }
 
-/** Rows are frozen, and copies of a log differ in which parts their rows share. So a frozen part counts each time. */
+/** An object whose parts `bytesWithin` is adding up. */
+interface Holder {
+  readonly value: object;
+  readonly parts: unknown[];
+  bytes: number;
+  reachesCycle: boolean;
+}
+
+/**
+ * A restored copy of a log shares fewer parts than the others do. So a shared part counts each time, unless it leads to
+ * a cycle.
+ */
 function bytesWithin(root: unknown): number {
-  const seen = new Set<object>();
-  const waiting = [{ parts: [root], depth: 0 }];
-  let [bytes, isTree] = [0, true];
-  for (let next = waiting.pop(); next !== undefined && bytes < DEEP_BYTES_MAX; next = waiting.pop()) {
-    isTree &&= next.depth < TREE_DEPTH_MAX;
-    for (const part of next.parts) {
-      bytes += bytesOfText(part);
-      if (typeof part !== 'object' || part === null || seen.has(part)) continue;
-      const isBinary = ArrayBuffer.isView(part) || part instanceof ArrayBuffer;
-      if (!isTree || !(isBinary || Object.isFrozen(part))) seen.add(part);
-      const parts = isBinary ? [] : partsOf(part);
-      bytes += BYTES_OF.object + (bytesOfList(part) || bytesOfFields(parts.length));
-      waiting.push({ parts, depth: next.depth + 1 });
+  // It has `undefined` for a value that is still open, or that leads to a cycle.
+  const known = new Map<object, number | undefined>();
+  const outers: Holder[] = [];
+  let holder: Holder = { value: {}, parts: [root], bytes: 0, reachesCycle: false };
+  for (;;) {
+    if (holder.parts.length === 0) {
+      const outer = outers.pop();
+      if (outer === undefined) return holder.bytes;
+      if (holder.reachesCycle) outer.reachesCycle = true;
+      else known.set(holder.value, holder.bytes);
+      outer.bytes += holder.bytes;
+      holder = outer;
+      continue;
+    }
+    const value = holder.parts.pop();
+    if (typeof value !== 'object' || value === null) holder.bytes += bytesOfText(value);
+    else if (known.has(value)) {
+      holder.bytes += known.get(value) ?? 0;
+      holder.reachesCycle ||= known.get(value) === undefined;
+    } else {
+      known.set(value, undefined);
+      outers.push(holder);
+      const parts = partsOf(value);
+      const bytes = BYTES_OF.object + (bytesOfList(value) || bytesOfFields(parts.length));
+      holder = { value, parts, bytes, reachesCycle: false };
     }
   }
-  return bytes;
 }
 
 function partsOf(holder: object): unknown[] {
+  if (ArrayBuffer.isView(holder)) return [];
   if (holder instanceof Map) return [...holder.keys(), ...holder.values()];
   return holder instanceof Set ? [...holder] : Object.values(holder);
 }

@@ -243,11 +243,23 @@ test('each common way to copy a large value costs steps by its size', async (t) 
   }
 });
 
-test('a deep copy costs the same steps whether or not rows share their parts', () => {
-  const rowOf = (list: readonly number[]) => Object.freeze({ list: Object.freeze(list) });
+test('a deep copy costs the same steps whether or not a state shares its parts', () => {
   const stepsOf = (value: unknown) => asRule(() => (SIZE_COUNTERS.deep(value), stepsTaken()), true);
-  const shared = [1, 2, 3];
-  assert.equal(stepsOf([rowOf(shared), rowOf(shared)]), stepsOf([rowOf([...shared]), rowOf([...shared])]));
+  const chain = Array.from({ length: 200 }).reduce((next) => ({ next }), null);
+  const states = {
+    rows: (part: () => object) => [0, 1].map(() => Object.freeze({ list: Object.freeze(part()) })),
+    'a hand-written state': (part: () => object) => new Map([0, 1].map((key) => [key, { list: part() }])),
+    'rows beside a long chain': (part: () => object) => [chain, Object.freeze(part()), Object.freeze(part()), chain],
+    'a cycle': (part: () => object) => {
+      const guild = { members: new Array<object>() };
+      guild.members.push({ guild, list: part() }, { guild, list: part() });
+      return guild;
+    },
+  };
+  for (const [name, stateOf] of Object.entries(states)) {
+    const shared = Array(100).fill(1);
+    assert.equal(stepsOf(stateOf(() => shared)), stepsOf(stateOf(() => [...shared])), name);
+  }
 });
 
 test('from API level 4, a rule that makes too many small objects ends before its steps do', async (t) => {
