@@ -141,10 +141,10 @@ function runOpened(
 ): 'done' | 'failed' | 'absent' {
   const running = runningFeaturesOf(context).find((part) => part.feature.name === feature);
   const state = running?.state as FeatureState;
-  const tableNameds = running?.feature.looking?.met.flatMap(({ of }) => tableNamed(state, of) ?? []) ?? [];
+  const metTables = running?.feature.looking?.met.flatMap(({ of }) => tableNamed(state, of) ?? []) ?? [];
   const within = nestedContextOf(context);
   const takeBack = within.mark();
-  const noteResets = resets?.watch(tableNameds, state.undoLog, map.plot);
+  const noteResets = resets?.watch(metTables, state.undoLog, map.plot);
   noteCall(options.at, 0);
   const isAbsent = (): boolean => zoneGuardOf(context)?.wasAbsent() === true;
   try {
