@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { runInNewContext } from 'node:vm';
+import { feature, holdings, world } from 'bluemarble';
 import { isFromAsyncCode } from '../../src/adapters/node/code/counted-source.ts';
 import { tryKept } from '../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/code/module-file.ts';
@@ -18,6 +19,7 @@ import {
   withinBudget,
 } from '../../src/base/step-budget.ts';
 import { SIZE_COUNTERS } from '../../src/base/value-sizes.ts';
+import { missingSpends } from '../../src/world/shards/older/missing-spends.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 type Functions = Record<string, () => unknown>;
@@ -327,5 +329,17 @@ test('large values cost steps only from API level 4, and change no result or err
           outcomeOf(() => asRule(() => module[name]?.(), isSealed)),
           outcomeOf(rule),
         );
+  }
+});
+
+test('below API level 3, the counters change no warning of `shard add`', async (t) => {
+  const modules = await loadBoth(t, {
+    'main.ts': `export const harmless = ({ player, ...context }) => context.holdings.has(player)
+      export const spending = ({ player, ...context }) => context.holdings.spend(player, 1)
+      export const handing = ({ player, ...context }) => String(context)`,
+  });
+  for (const { harmless, spending, handing } of modules) {
+    const shop = feature('linearizable', { holdings }).commands({ harmless, spending, handing } as never);
+    assert.deepEqual(missingSpends(world({ shop }, { apiLevel: 2, stock: [] })), ['shop.spending', 'shop.handing']);
   }
 });

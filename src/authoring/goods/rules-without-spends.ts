@@ -15,6 +15,8 @@ const FIRST_PARAMETER = /^(?:[\w$\s]*\(\s*(?:\{(?<pattern>[^{}]*)\}|(?<name>[\w$
 /** Matches each name, and finds the member that follows it. */
 const NAME = /([\w$]+)(?=(?:\s*\??\.\s*([\w$]+))?)/g;
 const COMMENT_LINE = /^\s*\/\/.*$/gm;
+/** The loader passes a rest parameter to a counter (`counted-source.ts`). That's no use of it by the rule. */
+const COUNTED_REST = /\$bluemarble_\w+\([\w$]+\)&&0/g;
 
 export function rulesWithoutSpends(feature: string, plan: FeaturePlan): readonly string[] {
   const rules = undeclaredRules(feature, plan);
@@ -66,7 +68,9 @@ function suspectsBySource(rules: readonly NamedRule[], plan: FeaturePlan): reado
 }
 
 function sourceOf(run: object & Pick<Run, 'written'>): string {
-  return String(run.written ?? run).replaceAll(COMMENT_LINE, '');
+  return String(run.written ?? run)
+    .replaceAll(COMMENT_LINE, '')
+    .replaceAll(COUNTED_REST, '');
 }
 
 /** `parts` has the names that `holdings` has in the rule's context. */
