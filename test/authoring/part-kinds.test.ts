@@ -1,12 +1,13 @@
 // A new kind of part brings its check, its table, its context and its helper feature. The core doesn't know it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type AuthoredFeature, type Capability, feature, reject, t, table, takes, world } from 'bluemarble';
+import { type AuthoredFeature, type Capability, feature, positions, reject, t, table, takes, world } from 'bluemarble';
+import { simulate } from 'bluemarble/test';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { startFeature } from '../../src/authoring/builder/feature.ts';
+import type { ReadRows } from '../../src/authoring/core/rows.ts';
 import type { PartKind } from '../../src/authoring/core/part-kind.ts';
 import { PART_KINDS } from '../../src/authoring/part-kinds.ts';
-import type { OwnTable } from '../../src/authoring/core/state-extension.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 
 interface Cooldown {
@@ -26,15 +27,16 @@ const cooldownKind: PartKind<Cooldown> = {
     if (ms <= 0) throw new InvalidInputError(`the cooldown "${name}" must last longer than 0 ms`);
   },
   table: () => table({ player: t.player.key, endsAt: t.int }),
-  open({ ms }, name, { tables, call }) {
-    const { stored } = tables.find(({ part }) => part === name) as OwnTable;
-    const endsAt = (player: number): number => Number(stored.get(player)?.['endsAt'] ?? 0);
+  open({ ms }, _name, { rows, call }) {
+    const { written, read } = rows();
+    const endsIn = (from: ReadRows) => (player: number) => Number(from.get(player)?.['endsAt'] ?? 0);
+    const endsAt = endsIn(written);
     const start = (player: number): boolean => {
       if (endsAt(player) > call.nowMs) return false;
-      stored.put({ player, endsAt: call.nowMs + ms });
+      written.put({ player, endsAt: call.nowMs + ms });
       return true;
     };
-    return { written: { start, endsAt } satisfies Cooldowns, read: { endsAt } };
+    return { written: { start, endsAt } satisfies Cooldowns, read: { endsAt: endsIn(read) } };
   },
   helpers(features) {
     const names = Object.entries(features).flatMap(([name, { parts }]) =>
@@ -79,6 +81,22 @@ test('commands and queries find what a new kind of part puts on their context', 
 test("a rejected command leaves nothing in the new kind's table", () => {
   const ann = new AuthoredGroup(spellWorld()).player(1);
   assert.deepEqual([ann('spells.cast', { misses: true }), ann('spells.cast', {})], ['missed', 'boom']);
+});
+
+test("a rule finds a new kind's row in another zone", async () => {
+  const parts = { fireball: { kind: 'cooldown', ms: 3_600_000 }, positions };
+  const spells = (startFeature([...PART_KINDS, cooldownKind], 'regional', parts) as Spells).commands({
+    castAt: takes({ target: t.player }, ({ fireball }, { target }) => fireball.start(target)),
+  });
+  const game = await simulate(world({ spells }, { stock: [], apiLevel: 3 }));
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  const paris = { lat: 488_566_000, lon: 23_522_000 };
+  ann.position.enter(paris);
+  bob.position.enter({ lat: 525_200_000, lon: 134_050_000 });
+  await game.split('eu', { at: paris, km: 5 });
+  const target = bob.session.player;
+  assert.equal(await bob.spells.castAt({ target }).orThrow(), true);
+  assert.equal(await ann.spells.castAt({ target }).orThrow(), false);
 });
 
 test("a new kind's helper feature follows the studio's features", () => {

@@ -3,6 +3,7 @@
 // Commands get `parts`, and queries get `reading`. Other features of the log read `beside`, and their commands write
 // `lent`. Subjects plug in at two points: a `PartKind` opens one part, and a `StateExtension` sees the whole state.
 import { supports } from '../../base/api-level.ts';
+import { invariant } from '../../base/errors.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { RowChanges } from '../../world/tables/row-changes.ts';
@@ -30,7 +31,7 @@ import type { FeaturePlan, SavedTable, SavedState } from './plan.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
 import type { Described } from './described.ts';
-import { kindOf } from './part-kind.ts';
+import { kindOf, type PartRows } from './part-kind.ts';
 import type { Reach } from './sight.ts';
 import type { PlannedTable, TablePlans } from './table-plans.ts';
 import type { OwnTable, NewState, StateExtension } from './state-extension.ts';
@@ -149,7 +150,13 @@ function openParts(state: NewState, { parts, reading, beside }: Contexts): void 
   const { plan } = state.feature;
   for (const [name, part] of Object.entries(plan.parts)) {
     const kind = kindOf(plan, part);
-    const opened = kind.open?.(part, name, state);
+    const [written, read] = [parts[name] as WrittenRows, reading[name] as ReadRows];
+    const rows = (): PartRows => {
+      const own = state.tables.find((each) => each.part === name);
+      invariant(own !== undefined, 'only a kind with a table asks for its rows');
+      return { written, read, unwatched: own.stored };
+    };
+    const opened = kind.open?.(part, name, { ...state, rows });
     if (opened === undefined) continue;
     parts[name] = opened.written;
     if ('read' in opened) reading[name] = opened.read;

@@ -4,9 +4,11 @@
 import { invariant } from '../../base/errors.ts';
 import type { Form } from '../../wire/schema.ts';
 import type { Feature } from '../../world/core/feature.ts';
+import type { Table as Stored } from '../../world/tables/table.ts';
 import type { Described } from './described.ts';
 import type { NewState } from './state-extension.ts';
 import type { FeaturePlan, SomeFeature } from './plan.ts';
+import type { ReadRows, Row, WrittenRows } from './rows.ts';
 import type { Table } from './table.ts';
 import type { SomePart } from './some-part.ts';
 
@@ -18,6 +20,20 @@ export interface OpenedPart {
   readonly written: unknown;
   /** Queries get it. Without it, they don't see the part. */
   readonly read?: unknown;
+}
+
+/** The rows of the table that stores a part. Zones, shards and timers notice each use of `written` and `read`. */
+export interface PartRows {
+  readonly written: WrittenRows;
+  readonly read: ReadRows;
+  /** Zones and timers don't notice its use. A kind that takes it must itself tell the zone what a rule needs. */
+  readonly unwatched: Stored<Row>;
+}
+
+/** A new state, as the kind of one part sees it. */
+export interface PartState extends Omit<NewState, 'tables'> {
+  /** Only a kind with `table` may call it. */
+  rows(): PartRows;
 }
 
 /** Its methods run while a world or a state is built, and never for an entry. Convergent features use only `check`. */
@@ -32,7 +48,7 @@ export interface PartKind<Part extends SomePart = SomePart> {
   /** Names the feature whose state `open` needs. */
   needs?(part: Part, feature: Described): string;
   /** Connects the part to a new state of its feature. */
-  open?(part: Part, name: string, state: NewState): OpenedPart;
+  open?(part: Part, name: string, state: PartState): OpenedPart;
   /** Lists the forms of the values that the part stores or sends. */
   forms?(part: Part): readonly Form[];
   /** Says whether the part lets the feature's rules ask about all places. */

@@ -19,7 +19,7 @@ export interface OwnTable {
   readonly stored: Stored<Row>;
 }
 
-/** A state that is being built, as kinds of parts and extensions see it. */
+/** A state that is being built, as extensions see it. */
 export interface NewState {
   readonly feature: Described;
   readonly needed: NeededStates;

@@ -1,7 +1,6 @@
 // Plugs layers into the core. A table stores a layer's edits, and rules get tiles in place of its rows.
 import { PLOTS } from '../../world/terrain/terrain.ts';
 import type { TablesState } from '../../world/tables/of-tables.ts';
-import type { OwnTable } from '../core/state-extension.ts';
 import type { PartKind } from '../core/part-kind.ts';
 import type { Layer } from './layer-api.ts';
 import { joinLayer } from './rule-layers.ts';
@@ -11,9 +10,9 @@ export const layerKind: PartKind<Layer> = {
   table: (layer) => layer['~layer'].table,
   // A layer's row holds hundreds of tiles.
   isUnarchived: true,
-  open(_layer, name, { feature, needed, tables, call, watched }) {
-    const { stored } = tables.find(({ part }) => part === name) as OwnTable;
-    const [written, read] = joinLayer(feature.plan, needed, stored, call);
+  open(_layer, _name, { feature, needed, rows, call, watched }) {
+    // Tiles report their own use to the zone.
+    const [written, read] = joinLayer(feature.plan, needed, rows().unwatched, call);
     // A tile also depends on whether its map is open.
     watched.set(PLOTS, { undoLog: (needed.get(PLOTS) as TablesState | undefined)?.undoLog, readsTables: true });
     return { written, read };
