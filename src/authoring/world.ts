@@ -35,6 +35,7 @@ import {
   tradeLimitsBy,
   type WorldOptions,
 } from './options/world-options.ts';
+import { refuseKindTables } from './options/refuse-kind-tables.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
 import { bagStaffCalls } from './bags/bag-staff.ts';
@@ -167,6 +168,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseHearing(name, plan);
   refuseLooks(name, plan);
   refuseTradeRules(name, plan);
+  refuseKindTables(name, plan);
   refuseOwners(name, plan);
   refuseDecimals(name, plan);
   refuseBags(name, o.maps === undefined ? plan : { ...plan, maps: o.maps });

@@ -1,10 +1,22 @@
 // A new kind of part brings its check, its table, its context and its helper feature. The core doesn't know it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type AuthoredFeature, type Capability, feature, positions, reject, t, table, takes, world } from 'bluemarble';
+import {
+  type AuthoredFeature,
+  type Capability,
+  feature,
+  holdings,
+  positions,
+  reject,
+  t,
+  table,
+  takes,
+  world,
+} from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { startFeature } from '../../src/authoring/builder/feature.ts';
+import type { Table } from '../../src/authoring/core/table.ts';
 import type { ReadRows } from '../../src/authoring/core/rows.ts';
 import type { PartKind } from '../../src/authoring/core/part-kind.ts';
 import { PART_KINDS } from '../../src/authoring/part-kinds.ts';
@@ -110,6 +122,37 @@ test("a new kind's helper feature follows the studio's features", () => {
 
 test('a new kind refuses a bad part when its feature is defined', () => {
   assert.throws(() => spellsWith({ kind: 'cooldown', ms: 0 }), /the cooldown "fireball" must last longer than 0 ms/);
+});
+
+function worldStoring(guarantee: string, stored: Table): unknown {
+  const kinds = [...PART_KINDS, { ...cooldownKind, table: () => stored }];
+  const spells = startFeature(kinds, guarantee, { fireball: { kind: 'cooldown', ms: 1 } }) as Spells;
+  return world({ spells }, { stock: [], apiLevel: 3 });
+}
+
+test("world() checks the owner of a new kind's table", () => {
+  const owned = table({ player: t.player.key }).ownedBy('player');
+  worldStoring('linearizable', owned);
+  assert.throws(() => worldStoring('regional', owned), /spells.fireball has an owner, but its feature is regional/);
+  const unique = table({ player: t.player.key, slot: t.int.unique }).ownedBy('player');
+  assert.throws(() => worldStoring('linearizable', unique), /no log could keep "slot" unique/);
+});
+
+test("world() refuses a new kind's table in a feature without a log", () => {
+  for (const guarantee of ['convergent', 'tunable'])
+    assert.throws(() => worldStoring(guarantee, table({ player: t.player.key })), /spells.fireball needs a log/);
+});
+
+test("world() refuses the columns of a new kind's table that sight, doors and bags would ignore", () => {
+  const goods = holdings.with({ kinds: [{ kind: 'rope' }] });
+  const placed = { id: t.id, place: t.place };
+  const tables = [
+    table({ ...placed, odd: t.int.seen }),
+    table({ ...placed, odd: t.flag.blocks }),
+    table({ ...placed, odd: goods.bag(1) }),
+    table({ ...placed, odd: t.player }).shownTo('odd'),
+  ];
+  for (const each of tables) assert.throws(() => worldStoring('regional', each), /move "odd" to a part made with/);
 });
 
 test('feature() refuses a part whose kind is not in the list', () => {

@@ -4,9 +4,10 @@
 import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
+import { storedTables } from '../core/part-kind.ts';
 import type { FeaturePlan } from '../core/plan.ts';
 import { partNamed } from '../core/push.ts';
-import { type Table, isTable } from '../core/table.ts';
+import type { Table } from '../core/table.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function refuseOwners(feature: string, plan: FeaturePlan): void {
@@ -14,8 +15,8 @@ export function refuseOwners(feature: string, plan: FeaturePlan): void {
     const first = featureFault(plan) ?? fault;
     if (first !== undefined) throw new InvalidInputError(`${subject} has an owner, ${first}`);
   };
-  for (const [name, part] of Object.entries(plan.parts))
-    if (isTable(part) && part.owner !== undefined) refuse(`${feature}.${name}`, tableFault(part, part.owner));
+  for (const [name, table] of storedTables(plan))
+    if (table.owner !== undefined) refuse(`${feature}.${name}`, tableFault(table, table.owner));
   for (const { from, event, owner } of plan.taken)
     if (owner !== undefined)
       refuse(`${feature} on ${event}`, ownerFault(partNamed(from?.parts ?? {}, event, 'event'), owner));
