@@ -1,18 +1,7 @@
 // A new kind of part brings its check, its table, its context and its helper feature. The core doesn't know it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import {
-  type AuthoredFeature,
-  type Capability,
-  feature,
-  holdings,
-  positions,
-  reject,
-  t,
-  table,
-  takes,
-  world,
-} from 'bluemarble';
+import { type AuthoredFeature, type Capability, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { startFeature } from '../../src/authoring/builder/feature.ts';
@@ -96,19 +85,25 @@ test("a rejected command leaves nothing in the new kind's table", () => {
 });
 
 test("a rule finds a new kind's row in another zone", async () => {
-  const parts = { fireball: { kind: 'cooldown', ms: 3_600_000 }, positions };
-  const spells = (startFeature([...PART_KINDS, cooldownKind], 'regional', parts) as Spells).commands({
-    castAt: takes({ target: t.player }, ({ fireball }, { target }) => fireball.start(target)),
-  });
+  const parts = { fireball: { kind: 'cooldown', ms: 3_600_000 } };
+  const regional = startFeature([...PART_KINDS, cooldownKind], 'regional', parts) as Spells;
+  // With `joined`, each row follows its player.
+  const spells = regional
+    .joined(() => {})
+    .commands({
+      castAt: takes({ target: t.player }, ({ fireball }, { target }) => fireball.start(target)),
+    });
   const game = await simulate(world({ spells }, { stock: [], apiLevel: 3 }));
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   const paris = { lat: 488_566_000, lon: 23_522_000 };
   ann.position.enter(paris);
   bob.position.enter({ lat: 525_200_000, lon: 134_050_000 });
+  await game.pass('3 s');
+  for (const player of [ann, bob]) await player.spells.castAt({ target: player.session.player }).orThrow();
   await game.split('eu', { at: paris, km: 5 });
-  const target = bob.session.player;
-  assert.equal(await bob.spells.castAt({ target }).orThrow(), true);
-  assert.equal(await ann.spells.castAt({ target }).orThrow(), false);
+  await game.pass('5 s');
+  assert.equal(await ann.spells.castAt({ target: bob.session.player }).orThrow(), false);
+  assert.equal(await bob.spells.castAt({ target: ann.session.player }).orThrow(), false);
 });
 
 test("a new kind's helper feature follows the studio's features", () => {
