@@ -11,6 +11,7 @@ import {
   type ModuleCode,
 } from '../../adapters/node/code/module-file.ts';
 import { tryKept } from '../../adapters/node/code/kept-module.ts';
+import { secondCopyIn } from '../../adapters/node/code/own-imports.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { withEconomyActions } from '../../presets/goods-deeds.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
@@ -94,10 +95,17 @@ export async function proveKept({ file, features, retired, code }: WorldFile): P
   throw new StartError(`${file} has other features or tables in the copy that servers would run. ${cure}`);
 }
 
-/** A sentence for each file that the code reads, and that the world doesn't keep. */
-export function unkeptNotes({ code }: WorldFile): readonly string[] {
+/** Warns of a second copy of this package, and of each file that the code reads but the world doesn't keep. */
+export function unkeptNotes({ file, code }: WorldFile): readonly string[] {
+  if (code === undefined) return [];
   const advice = 'Each server reads it from its own disk, so no rule may depend on it.';
-  return code?.reads.leftOut.map((sentence) => `${sentence} ${advice}`) ?? [];
+  const notes = code.reads.leftOut.map((sentence) => `${sentence} ${advice}`);
+  const copy = secondCopyIn(code.sources);
+  if (copy === undefined) return notes;
+  const warning =
+    `${file} imports a second copy of BlueMarble (${copy}), so its rules and changes may fail. ` +
+    'Install the BlueMarble that runs this command, or run `npx bluemarble` in the project.';
+  return [warning, ...notes];
 }
 
 function awaiting(file: string): StartError {

@@ -3,9 +3,10 @@
 // `kept-module.ts` calls it. Only `package.json` says which file an export has today.
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { StartError } from '../start-error.ts';
 import { exportOfKeptPath, keptPathOf } from './frozen/kept-paths.ts';
-import { OURS } from './import-trace.ts';
+import { type ModuleSource, OURS } from './import-trace.ts';
 
 export interface OwnImport {
   /** Such as `bluemarble/stock`. Releases up to 0.3.0 don't write it, and only a clone can import a file without one. */
@@ -36,6 +37,13 @@ export function urlOfOwnImport({ ours, export: name = exportOfKeptPath(ours) }: 
   throw new StartError(
     `This world's code imports ${name}, which this release lacks. Start it with a newer BlueMarble.`,
   );
+}
+
+/** Returns the path of a module that the code imports from another copy of this package, if there is one. */
+export function secondCopyIn(sources: readonly ModuleSource[]): string | undefined {
+  const imports = sources.flatMap((source) => [...source.imports]);
+  const [, url] = imports.find(([name, url]) => /^bluemarble(\/|$)/.test(name) && !url.startsWith(OURS)) ?? [];
+  return url && fileURLToPath(url);
 }
 
 function exportedUrls(): ReadonlyMap<string, string> {
