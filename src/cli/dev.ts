@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import { bucketAddress } from '../adapters/buckets/address.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
+import { PING_MS_MAX, pingOf } from '../base/ping.ts';
 import type { News } from '../dev/development.ts';
 import type { PastTime } from '../host/core/past-time.ts';
 import { EXIT_HELP, folder, pastTime, PORT, wholeNumber } from './options.ts';
@@ -27,6 +28,8 @@ interface DevOptions {
   readonly port: number;
   readonly page?: string;
   readonly json: boolean;
+  readonly ping: number;
+  readonly jitter: number;
   readonly at?: PastTime;
   readonly backup?: string;
 }
@@ -43,6 +46,13 @@ export function devCommand(program: Command, script: string): void {
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
     .option('--data <folder>', 'where the world stores its data', folder, folder(DEV_FOLDER))
     .option('--reset', 'delete the data of earlier runs first', false)
+    .option(
+      '--ping <ms>',
+      "delay players' frames, so that a round trip takes this long",
+      wholeNumber(0, PING_MS_MAX),
+      0,
+    )
+    .option('--jitter <ms>', 'with --ping: vary each round trip by up to this much', wholeNumber(0, PING_MS_MAX), 0)
     .option('--at <time>', 'run a copy of your real world as it was then, such as 14:05 (UTC) or "10m ago"', pastTime)
     .option('--backup <address>', "with --at: the continuous backup (default: the real world's)", bucketAddress)
     .option('--json', 'print events as lines of JSON', false)
@@ -60,6 +70,7 @@ Examples:
   bluemarble dev
   bluemarble dev my-world.ts --page ./page
   bluemarble dev --reset
+  bluemarble dev --ping 150 --jitter 30
   bluemarble dev --at "10m ago"
 ${EXIT_HELP}`,
     )
@@ -77,6 +88,8 @@ async function runPast(options: DevOptions, command: Command, script: string): P
       `The copy runs the code of its time. Leave the file out, and then run \`bluemarble publish FILE --data ${PAST_FOLDER}\`.`,
     );
   }
+  if (options.ping + options.jitter > 0)
+    throw new StartError("A copy of your real world can't delay frames. Leave out --ping and --jitter, or --at.");
   const isGiven = (name: string): boolean => command.getOptionValueSource(name) !== 'default';
   const copy = {
     of: { folder: isGiven('data') ? options.data : folder(DATA_FOLDER), address: options.backup },
@@ -91,7 +104,9 @@ async function runPast(options: DevOptions, command: Command, script: string): P
   );
 }
 
-async function run(file: string, { port, page, data, reset: isAnew, json: isJson }: DevOptions): Promise<void> {
+async function run(file: string, options: DevOptions): Promise<void> {
+  const { port, page, data, reset: isAnew, json: isJson, ping: pingMs, jitter: jitterMs } = options;
+  if (jitterMs > pingMs) throw new StartError("--jitter can't be larger than --ping. Try --ping 150 --jitter 30.");
   const { Development } = await import('../dev/development.ts');
   const { watchDevHangs } = await import('../dev/dev-hangs.ts');
   const { catchStrayFaults } = await import('../adapters/node/processes/stray-faults.ts');
@@ -105,6 +120,7 @@ async function run(file: string, { port, page, data, reset: isAnew, json: isJson
     folder: data,
     isAnew,
     version: version(),
+    ping: pingOf(pingMs, jitterMs),
     notify(news) {
       if (news.kind === 'ready') ({ address } = news);
       terminal.print(`${isJson ? JSON.stringify(news) : sentenceOf(news)}\n`);
@@ -122,6 +138,7 @@ async function run(file: string, { port, page, data, reset: isAnew, json: isJson
   let closePage: (() => Promise<void>) | undefined;
   try {
     await development.start();
+    if (pingMs > 0) terminal.note(`Players have a ping of ${pingMs} ms, with ${jitterMs} ms of jitter.\n`);
     if (page !== undefined) {
       const { openGamePage } = await import('../adapters/node/http/game-page.ts');
       const served = await openGamePage({ folder: page, port: port - BELOW_WORLD, gateways: () => address });

@@ -1,6 +1,8 @@
 // What an author sees of a world that takes each saved file: when one is in force, and what is wrong with it.
 //
 // `cli/dev.ts` runs it until Ctrl-C. Only the first file of a new world must be right: later the world goes on as it was.
+import type { Ping } from '../base/ping.ts';
+import { Random } from '../base/random.ts';
 import { shellWord } from '../base/shell-word.ts';
 import type { Fault } from '../world/core/entry-work.ts';
 import { callClause, type CallFacts, reportOf } from '../world/core/fault-report.ts';
@@ -31,6 +33,7 @@ import type { NodePlan } from '../services/topology/topology.ts';
 import { hearFindings, withWayOut } from '../world/findings/findings.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
+import { delayedPlayers } from './delayed-players.ts';
 import { DevWorld } from './dev-world.ts';
 import { compareSealed } from './two-processes.ts';
 import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
@@ -78,6 +81,8 @@ export interface DevelopmentOptions {
   /** The data of earlier runs are removed. */
   readonly isAnew: boolean;
   readonly version: string;
+  /** Delays all frames between players and gateways. */
+  readonly ping?: Ping | undefined;
   notify(news: News): void;
   /** The world can't go on by a fault of ours. */
   fail(cause: unknown): void;
@@ -127,7 +132,7 @@ export class Development {
     this.#open.push(() => world.stop());
     const isInForce = await world.begin(read);
     if (isInForce) this.#digest = read?.digest ?? '';
-    for (const node of nodes) this.#open.push(await openNodeServer(world, node, folder.key));
+    for (const node of nodes) this.#open.push(await openNodeServer(world, node, folder.key, this.#o.ping));
     this.#page = await openDevPage(world, { kept: () => folder.world ?? notBegun(), clock });
     const page = this.#page;
     // Players hear from their nodes that they are to go, before the ports close.
@@ -296,13 +301,15 @@ async function openNodeServer(
   world: DevWorld,
   { id, host, httpPort }: NodePlan,
   key: Uint8Array,
+  ping: Ping | undefined,
 ): Promise<() => Promise<void>> {
   const node = world.node(id);
+  const players = node.players && ping ? delayedPlayers(node.players, ping, clock, new Random(id)) : node.players;
   const listener = await openHttp({
     host,
     port: httpPort,
     logger: { log: () => undefined },
-    ...(node.players && { players: node.players }),
+    ...(players && { players }),
     routes: routesOf(node),
     supervisors: forSupervisors(node, key),
     outside: node.call,

@@ -5,6 +5,7 @@
 import { authoredWith, API_LEVEL } from '../../base/api-level.ts';
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
+import type { Ping } from '../../base/ping.ts';
 import { Random } from '../../base/random.ts';
 import type { NamedFeatures } from '../../presets/changes/former-world.ts';
 import { withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
@@ -96,6 +97,7 @@ export interface GameOptions {
   readonly isDrawn?: boolean;
   /** Whether players use the shipped client and the nodes' own spaces. */
   readonly walking?: boolean;
+  readonly ping?: Ping | undefined;
   readonly effects?: AnyStandIns | undefined;
   readonly copy?: CopiedWorld | undefined;
   /** Changes the calm clocks, links and disks of a game. Only our own tests set it. */
@@ -333,6 +335,7 @@ export class SimulatedGame implements Growth {
       rules: this.#rules,
       random: this.#random,
       walking: this.#isWalking,
+      ping: this.#options.ping,
       hearsCalls: this.#isWalking || this.#isFaithful,
     };
     return new TestPlayer(surrounding, name, region);

@@ -2,7 +2,9 @@
 //
 // `simulated-client.ts` opens one each time the client dials. No frame is lost while it's open. Pushes take no time,
 // so a test that has a call's answer has also heard the pushes that left the gateway with it. A walking
-// player's frames keep their order instead, as on a real connection.
+// player's frames keep their order instead, as on a real connection. With a ping, all frames do.
+import { OneWay, type Ping } from '../../base/ping.ts';
+import type { Random } from '../../base/random.ts';
 import type { PlayerLink, PlayerListener } from '../../runtime/ports.ts';
 import { parseServerFrame } from '../../wire/clients/player.ts';
 import type { VirtualProcess } from '../machine/process.ts';
@@ -16,7 +18,14 @@ export interface GatewayEnd {
   readonly players: PlayerListener;
 }
 
+/** The delay of one player's connections. Its jitter has a stream of chance of its own. */
+export interface Delay {
+  readonly ping: Ping;
+  readonly random: Random;
+}
+
 export interface ClientEnd {
+  readonly delay: Delay | undefined;
   /** The client's number for this connection. */
   readonly number: number;
   received(text: string): void;
@@ -31,12 +40,17 @@ export class GatewayLink {
   readonly #queue: EventQueue;
   readonly #gateway: GatewayEnd;
   readonly #link: PlayerLink;
+  readonly #inward: OneWay | undefined;
+  readonly #outward: OneWay | undefined;
   #isClosed = false;
 
   constructor(queue: EventQueue, gateway: GatewayEnd, client: ClientEnd) {
     this.number = client.number;
     this.#queue = queue;
     this.#gateway = gateway;
+    const { delay } = client;
+    this.#inward = delay && new OneWay(delay.ping, delay.random);
+    this.#outward = delay && new OneWay(delay.ping, delay.random);
     this.#link = {
       number: client.number,
       sendText: (text) =>
@@ -82,12 +96,17 @@ export class GatewayLink {
 
   #toGateway(arrive: (players: PlayerListener) => void): void {
     const { life, players } = this.#gateway;
-    this.#queue.after(TRAVEL_US, () => life.take('frames', () => arrive(players)));
+    this.#travel(this.#inward, TRAVEL_US, () => life.take('frames', () => arrive(players)));
   }
 
   #toClient(travelUs: number, arrive: () => void): boolean {
     if (this.#isClosed || this.isDead) return false;
-    this.#queue.after(travelUs, arrive);
+    this.#travel(this.#outward, travelUs, arrive);
     return true;
+  }
+
+  #travel(way: OneWay | undefined, travelUs: number, arrive: () => void): void {
+    if (way === undefined) this.#queue.after(travelUs, arrive);
+    else this.#queue.at(way.arrivalMs(this.#queue.nowUs / 1_000) * 1_000, arrive);
   }
 }

@@ -2,6 +2,7 @@
 //
 // Nobody inside imports it. `game.ts` is what they play in, and decision 37 says why it is so.
 import { InvalidInputError } from '../../base/errors.ts';
+import { pingOf } from '../../base/ping.ts';
 import type { CallOptions } from '../../client/calls.ts';
 import type { TypedLayers } from '../../client/map-layers.ts';
 import type { Characters } from '../../client/characters.ts';
@@ -120,6 +121,10 @@ export interface SimulateOptions {
   readonly zones?: number | readonly SplitOptions[];
   /** Plays the test with shards and zones. It fails at its end if a world without them would have behaved differently. */
   readonly twin?: boolean | TwinOptions;
+  /** The time of a round trip between each player and their gateway, up to 1,000. The default is almost none. */
+  readonly pingMs?: number;
+  /** Each round trip takes up to this much more or less than `pingMs`. Frames keep their order. The default is 0. */
+  readonly jitterMs?: number;
 }
 
 /** The option of `simulate` for a world with effects. */
@@ -172,6 +177,8 @@ export async function simulate<World extends readonly Feature[], Result>(
     zones,
     twin = false,
     walking,
+    pingMs,
+    jitterMs,
     effects,
     hasOlderShards,
   }: Partial<WalkingOptions> & { readonly effects?: unknown } & { readonly hasOlderShards?: boolean } = {},
@@ -185,6 +192,7 @@ export async function simulate<World extends readonly Feature[], Result>(
     regions,
     ...divided,
     walking: walking === true,
+    ping: pingOf(pingMs, jitterMs),
     effects: effects as AnyStandIns | undefined,
   });
   await simulated.start();

@@ -2,6 +2,7 @@
 //
 // `game.ts` makes one for each name. The client logs in at a real gateway, which applies its limits and sanctions.
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
+import type { Ping } from '../../base/ping.ts';
 import type { Random } from '../../base/random.ts';
 import type { CallOptions } from '../../client/calls.ts';
 import {
@@ -44,6 +45,7 @@ export interface Surrounding {
   readonly rules: WatchedRules;
   readonly random: Random;
   readonly walking: boolean;
+  readonly ping: Ping | undefined;
   /** Whether a client refuses calls that gateways haven't described, as the shipped one does. */
   readonly hearsCalls: boolean;
 }
@@ -66,7 +68,7 @@ export class TestPlayer implements Carrier {
   #watchState: (state: ClientState) => void = () => {};
 
   constructor(surrounding: Surrounding, name: string, region: RegionPlan) {
-    const { judged, random, story } = surrounding;
+    const { judged, random, story, ping } = surrounding;
     this.name = name;
     this.region = region;
     this.#o = surrounding;
@@ -75,6 +77,7 @@ export class TestPlayer implements Carrier {
     this.#client = new (surrounding.walking ? WalkingClient : SimulatedClient)({
       cluster: judged.cluster,
       random: random.split(name),
+      delay: ping && { ping, random: random.split(`jitter of ${name}`) },
       region,
       heardCalls: this.#heardCalls,
       pushed: (push, value) => this.#pushed(push, value),

@@ -14,7 +14,7 @@ import { ClientSession, type ClientState, type SessionEffect, type SessionOption
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Scheduled } from '../machine/queue.ts';
-import { type GatewayEnd, GatewayLink } from './gateway-link.ts';
+import { type Delay, type GatewayEnd, GatewayLink } from './gateway-link.ts';
 
 /** The defaults of `connect` in `bluemarble/client`. */
 const LIMITS: BookLimits = { deadlineMs: 15_000, unavailableMs: 5_000, outstandingMax: 64, waitingMax: 1_024 };
@@ -26,6 +26,7 @@ type Settle = (outcome: Outcome<unknown>) => void;
 export interface SimulatedClientOptions {
   readonly cluster: Cluster;
   readonly random: Random;
+  readonly delay: Delay | undefined;
   /** The client connects to this region's gateway first. */
   readonly region: RegionPlan;
   /** Gateways describe the world's calls to it. */
@@ -151,6 +152,7 @@ export class SimulatedClient {
     this.#gateway = found.node;
     this.#link = new GatewayLink(this.#o.cluster.world.queue, found, {
       number,
+      delay: this.#o.delay,
       received: (text) => this.#run(this.#session.received(number, readFrames(text), this.#nowMs)),
       closed: (code) => this.#closed(number, code),
     });

@@ -12,7 +12,6 @@ import { askWorld } from '../../client/player.ts';
 import type { Proof } from '../../client/proofs.ts';
 import type { ClientState } from '../../client/session.ts';
 import { parseServerFrame } from '../../wire/clients/player.ts';
-import type { Cluster } from '../cluster/cluster.ts';
 import type { EventQueue } from '../machine/queue.ts';
 import { GatewayLink } from './gateway-link.ts';
 import { BROKEN, sessionOptionsOf, type SimulatedClientOptions } from './simulated-client.ts';
@@ -74,7 +73,7 @@ export class WalkingClient {
   }
 
   #socketClass(): SocketConstructor {
-    const { cluster } = this.#o;
+    const options = this.#o;
     const overhear = (text: string): void => this.#listenTo(text);
     const dialled = (socket: VirtualSocket): void => {
       if (this.#socket !== undefined && this.#socket.node !== socket.node)
@@ -84,7 +83,7 @@ export class WalkingClient {
     let links = 0;
     return class extends VirtualSocket {
       constructor(url: string) {
-        super(cluster, Number.parseInt(url.slice(ADDRESS.length), 10), ++links, overhear);
+        super(options, Number.parseInt(url.slice(ADDRESS.length), 10), ++links, overhear);
         dialled(this);
       }
     };
@@ -108,7 +107,9 @@ class VirtualSocket implements Socket {
   readonly #listeners = new Map<string, (event: never) => void>();
   readonly #link: GatewayLink | undefined;
 
-  constructor({ regions, world: { queue } }: Cluster, node: number, number: number, overhear: (text: string) => void) {
+  constructor(options: SimulatedClientOptions, node: number, number: number, overhear: (text: string) => void) {
+    const { regions, world } = options.cluster;
+    const { queue } = world;
     this.node = node;
     const { life, running } = regions.get(node) ?? {};
     if (life === undefined || running?.players === undefined) {
@@ -118,6 +119,7 @@ class VirtualSocket implements Socket {
     const gateway = { life, players: running.players };
     this.#link = new GatewayLink(queue, gateway, {
       number,
+      delay: options.delay,
       received: (data) => {
         overhear(data);
         this.#report('message', { data });
