@@ -209,8 +209,9 @@ function ofStudios(
 }
 
 /** Returns the hooks of a feature whose rows players see. */
-function showing(shown: ShownParts): Pick<Feature<FeatureState & WithPlots>, 'shown' | 'after'> {
+function showing(shown: ShownParts): Pick<Feature<FeatureState & WithPlots>, 'shown' | 'playerTables' | 'after'> {
   return {
+    playerTables: shown.playerTables,
     shown: ({ tables, plots }) => withGates(shown.all(tables), plots),
     after({ undoLog, tables, plots }, { tell }) {
       const rows = shown.changed(undoLog.changed(), tables);

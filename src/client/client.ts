@@ -5,6 +5,7 @@
 import { Connection, type InLine, type Listeners, type Motion, type SocketConstructor } from './connection.ts';
 import { type CallOptions, NO_OPTIONS } from './calls.ts';
 import type { ClientClock } from './client-clock.ts';
+import { type Figure, Figures } from './figures.ts';
 import type { WalkProgress } from './gait.ts';
 import type { KnownCalls } from './known-calls.ts';
 import { knownFields } from './known-fields.ts';
@@ -55,6 +56,7 @@ export type Stop = () => void;
 export class Client {
   readonly #connection: Connection;
   readonly #calls: KnownCalls;
+  readonly #figures = new Figures();
   readonly #pushListeners = new Map<string, Set<(value: unknown) => void>>();
   readonly #stateListeners = new Set<(state: ClientState) => void>();
   readonly #motionListeners = new Set<(motion: Motion) => void>();
@@ -119,6 +121,21 @@ export class Client {
   /** The player's own position on `map`, in tiles. */
   get point(): Point | undefined {
     return this.#connection.stay.point;
+  }
+
+  /** The world's time in Unix milliseconds, as rules have it in `now`. */
+  get now(): number {
+    return this.#connection.worldClock.now;
+  }
+
+  /** The usual time of a round trip to the gateway. */
+  get pingMs(): number {
+    return this.#connection.worldClock.pingMs;
+  }
+
+  /** Returns the players and things in sight, with positions for drawing. `of` picks one table, or `players`. */
+  figures(of?: string): readonly Figure[] {
+    return this.#figures.list(this.#connection.surroundings, this.#calls.playerTables ?? [], of);
   }
 
   /** Returns a layer by its feature and name, such as `building.land`. */

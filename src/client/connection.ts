@@ -5,6 +5,7 @@
 // neither an exception nor a call made in there can disturb the order of effects.
 import type { Request } from './calls.ts';
 import { type ClientClock, realClock } from './client-clock.ts';
+import type { Surroundings } from './figures.ts';
 import type { WalkProgress } from './gait.ts';
 import { GatewaySocket, type Socket, type SocketConstructor } from './gateway-socket.ts';
 import { knownFields } from './known-fields.ts';
@@ -20,6 +21,7 @@ import {
   type StoredSession,
 } from './session.ts';
 import { type ThingChange, ThingsInSight } from './things.ts';
+import { type GatewayAsker, WorldClock } from './world-clock.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import { CHUNKS_PUSH } from '../wire/space/chunks.ts';
@@ -68,6 +70,7 @@ export type InLine = (place: number) => void;
 export class Connection {
   readonly session: ClientSession;
   readonly stay: MapStay;
+  readonly worldClock: WorldClock;
   readonly #listeners: Listeners;
   readonly #Socket: SocketConstructor;
   readonly #clock: ClientClock;
@@ -108,12 +111,17 @@ export class Connection {
     this.session = new ClientSession(options);
     this.#Socket = Socket;
     this.#listeners = listeners;
+    const asker: GatewayAsker = {
+      clock,
+      isReady: () => this.session.state === 'ready',
+      ask: (call, args, settle) => this.#askPosition(call, args, settle),
+    };
+    this.worldClock = new WorldClock(asker);
     this.stay = new MapStay({
+      ...asker,
       lane: this.#lane,
       others: () => this.others,
       things: () => this.#things.at(this.#nowMs),
-      isReady: () => this.session.state === 'ready',
-      ask: (call, args, settle) => this.#askPosition(call, args, settle),
       after: (ms, then) => clock.after(ms, then),
       tell: (motion) => this.#tellMotion(motion),
     });
@@ -132,6 +140,12 @@ export class Connection {
   get things(): ReadonlyMap<number, SeenThing> {
     this.wantThings();
     return this.#things.at(this.#nowMs);
+  }
+
+  get surroundings(): Surroundings {
+    const { map, isOnMap } = this.stay;
+    const place = isOnMap && map === undefined ? undefined : this.#lane.place;
+    return { nowMs: this.#nowMs, player: this.#player, place, map, others: this.others, things: this.things };
   }
 
   wantThings(): void {
@@ -361,6 +375,7 @@ export class Connection {
       case 'state':
         if (effect.state === 'ready') this.#linked();
         else this.#unlinked();
+        this.worldClock.linkChanged();
         return queueMicrotask(() => this.#listeners.state(effect.state));
     }
   }

@@ -13,7 +13,7 @@ import { UNWATCH, WATCH } from '../wire/clients/live-queries.ts';
 const RESERVED: readonly string[] = ['account', 'holdings', 'names', 'position', 'trade'];
 
 /** Finds a call by its name, `feature.call`. */
-export type KnownCalls = Pick<ReadonlyMap<string, PlayedCall>, 'get'>;
+export type KnownCalls = Pick<ReadonlyMap<string, PlayedCall>, 'get'> & { readonly playerTables?: readonly string[] };
 
 /** Throws `InvalidInputError` for calls that no gateway could tell from others, or would take. */
 export function knownCalls(own: OwnCalls): ReadonlyMap<string, PlayedCall> {
@@ -58,6 +58,8 @@ const ofGateways: ReadonlyMap<string, PlayedCall> = new Map(
 );
 
 export class HeardCalls implements KnownCalls {
+  /** The rows of these tables move with their players. */
+  playerTables: readonly string[] = [];
   #version = '';
   /** The first gateways of 0.1.0 describe nothing, and have the stock world's calls. */
   #calls: ReadonlyMap<string, PlayedCall> = knownCalls({});
@@ -69,7 +71,8 @@ export class HeardCalls implements KnownCalls {
 
   /** Throws `InvalidInputError` for what no gateway sends. */
   heard(value: unknown): void {
-    const { version, calls } = readCalls(value);
+    const { version, calls, playerTables } = readCalls(value);
+    this.playerTables = playerTables;
     this.#version = version;
     this.#calls = calls;
   }

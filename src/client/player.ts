@@ -9,12 +9,14 @@ import type { Client } from './client.ts';
 import type { DeviceKeys } from './device-keys.ts';
 import type { Motion } from './connection.ts';
 import { type Carrier, facing, partOf } from './facing.ts';
+import { type Figure, type FigureView, tracker } from './figures.ts';
 import type { WalkProgress } from './gait.ts';
 import type { HeardCalls } from './known-calls.ts';
 import type { TypedLayers } from './map-layers.ts';
 import type { Seen } from './motion.ts';
 import type { PlayerMap } from './player-map.ts';
 import type { ClientState, StoredSession } from './session.ts';
+import type { TypedFigures } from './typed-figures.ts';
 import { type TypedThings, typedThings } from './typed-things.ts';
 import type { ThingChange } from './things.ts';
 import { Watches } from './watches.ts';
@@ -37,6 +39,13 @@ export interface Session {
   readonly place: number | undefined;
   /** The value to pass to `resume` in another process, or after a page reload. Keep it secret. */
   readonly stored: StoredSession | undefined;
+  /**
+   * The world's time in Unix milliseconds, as rules have it in `now`. The first read starts the measuring. Until the
+   * answer, one ping later, you get the device's time.
+   */
+  readonly now: number;
+  /** The usual time of a round trip to the gateway. It's 0 until one ping after the first read. */
+  readonly pingMs: number;
   /** Listens for changes of `state`. */
   on(listener: (state: ClientState) => void): Stop;
   /** Listens for commands that were acknowledged with `one` and then lost in a failover. */
@@ -90,6 +99,8 @@ export interface Position {
    * assigns.
    */
   readonly things: ReadonlyMap<number, SeenThing>;
+  /** All players and things in sight, the own player too, with smooth positions for drawing. Read it in each frame. */
+  readonly figures: readonly Figure[];
   /** Listens for things that come into sight, change or disappear. */
   onThing(listener: (change: ThingChange) => void): Stop;
   /** Listens for ticks, corrections, maps and changed tiles, and for the player entering a region or dropping out of the world. */
@@ -106,7 +117,7 @@ interface Own<World> {
   /** The player's log-in and connection. */
   readonly session: Session;
   /** The player's position, and the players and things in sight. */
-  readonly position: Position & TypedThings<World, ThingInSight> & TypedLayers<World>;
+  readonly position: Position & TypedThings<World, ThingInSight> & TypedLayers<World> & TypedFigures<World>;
   /** The ways in which the player logs in, and the account's characters. All characters share it. */
   readonly account: Account<World, Player<World>>;
 }
@@ -237,6 +248,12 @@ function sessionOf(client: Client): Session {
     get stored() {
       return client.session;
     },
+    get now() {
+      return client.now;
+    },
+    get pingMs() {
+      return client.pingMs;
+    },
     on: (listener) => client.onState(listener),
     onRegionLost: (listener) => client.onRegionLost(listener),
     close: () => client.close(),
@@ -278,7 +295,14 @@ export function positionOf(client: Client, carrier: Carrier): Position {
     get things() {
       return client.things;
     },
-    // Only the world's type knows this method.
+    get figures() {
+      return client.figures();
+    },
+    // Only the world's type knows these methods.
+    ...{
+      figuresOf: (of: string) => client.figures(of),
+      track: (of: string, add: (figure: Figure) => FigureView) => tracker(() => client.figures(of), add),
+    },
     ...{ layer: (name: string) => client.layer(name) },
     onThing: (listener) => client.onThing(listener),
     on: (listener) => client.onMotion(listener),

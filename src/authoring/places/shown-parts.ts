@@ -24,6 +24,7 @@ interface ShownTable {
   /** `feature.table`. */
   readonly of: string;
   readonly place: string;
+  readonly isOfPlayers: boolean;
   readonly columns: readonly string[];
   /** This column says who sees a row. */
   readonly audience: string | undefined;
@@ -42,6 +43,11 @@ export class ShownParts {
 
   get isEmpty(): boolean {
     return this.#tables.size === 0;
+  }
+
+  /** The rows of these tables are wherever their players are. */
+  get playerTables(): readonly string[] {
+    return [...this.#tables.values()].filter(({ isOfPlayers }) => isOfPlayers).map(({ of }) => of);
   }
 
   /** The columns that players see of the table `feature.table`; `undefined` if they don't see its rows. */
@@ -146,7 +152,7 @@ function shownTable(of: string, table: Table): ShownTable | undefined {
       `what players see of a row has at most ${SEEN_ROW_MAX} characters, and one of ${of} can have ${characters}: make texts shorter, or show fewer columns`,
     );
   }
-  return { of, place, columns, audience: table.audience };
+  return { of, place, isOfPlayers: having(table, 'place').length === 0, columns, audience: table.audience };
 }
 
 /** A row with a player for its key is where the player is. */

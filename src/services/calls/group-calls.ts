@@ -87,8 +87,9 @@ export function describedCalls(calls: ReadonlyMap<string, GroupCall>): Described
       played.map(([name, { mode, feature }]): [string, PlayedCall] => [name, { kind: mode, promise: feature.promise }]),
     ),
   );
-  const version = crc32c(new TextEncoder().encode(JSON.stringify(features))).toString(16);
-  return { version, features };
+  const playerTables = [...new Set([...calls.values()].flatMap(({ feature }) => feature.playerTables ?? []))];
+  const version = crc32c(new TextEncoder().encode(JSON.stringify(features) + playerTables.join())).toString(16);
+  return { version, features, ...(playerTables.length > 0 && { playerTables }) };
 }
 
 /** Why players may not make a call; `undefined` where they may. What our own services ask of each other they don't hear of. */

@@ -233,6 +233,7 @@ export class PlayerSession implements Viewer {
       case 'position.of':
       case 'position.scene':
       case 'position.tiles':
+      case 'position.time':
         return this.#position(frame);
       case WATCH:
       case UNWATCH:

@@ -4,7 +4,7 @@
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
 import { appear, NEEDS_LAYERS, tiles } from '../../wire/space/map-calls.ts';
-import { enter, leave, scene, whereabouts } from '../../wire/space/position-calls.ts';
+import { enter, leave, scene, time, whereabouts } from '../../wire/space/position-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import type { MapViewer } from '../space/map-link.ts';
 import type { Viewer } from '../space/presences.ts';
@@ -29,7 +29,7 @@ export interface PositionCall {
   heartbeat(): void;
 }
 
-export function answerPositionCall({ presences, profiles, sights }: GatewayParts, call: PositionCall): void {
+export function answerPositionCall({ clock, presences, profiles, sights }: GatewayParts, call: PositionCall): void {
   const { player, viewer, answer } = call;
   switch (call.name) {
     case 'position.leave':
@@ -44,6 +44,8 @@ export function answerPositionCall({ presences, profiles, sights }: GatewayParts
       if (call.args(scene.args) === undefined) return;
       sights.watch(player, viewer);
       return answer(done(null));
+    case 'position.time':
+      return call.args(time.args) && answer(done(clock.wallMs()));
     case 'position.tiles': {
       const page = call.args(tiles.args);
       return page && presences.tilePages.ask(page.value, answer);

@@ -58,6 +58,7 @@ import { planPublish, type PublishOptions } from './published-code.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
 import { placeOf, type Region, regionOf, type Victim, type Zone } from './places.ts';
 import { TestPlayer } from './player.ts';
+import { wallMsOf } from './simulated-client.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
 import { TestDice } from './test-dice.ts';
@@ -356,7 +357,7 @@ export class SimulatedGame implements Growth {
       failed: (error: Error) => this.#story.addTo(error),
     };
     return facing(carrier, {
-      session: { player: player.player, close: () => this.#logOut(player) },
+      session: player.sessionWith(() => this.#logOut(player)),
       position: player.walkingPosition(carrier) ?? positionIn(this.#space, playerId(player.player)),
       account,
     });
@@ -648,9 +649,7 @@ export class SimulatedGame implements Growth {
   }
 
   get #wallMs(): number {
-    const { cluster } = this.#judged;
-    const [first = 0] = cluster.regions.keys();
-    return cluster.machine(first).wallMs;
+    return wallMsOf(this.#judged.cluster);
   }
 }
 

@@ -7,6 +7,7 @@ import type { CallOptions } from '../../client/calls.ts';
 import type { TypedLayers } from '../../client/map-layers.ts';
 import type { Characters } from '../../client/characters.ts';
 import type { Position as ClientPosition, ThingInSight } from '../../client/player.ts';
+import type { TypedFigures } from '../../client/typed-figures.ts';
 import type { TypedThings } from '../../client/typed-things.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
 import type { Feature } from '../../world/core/feature.ts';
@@ -49,6 +50,10 @@ export type AnyCalls = Readonly<Record<string, Readonly<Record<string, AnyCall>>
 export interface PlayerSession {
   /** The player's number. */
   readonly player: number;
+  /** The world's time in Unix milliseconds. */
+  readonly now: number;
+  /** The time of a round trip to the gateway. */
+  readonly pingMs: number;
   /** Logs out. The `left` rules of features run 5 s later. `game.player(name)` logs the player in again. */
   close(): void;
 }
@@ -56,7 +61,10 @@ export interface PlayerSession {
 /** A player in a simulated world. It has the same calls and pushes as a player from `bluemarble/client`. */
 export type Player<World, Where = Position> = WorldCalls<World> & {
   readonly session: PlayerSession;
-  readonly position: Where & TypedThings<World, Where extends Position ? SeenThing : ThingInSight> & TypedLayers<World>;
+  readonly position: Where &
+    TypedThings<World, Where extends Position ? SeenThing : ThingInSight> &
+    TypedLayers<World> &
+    (Where extends Position ? unknown : TypedFigures<World>);
   readonly account: { readonly characters: Characters<Player<World, Where>> };
 };
 

@@ -26,7 +26,7 @@ import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
 import { RUN } from '../../wire/clients/live-news.ts';
 import { WATCHED_PUSH } from '../../wire/clients/player.ts';
 import type { JudgedWorld } from '../judged-world.ts';
-import { SimulatedClient } from './simulated-client.ts';
+import { SimulatedClient, wallMsOf } from './simulated-client.ts';
 import { describeOutcome, describeValue, type Story } from './story.ts';
 import type { VirtualTime } from './virtual-time.ts';
 import { WalkingClient } from './walking-client.ts';
@@ -149,6 +149,22 @@ export class TestPlayer implements Carrier {
 
   #callAccount(call: string, args: unknown, settle: (outcome: Outcome<unknown>) => void): void {
     this.#client.call({ call, kind: 'account', promise: 'linearizable', args }, settle);
+  }
+
+  /** Returns the player's `session`. A player who walks measures the time and the ping, as a game does. */
+  sessionWith(close: () => void): object {
+    const { judged, ping } = this.#o;
+    const shipped = this.#client instanceof WalkingClient ? this.#client.shipped : undefined;
+    return {
+      player: this.player,
+      close,
+      get now() {
+        return shipped?.now ?? wallMsOf(judged.cluster);
+      },
+      get pingMs() {
+        return shipped?.pingMs ?? ping?.pingMs ?? 0;
+      },
+    };
   }
 
   /** Returns the shipped client's `position`, or `undefined` if the test places this player. */

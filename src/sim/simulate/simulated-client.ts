@@ -42,6 +42,12 @@ export function sessionOptionsOf(random: Random): Omit<SessionOptions, 'urls'> {
   return { stored: undefined, keepCredentials: true, limits: LIMITS, random: () => random.integer(0, 999) / 1_000 };
 }
 
+/** Returns the world's time, by the clock of its first gateway. */
+export function wallMsOf(cluster: Cluster): number {
+  const [first = 0] = cluster.regions.keys();
+  return cluster.machine(first).wallMs;
+}
+
 export class SimulatedClient {
   readonly #o: SimulatedClientOptions;
   readonly #session: ClientSession;

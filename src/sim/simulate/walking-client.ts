@@ -12,9 +12,9 @@ import { askWorld } from '../../client/player.ts';
 import type { Proof } from '../../client/proofs.ts';
 import type { ClientState } from '../../client/session.ts';
 import { parseServerFrame } from '../../wire/clients/player.ts';
-import type { EventQueue } from '../machine/queue.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { GatewayLink } from './gateway-link.ts';
-import { BROKEN, sessionOptionsOf, type SimulatedClientOptions } from './simulated-client.ts';
+import { BROKEN, sessionOptionsOf, type SimulatedClientOptions, wallMsOf } from './simulated-client.ts';
 
 const ADDRESS = 'ws://node-';
 
@@ -34,7 +34,7 @@ export class WalkingClient {
     this.#calls = options.heardCalls ?? new HeardCalls();
     const urls = Array.from(new Set([...region.copies, ...cluster.regions.keys()]), (node) => `${ADDRESS}${node}`);
     const session = { ...sessionOptionsOf(random), urls, heardCalls: this.#calls };
-    this.shipped = new Client(session, this.#calls, this.#socketClass(), clockOf(cluster.world.queue));
+    this.shipped = new Client(session, this.#calls, this.#socketClass(), clockOf(cluster));
     this.shipped.onState((state) => options.changed(state));
   }
 
@@ -162,9 +162,11 @@ class VirtualSocket implements Socket {
   }
 }
 
-function clockOf(queue: EventQueue): ClientClock {
+function clockOf(cluster: Cluster): ClientClock {
+  const { queue } = cluster.world;
   return {
     nowMs: () => queue.nowMs,
+    wallMs: () => wallMsOf(cluster),
     after(ms, then) {
       const timer = queue.at(queue.nowUs + ms * 1_000, then);
       return () => void (timer.cancelled = true);

@@ -22,12 +22,15 @@ export interface DescribedCalls {
   readonly version: string;
   /** By name. A call is `feature.call`. */
   readonly features: Readonly<Record<string, DescribedFeature>>;
+  /** Lists the seen tables whose rows move with their players. It's absent if there are none. */
+  readonly playerTables?: readonly string[];
 }
 
 /** By name, `feature.call`. */
 export interface ReadCalls {
   readonly version: string;
   readonly calls: ReadonlyMap<string, PlayedCall>;
+  readonly playerTables: readonly string[];
 }
 export interface PlayedCall extends CallFacts {
   readonly kind: 'command' | 'query';
@@ -50,13 +53,14 @@ export function describedFeatures(calls: ReadonlyMap<string, PlayedCall>): Descr
  * releases.
  */
 export function readCalls(value: unknown): ReadCalls {
-  const { version, features } = fieldsOf(value);
+  const { version, features, playerTables } = fieldsOf(value);
   if (typeof version !== 'string' || version === '' || version.length > VERSION_MAX) {
     throw new InvalidInputError('calls without a version');
   }
   const described = Object.entries(fieldsOf(features));
   if (described.length > FEATURES_MAX) throw new InvalidInputError(`calls of more than ${FEATURES_MAX} features`);
-  return { version, calls: new Map(described.flatMap(([name, feature]) => callsOf(name, fieldsOf(feature)))) };
+  const calls = new Map(described.flatMap(([name, feature]) => callsOf(name, fieldsOf(feature))));
+  return { version, calls, playerTables: Array.isArray(playerTables) ? playerTables.map(String) : [] };
 }
 
 function callsOf(feature: string, { guarantee, commands, queries }: Fields): [string, PlayedCall][] {

@@ -31,6 +31,9 @@ export const leave: Shape<null, null, 'not-in-the-world'> = shape(nothing, nothi
 /** From now on the link gets frames of things, too: rows with a place that players see (`things.ts`). */
 export const scene: Shape<null, null, never> = shape(nothing, nothing, []);
 
+/** Returns the world's time in Unix milliseconds. */
+export const time: Shape<null, number, never> = shape(nothing, integer(0, Number.MAX_SAFE_INTEGER), []);
+
 /** More would be a list of everybody. */
 export const WHEREABOUTS_MAX = 100;
 

@@ -11,7 +11,10 @@ import type { OwnCalls } from '../../wire/calls/feature-calls.ts';
 
 export interface NamedCall {
   readonly name: string;
-  readonly feature: Pick<Feature, 'name' | 'promise' | 'stockName' | 'stockTraits' | 'slots' | 'shownTables'>;
+  readonly feature: Pick<
+    Feature,
+    'name' | 'promise' | 'stockName' | 'stockTraits' | 'slots' | 'shownTables' | 'playerTables'
+  >;
   readonly mode: 'command' | 'query';
   readonly by: Caller;
   readonly args: Schema<unknown>;

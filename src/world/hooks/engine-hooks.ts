@@ -51,6 +51,8 @@ export interface EngineHooks<State> {
   readonly asksLogs?: { readonly bytesMax: number };
   /** Returns the rows that players in sight can see. */
   shown?(state: State): Iterable<ShownRow>;
+  /** Names the seen tables whose rows move with their players, as `feature.table`. */
+  readonly playerTables?: readonly string[];
   /** Says which groups each player belongs to, and which groups see them. */
   readonly sight?: SightRule<State>;
   /**

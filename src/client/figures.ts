@@ -1,0 +1,151 @@
+// Joins the players and things in sight into one list of figures, with positions for drawing.
+//
+// `client.ts` owns one, and `typed-figures.ts` gives it the world's types. It works only while a game reads it.
+import type { Seen } from './motion.ts';
+import type { PlayerMap } from './player-map.ts';
+import { plus, type Smoothed, smoothed, stepped } from './smoothing.ts';
+import type { Velocity } from '../base/dead-reckoning.ts';
+import { cosine, MM_PER_UNIT, normalLon } from '../base/earth.ts';
+import type { Point } from '../base/tile-grid.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import type { SeenThing } from '../wire/space/things.ts';
+
+/** No table has this name, because it has no dot. */
+export const PLAYERS = 'players';
+/** A figure that the game hasn't read for this long starts anew. */
+const FORGET_MS = 5_000;
+/** In metres per second. */
+const EARTH_SPEED = 12;
+/** On the Earth, a player who is this many metres from the origin gets a new one. */
+const ORIGIN_METRES_MAX = 20_000;
+const STANDING: Velocity = { north: 0, east: 0 };
+
+type Row = Readonly<Record<string, unknown>>;
+
+/**
+ * A player or a thing in sight, as a game draws it. On a map, `x` and `y` are tiles. On the Earth, they are metres east
+ * and south of the player's first place.
+ */
+export interface Figure extends Point {
+  /** No other figure in sight has this ID. It stays the same while the figure is in sight. */
+  readonly id: string;
+  /** The figure's table, as `feature.table`, or `players`. */
+  readonly of: string;
+  /** The row's key, or the player's number. */
+  readonly key: unknown;
+  /** The `.seen` columns. A figure of `players` has none. */
+  readonly row: Row;
+  /** The same position as `x` and `y`, in latitude and longitude. */
+  readonly place: Place;
+  /** The direction in which the figure moves, or moved last. Its length is 1, and at first it points down. */
+  readonly facing: Point;
+  /** Whether the figure is walking now. */
+  readonly isMoving: boolean;
+  /** The player's number. It's `undefined` for a thing. */
+  readonly player: number | undefined;
+  /** Whether this is the client's own player. */
+  readonly isMe: boolean;
+  /** The rows that move with a player, by table. A thing has none. */
+  readonly rows: Readonly<Partial<Record<string, Row>>>;
+}
+
+/** All that the client knows of its surroundings at one moment. */
+export interface Surroundings {
+  readonly nowMs: number;
+  readonly player: number;
+  /** It's `undefined` while the player isn't in the world, and while a map loads. */
+  readonly place: Place | undefined;
+  readonly map: (Ground & { holds(place: Place): boolean }) | undefined;
+  readonly others: ReadonlyMap<number, Seen>;
+  readonly things: ReadonlyMap<number, SeenThing>;
+}
+
+type Ground = Pick<PlayerMap, 'pointOf' | 'placeOf' | 'speed'>;
+type Identity = Omit<Figure, keyof Point | 'place' | 'facing' | 'isMoving'>;
+
+export class Figures {
+  readonly #smoothed = new Map<string, Smoothed>();
+  #earth: Ground | undefined;
+
+  /** Without `of`, it returns all players and things. The rows of `playerTables` move with their players. */
+  list(around: Surroundings, playerTables: readonly string[], of: string | undefined): readonly Figure[] {
+    const { nowMs, place, map } = around;
+    for (const [id, { atMs }] of this.#smoothed) if (nowMs - atMs > FORGET_MS) this.#smoothed.delete(id);
+    if (place === undefined) return [];
+    const ground = map ?? this.#earthAround(place);
+    const figures: Figure[] = [];
+    const rowsOf = new Map<unknown, Record<string, Row>>();
+    for (const { thing, of: table, key, row, place: at } of around.things.values()) {
+      if (playerTables.includes(table)) rowsOf.set(key, { ...rowsOf.get(key), [table]: row });
+      else if ((of ?? table) === table && map?.holds(at) !== false) {
+        const identity = { id: `thing ${thing}`, of: table, key, row, player: undefined, isMe: false, rows: {} };
+        figures.push(this.#figure(identity, { ...STANDING, ...at.way, ...at }, ground, nowMs));
+      }
+    }
+    for (const [player, seen] of [[around.player, { ...place, ...STANDING }] as const, ...around.others]) {
+      const rows = rowsOf.get(player) ?? {};
+      const row = of === undefined || of === PLAYERS ? {} : rows[of];
+      if (row === undefined) continue;
+      const isMe = player === around.player;
+      const identity = { id: `player ${player}`, of: of ?? PLAYERS, key: player, row, player, isMe, rows };
+      figures.push(this.#figure(identity, seen, ground, nowMs));
+    }
+    return figures;
+  }
+
+  #figure(identity: Identity, at: Place & Velocity, ground: Ground, atMs: number): Figure {
+    const point = ground.pointOf(at);
+    const velocity = plus(ground.pointOf({ lat: at.lat + at.north, lon: at.lon + at.east }), point, -1);
+    const [last, course] = [this.#smoothed.get(identity.id), { point, velocity, atMs }];
+    const next = identity.isMe ? stepped(last, course) : smoothed(last, course, ground.speed);
+    this.#smoothed.set(identity.id, next);
+    const drawn = plus(point, next.error);
+    return { ...identity, ...drawn, place: ground.placeOf(drawn), facing: next.facing, isMoving: next.isMoving };
+  }
+
+  #earthAround(place: Place): Ground {
+    const { x, y } = this.#earth?.pointOf(place) ?? { x: Infinity, y: 0 };
+    if (this.#earth === undefined || Math.hypot(x, y) > ORIGIN_METRES_MAX) this.#earth = groundAround(place);
+    return this.#earth;
+  }
+}
+
+function groundAround({ lat, lon }: Place): Ground {
+  const north = MM_PER_UNIT / 1_000;
+  const east = north * cosine(lat) || north;
+  return {
+    speed: EARTH_SPEED,
+    pointOf: (place) => ({ x: normalLon(place.lon - lon) * east, y: (lat - place.lat) * north }),
+    placeOf: ({ x, y }) => ({ lat: Math.round(lat - y / north), lon: normalLon(Math.round(lon + x / east)) }),
+  };
+}
+
+/** Draws one figure. `position.track` asks for one when the figure comes into sight. */
+export interface FigureView<Drawn = Figure> {
+  /** Gets the figure in each frame, also in its first. */
+  draw(figure: Drawn): void;
+  /** The figure has gone out of sight. */
+  remove?(): void;
+}
+
+/** Keeps one view for each figure. `position.track` returns it. */
+export interface Tracker {
+  /** Adds, draws and removes views. Call it in each frame, after `walk`. */
+  draw(): void;
+  /** Removes all views. The next `draw` adds them again. */
+  clear(): void;
+}
+
+export function tracker(figures: () => readonly Figure[], add: (figure: Figure) => FigureView): Tracker {
+  const views = new Map<string, FigureView>();
+  const show = (shown: readonly Figure[]): void => {
+    const ids = new Set(shown.map(({ id }) => id));
+    for (const [id, view] of views) if (!ids.has(id) && views.delete(id)) view.remove?.();
+    for (const figure of shown) {
+      const view = views.get(figure.id) ?? add(figure);
+      views.set(figure.id, view);
+      view.draw(figure);
+    }
+  };
+  return { draw: () => show(figures()), clear: () => show([]) };
+}
