@@ -14,6 +14,7 @@ export type {
   QueryContext,
   Send,
   Tell,
+  TellNear,
   TellRegion,
   TrySend,
 } from './authoring/builder/context.ts';
@@ -54,6 +55,8 @@ export { playerStatus, type PlayerStatuses } from './authoring/players/player-st
 export type { PlayerStatus } from './world/core/player-status.ts';
 export { type PlayerNames, playerNames } from './authoring/players/player-names.ts';
 export { type Positions, positions } from './authoring/core/positions.ts';
+export { type Pose, pose } from './authoring/places/pose.ts';
+export type { TellNearOptions } from './authoring/core/tell-near.ts';
 export { type Event, event, eventTo, type Push, push } from './authoring/core/push.ts';
 export { reject } from './authoring/core/reject.ts';
 export type { StackCounts } from './wire/economy/goods.ts';

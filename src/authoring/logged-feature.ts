@@ -23,6 +23,7 @@ import { asRequest } from './requests/requests-feature.ts';
 import { correctable } from './staff/row-edits.ts';
 import { rowKeeping } from './staff/row-keeping.ts';
 import { rulesWithoutSpends, uncheckedRules } from './goods/rules-without-spends.ts';
+import { poseSchemaOf } from './places/pose.ts';
 import { reachOf, ShownParts } from './places/shown-parts.ts';
 import { shownTables, tablesShown } from './staff/shown-tables.ts';
 import { hasTradeRules, tradeHooks } from './goods/trade-rules.ts';
@@ -82,6 +83,7 @@ export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable
     version: tables.version,
     drawsChance: true,
     ...placesSeen(plan),
+    ...posing(plan),
     ...entryEnd,
     ...(looking === undefined ? {} : { looking }),
     ...(zoning === undefined ? {} : { zoning }),
@@ -206,6 +208,12 @@ function ofStudios(
     ...(goods === undefined ? {} : { goods }),
     ...(tables.authored.some(({ bags }) => bags !== undefined) ? { bags: bagHooks(name, plan) } : {}),
   };
+}
+
+/** Poses travel as things, and a primary shows things only if a feature has `shown`. */
+function posing({ parts }: Described['plan']): Pick<Feature, 'pose' | 'shown'> {
+  const pose = poseSchemaOf(parts);
+  return pose === undefined ? {} : { pose, shown: () => [] };
 }
 
 /** Returns the hooks of a feature whose rows players see. */

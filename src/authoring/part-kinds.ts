@@ -14,6 +14,7 @@ import { crdtKind } from './merging/crdt.ts';
 import { effectKind } from './effects/effect-kind.ts';
 import { layerKind } from './layers/layer-kind.ts';
 import type { PartKind } from './core/part-kind.ts';
+import { poseKind } from './places/pose.ts';
 import { checkStatus } from './players/player-status.ts';
 
 export const PART_KINDS: readonly PartKind[] = [
@@ -27,4 +28,5 @@ export const PART_KINDS: readonly PartKind[] = [
   { ...capabilityKind, check: checkStatus },
   crdtKind,
   featureKind,
+  poseKind,
 ];

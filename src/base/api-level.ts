@@ -90,6 +90,8 @@ export const FIRST_LEVELS = {
   'declared-steps': 4,
   /** Code sees nothing of its machine, and a test's random numbers don't depend on the engine. */
   'sealed-code': 4,
+  /** Rules have `tellNear`, and a feature may have a pose. */
+  nearby: 4,
   /** Features may have `t.decimal`. */
   decimals: 4,
   /** Features may have tile layers. */

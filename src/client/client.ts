@@ -242,6 +242,11 @@ export class Client {
     return this.#connection.onMap((stay, nowMs) => stay.walkTo(target, elapsedMs, nowMs));
   }
 
+  /** Shows others the player's pose, such as their aim. Call it as often as you like: the client sends changes. */
+  setPose(pose: Readonly<Record<string, unknown>>): void {
+    this.#connection.ownPose.set(pose);
+  }
+
   /** Listens to the pushes with this name. A push arrives at most once, and an offline player misses it. */
   on(push: string, listener: (value: unknown) => void): Stop {
     const listeners = this.#pushListeners.get(push) ?? new Set();

@@ -11,6 +11,7 @@ import { GatewaySocket, type Socket, type SocketConstructor } from './gateway-so
 import { knownFields } from './known-fields.ts';
 import { type MapMotion, MapStay } from './map-stay.ts';
 import { Others, type Seen, MotionLane } from './motion.ts';
+import { OwnPose } from './own-pose.ts';
 import type { Proof } from './proofs.ts';
 import {
   ClientSession,
@@ -28,6 +29,7 @@ import { CHUNKS_PUSH } from '../wire/space/chunks.ts';
 import { MAP_PUSH, NEEDS_LAYERS } from '../wire/space/map-calls.ts';
 import { type Entered, enter } from '../wire/space/position-calls.ts';
 import { type Correction, decodeServerMotion, type ServerMotion } from '../wire/space/motion.ts';
+import { POSES } from '../wire/space/poses.ts';
 import { decodeThings, type SeenThing, THINGS } from '../wire/space/things.ts';
 import { CROSSED_PUSH } from '../wire/clients/player.ts';
 
@@ -71,6 +73,7 @@ export class Connection {
   readonly session: ClientSession;
   readonly stay: MapStay;
   readonly worldClock: WorldClock;
+  readonly ownPose: OwnPose;
   readonly #listeners: Listeners;
   readonly #Socket: SocketConstructor;
   readonly #clock: ClientClock;
@@ -117,6 +120,7 @@ export class Connection {
       ask: (call, args, settle) => this.#askPosition(call, args, settle),
     };
     this.worldClock = new WorldClock(asker);
+    this.ownPose = new OwnPose({ ...asker, isReady: () => this.#lane.isInRegion });
     this.stay = new MapStay({
       ...asker,
       lane: this.#lane,
@@ -145,7 +149,9 @@ export class Connection {
   get surroundings(): Surroundings {
     const { map, isOnMap } = this.stay;
     const place = isOnMap && map === undefined ? undefined : this.#lane.place;
-    return { nowMs: this.#nowMs, player: this.#player, place, map, others: this.others, things: this.things };
+    const { others, things } = this;
+    const [poses, pose] = [this.#things.poses, this.ownPose.pose];
+    return { nowMs: this.#nowMs, player: this.#player, place, map, others, things, poses, pose };
   }
 
   wantThings(): void {
@@ -277,6 +283,7 @@ export class Connection {
         this.#grantedRequest = request;
         this.session.stands(entered.region);
         granted(entered);
+        this.ownPose.repeat();
       }
       settle(outcome, request === this.#enterRequests);
       if (entered !== undefined) this.#tellMotion({ kind: 'entered', entered });
@@ -391,6 +398,7 @@ export class Connection {
       this.#lane.left();
       this.#tellThings(this.#things.forget());
       this.stay.forget();
+      this.ownPose.set(undefined);
     }
     this.#player = this.session.player;
     if (this.#wantsThings) this.#askForThings();
@@ -468,7 +476,7 @@ export class Connection {
 
   #tellThings(changes: readonly ThingChange[]): void {
     if (changes.length === 0) return;
-    const seen = changes.map((each) => this.stay.saw(each));
+    const seen = changes.flatMap((each) => (each.thing.of === POSES ? [] : this.stay.saw(each)));
     queueMicrotask(() => {
       for (const change of seen) {
         try {

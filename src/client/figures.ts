@@ -18,6 +18,7 @@ const FORGET_MS = 5_000;
 const EARTH_SPEED = 12;
 /** On the Earth, a player who is this many metres from the origin gets a new one. */
 const ORIGIN_METRES_MAX = 20_000;
+const NO_PLAYER = { player: undefined, isMe: false, rows: {}, pose: undefined };
 const STANDING: Velocity = { north: 0, east: 0 };
 
 type Row = Readonly<Record<string, unknown>>;
@@ -47,6 +48,8 @@ export interface Figure extends Point {
   readonly isMe: boolean;
   /** The rows that move with a player, by table. A thing has none. */
   readonly rows: Readonly<Partial<Record<string, Row>>>;
+  /** A player's last pose. It's `undefined` for a thing, and for a player who has set none. */
+  readonly pose: Row | undefined;
 }
 
 /** All that the client knows of its surroundings at one moment. */
@@ -58,6 +61,9 @@ export interface Surroundings {
   readonly map: (Ground & { holds(place: Place): boolean }) | undefined;
   readonly others: ReadonlyMap<number, Seen>;
   readonly things: ReadonlyMap<number, SeenThing>;
+  /** By player. The own one is `pose`, because it shows at once. */
+  readonly poses: ReadonlyMap<unknown, Row>;
+  readonly pose: Row | undefined;
 }
 
 type Ground = Pick<PlayerMap, 'pointOf' | 'placeOf' | 'speed'>;
@@ -78,7 +84,7 @@ export class Figures {
     for (const { thing, of: table, key, row, place: at } of around.things.values()) {
       if (playerTables.includes(table)) rowsOf.set(key, { ...rowsOf.get(key), [table]: row });
       else if ((of ?? table) === table && map?.holds(at) !== false) {
-        const identity = { id: `thing ${thing}`, of: table, key, row, player: undefined, isMe: false, rows: {} };
+        const identity = { id: `thing ${thing}`, of: table, key, row, ...NO_PLAYER };
         figures.push(this.#figure(identity, { ...STANDING, ...at.way, ...at }, ground, nowMs));
       }
     }
@@ -87,7 +93,8 @@ export class Figures {
       const row = of === undefined || of === PLAYERS ? {} : rows[of];
       if (row === undefined) continue;
       const isMe = player === around.player;
-      const identity = { id: `player ${player}`, of: of ?? PLAYERS, key: player, row, player, isMe, rows };
+      const pose = isMe ? around.pose : around.poses.get(player);
+      const identity = { id: `player ${player}`, of: of ?? PLAYERS, key: player, row, player, isMe, rows, pose };
       figures.push(this.#figure(identity, seen, ground, nowMs));
     }
     return figures;

@@ -28,7 +28,7 @@ export type { DeviceStore } from './device-store.ts';
 export type { ByCode, EnterOptions, EnterRefusal, Entering, Entrance } from './entrance.ts';
 export type { Seen } from './motion.ts';
 export type { Figure, FigureView, Tracker } from './figures.ts';
-export type { FigureOf, TypedFigures } from './typed-figures.ts';
+export type { FigureOf, PoseOf, TypedFigures } from './typed-figures.ts';
 export type { WalkProgress } from './gait.ts';
 export type { MapLayer, TileArea, TilesChange } from './map-layers.ts';
 export type { MapPlayer, MapThing, PlayerMap } from './player-map.ts';

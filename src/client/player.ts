@@ -300,6 +300,7 @@ export function positionOf(client: Client, carrier: Carrier): Position {
     },
     // Only the world's type knows these methods.
     ...{
+      setPose: (pose: NonNullable<Figure['pose']>) => client.setPose(pose),
       figuresOf: (of: string) => client.figures(of),
       track: (of: string, add: (figure: Figure) => FigureView) => tracker(() => client.figures(of), add),
     },

@@ -3,6 +3,7 @@
 // `connection.ts` hands in each frame, and tells the game what has changed. Pure.
 // Invariant: a thing keeps its number here over links and gateways, for as long as it is in sight.
 import type { Point } from '../base/tile-grid.ts';
+import { POSES } from '../wire/space/poses.ts';
 import { isSameSpot, spotFrom } from '../wire/spot.ts';
 import type { SeenThing, ThingsFrame } from '../wire/space/things.ts';
 
@@ -27,9 +28,15 @@ export class ThingsInSight {
 
   /** Where they are by then. */
   at(nowMs: number): ReadonlyMap<number, SeenThing> {
-    return new Map(
-      Array.from(this.#things, ([number, thing]) => [number, { ...thing, place: spotFrom(thing.place, nowMs, nowMs) }]),
-    );
+    const things = new Map<number, SeenThing>();
+    for (const [number, thing] of this.#things)
+      if (thing.of !== POSES) things.set(number, { ...thing, place: spotFrom(thing.place, nowMs, nowMs) });
+    return things;
+  }
+
+  /** Poses travel as things, but a game never gets them as things. The keys are players. */
+  get poses(): ReadonlyMap<unknown, SeenThing['row']> {
+    return new Map([...this.#things.values()].filter(({ of }) => of === POSES).map(({ key, row }) => [key, row]));
   }
 
   saw({ isAll, isMore, things, moved, gone }: ThingsFrame): readonly ThingChange[] {

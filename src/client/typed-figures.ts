@@ -4,6 +4,7 @@
 import type { Figure, FigureView, Tracker } from './figures.ts';
 import type { Shown } from './stock-world.ts';
 import type { ThingOf } from './typed-things.ts';
+import type { KnownOffer } from './world-calls.ts';
 
 type Tables<World> = ThingOf<World, string>;
 interface Named {
@@ -17,8 +18,21 @@ interface OfPlayers {
   readonly player: number;
   readonly row: Readonly<Record<never, never>>;
 }
+type PoseIn<Offers> = {
+  [Name in keyof Offers]: Offers[Name] extends { readonly pose: infer Pose } ? Pose : never;
+}[keyof Offers];
+/** The type of a world's pose. It's `never` if the world has none. */
+export type PoseOf<World> = PoseIn<KnownOffer<World>>;
+interface OfWorld<World> {
+  readonly rows: RowsOf<Tables<World>>;
+  readonly pose: [PoseOf<World>] extends [never] ? Figure['pose'] : PoseOf<World> | undefined;
+}
+interface PoseMethod<Pose> {
+  /** Shows others the player's pose, such as their aim. Call it as often as you like: the client sends changes. */
+  setPose(pose: Pose): void;
+}
 type Typed<World, Kind> = Kind extends Named
-  ? Shown<Omit<Figure, keyof Kind | 'rows'> & Kind & { readonly rows: RowsOf<Tables<World>> }>
+  ? Shown<Omit<Figure, keyof Kind | keyof OfWorld<World>> & Kind & OfWorld<World>>
   : never;
 
 /** A figure of one table, such as `FigureOf<typeof world, 'arena.foes'>`, or of `players`. Without a table, it's any figure. */
@@ -33,5 +47,7 @@ interface KindMethods<Of, Drawn> {
 type Takers<World, Kind> = Kind extends Named ? (methods: KindMethods<Kind['of'], Typed<World, Kind>>) => void : never;
 
 /** The methods of `position` that return typed figures. Each table adds an overload, as in `TypedThings`. */
-export type TypedFigures<World> =
-  Takers<World, Tables<World> | OfPlayers> extends (methods: infer All) => void ? All : unknown;
+export type TypedFigures<World> = (Takers<World, Tables<World> | OfPlayers> extends (methods: infer All) => void
+  ? All
+  : unknown) &
+  ([PoseOf<World>] extends [never] ? unknown : PoseMethod<PoseOf<World>>);

@@ -8,6 +8,7 @@ import type { Cache } from '../runtime/ports.ts';
 import { PLACEMENT_PUSH } from '../wire/topology/placement.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import { MOVED_PUSH } from '../world/hooks/shown-rows.ts';
+import { FOUND_PUSH, NEAR_PUSH } from '../wire/space/nearby.ts';
 import { lookMetresOf } from '../world/space-rules.ts';
 import { hasMaps, needsLayers } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
@@ -32,7 +33,7 @@ import { hearRefusal } from './changes/cluster-join.ts';
 import { failedFeatures } from './core/failed-features.ts';
 import type { ProbedRegionParts, RegionProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting } from './core/node-role.ts';
-import { BatchedSender } from './calls/batched-sender.ts';
+import { BatchedSender, notifyPlayers } from './calls/batched-sender.ts';
 import { openEvents } from './events/stream-events.ts';
 import { type CopiedSpace, RegionCopies } from './regions/region-copies.ts';
 import { type Ask, openRoute, type Route, routedLogs } from './calls/route.ts';
@@ -181,7 +182,7 @@ function overheard(route: AskingRoute, { answered }: RegionProbe): AskingRoute {
 function notify(notice: Parameters<Gateway['notify']>[0], gateway: Gateway, sharing: Sharing | undefined): void {
   gateway.notify(notice);
   gateway.parts.profiles.heard(notice);
-  if (notice.push !== MOVED_PUSH) sharing?.heard(notice);
+  if (notice.push !== MOVED_PUSH && notice.push !== NEAR_PUSH && notice.push !== FOUND_PUSH) sharing?.heard(notice);
 }
 
 /** Where players can appear: on the Earth's land, and everywhere on a map of the game's own. */
@@ -264,6 +265,8 @@ function openSpaces(
     progressOf: (log) => copies.sets.get(log),
     timeIn: (log) => copies.sets.get(log)?.timeMs(),
     failed: failedFeatures(setting),
+    pose: () => featuresNow(setting).find(({ pose }) => pose !== undefined)?.pose,
+    notify: (notices) => notifyPlayers(notices, sender, regionNodesOf(setting.topology)),
     hasMaps: () => hasMaps(featuresNow(setting)),
     needsLayers: () => needsLayers(featuresNow(setting)),
     mapLog: (region) => copies.mapLogs.get(region),
@@ -290,13 +293,8 @@ function openGateway(
   readonly fromOutside: Pick<NodeRole, 'call' | 'logInPages'>;
   readonly identities: Identities;
 } {
-  const {
-    asked,
-    calls,
-    isLand,
-    spaces: { presences, sights },
-    store,
-  } = o;
+  const { asked, calls, isLand, store } = o;
+  const { presences, sights, poses, nearPushes } = o.spaces;
   const { topology, node: self, ports } = setting;
   const { logger } = ports;
   const clock = probe.gatewayClock ?? ports.clock;
@@ -330,6 +328,8 @@ function openGateway(
     shards,
     presences,
     sights,
+    poses,
+    nearPushes,
     profiles,
     arrive,
     survey,

@@ -1,4 +1,4 @@
-// Chat: players talk to their region or to the whole world.
+// Chat: players talk to those nearby, to their region or to the whole world.
 //
 // Players call it. Guarantee: regional. A region's channel is part of its log. On the world channel, each region orders
 // its own messages and sends them to the others as events. Every region sorts them by time, then region, then number.
@@ -6,6 +6,7 @@
 // 1. One region's messages on the world channel appear everywhere in the order in which they were sent.
 // 2. Each channel keeps its newest `CHAT_HISTORY_MAX` messages. The world channel keeps that many per region.
 // 3. Each player has a rate limit, measured by the log's time.
+// 4. Only nearby players who see the speaker get a message of `near`. The log keeps it for reports, and no query shows it.
 //
 // This feature is written by hand, like the ledger. With tables, a message costs a region's log a sixth more. Also, a
 // `too-fast` rejection forgets silent speakers, but a studio's rule can't change state when it rejects.
@@ -25,6 +26,8 @@ import {
   type SentMessage,
 } from '../wire/calls/regional-calls.ts';
 import { type Infer, integer, list, object } from '../wire/schema.ts';
+import { NEAR_PUSH, nearPushOf } from '../wire/space/nearby.ts';
+import { isRevised } from '../world/core/revision.ts';
 import { RowChanges } from '../world/tables/row-changes.ts';
 import {
   atPace,
@@ -42,6 +45,12 @@ import { Speakers } from './chat-speakers.ts';
 
 export const REGION_CHANNEL = 'region';
 export const WORLD_CHANNEL = 'world';
+const NEAR_CHANNEL = 'near';
+const NEAR_METRES = 30;
+/** Speakers of `near` share this many histories, so a busy place doesn't push out all evidence of a quiet one. */
+const NEAR_HISTORIES = 16;
+/** These histories lie among the world's, under numbers that no region has. So the saved form stays the same. */
+const FIRST_NEAR_ORIGIN: number = 2 ** 48;
 export const SAY_PACE: Pace = { everyMs: 1_000, burst: 5 };
 /** This text replaces an erased message, because a message can't be empty. */
 const BLANK = '-';
@@ -50,7 +59,7 @@ type History = readonly ChatMessage[];
 
 export interface Chat {
   region: History;
-  /** Holds a history for each region's number, including this region's. */
+  /** Holds a history for each region's number, including this region's, and those of `near`. */
   world: Map<number, History>;
   readonly speakers: Speakers;
   readonly undoLog: UndoLog;
@@ -98,9 +107,10 @@ export const chat: Feature<Chat> = vouched<Feature<Chat>>({
   },
 });
 
-/** Returns the region's messages, then the world's, as players see them, oldest first. */
+/** Returns the region's messages, then the world's, as players see them, then each speaker's of `near`. The oldest comes first. */
 export function messagesIn({ region, world }: Chat): readonly (readonly ChatMessage[])[] {
-  return [region, merged(world)];
+  const near = [...world.values()].flat().filter(({ channel }) => channel === NEAR_CHANNEL);
+  return [region, merged(world), ...Map.groupBy(near, ({ player }) => player).values()];
 }
 
 function create(): Chat {
@@ -114,20 +124,28 @@ function applySay(
   { channel, text }: Infer<typeof say.args>,
   context: CommandContext,
 ): Decision<SentMessage, 'unknown-channel' | 'too-fast'> {
-  if (channel !== REGION_CHANNEL && channel !== WORLD_CHANNEL) return rejected('unknown-channel');
   const { player, order: number, nowMs: timeMs, here, tellRegion, emit } = context;
+  const isNear = channel === NEAR_CHANNEL && isRevised(here, 'near-chat');
+  if (channel !== REGION_CHANNEL && channel !== WORLD_CHANNEL && !isNear) return rejected('unknown-channel');
   if (!state.speakers.maySpeak(player, timeMs)) return rejected('too-fast');
   noteHistories(state);
   const message: ChatMessage = { channel, region: here.name, number, player, text, timeMs };
   if (channel === REGION_CHANNEL) {
     state.region = lengthened(state.region, message);
+  } else if (isNear) {
+    remember(state.world, FIRST_NEAR_ORIGIN + (player % NEAR_HISTORIES), message);
   } else {
     remember(state.world, here.number, message);
     // A region that is unreachable for long misses the oldest messages, which wouldn't fit its history anyway.
     for (const to of here.otherRegions) emit(chatHeard, message, { to, keep: 'latest' });
   }
   state.facts.note('chat', number, { channel, player, text });
-  tellRegion('chat', message);
+  if (isNear)
+    tellRegion(
+      NEAR_PUSH,
+      nearPushOf({ around: player, metres: NEAR_METRES, by: player, push: 'chat', value: message }),
+    );
+  else tellRegion('chat', message);
   return done({ region: message.region, number, timeMs });
 }
 
@@ -186,7 +204,8 @@ function lengthened(history: History, message: ChatMessage): History {
 
 /** Returns the history that every region shows, whatever the order of arrival. */
 function merged(world: ReadonlyMap<number, History>): History {
-  return [...world.values()].flat().sort(byTime).slice(-CHAT_HISTORY_MAX);
+  const histories = [...world].flatMap(([origin, history]) => (origin < FIRST_NEAR_ORIGIN ? history : []));
+  return histories.sort(byTime).slice(-CHAT_HISTORY_MAX);
 }
 
 function byTime(a: ChatMessage, b: ChatMessage): number {

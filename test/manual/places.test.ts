@@ -95,3 +95,14 @@ test('a hound runs around the wall to its player, also when the primary dies', {
   assert.deepEqual(game.zoning(), { faults: [], scans: [] });
   game.check();
 });
+
+test('a nearby player hears a taunt', async (t) => {
+  const game = await simulate(await listedFeatures(t, 'build/nearby.md', 'duel.ts'));
+  const ann = await game.player<Player>('ann');
+  const heard: unknown[] = [];
+  ann['duel']?.['taunted']?.on((value) => heard.push(value));
+  ann.position.enter(PARIS);
+  await ann['duel']?.['taunt']?.({ text: 'ha' }).orThrow();
+  await game.pass('1 s');
+  assert.deepEqual(heard, [{ player: ann.session.player, text: 'ha' }]);
+});

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { CHAT_HISTORY_MAX, type ChatMessage } from '../../src/wire/calls/regional-calls.ts';
 import { chat, SAY_PACE } from '../../src/stock/chat.ts';
+import { REVISE, reviseTo } from '../../src/world/core/revision.ts';
 import { type Answer, AskedGroup, reasonOf, START_MS } from '../support/asked-group.ts';
 import { ASIA, EU, LinkedLogs } from '../support/linked-logs.ts';
 
@@ -129,4 +130,15 @@ test('text that nobody could read is refused before anyone looks at it', () => {
     channel: 'world',
     text: ' ok ☃ ',
   });
+});
+
+test('the channel near comes with revision 2, and its messages stay out of the world channel after a restart', () => {
+  const { eu } = new LinkedLogs();
+  eu.apply(reviseTo(1));
+  assert.equal(reasonOf(say(eu, 1, 'near', 'too early')), 'unknown-channel');
+  eu.apply(REVISE);
+  assert.equal(say(eu, 1, 'near', 'psst').kind, 'done');
+  say(eu, 2, 'world', 'hello');
+  eu.restart();
+  assert.deepEqual([textsOf(eu, 'world'), textsOf(eu, 'region')], [['hello'], []]);
 });

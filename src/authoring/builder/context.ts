@@ -4,6 +4,9 @@ import type { Surroundings } from '../../world/core/feature.ts';
 import type { Capability } from '../core/capability.ts';
 import type { ChangingCopy, Crdt } from '../merging/crdt.ts';
 import type { Layer, Tiles, TilesToRead } from '../layers/layer-api.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { TellNearOptions } from '../core/tell-near.ts';
+import type { Pose } from '../places/pose.ts';
 import type { Positions } from '../core/positions.ts';
 import type { Event, Push, ToldValue } from '../core/push.ts';
 import type { Ask } from '../requests/request-types.ts';
@@ -22,6 +25,7 @@ export type Part =
   | Crdt
   | Other
   | Positions
+  | Pose
   | Removed;
 /** The parts of a feature, such as tables, pushes, events and capabilities, under the names that its rules use. */
 export type Parts = Readonly<Record<string, Part>>;
@@ -58,6 +62,17 @@ export interface TrySend<Events> {
 /** The type of `context.tellRegion`. It sends a push to all players in the region. */
 export interface TellRegion<Pushes> {
   <Name extends keyof Pushes>(push: Name, value: Pushes[Name]): void;
+}
+
+/** The type of `context.tellNear`. It sends a push to the players within `metres` of a place, or of a player. */
+export interface TellNear<Pushes> {
+  <Name extends keyof Pushes>(
+    around: Place | number,
+    metres: number,
+    push: Name,
+    value: Pushes[Name],
+    options?: TellNearOptions,
+  ): void;
 }
 
 /** The values of all pushes or events, by name. */
@@ -145,6 +160,13 @@ interface InLog<P> {
 interface InRegion<P> {
   /** Sends a push to all players in the region. */
   readonly tellRegion: TellRegion<{
+    [Name in keyof P as P[Name] extends { readonly kind: 'push' } ? Name : never]: ToldValue<P[Name]>;
+  }>;
+  /**
+   * Sends a push to the players within `metres` of a place, or of a player. If that player or the caller is hidden, only
+   * players who see them get it. It needs API level 4.
+   */
+  readonly tellNear: TellNear<{
     [Name in keyof P as P[Name] extends { readonly kind: 'push' } ? Name : never]: ToldValue<P[Name]>;
   }>;
 }

@@ -19,6 +19,7 @@ import type {
 } from './context.ts';
 import type { LayersIn } from '../layers/layer-api.ts';
 import type { RowLooks } from '../places/look-types.ts';
+import type { PoseIn } from '../places/pose.ts';
 import { dueLooks } from '../places/looks.ts';
 import { allWithSteps } from '../core/declared-steps.ts';
 import type { GameMap } from '../maps/maps-api.ts';
@@ -158,6 +159,7 @@ export interface Feature<
   readonly [OFFERED]?: FeatureOffer<K, OfferedCalls<C, C>, OfferedCalls<C, Q>, ToldIn<P, 'push'>> & {
     readonly things: ThingsIn<P>;
     readonly layers: LayersIn<P>;
+    readonly pose: PoseIn<P>;
     /** The calls for operators and services. */
     readonly outside: O;
   };

@@ -13,7 +13,7 @@ type Reserved = 'player' | 'now' | 'random' | 'tell' | 'send';
 /** Why a part can't be in a feature with this guarantee; `never` where it can. */
 type Fault<K extends Guarantee, Name, Part> = Name extends Reserved
   ? `"${Name}" means something else in every call: give it another name`
-  : Part extends Positions
+  : Part extends Positions | { readonly kind: 'pose' }
     ? K extends 'regional'
       ? never
       : 'players stand in regions: make the feature regional'

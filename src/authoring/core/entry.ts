@@ -26,6 +26,8 @@ import { divisionIn } from '../../world/core/event-division.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { movesOf } from '../../world/core/entry-moves.ts';
+import { NEAR_PUSH } from '../../wire/space/nearby.ts';
+import { checkedNearPush, type TellNearOptions } from './tell-near.ts';
 import type { Row } from './rows.ts';
 
 export interface RuleOptions extends CheckedRule {
@@ -239,7 +241,7 @@ export class Call implements CallUnderWay {
 
   /** Prepares the context, once for each state. `asked` says what rules can ask about places. */
   sees(parts: Context, asked: Reach): void {
-    const { tell, tellRegion, send, trySend } = this;
+    const { tell, tellRegion, tellNear, send, trySend } = this;
     const sight = sightWithin(asked, () => this.#now, this.moved.bind(this));
     this.#refusesStandsAt = asked === 'undeclared' && !Object.hasOwn(parts, 'standsAt');
     this.#context = copyTemplate({
@@ -249,6 +251,7 @@ export class Call implements CallUnderWay {
       ...(this.#refusesStandsAt ? {} : { standsAt: undefined }),
       ...sight,
       tellRegion,
+      tellNear,
       trySend,
       ...parts,
       player: 0,
@@ -411,6 +414,17 @@ export class Call implements CallUnderWay {
     const { name, valueOf } = this.#rule.pushes(push);
     addSteps(STEPS_OF.message);
     this.#now.tellRegion(name, valueOf(value));
+  };
+
+  readonly tellNear = (
+    around: unknown,
+    metres: number,
+    ...[push, value, options]: readonly [string, unknown, TellNearOptions?]
+  ): void => {
+    const { name, valueOf } = this.#rule.pushes(push);
+    addSteps(STEPS_OF.message);
+    const call = { around, metres, push: name, value: valueOf(value), options };
+    this.#now.tellRegion(NEAR_PUSH, checkedNearPush(call, this.#now, this.author));
   };
 
   readonly send = (event: string, value: unknown, aim?: unknown): void => {

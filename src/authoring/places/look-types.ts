@@ -12,6 +12,7 @@ type OfEntry =
   | 'random'
   | 'tell'
   | 'tellRegion'
+  | 'tellNear'
   | 'send'
   | 'trySend'
   | 'ask'

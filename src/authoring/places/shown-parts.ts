@@ -166,7 +166,7 @@ function schemaIn({ columns }: Table, name: string) {
 }
 
 /** Characters of a value as JSON, at most. */
-function longest(form: Form): number {
+export function longest(form: Form): number {
   switch (form.kind) {
     case 'decimal':
     case 'integer':

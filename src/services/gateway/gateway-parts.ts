@@ -3,6 +3,8 @@ import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { RegionCalls } from '../calls/region-calls.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
+import type { GatewayPoses } from '../space/gateway-poses.ts';
+import type { NearPushes } from '../space/near-pushes.ts';
 import type { Presences } from '../space/presences.ts';
 import type { Sights } from '../space/sights.ts';
 import type { Accounts } from './accounts.ts';
@@ -23,6 +25,9 @@ export interface GatewayParts {
   readonly presences: Presences;
   /** Things that players see. */
   readonly sights: Pick<Sights, 'watch' | 'unwatch'>;
+  /** These two are absent only in tests of single parts. */
+  readonly poses?: GatewayPoses | undefined;
+  readonly nearPushes?: NearPushes | undefined;
   readonly profiles: Profiles;
   /** Names other gateways to clients. It's absent only in tests of single parts. */
   readonly finder?: GatewayFinder | undefined;

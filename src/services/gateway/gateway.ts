@@ -8,6 +8,7 @@ import { type PlayerId, playerId } from '../../base/id.ts';
 import type { PlayerLink, PlayerListener } from '../../runtime/ports.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
 import { parseMove } from '../../wire/space/moves.ts';
+import { FOUND_PUSH, NEAR_PUSH } from '../../wire/space/nearby.ts';
 import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
 import { formatPush } from '../../wire/clients/player.ts';
 import { SANCTIONS_PUSH } from '../../wire/staff/sanction-calls.ts';
@@ -103,6 +104,8 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
       const { place, stamp } = parseMove(value);
       return this.parts.presences.put(playerId(player), place, stamp);
     }
+    if (push === NEAR_PUSH) return this.parts.nearPushes?.passOn(playerId(player), value);
+    if (push === FOUND_PUSH) return this.#notifyNear(region, value);
     const frame = formatPush(push, value);
     if (player > 0) this.#players.get(playerId(player))?.offer(frame);
     else if (region !== undefined) this.#notifyRegion(region, frame);
@@ -131,6 +134,19 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     for (const [player, session] of this.#players) {
       if (this.parts.regional.hears(player) !== region) continue;
       if (isCrowd) session.offerShared(frame);
+      else session.offer(frame);
+    }
+  }
+
+  /** A primary also sees players of the next region. Only some gateways would hear of those, so none of them gets it. */
+  #notifyNear(region: number | undefined, value: string): void {
+    const found = this.parts.nearPushes?.read(value);
+    if (found === undefined) return;
+    const frame = formatPush(found.push, found.value);
+    for (const player of found.players.map(playerId)) {
+      const session = this.#players.get(player);
+      if (session === undefined || this.parts.regional.hears(player) !== region) continue;
+      if (found.players.length >= CROWD_PLAYERS) session.offerShared(frame);
       else session.offer(frame);
     }
   }

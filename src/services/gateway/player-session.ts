@@ -231,6 +231,7 @@ export class PlayerSession implements Viewer {
       case 'position.enter':
       case 'position.leave':
       case 'position.of':
+      case 'position.pose':
       case 'position.scene':
       case 'position.tiles':
       case 'position.time':

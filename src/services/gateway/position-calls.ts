@@ -15,6 +15,8 @@ const OLD_CLIENT = rejected(
   "This world has layers or blank maps, which this client can't show. Update the game's BlueMarble client.",
 );
 
+const NO_POSE = rejected('bad-arguments', 'this world has no pose. Add pose({ … }) to a regional feature');
+
 /** One call of a logged-in player. */
 export interface PositionCall {
   readonly name: string;
@@ -29,7 +31,10 @@ export interface PositionCall {
   heartbeat(): void;
 }
 
-export function answerPositionCall({ clock, presences, profiles, sights }: GatewayParts, call: PositionCall): void {
+export function answerPositionCall(
+  { clock, poses, presences, profiles, sights }: GatewayParts,
+  call: PositionCall,
+): void {
   const { player, viewer, answer } = call;
   switch (call.name) {
     case 'position.leave':
@@ -44,6 +49,8 @@ export function answerPositionCall({ clock, presences, profiles, sights }: Gatew
       if (call.args(scene.args) === undefined) return;
       sights.watch(player, viewer);
       return answer(done(null));
+    case 'position.pose':
+      return answerPose(poses, call);
     case 'position.time':
       return call.args(time.args) && answer(done(clock.wallMs()));
     case 'position.tiles': {
@@ -62,4 +69,11 @@ export function answerPositionCall({ clock, presences, profiles, sights }: Gatew
       presences.appear(player, { viewer, settle: answer });
     }
   }
+}
+
+function answerPose(poses: GatewayParts['poses'], call: PositionCall): void {
+  const schema = poses?.schema;
+  if (poses === undefined || schema === undefined) return call.answer(NO_POSE);
+  const pose = call.args(schema);
+  if (pose !== undefined) call.answer(poses.set(call.player, pose.value));
 }

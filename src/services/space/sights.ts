@@ -9,6 +9,7 @@ import { nextTickMs } from '../../base/ticks.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
+import { POSES } from '../../wire/space/poses.ts';
 import type { SharedFrame, SpaceMessage } from '../../wire/space/space.ts';
 import { encodeThings, type Thing, thingId } from '../../wire/space/things.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/hooks/shown-rows.ts';
@@ -192,6 +193,24 @@ export class Sights {
     this.#gather(own);
   }
 
+  /** Shows a row that no log stores, and that moves with its player. */
+  carry(region: number, player: PlayerId, row: Omit<Thing, 'place'>): void {
+    const own = this.#own.get(region);
+    const isShown = own?.avatars.get(player)?.some((each) => each.of === row.of && each.row === row.row) === true;
+    if (own === undefined || isShown) return;
+    this.#carry(own, player, row);
+    this.#gather(own);
+  }
+
+  /** Takes back a row of `carry`. If the player has only crossed an edge, it lingers until the next log shows it. */
+  drop(region: number, player: PlayerId, of: string): void {
+    const own = this.#own.get(region);
+    if (own === undefined) return;
+    this.#forget(own, { of }, player);
+    own.things.remove(thingId({ of, key: String(player) }), this.#o.standsIn(region, player) !== undefined);
+    this.#gather(own);
+  }
+
   /** Another node has the region now. */
   closed(region: number): void {
     this.#own.get(region)?.outbox.stop();
@@ -218,7 +237,7 @@ export class Sights {
     const place = this.#o.standsIn(region, player);
     const nowMs = this.timeIn(region);
     const things = place === undefined ? [] : this.around(region, place).filter(isPublic);
-    const all = things.map((thing, at) => ({ number: at + 1, thing }));
+    const all = things.filter(({ of }) => of !== POSES).map((thing, at) => ({ number: at + 1, thing }));
     const nearest = place === undefined ? [] : nearestFirst(all, place, nowMs);
     const put = firstWithin(nearest, LOOKED_AT_MAX, 'listed-rows', 'the dashboard');
     return encodeThings({ isAll: true, put, gone: [] }, nowMs).slice(0, 1);

@@ -15,6 +15,8 @@ import { joinedMapViews } from '../../wire/page/joined-map-views.ts';
 import type { MapsQuestion, MapViews } from '../../wire/page/map-views.ts';
 import { NO_REGION } from '../../wire/peers/connections.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
+import type { Schema } from '../../wire/schema.ts';
+import { NEAR_PUSH, type NearPush } from '../../wire/space/nearby.ts';
 import type { SightCheck } from '../../wire/space/audiences.ts';
 import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage } from '../../wire/space/space.ts';
 import type { SpaceStatus } from '../../wire/status/status.ts';
@@ -29,12 +31,15 @@ import type { MapRegion } from '../../world/space/walking/map-region.ts';
 import { OWNERS_PUSH, ownersIn } from '../../world/zones/owner-notices.ts';
 import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
 import { Connections, type ConnectionsOptions } from './connections.ts';
+import { GatewayPoses } from './gateway-poses.ts';
 import type { MapLog } from './map-space.ts';
 import { instancesIn, mapViewsOf } from './map-views.ts';
 import { Memberships } from './memberships.ts';
+import { NearPushes } from './near-pushes.ts';
 import type { Claim } from './newcomer-claims.ts';
 import type { OverloadOptions } from './overload.ts';
 import { Presences } from './presences.ts';
+import { ResidentPoses } from './resident-poses.ts';
 import { Sights } from './sights.ts';
 import { Space } from './space.ts';
 import { findRegion, holdersOf } from '../topology/growth.ts';
@@ -96,6 +101,10 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   /** See `ReplicaSet.timeMs`. */
   timeIn?(log: number): number | undefined;
   failed?(fault: Fault): void;
+  /** Returns the schema of the world's pose. Call `codeChanged` when the answer may differ. */
+  pose?(): Schema<unknown> | undefined;
+  /** Sends notices to gateways, as a log does. */
+  notify?(notices: readonly Notice[]): void;
   /** Without it, no space degrades under load. */
   readonly workTimes?: OverloadOptions['workTimes'] | undefined;
   /** Returns why the features of a region can't be zoned, if they can't. */
@@ -106,6 +115,9 @@ export class Spaces {
   readonly presences: Presences;
   readonly sights: Sights;
   readonly connections: Connections;
+  readonly poses: GatewayPoses;
+  readonly nearPushes: NearPushes;
+  readonly #residentPoses: ResidentPoses;
   readonly #options: SpacesOptions;
   readonly #spaces = new Map<number, Space>();
   readonly #primaries = new Map<number, NodeId>();
@@ -134,6 +146,7 @@ export class Spaces {
       settled: (player) => this.connections.settled(player),
       leaving: (player) => {
         this.#memberships.forget(player);
+        this.poses.forget(player);
         this.connections.leaving(player);
       },
     });
@@ -160,6 +173,13 @@ export class Spaces {
       playersIn: (region) => this.#spaces.get(region)?.placed() ?? [],
       placeOf: (player) => this.presences.placeOf(player),
     });
+    this.poses = this.#newPoses();
+    this.#residentPoses = new ResidentPoses({
+      clock,
+      sights: this.sights,
+      residentsOf: (log) => this.residentsOf(log),
+    });
+    this.nearPushes = this.#newNearPushes();
     this.#holdSpaces();
   }
 
@@ -182,10 +202,14 @@ export class Spaces {
 
   /** Takes out of a log's notices what they say of tiles and things. Returns the others, which players are sent. */
   ofLog(log: number, notices: readonly Notice[]): readonly Notice[] {
-    const notice = notices.findLast(({ push }) => push === OWNERS_PUSH);
-    const owners = notice && ownersIn(notice);
+    let owners: ReturnType<typeof ownersIn> | undefined;
+    let hasNear = false;
+    for (const notice of notices) {
+      if (notice.push === OWNERS_PUSH) owners = ownersIn(notice);
+      else hasNear ||= notice.push === NEAR_PUSH;
+    }
     this.#spaces.get(log)?.reviewSights();
-    const rest = this.sights.ofLog(log, notices);
+    const rest = this.sights.ofLog(log, hasNear ? this.#withListeners(log, notices) : notices);
     if (owners === undefined) return rest;
     // What a log says of other logs may be ahead of them: it has sealed a tile that they have yet to open.
     const served = owners.all.filter((owner) => owner.log === log);
@@ -256,6 +280,7 @@ export class Spaces {
   /** Returns true if the world has gained or lost its maps, or gained layers. Then all players must enter again. */
   codeChanged(): boolean {
     this.#hasSight = this.#options.hasSight?.() === true;
+    this.poses.codeChanged();
     this.#territoryChanged([]);
     const region = this.#mapsRegion;
     const neededLayers = this.presences.needsLayers;
@@ -346,6 +371,8 @@ export class Spaces {
   stop(): void {
     this.presences.stop();
     this.sights.stop();
+    this.poses.stop();
+    this.#residentPoses.stop();
     this.connections.stop();
     for (const space of this.#spaces.values()) space.close();
   }
@@ -374,6 +401,32 @@ export class Spaces {
   /** Returns the maps and instances, if this node is the primary of a log that has maps. */
   mapsOf(log: number): Terrain | undefined {
     return this.#terrainOf(log);
+  }
+
+  #newPoses(): GatewayPoses {
+    return new GatewayPoses({
+      clock: this.#options.clock,
+      schema: () => this.#options.pose?.(),
+      presenceOf: (player) => this.presences.presenceOf(player),
+      send: (log, news) => this.#toPrimary(log, { kind: 'pose', ...news }),
+    });
+  }
+
+  #newNearPushes(): NearPushes {
+    return new NearPushes({
+      territory: this.#territory,
+      spaceOf: (log) => this.#spaces.get(log),
+      toLog: (log, push) => this.#toPrimary(log, { kind: 'tell-near', ...push }),
+      logOf: (player) => this.presences.logOf(player),
+      membershipOf: (player) => this.#memberships.of(player),
+      nowMs: () => this.#options.clock.monotonicMs(),
+    });
+  }
+
+  #withListeners(log: number, notices: readonly Notice[]): readonly Notice[] {
+    return notices.flatMap((notice) =>
+      notice.push === NEAR_PUSH ? this.nearPushes.ofLog(log, notice.value as NearPush) : notice,
+    );
   }
 
   #learn(owners: readonly TileOwner[]): void {
@@ -465,6 +518,8 @@ export class Spaces {
       const wantsAnswer = message.serial > 0 && this.#territory.regionOf(message.from) !== undefined;
       return wantsAnswer ? this.#spaces.get(region)?.received(from, message) : undefined;
     }
+    if (message.kind === 'pose') return this.#residentPoses.received(region, message);
+    if (message.kind === 'tell-near') return this.#options.notify?.(this.nearPushes.find(region, message));
     if (message.kind === 'watch-things') return this.sights.received(from, region, message);
     if (message.kind === 'check-sight') return this.#answerCheck(from, region, message);
     if (this.#primaries.get(region) !== from) return;
@@ -490,7 +545,7 @@ export class Spaces {
     const { self, sender } = this.#options;
     if (to === self) return this.#hear(self, region, message);
     const frame = encodePeerMessage({ kind: 'space', region, body: encodeSpaceMessage(message) });
-    if (message.kind === 'move') sender.sendGathered(to, frame);
+    if (message.kind === 'move' || message.kind === 'pose') sender.sendGathered(to, frame);
     // Without the `leave` that follows a `quit`, the primary would think that the quitter is back.
     else if (message.kind === 'leave') sender.send(to, frame, EVEN_IF_SILENT);
     else sender.send(to, frame);

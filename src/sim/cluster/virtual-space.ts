@@ -12,6 +12,7 @@ import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';
 import type { LastMove, Move } from '../../wire/space/moves.ts';
+import { NEAR_PUSH, type NearPush } from '../../wire/space/nearby.ts';
 import type { Thing } from '../../wire/space/things.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/hooks/shown-rows.ts';
@@ -184,7 +185,19 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
         else known.set(id, row);
       }
     }
-    return notices.filter(({ push }) => push !== SHOWN_PUSH && push !== OWNERS_PUSH);
+    return notices
+      .filter(({ push }) => push !== SHOWN_PUSH && push !== OWNERS_PUSH)
+      .flatMap((notice) => (notice.push === NEAR_PUSH ? this.#toListeners(region, notice.value as NearPush) : notice));
+  }
+
+  #toListeners(log: number, { around, place, mm, by, push, value }: NearPush): readonly Notice[] {
+    const isInRegion = (at: Place | undefined): at is Place => at !== undefined && isInRegionOf(this.topology, log, at);
+    const middle = place ?? [this.placeOf(around as PlayerId)].find(isInRegion);
+    if (middle === undefined) return [];
+    return [...this.#places]
+      .filter(([, at]) => isInRegion(at) && this.#isNear(middle, at, mm / 1_000))
+      .filter(([player]) => by === 0 || player === by || this.#shownTo(player)({ place: by }))
+      .map(([player]) => ({ player, push, value: JSON.parse(value) as unknown }));
   }
 
   seenAt(region: number, player: PlayerId): Place | undefined {

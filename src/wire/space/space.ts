@@ -18,6 +18,7 @@ import {
   viewerNews,
 } from './audiences.ts';
 import { chunkLayoutOf, type ChunkMessage } from './chunk-messages.ts';
+import { type NearPush, nearPush, type PoseNews, poseNews } from './nearby.ts';
 import { type CellNews, readCells, readNews, type WatchedCell, writeCells, writeNews } from './things.ts';
 import { isZoneMessage, layoutOfKind, ZONE_KINDS, type ZoneMessage } from '../zones/zone-space.ts';
 
@@ -86,7 +87,11 @@ type SightMessage =
   | (CheckedCells & { readonly kind: 'cells-checked' })
   | (ViewerNews & { readonly kind: 'viewers' });
 
+/** A gateway sends a pose. A gateway or a primary sends a push to the log that can find its listeners. */
+type NearbyMessage = (PoseNews & { readonly kind: 'pose' }) | (NearPush & { readonly kind: 'tell-near' });
+
 export type SpaceMessage =
+  | NearbyMessage
   | SightMessage
   | MapMessage
   | ZoneMessage
@@ -166,6 +171,8 @@ const HIDDEN_TAG = 96;
 const VIEWERS_TAG = 97;
 const CHECK_TAG = 98;
 const CHECKED_TAG = 99;
+const POSE_TAG = 112;
+const NEAR_TAG = 113;
 
 export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
   const writer = new ByteWriter(64);
@@ -173,6 +180,8 @@ export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
   if (message.kind === 'viewers') viewerNews.encode(writer.u8(VIEWERS_TAG), message);
   else if (message.kind === 'check-sight') sightCheck.encode(writer.u8(CHECK_TAG), message);
   else if (message.kind === 'cells-checked') checkedCells.encode(writer.u8(CHECKED_TAG), message);
+  else if (message.kind === 'pose') poseNews.encode(writer.u8(POSE_TAG), message);
+  else if (message.kind === 'tell-near') nearPush.encode(writer.u8(NEAR_TAG), message);
   else if (isZoneMessage(message))
     layoutOfKind(message.kind).encode(writer.u8(FIRST_ZONE_TAG + ZONE_KINDS.indexOf(message.kind)), message);
   else writeBody(writer, message);
@@ -232,7 +241,9 @@ function writeBody(writer: ByteWriter, message: Parameters<typeof taggedKindOf>[
 }
 
 /** A message with optional fields has one tag for each of its layouts. */
-function taggedKindOf(message: Exclude<SpaceMessage, SightMessage | ZoneMessage>): (typeof KINDS)[number] {
+function taggedKindOf(
+  message: Exclude<SpaceMessage, NearbyMessage | SightMessage | ZoneMessage>,
+): (typeof KINDS)[number] {
   if (message.kind === 'entered' && message.unseenMs !== undefined) return 'zone-entered';
   if (message.kind !== 'enter') return message.kind;
   if (message.moves !== undefined) return message.from === undefined ? 'come-back' : 'map-in';
@@ -293,6 +304,8 @@ function readByLayout(reader: ByteReader, tag: number): SpaceMessage {
   if (tag === VIEWERS_TAG) return { kind: 'viewers', ...viewerNews.decode(reader) };
   if (tag === CHECK_TAG) return { kind: 'check-sight', ...sightCheck.decode(reader) };
   if (tag === CHECKED_TAG) return { kind: 'cells-checked', ...checkedCells.decode(reader) };
+  if (tag === POSE_TAG) return { kind: 'pose', ...poseNews.decode(reader) };
+  if (tag === NEAR_TAG) return { kind: 'tell-near', ...nearPush.decode(reader) };
   const kind = ZONE_KINDS[tag - FIRST_ZONE_TAG];
   if (kind === undefined) throw new InvalidInputError(`space message ${tag}`);
   return { kind, ...layoutOfKind(kind).decode(reader) } as ZoneMessage;

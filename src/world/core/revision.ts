@@ -94,6 +94,8 @@ export const FIRST_REVISIONS = {
   'empty-removals': 2,
   /** A region keeps the looks of any number of players. */
   'unlimited-avatars': 1,
+  /** The stock chat has the channel `near`. */
+  'near-chat': 2,
   /** A party replaces a leader who has left the world. */
   'present-leaders': 1,
   /** Deleted and erased players have a tombstone. */

@@ -5,6 +5,7 @@
 import type { Move } from '../../wire/staff/audit-log.ts';
 import type { ShownTable } from '../../wire/calls/world-description.ts';
 import type { LookingRules } from './looking.ts';
+import type { Schema } from '../../wire/schema.ts';
 import type { ShownRow } from './shown-rows.ts';
 import type { GoodsRecord } from '../goods/held-rows.ts';
 import type { RowKeeping } from './row-keeping.ts';
@@ -53,6 +54,8 @@ export interface EngineHooks<State> {
   shown?(state: State): Iterable<ShownRow>;
   /** Names the seen tables whose rows move with their players, as `feature.table`. */
   readonly playerTables?: readonly string[];
+  /** Gateways check players' poses by it. */
+  readonly pose?: Schema<unknown>;
   /** Says which groups each player belongs to, and which groups see them. */
   readonly sight?: SightRule<State>;
   /**

@@ -8,7 +8,7 @@
 // frame knows each place to `REGION_STRAY_MM` of the last update, while `news-allowance.ts` has room;
 // (3) a frame holds at most `TICK_AVATARS_MAX`, the nearest cells first; what found no room comes with the next ones.
 import { ByteWriter } from '../../base/bytes.ts';
-import { latAt, lonAt, type Track } from '../../base/dead-reckoning.ts';
+import { latAt, lonAt, PREDICTED_METRES_PER_SECOND_MAX, type Track } from '../../base/dead-reckoning.ts';
 import { distanceMm, mayBeWithin } from '../../base/earth.ts';
 import { invariant } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
@@ -37,8 +37,8 @@ const GHOSTS_MAX = 2_000;
 
 export type { TickFrame };
 
-/** A primary hides its players with these methods. */
-export type Audiences = Pick<Interest, 'arrived' | 'setAudience' | 'setGroups' | 'audienceOf'>;
+/** A primary hides its players with these methods, and finds the listeners of a push. */
+export type Audiences = Pick<Interest, 'arrived' | 'setAudience' | 'setGroups' | 'audienceOf' | 'playersAround'>;
 
 /** Somebody's way as the viewers were told it: what all of them predict him by. */
 interface Tracked extends Track {
@@ -296,6 +296,20 @@ export class Interest {
       }
     }
     return nearest.map(({ player, lat, lon }) => ({ player, lat, lon }));
+  }
+
+  /** Returns all players within so many metres, as viewers see them. Newcomers and ghosts count too. */
+  playersAround(middle: Place | PlayerId, metres: number, nowMs: number): readonly PlayerId[] {
+    const placeOf = (track: Track): Place => ({ lat: latAt(track, nowMs), lon: lonAt(track, nowMs) });
+    const track = typeof middle === 'number' ? this.#tracked.get(middle) : { ...middle, north: 0, east: 0, atMs: 0 };
+    if (track === undefined) return [];
+    const place = placeOf(track);
+    // A walker has the cell of their last update, which is a heartbeat old at most.
+    return this.#grid
+      .within(place, metres + PREDICTED_METRES_PER_SECOND_MAX)
+      .flatMap((key) => this.#cells.get(key)?.avatars ?? [])
+      .filter((avatar) => distanceMm(place, placeOf(avatar)) <= metres * 1_000)
+      .map(({ player }) => player);
   }
 
   remove(player: PlayerId): void {

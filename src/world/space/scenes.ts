@@ -14,6 +14,7 @@ import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { CheckedCells } from '../../wire/space/audiences.ts';
 import { CellParts } from '../../wire/space/cell-parts.ts';
+import { POSES } from '../../wire/space/poses.ts';
 import { isSameSpot, placeAt, spotFrom, WAY_METRES_MAX } from '../../wire/spot.ts';
 import {
   type CellNews,
@@ -392,7 +393,7 @@ export class Scenes {
     if (known === undefined) {
       const shown: Shown = { number: this.#numberFor(thing), region: cell.region.name, thing, cell };
       this.#known.set(id, shown);
-      this.#tables.add(thing.of);
+      if (thing.of !== POSES) this.#tables.add(thing.of);
       this.#numbered.set(shown.number, shown);
       cell.things.add(shown);
       this.#changed(cell, shown);
