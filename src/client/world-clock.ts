@@ -10,6 +10,8 @@ const SAMPLES_MAX = 8;
 const FIRST_SAMPLES = 4;
 const FIRST_EVERY_MS = 250;
 const EVERY_MS = 2_000;
+/** Two clocks drift apart by less than this while a sample is kept. */
+const DRIFT_MS = 10;
 /** After a smaller correction the clock waits, so that it doesn't run backwards. */
 const SET_BACK_MS = 1_000;
 
@@ -84,7 +86,7 @@ export class WorldClock {
   /** If no delay explains the difference to an earlier sample, a clock was set or the device has slept. */
   #add(sample: Sample): void {
     const fits = ({ tripMs, aheadMs }: Sample): boolean =>
-      Math.abs(aheadMs - sample.aheadMs) <= (tripMs + sample.tripMs) / 2 + FIRST_EVERY_MS;
+      Math.abs(aheadMs - sample.aheadMs) <= (tripMs + sample.tripMs) / 2 + DRIFT_MS;
     this.#samples = [...this.#samples.filter(fits), sample].slice(-SAMPLES_MAX);
   }
 }
