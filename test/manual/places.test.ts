@@ -97,12 +97,12 @@ test('a hound runs around the wall to its player, also when the primary dies', {
 });
 
 test('a nearby player hears a taunt', async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/nearby.md', 'duel.ts'));
+  const game = await simulate(await listedFeatures(t, 'build/nearby.md', 'archers.ts'));
   const ann = await game.player<Player>('ann');
   const heard: unknown[] = [];
-  ann['duel']?.['taunted']?.on((value) => heard.push(value));
+  ann['archers']?.['taunted']?.on((value) => heard.push(value));
   ann.position.enter(PARIS);
-  await ann['duel']?.['taunt']?.({ text: 'ha' }).orThrow();
+  await ann['archers']?.['taunt']?.({ text: 'ha' }).orThrow();
   await game.pass('1 s');
   assert.deepEqual(heard, [{ player: ann.session.player, text: 'ha' }]);
 });
