@@ -45,7 +45,7 @@ export type { Layer, LayerOptions, TileAddress, Tiles, TilesToRead } from './aut
 export { noise } from './authoring/layers/noise.ts';
 export type { TileToGenerate } from './world/layers/generated-tiles.ts';
 export type { BlankMap } from './authoring/maps/blank-map.ts';
-export type { GameMap, MapObject, Maps } from './authoring/maps/maps-api.ts';
+export type { GameMap, MapObject, Maps, Ray, RayOptions } from './authoring/maps/maps-api.ts';
 export { type Tilemaps, tilemaps, type TilemapsOptions } from './authoring/maps/tilemaps.ts';
 export { type Mirror, mirror, type MirrorStatus } from './authoring/mirrors/mirror.ts';
 export type { Mirrorable } from './authoring/mirrors/mirror-source.ts';
@@ -63,6 +63,7 @@ export type { StackCounts } from './wire/economy/goods.ts';
 export type { Cost, CostRefusal } from './authoring/region-goods/cost-types.ts';
 export type { Order, OrderRefusal, RegionGoods } from './authoring/region-goods/order-types.ts';
 export type { Answering, Ask, Asked, Replied, RequestCall } from './authoring/requests/request-types.ts';
+export type { PastSight } from './authoring/places/look-types.ts';
 export type { Near, OwnSight, Sight } from './authoring/core/sight.ts';
 export {
   type Impossible,

@@ -47,6 +47,7 @@ import { restoreFaults } from './staff/restore-faults.ts';
 import { restoreCommand } from './staff/restore-rows.ts';
 import { playerId } from '../base/id.ts';
 import { kindOf } from './core/part-kind.ts';
+import { rewoundSight } from './places/as-seen.ts';
 import { tablesOnMaps, type WithPlots, withPlotIndexes } from './maps/world-maps.ts';
 import { ownedTables } from './homes/owner-watch.ts';
 import { economyLedger, goodsRecordOf } from './goods/held-record.ts';
@@ -129,7 +130,16 @@ function stateMaker(
   zoning: StateExtension = {},
 ): (needed: NeededStates) => FeatureState {
   // Maps need the guard that the zoning makes, so they follow it.
-  const extensions = [ownedTables, zoning, tablesOnMaps, regionVisitors, economyLedger, bagColumns, regionOrders];
+  const extensions = [
+    ownedTables,
+    zoning,
+    tablesOnMaps,
+    rewoundSight,
+    regionVisitors,
+    economyLedger,
+    bagColumns,
+    regionOrders,
+  ];
   return (needed) => {
     const state = createState(o, needed, { plans, reach: reachOf(o.plan), extensions });
     return Object.assign(state, o.methods?.(state.reading as never));

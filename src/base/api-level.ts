@@ -59,6 +59,8 @@ export const FIRST_LEVELS = {
   'certain-walls': 3,
   /** Maps may have thin walls, fences and one-way tiles. */
   'tile-edges': 4,
+  /** Rules have rays, dashes, shoves and boosts, and commands have `rewinds`. */
+  action: 4,
   /** `.met` takes unseen rows and short distances, and its rule gets the player. */
   'close-meetings': 3,
   /** Refuses a second `.at` for a column, which would never run. */

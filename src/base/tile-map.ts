@@ -100,8 +100,9 @@ export class TileMap {
   }
 
   /** Returns `to` if the step is free. Otherwise returns a place on the line just before the first obstacle. */
-  reach(from: LatLon, to: LatLon, closed: ClosedTiles): LatLon {
-    if (this.canStep(from, to, closed)) return to;
+  reach(from: LatLon, to: LatLon, closed: ClosedTiles, stops: 'steps' | 'sight' = 'steps'): LatLon {
+    const highest = stops === 'steps' ? GROUND : WALL - 1;
+    if (this.#clearShare(from, to, highest, closed) === 1) return to;
     const north = to.lat - from.lat;
     const east = to.lon - from.lon;
     const units = Math.max(Math.abs(north), Math.abs(east));
@@ -111,7 +112,7 @@ export class TileMap {
       const middle = Math.floor((free + blocked) / 2);
       const lat = from.lat + Math.trunc((north * middle) / units);
       const lon = from.lon + Math.trunc((east * middle) / units);
-      if (this.canStep(from, { lat, lon }, closed)) {
+      if (this.#clearShare(from, { lat, lon }, highest, closed) === 1) {
         free = middle;
         reached = { lat, lon };
       } else blocked = middle;

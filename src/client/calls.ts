@@ -58,6 +58,8 @@ export interface Request {
   readonly args: unknown;
   /** Of a regional call. */
   readonly options?: CallOptions;
+  /** The motion update that has the player's place at the call. */
+  readonly step?: number;
 }
 
 /** The options of a regional or tunable call. Other calls are refused if they set one. */
@@ -319,6 +321,7 @@ export class CallBook {
       region: call.region,
       ack: request.options?.ack,
       bound: request.options?.bound,
+      step: request.step,
       answeredBelow: isCommand ? this.#answeredBelow() : 0,
     });
     this.#frames.add(text);

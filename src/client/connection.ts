@@ -168,7 +168,8 @@ export class Connection {
   }
 
   call(request: Request): void {
-    this.#run(this.session.call(request, this.#nowMs));
+    const step = request.promise === 'regional' && request.kind === 'command' ? this.#flushSteps() : undefined;
+    this.#run(this.session.call(step === undefined ? request : { ...request, step }, this.#nowMs));
   }
 
   /** With `inLine` the log-in waits for its turn, however long that takes. */
@@ -246,6 +247,13 @@ export class Connection {
     this.#lane.left();
     this.#leaveMap();
     this.#run(this.session.close(this.#nowMs));
+  }
+
+  /** A rule must see its caller where the game has them now. */
+  #flushSteps(): number | undefined {
+    const current = this.#current;
+    if (current?.link !== this.session.provenLink) return undefined;
+    return this.#lane.flush(this.#nowMs, (update) => current.socket.sendBinary(new Uint8Array(update)));
   }
 
   /** Makes a call of the link and the region behind it. */

@@ -36,6 +36,8 @@ const STEP_MS_MAX = 500;
  */
 export const SEND_FROM = 0.5;
 export const SEND_UNTIL = 0.65;
+/** Commands may send one extra update in each tick, after a burst of this many. Gateways drop more than that. */
+const EXTRA_BURST = 10;
 const STANDING: Velocity = { north: 0, east: 0 };
 
 /** A place that the game reported, and when. */
@@ -63,6 +65,8 @@ export class MotionLane {
   #tickAtMs = -Infinity;
   #sentAtMs = -Infinity;
   #sequence = 0;
+  /** Each update for a command moves this time on by a tick. */
+  #extraAtMs = -Infinity;
   /** The last update that left before the world put the player somewhere on a map. */
   #outdated: number | undefined;
 
@@ -190,7 +194,25 @@ export class MotionLane {
   /** The update to send now; at most one per tick. */
   take(nowMs: number): Uint8Array | undefined {
     const step = this.#step;
-    if (step === undefined || this.wakeAtMs > nowMs) return undefined;
+    return step === undefined || this.wakeAtMs > nowMs ? undefined : this.#update(step, nowMs);
+  }
+
+  /**
+   * Sends the unsent steps before a command. Returns the number of the update that has the player's place, or
+   * `undefined` if the region's prediction must do.
+   */
+  flush(nowMs: number, send: (update: Uint8Array) => void): number | undefined {
+    const [step, told, tickMs] = [this.#step, this.#told, this.#tickMs];
+    if (step === undefined || tickMs === 0) return undefined;
+    if (told?.lat === step.lat && told.lon === step.lon)
+      return nowMs - this.#sentAtMs < HEARTBEAT_MS ? this.#sequence : undefined;
+    if (this.#extraAtMs > nowMs) return undefined;
+    this.#extraAtMs = Math.max(this.#extraAtMs, nowMs - EXTRA_BURST * tickMs) + tickMs;
+    send(this.#update(step, nowMs));
+    return this.#sequence;
+  }
+
+  #update(step: Step, nowMs: number): Uint8Array {
     const way = this.#velocity(step, nowMs);
     const isNews = this.#told === undefined || isWalking(this.#told);
     this.#repeats = isNews ? 1 : 0;

@@ -88,6 +88,11 @@ export interface Position {
   walk(direction: Point, elapsedMs: number): void;
   /** Walks along a path to the target for one frame of the game. Call it in each frame while it returns `walking`. */
   walkTo(target: Point, elapsedMs: number): WalkProgress;
+  /**
+   * The world's time that the screen shows, for a command with `rewinds`. Read it once when the game starts, because the
+   * first read starts the measuring.
+   */
+  readonly seenAt: number;
   /** The player's map. It's `undefined` until `enter()` resolves, and while the tiles of the next map load. */
   readonly map: PlayerMap | undefined;
   /** The player's own position on `map`, in tiles. Corrections and portals change it too. */
@@ -283,6 +288,9 @@ export function positionOf(client: Client, carrier: Carrier): Position {
     moveTo: (place) => client.moveTo(place),
     walk: (direction, elapsedMs) => client.walk(direction, elapsedMs),
     walkTo: (target, elapsedMs) => client.walkTo(target, elapsedMs),
+    get seenAt() {
+      return Math.round(client.now - client.pingMs / 2);
+    },
     get map() {
       return client.map;
     },

@@ -9,7 +9,7 @@ import { PLACEMENT_PUSH } from '../wire/topology/placement.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import { MOVED_PUSH } from '../world/hooks/shown-rows.ts';
 import { FOUND_PUSH, NEAR_PUSH } from '../wire/space/nearby.ts';
-import { lookMetresOf } from '../world/space-rules.ts';
+import { lookMetresOf, looksBack } from '../world/space-rules.ts';
 import { hasMaps, needsLayers } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
 import { isFenced } from './backup/timeline.ts';
@@ -197,8 +197,9 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
     appliedMove: (region, player, place) => spaces().moved(region, player, place),
     hasArrived: (region, player, move) => spaces().hasArrived(region, player, move),
     ofLog: (region, notices) => spaces().ofLog(region, notices),
-    seenAt: (region, player) => spaces().seenAt(region, player),
+    seenAt: (region, player, step) => spaces().seenAt(region, player, step),
     near: (region, place, metres, max) => spaces().near(region, place, metres, max),
+    screenOf: (region, viewer, agoMs) => spaces().screenOf(region, viewer, agoMs),
     quitAt: (region, player) => spaces().quitAt(region, player),
     people: (region) => spaces().people(region),
     standing: (region) => spaces().standing(region),
@@ -249,6 +250,7 @@ function openSpaces(
     regions: topology.regions,
     tiles: topology.tiles,
     lookMetres: () => lookMetresOf(featuresNow(setting)),
+    looksBack: () => looksBack(featuresNow(setting)),
     isLand,
     spawnFor: (region, place) => copies.spawnFor(region, place),
     keptAt: (region, player, place) => copies.keptAt(region, player, place),

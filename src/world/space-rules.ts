@@ -32,6 +32,11 @@ export function lookMetresOf(features: readonly Feature[]): number {
   return rules.reduce((farthest, rule) => Math.max(farthest, rule?.lookMetres ?? 0), 0);
 }
 
+/** Returns whether any command asks where its caller saw others. */
+export function looksBack(features: readonly Feature[]): boolean {
+  return features.some(({ commands }) => Object.values(commands).some((command) => command.looksBack === true));
+}
+
 export class SpaceRules {
   /** It's `undefined` unless a feature of the log has `.sight`. */
   sight: LogSight | undefined;

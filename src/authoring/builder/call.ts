@@ -69,6 +69,7 @@ export function call<
     sees,
     max,
     locates,
+    rewinds,
   } = shape;
   const how = Object.fromEntries(
     Object.entries({ ack, pace, role, needsSecond, isPublic, forBanned, forMuted }).filter(
@@ -89,6 +90,7 @@ export function call<
       sees,
       max,
       locates,
+      rewinds,
     },
   ) as unknown as DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason>>;
 }

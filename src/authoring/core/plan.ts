@@ -177,6 +177,8 @@ export interface LookOptions {
   readonly sees?: number | undefined;
   readonly max?: number | undefined;
   readonly locates?: ((context: never, given: never) => unknown) | undefined;
+  /** Names the argument that has the time of the caller's screen. */
+  readonly rewinds?: string | undefined;
 }
 
 /**

@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
-import type { NearPlayer } from '../../wire/space/turns.ts';
+import type { NearPlayer, SeenPast } from '../../wire/space/turns.ts';
 import type { Surroundings, Tell } from '../../world/core/feature.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { MOVED_PUSH } from '../../world/hooks/shown-rows.ts';
@@ -72,6 +72,7 @@ export interface Seen {
     readonly located?: readonly NearPlayer[] | undefined;
     /** A rule of `.met` finds this one of `near` at the row, wherever they have gone since. */
     readonly comer?: NearPlayer | undefined;
+    readonly past?: SeenPast | undefined;
   };
 }
 
@@ -157,7 +158,8 @@ export function sightWithin(reach: Reach, entry: () => Seen, moved: Moved): Omit
   };
 }
 
-function placeIn(
+/** Returns where a player stands, as `placeOf` does. */
+export function placeIn(
   { look, at, player: caller }: Seen,
   player: number | null | undefined,
   reach: Reach,

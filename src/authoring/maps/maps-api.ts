@@ -43,6 +43,26 @@ export interface GameMap<Name extends string = string> {
   placeOf(point: Point): Place;
 }
 
+/** The options of `maps.ray`. */
+export interface RayOptions {
+  /** The ray's length if nothing stops it, up to 500. */
+  readonly metres: number;
+  /** With `sight`, the default, the ray passes water and fences. With `steps`, it ends where a walker must stop. */
+  readonly stops?: 'sight' | 'steps';
+}
+
+/** The free part of a straight line, as `maps.ray` returns it. */
+export interface Ray {
+  /** The ray's last place. It lies just before the obstacle, if there is one. */
+  readonly end: Place;
+  /** The distance from the start to `end`. */
+  readonly metres: number;
+  /** Whether an obstacle has ended the ray early. */
+  readonly isBlocked: boolean;
+  /** Returns after how many metres the ray passes a place within `radius` metres, or `undefined` if it misses. */
+  hits(place: Spot | null | undefined, radius: number): number | undefined;
+}
+
 /** Rules use the maps of `tilemaps` through these methods. Queries have `get`, `at`, `of`, `object` and `distance`. */
 export interface Maps<Name extends string = string, Instanced extends string = string> {
   /** Returns the map with this name. Throws for an unknown name, and for a map that is instanced. */
@@ -62,6 +82,11 @@ export interface Maps<Name extends string = string, Instanced extends string = s
   walk(from: Spot | null | undefined, to: Spot | null | undefined, metresPerSecond: number): Spot | undefined;
   /** Returns whether two places lie on one map, with no wall and no closed door between them. */
   canSee(from: Spot | null | undefined, to: Spot | null | undefined): boolean;
+  /**
+   * Follows a straight line until a wall, a closed door or a layer stops it. `{ x: 1, y: 0 }` leads right. Returns
+   * `undefined` if `from` is missing or on no map. It needs API level 4.
+   */
+  ray(from: Spot | null | undefined, direction: Point, options: RayOptions): Ray | undefined;
   /** Returns whether a player can stand at a place: on the ground of an open map, and in no closed door. */
   isFree(place: Spot | null | undefined): boolean;
   /**

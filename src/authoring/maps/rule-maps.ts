@@ -16,6 +16,7 @@ import { mustBeUncovered, needCover } from '../layers/rule-layers.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
+import { castRay } from './rays.ts';
 import { groundsOf, isDoorInWay } from './rule-doors.ts';
 import { plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 
@@ -78,6 +79,17 @@ export function mapsApi(plots: Plots, call: Call): Maps {
     canSee(from, to) {
       needDoors(from, to);
       return canSeeOn(groundsOf(plots, call, to), from, to, call.nowMs);
+    },
+    ray(from, direction, options) {
+      mustHaveAction(plots, 'maps.ray');
+      if (!from) return undefined;
+      const start = placeAt(spot.parse(from, 'the start of maps.ray()'), call.nowMs);
+      needDoors(start, start);
+      const walls = groundsOf(plots, call).mapAt(start);
+      if (walls === undefined || walls.tiles.tileAt(start) < 0) return undefined;
+      const { tiles, closed } = walls;
+      const { metresPerTile } = plots.maps.atlas;
+      return castRay({ tiles, closed, metresPerTile, nowMs: call.nowMs }, start, direction, options);
     },
     isFree(at) {
       if (!supports(plots.maps, 'free-tiles'))
@@ -220,6 +232,11 @@ function playerOf({ zoned }: Plots, player: number, method: string): number {
   zoned?.guard?.touches(player);
   reach.touches(player);
   return player;
+}
+
+function mustHaveAction({ maps }: Plots, method: string): void {
+  if (!supports(maps, 'action'))
+    throw new InvalidInputError(`${method}() needs API level 4: write apiLevel: 4 in the options of world()`);
 }
 
 function mustBeSpan(ms: number, option: string, min: number): void {

@@ -1,4 +1,5 @@
 // The types of the options by which a rule asks for other players. `looks.ts` has what they do.
+import type { Place } from '../../wire/calls/calls.ts';
 import type { Sight } from '../core/sight.ts';
 
 /** The result of `locates`: up to 40 players. `null` and `undefined` name nobody. */
@@ -27,6 +28,8 @@ export interface CommandLooks<Context, Args, Sees> {
   readonly max?: number;
   /** Names up to 40 players for `placeOf`. It runs before the command, and can only read. */
   readonly locates?: (context: Omit<NoInfer<Context>, OfEntry>, args: Args) => Named;
+  /** Names the `t.time` argument in which the client passes `position.seenAt`, for `asSeen`. It needs API level 4. */
+  readonly rewinds?: keyof NoInfer<Args> & string;
 }
 
 /** The option by which a rule of `.at()` or `.met()` names players. */
@@ -35,5 +38,13 @@ export interface RowLooks<Context, Row> {
   readonly locates?: (context: Context, row: Row) => Named;
 }
 
+/** A command that sets `sees` and `rewinds` can ask where its caller's screen showed others, up to 400 ms ago. */
+export interface PastSight {
+  /** Returns where the caller saw a player, or `undefined` if `placeOf` doesn't know that player. */
+  asSeen(player: number | null | undefined): Place | undefined;
+  /** Returns where the caller saw a row of one of this feature's tables, or `undefined` if the row is gone. */
+  asSeen(table: string, key: number | string): Place | undefined;
+}
+
 /** A command that sets `sees` can call `near`. */
-export type Seeing<Sees> = [Sees] extends [number] ? Pick<Sight, 'near'> : unknown;
+export type Seeing<Sees> = [Sees] extends [number] ? Pick<Sight, 'near'> & PastSight : unknown;

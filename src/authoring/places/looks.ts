@@ -4,15 +4,19 @@
 // `logged-calls.ts` uses this for commands, and `turns.ts` for the rules of rows.
 import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { LOCATED_MAX, NEAR_MAX, WIDE_NEAR_MAX } from '../../wire/space/turns.ts';
+import { LOCATED_MAX, NEAR_MAX, type SeenPast, WIDE_NEAR_MAX } from '../../wire/space/turns.ts';
 import type { Command } from '../../world/core/feature.ts';
 import type { WantedPlayers } from '../../world/hooks/looking.ts';
 import type { Call } from '../core/entry.ts';
 import { decide } from '../core/rule.ts';
 import type { LookOptions } from '../core/plan.ts';
+import { refuseRewinds } from './as-seen.ts';
 
 /** Farther than players see things on most maps. */
 export const LOOK_METRES_MAX = 5_000;
+
+/** A primary with other code may have written no past into the entry. */
+const PRESENT: SeenPast = { agoMs: 0, players: [], things: [] };
 
 type Rules = Readonly<Record<string, LookOptions>>;
 
@@ -41,6 +45,7 @@ export function dueLooks({ apiLevel }: LookingPlan, { sees, max, locates }: Look
 export function refuseLooks(name: string, plan: LookingPlan): void {
   const asking = (rules: Rules = {}) => Object.entries(rules).filter(([, rule]) => asksForPlayers(rule));
   const commands = asking(plan.commands);
+  refuseRewinds(name, plan);
   if (!supports(plan, 'other-players')) return;
   const [misplaced] = [
     ...asking(plan.queries),
@@ -84,16 +89,24 @@ export function lookingCommand<State extends { readonly reading: object; readonl
   call: Command<State>,
 ): Command<State> {
   if (!supports({ apiLevel }, 'other-players') || !asksForPlayers(rule)) return call;
+  const { rewinds } = rule;
   return {
     ...call,
     lookMetres: rule.sees ?? 0,
-    wants: ({ reading }, args, { player, nowMs }) => wantedBy(at, rule, { ...reading, player, now: nowMs }, args),
+    ...(rewinds !== undefined && { looksBack: true }),
+    wants({ reading }, args, { player, nowMs }) {
+      const wanted = wantedBy(at, rule, { ...reading, player, now: nowMs }, args);
+      if (rewinds === undefined) return wanted;
+      const seenAt = (args as Readonly<Record<string, unknown>>)[rewinds];
+      return { ...wanted, agoMs: typeof seenAt === 'number' ? nowMs - seenAt : 0 };
+    },
     apply(state, args, context) {
-      const { others: { near = [], located = [] } = {}, player, nowMs } = context;
+      const { others: { near = [], located = [], past } = {}, player, nowMs } = context;
       state.call.guard?.follow(context);
       // The primary finds nobody if `locates` throws. So it runs again here, where the log reports the error.
       if (located.length === 0) mustLocate(at, rule, { ...state.reading, player, now: nowMs }, args);
-      const looking = { ...context, look: { near, located, metres: rule.sees ?? 0 } };
+      const look = { near, located, metres: rule.sees ?? 0 };
+      const looking = { ...context, look: rewinds === undefined ? look : { ...look, past: past ?? PRESENT } };
       return call.apply(state, args, looking);
     },
   };

@@ -10,7 +10,7 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import type { PlayerLink } from '../../runtime/ports.ts';
 import { type LoggedIn, type OpenedSession, resume } from '../../wire/calls/calls.ts';
 import type { Entered } from '../../wire/space/position-calls.ts';
-import { encodeQuery, type GroupRefusal } from '../../wire/calls/command.ts';
+import { decodeCommand, encodeCommand, encodeQuery, type GroupRefusal } from '../../wire/calls/command.ts';
 import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
 import { GATEWAYS_PUSH } from '../../wire/clients/gateway-list.ts';
 import { CARRY } from '../../wire/economy/journeys.ts';
@@ -286,11 +286,18 @@ export class PlayerSession implements Viewer {
       known.queries.ask(calls, { call, body, home: this.homeFor(call), settle });
     else if (goesHome) calls.ask({ call, value: call.value, body, log: this.homeFor(call), settle });
     else if (call.group !== undefined) calls.ask({ call, value: call.value, body, settle });
-    else this.#askRegion(call, frame, body);
+    else this.#askRegion(call, frame, frame.step === undefined ? body : this.#fromStep(call, frame.step, body));
   }
 
   homeFor(call: GroupCall): number {
     return this.#gateway.parts.shards?.homeFor(this.#shard, call, this.#hasHome) ?? call.group ?? 0;
+  }
+
+  /** Adds the place of the player's step to a command. The primary checks it: `space/find-players.ts`. */
+  #fromStep({ mode, feature }: GroupCall, step: number, body: Uint8Array): Uint8Array {
+    const isPlaced = mode === 'command' && feature.seesPlaces === true;
+    const at = isPlaced ? this.#gateway.parts.presences.placeOfStep(this.player, step) : undefined;
+    return at === undefined ? body : encodeCommand({ ...decodeCommand(body), at });
   }
 
   #askRegion(call: GroupCall, frame: PlayerFrame, body: Uint8Array): void {

@@ -1,13 +1,15 @@
 // Finds the players whose places a rule needs, so that the region's primary can write them into the entry.
 //
 // `region-copies.ts` calls it for commands, and `turns.ts` for rows.
-// Invariant: every place in an entry comes from the primary. It drops those that came with the command.
+// Invariant: every place in an entry comes from the primary. A gateway's place for the caller counts only if
+// the primary's space confirms it.
 import { type PlayerId, playerId } from '../../base/id.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import { NEAR_MAX, type NearPlayer, type OtherPlayers, WIDE_NEAR_MAX } from '../../wire/space/turns.ts';
 import type { WantedPlayers } from '../../world/hooks/looking.ts';
+import { type PastScreen, seenPastOf } from './past-screen.ts';
 
 /** A command that waits for the players of a former primary asks again after this time. */
 const AGAIN_MS = 200;
@@ -18,7 +20,9 @@ export interface PlayerPlaces {
   /** `undefined` where this node is not the primary, or its players are not back yet. */
   near(region: number, place: Place, metres: number, max?: number): readonly NearPlayer[] | undefined;
   /** Where rules see a player: see `Space.seenAt`. */
-  seenAt(region: number, player: PlayerId): Place | { readonly inMs: number } | undefined;
+  seenAt(region: number, player: PlayerId, step?: Place): Place | { readonly inMs: number } | undefined;
+  /** Says where a player's screen showed others, so long ago. */
+  screenOf?(region: number, viewer: PlayerId, agoMs: number): PastScreen;
   /** Where rules still see a player who has quit. The player's own commands don't count from there. */
   quitAt?(region: number, player: PlayerId): Place | undefined;
 }
@@ -47,13 +51,16 @@ export function withPlaces(
   command: CommandEnvelope,
   wanted: WantedPlayers | undefined,
 ): CommandEnvelope | { readonly inMs: number } {
-  const { at: _at, others: _others, ...asked } = command;
-  const at = asked.player === 0 ? undefined : space?.seenAt(region, playerId(asked.player));
+  const { at: step, others: _others, ...asked } = command;
+  const at = asked.player === 0 ? undefined : space?.seenAt(region, playerId(asked.player), step);
   if (at !== undefined && 'inMs' in at) return at;
   const placed = at === undefined ? asked : { ...asked, at };
   if (wanted === undefined || space === undefined) return placed;
   const others = findPlayers(space, region, at, { ...wanted, rule: asked.call });
-  return others === undefined ? { inMs: AGAIN_MS } : { ...placed, others };
+  if (others === undefined) return { inMs: AGAIN_MS };
+  if (wanted.agoMs === undefined) return { ...placed, others };
+  const past = seenPastOf(placed, others, wanted, (agoMs) => space.screenOf?.(region, playerId(asked.player), agoMs));
+  return { ...placed, others: { ...others, past } };
 }
 
 /** Returns `undefined` while the players of a former primary come back: a rule would take them for gone. */

@@ -147,6 +147,11 @@ export class Presences {
     return this.#standsIn(known) === undefined ? undefined : (known?.onMap?.presence.place ?? known?.presence.place);
   }
 
+  /** Returns where the player stands, if this is the sequence of their last update. */
+  placeOfStep(player: PlayerId, sequence: number): Place | undefined {
+    return this.#players.get(player)?.sequence === sequence ? this.placeOf(player) : undefined;
+  }
+
   /** The region in which the player stands; `undefined` while none has them. */
   regionOf(player: PlayerId): RegionPlan | undefined {
     const number = this.#standsIn(this.#players.get(player));

@@ -12,15 +12,18 @@ import type { Place } from '../../wire/calls/calls.ts';
 import { POSES } from '../../wire/space/poses.ts';
 import type { SharedFrame, SpaceMessage } from '../../wire/space/space.ts';
 import { encodeThings, type Thing, thingId } from '../../wire/space/things.ts';
+import { isSameSpot } from '../../wire/spot.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/hooks/shown-rows.ts';
 import { nearestFirst, type SceneFrames } from '../../world/space/nearest-frames.ts';
 import type { PlayerAudience, SightCheck } from '../../wire/space/audiences.ts';
 import { Scenes } from '../../world/space/scenes.ts';
+import { ShownPast } from '../../world/space/shown-past.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import type { Territory } from '../../world/space/territory.ts';
 import { Things, isPublic } from '../../world/space/things.ts';
 import type { Membership } from '../../world/space/hidden-things.ts';
 import { PlacedThings } from './placed-things.ts';
+import type { PastThing } from './past-screen.ts';
 import { ThingsOutbox } from './things-outbox.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 
@@ -30,6 +33,8 @@ const SHOW_MS = 100;
 const SHOW_AT_MS = 50;
 /** Changes of a region wait so long for others, to leave together. */
 const GATHER_MS = 20;
+/** Covers the longest rewind, and the errors that still fade then. */
+const PAST_MS = 1_200;
 /** Regions are asked so often for every cell that somebody sees: a message may have been lost. */
 const ASK_ALL_MS = 1_000;
 /** Rows of a region that are taken over at once when its primary begins: a few milliseconds. */
@@ -86,6 +91,7 @@ interface Unsent {
 interface OwnRegion {
   readonly region: number;
   readonly things: Things;
+  readonly past: ShownPast<string>;
   readonly outbox: ThingsOutbox;
   /** Rows that are to be shown, the next one first. */
   rows: ShownRow[];
@@ -97,6 +103,8 @@ interface OwnRegion {
 }
 
 export class Sights {
+  /** Only a world with `rewinds` pays for the past. */
+  keepsPast = false;
   readonly #o: SightsOptions;
   readonly #scenes: Scenes;
   readonly #viewers = new Map<PlayerId, SceneViewer>();
@@ -226,6 +234,16 @@ export class Sights {
     return this.#own.get(region)?.things.around(place) ?? [];
   }
 
+  /** Returns where screens showed the things around a place so long ago. It lists only those that have turned of late. */
+  shownAgo(region: number, around: Place, metres: number, agoMs: number): readonly PastThing[] {
+    const own = this.#own.get(region);
+    const viewMs = this.timeIn(region) - agoMs;
+    return (own?.things.within(around, metres) ?? []).flatMap((thing) => {
+      const place = own?.past.shownAt(thingId(thing), viewMs, sentAtMs);
+      return place === undefined ? [] : { of: thing.of, key: thing.key, place };
+    });
+  }
+
   /** All that a region here shows, for the dashboard. */
   placedIn(region: number): PlacedThings {
     return new PlacedThings(this.#isOutdated(region) ? undefined : this.#own.get(region));
@@ -288,6 +306,7 @@ export class Sights {
     return {
       region: number,
       things: new Things(sightMetres, clock.wallMs() * 1_000),
+      past: new ShownPast(PAST_MS),
       outbox: new ThingsOutbox(clock, (gateway, message) => this.#o.toGateway(gateway, number, message)),
       rows: [],
       expiredAtMs: this.#nowMs,
@@ -302,6 +321,7 @@ export class Sights {
     const timeMs = this.timeIn(region);
     for (const { of, key, place, row, movedTo, shownTo } of own.rows.splice(0, ROWS_AT_ONCE)) {
       const thing = { of, key: JSON.stringify(key), row: JSON.stringify(row) };
+      if (this.keepsPast) notePast(own, thingId(thing), place, timeMs);
       if (typeof place === 'number') this.#carry(own, playerId(place), thing);
       else if (place !== null) own.things.put({ ...thing, place, ...(shownTo && { shownTo }) }, timeMs);
       else {
@@ -454,4 +474,15 @@ export class Sights {
   get #nowMs(): number {
     return this.#o.clock.monotonicMs();
   }
+}
+
+function notePast({ things, past }: OwnRegion, id: string, place: ShownRow['place'], timeMs: number): void {
+  const former = things.get(id)?.place;
+  if (former === undefined || place === null || typeof place === 'number') past.forget(id);
+  else if (!isSameSpot(former, place)) past.note(id, former, place, timeMs);
+}
+
+/** Creatures turn at whole ticks. Gateways pass their changes on with the next motion, or halfway through the tick. */
+function sentAtMs(changedAtMs: number): number {
+  return changedAtMs + (GATHER_MS + SHOW_AT_MS) / 2;
 }

@@ -54,6 +54,8 @@ export interface SpaceOptions {
   readonly territory?: Territory;
   /** Returns how far the world's rules look. Zones show each other their players so far. */
   lookMetres?(): number;
+  /** Returns whether a command asks where its caller saw others. */
+  looksBack?(): boolean;
   /** Returns where rules still see a player who has quit this log. */
   quitAt?(player: PlayerId): Place | undefined;
   /** Fetches the rows of players who stand in this log's tiles. */
@@ -134,14 +136,20 @@ export class Space {
   /**
    * Where rules see the player. `inMs`: that is known in so long, because the player has appeared from elsewhere, or this
    * primary is new and its gateways still bring their players. `undefined`: the player is not in the region.
+   * `step` is where a caller stood at their call, by their gateway. It's the result if the player can have been there.
    */
-  seenAt(player: PlayerId): Place | { readonly inMs: number } | undefined {
+  seenAt(player: PlayerId, step?: Place): Place | { readonly inMs: number } | undefined {
     const openMs = this.#nowMs - this.#openedAtMs;
     if (!this.isOpen) return { inMs: RETURN_MS };
-    const seen = this.#region.seenAt(player, this.#nowMs);
+    const seen = this.#region.seenAt(player, this.#nowMs, step);
     if (seen === undefined && this.#edges?.gains.isWaiting === true) return { inMs: SHOWN_MS };
     const crossing = seen === undefined ? this.#maps?.crossings.seenAt(player, this.#nowMs) : undefined;
     return seen ?? crossing ?? (openMs < UNNAMED_MS_MAX ? { inMs: RETURN_MS } : undefined);
+  }
+
+  /** Returns where the viewer's screen showed a player, so long ago. */
+  shownTo(viewer: PlayerId, player: PlayerId, agoMs: number): Place | undefined {
+    return this.region?.screens.shownTo(viewer, player, this.#nowMs - agoMs);
   }
 
   /** Returns where a player stands who is here, or nearby in another log of this region. */
@@ -209,6 +217,7 @@ export class Space {
   territoryChanged(news: readonly TileOwner[] = []): void {
     if (news.some(({ log }) => log === this.#options.plan.number)) this.#overload?.expectPlayers(this.#nowMs);
     const region = this.region;
+    region?.screens.keepPast(this.#options.looksBack?.() === true);
     if (!(region instanceof Region)) return;
     const { plan, territory, toGateway, toRegion, lookMetres = () => 0, quitAt = () => undefined } = this.#options;
     const [log, regionLog] = [plan.number, plan.zoneOf ?? plan.number];

@@ -38,6 +38,7 @@ import { Memberships } from './memberships.ts';
 import { NearPushes } from './near-pushes.ts';
 import type { Claim } from './newcomer-claims.ts';
 import type { OverloadOptions } from './overload.ts';
+import type { PastScreen } from './past-screen.ts';
 import { Presences } from './presences.ts';
 import { ResidentPoses } from './resident-poses.ts';
 import { Sights } from './sights.ts';
@@ -72,6 +73,8 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   readonly tiles?: Topology['tiles'];
   /** See `SpaceOptions.lookMetres`. Call `codeChanged` when the answer may differ. */
   lookMetres?(): number;
+  /** See `SpaceOptions.looksBack`. Call `codeChanged` when the answer may differ. */
+  looksBack?(): boolean;
   lacksRowsOf?(log: number, player: PlayerId): boolean;
   /** See `SpaceOptions.returned`. */
   returned?(log: number, player: PlayerId): void;
@@ -279,6 +282,7 @@ export class Spaces {
 
   /** Returns true if the world has gained or lost its maps, or gained layers. Then all players must enter again. */
   codeChanged(): boolean {
+    this.sights.keepsPast = this.#options.looksBack?.() === true;
     this.#hasSight = this.#options.hasSight?.() === true;
     this.poses.codeChanged();
     this.#territoryChanged([]);
@@ -296,6 +300,7 @@ export class Spaces {
   }
 
   start(): void {
+    this.sights.keepsPast = this.#options.looksBack?.() === true;
     this.presences.start();
     this.#isStarted = true;
     this.#appointFounders();
@@ -307,8 +312,16 @@ export class Spaces {
   }
 
   /** Where rules of a region see a player: see `Space.seenAt`. */
-  seenAt(region: number, player: PlayerId): ReturnType<Space['seenAt']> {
-    return this.#spaces.get(region)?.seenAt(player);
+  seenAt(region: number, player: PlayerId, step?: Place): ReturnType<Space['seenAt']> {
+    return this.#spaces.get(region)?.seenAt(player, step);
+  }
+
+  /** Says where a player's screen showed others, so long ago. */
+  screenOf(log: number, viewer: PlayerId, agoMs: number): PastScreen {
+    return {
+      placeOf: (player) => this.#spaces.get(log)?.shownTo(viewer, player, agoMs),
+      thingsNear: (place, metres) => this.sights.shownAgo(log, place, metres, agoMs),
+    };
   }
 
   /** See `Space.near`. */
@@ -474,6 +487,7 @@ export class Spaces {
       others: this.#territory.regions.filter((other) => other !== region),
       territory: this.#territory,
       lookMetres: () => options.lookMetres?.() ?? 0,
+      looksBack: () => this.sights.keepsPast,
       lacksRowsOf: (player) => options.lacksRowsOf?.(number, player) === true,
       returned: (player) => options.returned?.(number, player),
       claim: (players, done) => (options.claim === undefined ? done(true) : options.claim(number, players, done)),

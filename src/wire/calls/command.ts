@@ -8,7 +8,7 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import type { Shape } from './call-shape.ts';
 import type { Place } from './calls.ts';
 import { decodeWith, encodeWith, type Schema } from '../schema.ts';
-import { type OtherPlayers, otherPlayers } from '../space/turns.ts';
+import { type OtherPlayers, otherPlayers, seenPast } from '../space/turns.ts';
 
 export const COMMAND_BYTES_MAX: number = 64 * 1024;
 const COMMAND_VERSION = 1;
@@ -16,6 +16,8 @@ const COMMAND_VERSION = 1;
 const PLACED_VERSION = 2;
 /** Ends with a flag, the caller's place if the flag is 1, and the places of other players. */
 const LOOKING_VERSION = 3;
+/** Adds where the caller saw players and things. */
+const REWOUND_VERSION = 4;
 /** Follows a query's arguments. Then come a flag, and the player's place if the flag is 1. */
 const PLACED_QUERY = Uint8Array.of(PLACED_VERSION);
 const CALL_NAME_MAX = 64;
@@ -106,8 +108,9 @@ export const SERVICE_SESSION_END_MS: number = 2 ** 43;
 
 export function encodeCommand(command: CommandEnvelope): Uint8Array {
   const { at, others } = command;
+  const lookingVersion = others?.past === undefined ? LOOKING_VERSION : REWOUND_VERSION;
   const writer = new ByteWriter(64 + command.args.length)
-    .u8(others !== undefined ? LOOKING_VERSION : at === undefined ? COMMAND_VERSION : PLACED_VERSION)
+    .u8(others !== undefined ? lookingVersion : at === undefined ? COMMAND_VERSION : PLACED_VERSION)
     .varint(command.session)
     .varint(command.sessionExpiresAtMs)
     .varint(command.number)
@@ -118,6 +121,7 @@ export function encodeCommand(command: CommandEnvelope): Uint8Array {
   if (others !== undefined) writer.u8(at === undefined ? 0 : 1);
   if (at !== undefined) writer.i32(at.lat).i32(at.lon);
   if (others !== undefined) otherPlayers.encode(writer, others);
+  if (others?.past !== undefined) seenPast.encode(writer, others.past);
   return writer.finish();
 }
 
@@ -134,17 +138,18 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
     call: reader.text(CALL_NAME_MAX),
     args: reader.view(COMMAND_BYTES_MAX),
   };
-  const isLooking = bytes[0] === LOOKING_VERSION;
+  const isLooking = bytes[0] === LOOKING_VERSION || bytes[0] === REWOUND_VERSION;
   const isPlaced = isLooking ? reader.u8() === 1 : bytes[0] === PLACED_VERSION;
   const placed = isPlaced ? { ...command, at: { lat: reader.i32(), lon: reader.i32() } } : command;
-  const others = isLooking ? otherPlayers.decode(reader) : undefined;
+  let others = isLooking ? otherPlayers.decode(reader) : undefined;
+  if (others !== undefined && bytes[0] === REWOUND_VERSION) others = { ...others, past: seenPast.decode(reader) };
   reader.end();
   return others === undefined ? placed : { ...placed, others };
 }
 
 /** The command as its gateway sent it, without the places that the primary has added. */
 export function askedCommand(bytes: Uint8Array): Uint8Array {
-  if (bytes[0] !== PLACED_VERSION && bytes[0] !== LOOKING_VERSION) return bytes;
+  if (bytes[0] !== PLACED_VERSION && bytes[0] !== LOOKING_VERSION && bytes[0] !== REWOUND_VERSION) return bytes;
   const { at: _at, others: _others, ...asked } = decodeCommand(bytes);
   return encodeCommand(asked);
 }
@@ -156,7 +161,7 @@ export function decodeCommandHead(bytes: Uint8Array): CommandHead {
 
 function readHead(reader: ByteReader): CommandHead {
   const version = reader.u8();
-  if (version < COMMAND_VERSION || version > LOOKING_VERSION) throw new InvalidInputError(`command version ${version}`);
+  if (version < COMMAND_VERSION || version > REWOUND_VERSION) throw new InvalidInputError(`command version ${version}`);
   return {
     session: reader.varint(),
     sessionExpiresAtMs: reader.varint(),

@@ -140,6 +140,8 @@ export interface PlayerFrame {
   readonly ack?: AckLevel | undefined;
   /** Of a regional query: how old the answer may be, or what it must have seen. */
   readonly bound?: StatedBound | undefined;
+  /** Of a regional command: the sequence of the motion update that has the player's place at the call. */
+  readonly step?: number | undefined;
   /** Of a log-in or registration: what an earlier answer gave out with a place in the line. */
   readonly slip?: string | undefined;
   /** Of any call that logs in: which description of the world's calls the client has, empty for none. */
@@ -203,7 +205,7 @@ function bounded(text: string): string {
 /** Checks one frame of `playerFramesIn`, and throws like it. */
 export function playerFrameOf(given: unknown): PlayerFrame {
   const fields = fieldsOf(given);
-  const { id, call, args = null, slip, calls } = fields;
+  const { id, call, args = null, slip, calls, step } = fields;
   const commandId = fields['commandId'] ?? undefined;
   const answeredBelow = fields['answeredBelow'] ?? 0;
   const device = fields['device'] ?? undefined;
@@ -221,6 +223,7 @@ export function playerFrameOf(given: unknown): PlayerFrame {
   }
   const frame: Writable<PlayerFrame> = { id, call, args, commandId, answeredBelow };
   addRouting(frame, fields);
+  if (typeof step === 'number') frame.step = step;
   if (isSlip(slip)) frame.slip = slip;
   if (typeof calls === 'string') frame.calls = calls;
   if (fields['gateways'] === true) frame.gateways = true;

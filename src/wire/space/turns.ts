@@ -37,6 +37,28 @@ export interface OtherPlayers {
   readonly near: readonly NearPlayer[];
   /** The players that `locates` has named, if they are in the region. */
   readonly located: readonly NearPlayer[];
+  /** Only a command that sets `rewinds` has it. */
+  readonly past?: SeenPast;
+}
+
+/** A command looks back at most this far. That covers a ping of 300 ms with jitter. */
+export const REWIND_MS_MAX = 400;
+/** An entry has the past places of at most this many things, the nearest ones. */
+export const PAST_THINGS_MAX = 64;
+
+/** Says where a caller's screen showed players and things. */
+export interface SeenPast {
+  /** The screen was this far behind the entry. */
+  readonly agoMs: number;
+  /** It leaves out those who were where `near` or `located` has them. */
+  readonly players: readonly NearPlayer[];
+  /** It leaves out those whose place hasn't been written of late. `key` is JSON. */
+  readonly things: readonly {
+    readonly table: string;
+    readonly key: string;
+    readonly lat: number;
+    readonly lon: number;
+  }[];
 }
 
 /** A row, and who is near it. */
@@ -113,6 +135,20 @@ export const wideTurn: Shape<Turns, null, never> = shape(
 export const otherPlayers: Schema<OtherPlayers> = object({
   near: peopleUpTo(WIDE_NEAR_MAX),
   located: peopleUpTo(LOCATED_MAX),
+});
+
+export const seenPast: Schema<SeenPast> = object({
+  agoMs: integer(0, REWIND_MS_MAX),
+  players: peopleUpTo(WIDE_NEAR_MAX + LOCATED_MAX),
+  things: list(
+    object({
+      table: text(1, 256),
+      key: rowOfRule.key,
+      lat: integer(-LAT_MAX, LAT_MAX),
+      lon: integer(-LON_HALF_TURN, LON_HALF_TURN),
+    }),
+    PAST_THINGS_MAX,
+  ),
 });
 
 /** A list of which each item is written by what it adds to the former one. */

@@ -101,7 +101,7 @@ export class EntryMoves {
   placesIn({ player, at, others }: Places): { readonly [Name in 'at' | 'others']: Places[Name] | undefined } {
     return {
       at: at && this.placeOf(player, at),
-      others: others && { near: this.placesOf(others.near), located: this.placesOf(others.located) },
+      others: others && { ...others, near: this.placesOf(others.near), located: this.placesOf(others.located) },
     };
   }
 

@@ -205,6 +205,8 @@ export interface Command<State = unknown, Args = unknown, Value = unknown> {
   wants?(state: State, args: Args, caller: { readonly player: number; readonly nowMs: number }): WantedPlayers;
   /** How far `wants` looks around the caller. Zones show each other their players that far. */
   readonly lookMetres?: number;
+  /** Whether `wants` asks for past places, which primaries keep only then. */
+  readonly looksBack?: boolean;
   /** Runs the command on the state. It must be deterministic, because every copy runs it. */
   apply(state: State, args: Args, context: CommandContext): Decision<Value>;
 }

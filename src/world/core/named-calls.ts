@@ -13,7 +13,7 @@ export interface NamedCall {
   readonly name: string;
   readonly feature: Pick<
     Feature,
-    'name' | 'promise' | 'stockName' | 'stockTraits' | 'slots' | 'shownTables' | 'playerTables'
+    'name' | 'promise' | 'stockName' | 'stockTraits' | 'slots' | 'shownTables' | 'playerTables' | 'seesPlaces'
   >;
   readonly mode: 'command' | 'query';
   readonly by: Caller;

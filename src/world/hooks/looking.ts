@@ -25,6 +25,8 @@ export interface WantedPlayers {
   readonly max: number;
   /** The rule gets these players wherever they stand in the region. */
   readonly named: readonly number[];
+  /** The caller says that their screen was this far behind. Only a command that sets `rewinds` has it. */
+  readonly agoMs?: number;
 }
 
 /** A rule that runs when a player comes near a row. */

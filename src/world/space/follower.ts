@@ -53,9 +53,11 @@ export class Follower {
     return { track: stands, place: this.#place };
   }
 
-  /** Where rules see the player; `inMs`: they will in so long. */
-  seenAt(nowMs: number): Place | { readonly inMs: number } {
-    return this.seenFromMs > nowMs ? { inMs: this.seenFromMs - nowMs } : this.at(nowMs);
+  /** Where rules see the player; `inMs`: they will in so long. A gateway has accepted `step`, if there is one. */
+  seenAt(nowMs: number, step?: Place): Place | { readonly inMs: number } {
+    if (this.seenFromMs > nowMs) return { inMs: this.seenFromMs - nowMs };
+    const seen = this.at(nowMs);
+    return step !== undefined && distanceMm(this.#place, step) <= SPARE_MM ? step : seen;
   }
 
   at(nowMs: number): Place {

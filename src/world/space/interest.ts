@@ -27,6 +27,7 @@ import type { NearPlayer } from '../../wire/space/turns.ts';
 import { Cells } from './cells.ts';
 import { framesOf, HiddenAvatars, type TickFrame } from './hidden-avatars.ts';
 import { NewsAllowance } from './news-allowance.ts';
+import { PlayersPast } from './players-past.ts';
 
 /** A tick is turned in so many steps. */
 export const PHASES = 10;
@@ -39,6 +40,9 @@ export type { TickFrame };
 
 /** A primary hides its players with these methods, and finds the listeners of a push. */
 export type Audiences = Pick<Interest, 'arrived' | 'setAudience' | 'setGroups' | 'audienceOf' | 'playersAround'>;
+
+/** A primary looks back with these methods. */
+export type Screens = Pick<Interest, 'keepPast' | 'shownTo'>;
 
 /** Somebody's way as the viewers were told it: what all of them predict him by. */
 interface Tracked extends Track {
@@ -140,6 +144,7 @@ export class Interest {
   readonly #departed = new Map<number, Tracked[]>();
   /** It's absent until a player has an audience or a group. */
   #hidden: HiddenAvatars | undefined;
+  #past: PlayersPast | undefined;
   /** Turns of phases so far. */
   #round = 0;
   #packings = 0;
@@ -201,9 +206,20 @@ export class Interest {
       if (!isGhost) known.cell.people += 1;
     }
     const strays = strayMm(known, track, nowMs) > REGION_STRAY_MM;
-    if (strays || strayMm(known, track, nowMs + HEARTBEAT_MS) > REGION_STRAY_MM) rebase(known, track);
+    if (strays || strayMm(known, track, nowMs + HEARTBEAT_MS) > REGION_STRAY_MM) this.#rebase(known, track);
     else if (!isElsewhere) return;
     this.#changed(known);
+  }
+
+  /** Only a world with `rewinds` pays for the past. */
+  keepPast(isWanted: boolean): void {
+    this.#past = isWanted ? (this.#past ?? new PlayersPast()) : undefined;
+  }
+
+  /** Returns where the viewer's screen showed a player at that time, or `undefined` if that is unknown. */
+  shownTo(viewer: PlayerId, player: PlayerId, viewMs: number): Place | undefined {
+    const [cell, avatar] = [this.#tracked.get(viewer)?.cell, this.#tracked.get(player)];
+    return cell && avatar && this.#past?.shownAt(avatar, cell.phase, viewMs);
   }
 
   audienceOf(player: PlayerId): PlayerAudience {
@@ -240,7 +256,7 @@ export class Interest {
     if (known === undefined) return;
     const bothStand = known.north === 0 && known.east === 0 && track.north === 0 && track.east === 0;
     if (bothStand && known.lat === track.lat && known.lon === track.lon) return;
-    rebase(known, track);
+    this.#rebase(known, track);
     this.#changed(known);
   }
 
@@ -317,6 +333,7 @@ export class Interest {
     if (known === undefined) return;
     this.#tracked.delete(player);
     this.#hidden?.remove(player);
+    this.#past?.forget(player);
     this.#takeOut(known);
   }
 
@@ -327,6 +344,7 @@ export class Interest {
    */
   turn(time: { readonly nowMs: number; readonly phase: number }, send: (frame: TickFrame) => void): void {
     this.#round += 1;
+    this.#past?.turned({ ...time, round: this.#round });
     const hidden = this.#hidden?.isIdle === false ? this.#hidden : undefined;
     hidden?.takeVanished(time.nowMs).forEach((frame) => send(frame));
     if (this.#departed.size > 0) this.#sendDepartures(time.nowMs, send);
@@ -423,7 +441,7 @@ export class Interest {
       const isWalking = avatar.north !== 0 || avatar.east !== 0;
       if (!isWalking || nowMs - avatar.heardAtMs < SILENT_MS) continue;
       const [lat, lon] = [latAt(avatar, nowMs), lonAt(avatar, nowMs)];
-      rebase(avatar, { lat, lon, north: 0, east: 0, atMs: nowMs });
+      this.#rebase(avatar, { lat, lon, north: 0, east: 0, atMs: nowMs });
       this.#changed(avatar);
     }
   }
@@ -471,6 +489,12 @@ export class Interest {
 
   #near(cell: Cell, index: number): Cell | undefined {
     return this.#cells.get(cell.around[index] ?? -1);
+  }
+
+  #rebase(avatar: Tracked, track: Track): void {
+    const { lat, lon, north, east, atMs } = track;
+    this.#past?.changes(avatar, track, this.#round);
+    Object.assign(avatar, { lat, lon, north, east, atMs });
   }
 
   #changed(avatar: Tracked): void {
@@ -596,8 +620,4 @@ function strayMm(reported: Track, way: Track, atMs: number): number {
     { lat: latAt(reported, atMs), lon: lonAt(reported, atMs) },
     { lat: latAt(way, atMs), lon: lonAt(way, atMs) },
   );
-}
-
-function rebase(tracked: Tracked, { lat, lon, north, east, atMs }: Track): void {
-  Object.assign(tracked, { lat, lon, north, east, atMs });
 }

@@ -30,7 +30,7 @@ import type { Sighting } from '../../wire/zones/zone-space.ts';
 import { widened } from './cells.ts';
 import { BURST_METRES, Footing, MOVED_ALLOWED_MM, SPEED_METRES_PER_SECOND } from './footing.ts';
 import { Follower, SPARE_MM } from './follower.ts';
-import { type Audiences, Interest, PHASES, type TickFrame } from './interest.ts';
+import { type Audiences, Interest, PHASES, type Screens, type TickFrame } from './interest.ts';
 import { lookersInto, type Meridians, type Neighbour, within } from './region-map.ts';
 import type { Territory } from './territory.ts';
 import { REPORT_TICKS, type WalkedWay } from './trail.ts';
@@ -177,6 +177,10 @@ export class Region {
     return this.#interest;
   }
 
+  get screens(): Screens {
+    return this.#interest;
+  }
+
   get players(): number {
     return this.#movers.size;
   }
@@ -200,12 +204,12 @@ export class Region {
    * Where rules see the player: where others do, or a little behind. `inMs`: they will in so long. `undefined`: the player is
    * neither here nor in sight beyond an edge.
    */
-  seenAt(player: PlayerId, nowMs: number): Place | { readonly inMs: number } | undefined {
+  seenAt(player: PlayerId, nowMs: number, step?: Place): Place | { readonly inMs: number } | undefined {
     const mover = this.#movers.get(player);
     if (mover?.target !== undefined && nowMs < mover.target.untilMs && nowMs >= mover.follower.seenFromMs)
       return within(this.#options, mover.target.place.lon) ? mover.target.place : { inMs: LEAVING_MS };
     const here = mover ?? this.#ghosts.get(player);
-    if (here !== undefined) return here.follower.seenAt(nowMs);
+    if (here !== undefined) return here.follower.seenAt(nowMs, step);
     // A newcomer's client tries another gateway while it waits. Its command may then come before it enters again.
     const inMs = (this.#left.get(player)?.follower.seenFromMs ?? nowMs) - nowMs;
     return inMs > 0 ? { inMs } : undefined;

@@ -54,7 +54,8 @@ export class MapFollower {
     while (trail.length > TRAIL_MAX) this.#place = trail.shift() ?? to;
   }
 
-  at(nowMs: number): Place {
+  /** Prefers an accepted `step` to the prediction, if the two are close. */
+  at(nowMs: number, step?: Place): Place {
     const predicted = this.#advance(nowMs);
     let from = this.#place;
     let behindUnits = 0;
@@ -63,7 +64,9 @@ export class MapFollower {
       from = next;
     }
     behindUnits += unitsBetween(from, predicted);
-    return behindUnits * mmPerUnit(this.#player.map) <= SPARE_MM ? predicted : this.#place;
+    const scale = mmPerUnit(this.#player.map);
+    if (behindUnits * scale > SPARE_MM) return this.#place;
+    return step !== undefined && unitsBetween(step, predicted) * scale <= SPARE_MM ? step : predicted;
   }
 
   /** Returns the predicted place. */

@@ -17,7 +17,7 @@ import type { Placement } from '../../../wire/space/space.ts';
 import { NEAR_MAX, type NearPlayer } from '../../../wire/space/turns.ts';
 import { type NewWalls, SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../terrain/terrain.ts';
 import type { ZoneLink } from '../../partitions/zoning.ts';
-import { type Audiences, Interest, PHASES, type TickFrame } from '../interest.ts';
+import { type Audiences, Interest, PHASES, type Screens, type TickFrame } from '../interest.ts';
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
 import { REPORT_TICKS, type WalkedWay } from '../trail.ts';
 import { MapPlayer, REST_MS } from './map-player.ts';
@@ -92,6 +92,10 @@ export class MapRegion {
     return this.#interest;
   }
 
+  get screens(): Screens {
+    return this.#interest;
+  }
+
   get players(): number {
     return this.#players.size;
   }
@@ -111,11 +115,11 @@ export class MapRegion {
   }
 
   /** Returns where rules see the player. A move counts at once, although the player follows it only at the next tick. */
-  seenAt(player: PlayerId, nowMs: number): Place | undefined {
+  seenAt(player: PlayerId, nowMs: number, step?: Place): Place | undefined {
     const here = this.#players.get(player);
     if (here === undefined) return undefined;
     const stay = this.#stayOf(player, here);
-    return here.isMovedBy(stay) ? { lat: stay.place.lat, lon: stay.place.lon } : here.walker.seenAt(nowMs);
+    return here.isMovedBy(stay) ? { lat: stay.place.lat, lon: stay.place.lon } : here.walker.seenAt(nowMs, step);
   }
 
   /** Returns the player's map and accepted place. It's `undefined` unless this log serves that map now. */

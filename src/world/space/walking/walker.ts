@@ -13,6 +13,8 @@ import { type Followed, MapFollower } from './map-follower.ts';
 import { type Pace, TOLERANCE } from './pace.ts';
 
 const NO_BENDS: readonly Place[] = [];
+/** This many steps may overtake a command that waits for rows of another zone. */
+const RECENT_MAX = 8;
 
 /** `other-room` is an accepted step that may have passed a doorway or a one-way edge. */
 export type StepVerdict = 'same-room' | 'other-room' | 'too-fast' | 'blocked';
@@ -24,6 +26,9 @@ export class Walker implements Followed {
   stepTiles = 0;
   readonly #pace: Pace;
   readonly #follower: MapFollower;
+  /** A ring of the last accepted places. A refused step empties it. */
+  readonly #recent: Place[] = [];
+  #steps = 0;
   #detours: Detours | undefined;
   #trail: Trail | undefined;
   #place: Place;
@@ -54,9 +59,10 @@ export class Walker implements Followed {
     return this.#pace.speed;
   }
 
-  /** Returns where rules see the player. */
-  seenAt(nowMs: number): Place {
-    return this.#follower.at(nowMs);
+  /** Returns where rules see the player. A caller's `step` counts only if it was accepted. */
+  seenAt(nowMs: number, step?: Place): Place {
+    const accepted = step && this.#recent.find((place) => place?.lat === step.lat && place.lon === step.lon);
+    return this.#follower.at(nowMs, accepted);
   }
 
   /** Records the player's way from the first call on. `start` is where the log has them. */
@@ -84,6 +90,7 @@ export class Walker implements Followed {
     const mm = unitsAlong(from, bends, to) * scale;
     if (mm > allowedMm) return this.#refuse('blocked', nowMs);
     this.#pace.charge(mm);
+    this.#recent[this.#steps++ % RECENT_MAX] = to;
     this.stepTiles = mm / scale / tiles.plot.unitsPerTile;
     const { north, east } = this.#withinSpeed(believed(reported, to.lat), scale);
     this.#turn(bends, to, { lat: to.lat, lon: to.lon, north, east, atMs: reported.atMs }, nowMs);
@@ -129,6 +136,7 @@ export class Walker implements Followed {
   }
 
   #refuse(verdict: 'too-fast' | 'blocked', nowMs: number): StepVerdict {
+    this.#recent.length = 0;
     this.stop(nowMs);
     return verdict;
   }

@@ -1,0 +1,68 @@
+// Casts a ray over a map until it meets an obstacle.
+//
+// `rule-maps.ts` calls it for `maps.ray`. Replays depend on its results, so it uses only exactly rounded arithmetic.
+// Invariant: the straight line from a ray's start to its end is free.
+import { InvalidInputError } from '../../base/errors.ts';
+import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import type { Point } from '../../base/tile-grid.ts';
+import type { Walls } from '../../base/tile-map.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { placeAt } from '../../wire/spot.ts';
+import type { Ray, RayOptions } from './maps-api.ts';
+
+export const RAY_METRES_MAX = 500;
+
+/** A map at the time of a rule. */
+export interface RayGround extends Walls {
+  readonly metresPerTile: number;
+  readonly nowMs: number;
+}
+
+/** Throws `InvalidInputError` with a sentence for the author. */
+export function castRay(ground: RayGround, start: Place, direction: Point, options: RayOptions): Ray {
+  const { tiles, closed, metresPerTile, nowMs } = ground;
+  const { metres, stops = 'sight' } = Object(options) as RayOptions;
+  if (typeof metres !== 'number' || !(metres >= 0 && metres <= RAY_METRES_MAX))
+    throw new InvalidInputError(`a ray can't be ${metres} metres long: pass { metres } from 0 to ${RAY_METRES_MAX}`);
+  if (stops !== 'sight' && stops !== 'steps')
+    throw new InvalidInputError(`a ray got ${String(stops)} for stops: pass 'sight' or 'steps'`);
+  addSteps(STEPS_OF.read * (1 + Math.ceil(metres / metresPerTile)));
+  const { x, y } = unitOf(direction);
+  const unitsPerMetre = tiles.plot.unitsPerTile / metresPerTile;
+  const units = metres * unitsPerMetre;
+  const wanted = { lat: start.lat - Math.round(y * units), lon: start.lon + Math.round(x * units) };
+  const end = tiles.reach(start, wanted, closed, stops);
+  const offsetOf = ({ lat, lon }: Place): Point => ({
+    x: (lon - start.lon) / unitsPerMetre,
+    y: (start.lat - lat) / unitsPerMetre,
+  });
+  const reached = end === wanted && (x !== 0 || y !== 0) ? metres : lengthOf(offsetOf(end));
+  return Object.freeze({
+    end: Object.freeze({ lat: end.lat, lon: end.lon }),
+    metres: reached,
+    isBlocked: end !== wanted,
+    hits(target, radius) {
+      if (!target) return undefined;
+      const offset = offsetOf(placeAt(target, nowMs));
+      const along = offset.x * x + offset.y * y;
+      // A round cap at either end would reach through a thin wall.
+      const isBeside = reached > 0 && along >= 0 && along <= reached;
+      return isBeside && Math.abs(offset.x * y - offset.y * x) <= radius ? along : undefined;
+    },
+  } satisfies Ray);
+}
+
+/** A player may send a direction without a length. It leads nowhere. */
+function unitOf(direction: Point): Point {
+  const { x, y } = Object(direction) as Point;
+  if (!Number.isFinite(x) || !Number.isFinite(y))
+    throw new InvalidInputError(`a direction needs two numbers, and got ${x} and ${y}: pass one like { x: 1, y: 0 }`);
+  const longer = Math.max(Math.abs(x), Math.abs(y));
+  if (longer === 0) return { x: 0, y: 0 };
+  const length = lengthOf({ x: x / longer, y: y / longer });
+  return { x: x / longer / length, y: y / longer / length };
+}
+
+function lengthOf({ x, y }: Point): number {
+  return Math.sqrt(x * x + y * y);
+}

@@ -1,0 +1,53 @@
+// Collects where a caller's screen showed the players and things around them, for the entry of a command with `rewinds`.
+//
+// `find-players.ts` calls it on the primary. The caller only names a time, and the places come from the primary.
+// Invariant: whatever time a caller names, the screen is at most `REWIND_MS_MAX` old, and never in the future.
+import { distanceMm } from '../../base/earth.ts';
+import { type PlayerId, playerId } from '../../base/id.ts';
+import { firstWithin } from '../../base/reached-limits.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { CommandEnvelope } from '../../wire/calls/command.ts';
+import { type OtherPlayers, PAST_THINGS_MAX, REWIND_MS_MAX, type SeenPast } from '../../wire/space/turns.ts';
+import type { WantedPlayers } from '../../world/hooks/looking.ts';
+
+/** `of` is the thing's table, as `feature.table`. */
+export interface PastThing {
+  readonly of: string;
+  readonly key: string;
+  readonly place: Place;
+}
+
+/** One player's screen at one moment. */
+export interface PastScreen {
+  placeOf(player: PlayerId): Place | undefined;
+  /** Lists at least the things within so many metres that have turned of late. */
+  thingsNear(place: Place, metres: number): readonly PastThing[];
+}
+
+/** `screenAt` returns `undefined` in a space that keeps no past. */
+export function seenPastOf(
+  { player: caller, call, at }: CommandEnvelope,
+  { near, located }: OtherPlayers,
+  { metres, agoMs: claimedMs = 0 }: WantedPlayers,
+  screenAt: (agoMs: number) => PastScreen | undefined,
+): SeenPast {
+  const agoMs = Math.max(0, Math.min(REWIND_MS_MAX, Math.round(claimedMs)));
+  const screen = screenAt(agoMs);
+  if (screen === undefined || at === undefined) return { agoMs, players: [], things: [] };
+  const present = new Map([...near, ...located].map((each) => [each.player, each]));
+  const players = [...present.values()].flatMap(({ player, lat, lon }) => {
+    const shown = player === caller ? undefined : screen.placeOf(playerId(player));
+    return shown === undefined || (shown.lat === lat && shown.lon === lon) ? [] : { player, ...shown };
+  });
+  const feature = call.slice(0, call.indexOf('.') + 1);
+  const nearestFirst = screen
+    .thingsNear(at, metres)
+    .filter(({ of, place }) => of.startsWith(feature) && distanceMm(at, place) <= metres * 1_000)
+    .sort((a, b) => distanceMm(at, a.place) - distanceMm(at, b.place));
+  const things = firstWithin(nearestFirst, PAST_THINGS_MAX, 'listed-rows', call);
+  return {
+    agoMs,
+    players,
+    things: things.map(({ of, key, place }) => ({ table: of.slice(feature.length), key, ...place })),
+  };
+}

@@ -1,0 +1,61 @@
+// A ray ends before walls, thin walls, closed doors and layers, and hits nothing behind them.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { feature, layer, t, table, takes, tilemaps, world } from 'bluemarble';
+import { simulate } from 'bluemarble/test';
+
+const rows = ['....#...', '....~...', '........', '........', '........', '........'];
+const range = { rows, objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+
+function rangeWorld(apiLevel: 3 | 4) {
+  const edges = { range: [{ x: 4, y: 2, side: 'left', kind: 'wall' }] } as const;
+  const archery = feature('regional', {
+    maps: tilemaps({ range }, { start: 'range', metresPerTile: 2, ...(apiLevel === 4 && { edges }) }),
+    doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }),
+    land: layer(
+      { kind: t.word('air', 'rock').default('air') },
+      { blocks: { steps: { kind: ['rock'] }, sight: { kind: ['rock'] } } },
+    ),
+  }).commands({
+    build({ maps, doors, land }) {
+      doors.put({ id: 1, place: maps.get('range').placeOf({ x: 4.5, y: 3.5 }), isClosed: true });
+      land.set({ map: 'range', x: 4, y: 4 }, { kind: 'rock' });
+    },
+    cast: takes(
+      { y: t.int, x: t.int, metres: t.int, stops: t.word('sight', 'steps') },
+      ({ maps }, { x, y, ...options }) => {
+        const at = (column: number) => maps.get('range').placeOf({ x: column, y: y + 0.5 });
+        const ray = maps.ray(at(0.5), { x: x - 1, y: 0 }, options);
+        const hits = [0.25, 2.5, 4.1].map((column) => ray?.hits(at(column), 1) !== undefined);
+        return [Math.round(ray?.metres ?? -1), ray?.isBlocked, ...hits].join();
+      },
+    ),
+    flood({ maps }) {
+      for (let count = 0; count < 100_000; count++) maps.ray(maps.get('range').spawn, { x: 1, y: 0 }, { metres: 500 });
+    },
+  });
+  return world({ archery }, { apiLevel, stock: [] });
+}
+
+test('a ray stops at each kind of obstacle, and passes water unless it stops with steps', async () => {
+  const { archery } = await (await simulate(rangeWorld(4))).player('ann');
+  await archery.build().orThrow();
+  const cast = (y: number, stops: 'sight' | 'steps' = 'sight', x = 3) =>
+    archery.cast({ x, y, metres: 12, stops }).orThrow();
+  const [blocked, free] = ['7,true,false,true,false', '12,false,false,true,true'];
+  for (const y of [0, 2, 3, 4]) assert.equal(await cast(y), blocked, `row ${y}`);
+  assert.deepEqual([await cast(1), await cast(1, 'steps'), await cast(5)], [free, blocked, free]);
+  assert.equal(await cast(5, 'sight', 0), '1,true,true,false,false');
+  assert.equal(await cast(5, 'sight', 1), '0,false,false,false,false');
+});
+
+test('rays count as steps, have a longest length, and need API level 4', async () => {
+  const failure = (apiLevel: 3 | 4, metres?: number) =>
+    simulate(rangeWorld(apiLevel), {}, async (game) => {
+      const { archery } = await game.player('ann');
+      await (metres === undefined ? archery.flood() : archery.cast({ x: 2, y: 0, metres, stops: 'sight' }));
+    });
+  await assert.rejects(failure(4), /steps/);
+  await assert.rejects(failure(4, 501), /can't be 501 metres long/);
+  await assert.rejects(failure(3, 5), /maps.ray\(\) needs API level 4/);
+});
