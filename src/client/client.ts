@@ -10,6 +10,7 @@ import type { WalkProgress } from './gait.ts';
 import type { KnownCalls } from './known-calls.ts';
 import { knownFields } from './known-fields.ts';
 import { layerOf, type MapLayer } from './map-layers.ts';
+import type { DashOptions } from './map-stay.ts';
 import type { Seen } from './motion.ts';
 import type { PlayerMap } from './player-map.ts';
 import { byPassword, byRegistering, type Proof } from './proofs.ts';
@@ -245,6 +246,16 @@ export class Client {
   /** Shows others the player's pose, such as their aim. Call it as often as you like: the client sends changes. */
   setPose(pose: Readonly<Record<string, unknown>>): void {
     this.#connection.ownPose.set(pose);
+  }
+
+  /** Starts a dash on the map. Returns false if the player can't dash now. */
+  dash(direction: Point, options: DashOptions): boolean {
+    return this.#connection.onMap((stay, nowMs) => stay.dash(direction, options, nowMs));
+  }
+
+  /** Multiplies the player's speed until the world confirms it, for a second at most. */
+  boost(times: number): void {
+    this.#connection.onMap((stay, nowMs) => stay.boost(times, nowMs));
   }
 
   /** Listens to the pushes with this name. A push arrives at most once, and an offline player misses it. */

@@ -124,6 +124,8 @@ export class Connection {
     this.stay = new MapStay({
       ...asker,
       lane: this.#lane,
+      nowMs: () => this.#nowMs,
+      stepped: () => this.#afterInput(),
       others: () => this.others,
       things: () => this.#things.at(this.#nowMs),
       after: (ms, then) => clock.after(ms, then),
@@ -234,7 +236,7 @@ export class Connection {
   }
 
   /** Lets the game move its player on their map. Throws `InvalidInputError` if they entered at a place. */
-  onMap<Result extends WalkProgress | void>(move: (stay: MapStay, nowMs: number) => Result): Result {
+  onMap<Result extends WalkProgress | boolean | void>(move: (stay: MapStay, nowMs: number) => Result): Result {
     if (this.#lane.place !== undefined && !this.stay.isOnMap) {
       throw new InvalidInputError('x and y need a map: call position.enter() without a place, or pass lat and lon');
     }
@@ -253,6 +255,7 @@ export class Connection {
   #flushSteps(): number | undefined {
     const current = this.#current;
     if (current?.link !== this.session.provenLink) return undefined;
+    this.stay.glide(this.#nowMs);
     return this.#lane.flush(this.#nowMs, (update) => current.socket.sendBinary(new Uint8Array(update)));
   }
 

@@ -7,6 +7,7 @@ import { MM_PER_UNIT } from '../base/earth.ts';
 import type { Point } from '../base/tile-grid.ts';
 import type { ClosedTiles } from '../base/tile-map.ts';
 import type { Place } from '../wire/calls/calls.ts';
+import { type MapNews, STRIDE_MS_MAX } from '../wire/space/map-calls.ts';
 
 /** A longer frame counts as this long, so that a player doesn't leap when a hidden page wakes up. */
 const FRAME_MS_MAX = 500;
@@ -19,6 +20,8 @@ export interface Frame {
   readonly map: KnownMap;
   readonly from: Place;
   readonly elapsedMs: number;
+  /** In metres per second. Without it, the map's news give the speed. */
+  readonly speed?: number | undefined;
   readonly nowMs: number;
 }
 
@@ -66,14 +69,15 @@ export class Gait {
   }
 
   /** Returns how many units the player may walk in this frame. */
-  #take({ map: { news }, elapsedMs, nowMs }: Frame): number {
-    const spareMs = Math.min(FRAME_MS_MAX, this.#spareMs + nowMs - this.#spareAtMs);
+  #take({ map: { news }, elapsedMs, speed = news.speed, nowMs }: Frame): number {
+    const spareMs = Math.min(
+      news.hasDashes === true ? STRIDE_MS_MAX : FRAME_MS_MAX,
+      this.#spareMs + nowMs - this.#spareAtMs,
+    );
     const ms = Math.max(0, Math.min(elapsedMs, spareMs));
     this.#spareMs = spareMs - ms;
     this.#spareAtMs = nowMs;
-    // A tile's side is rounded to whole units. The player keeps to the speed both in tiles and in metres.
-    const unitsPerMetre = Math.min(news.unitsPerTile / news.metresPerTile, 1_000 / MM_PER_UNIT);
-    return (news.speed * unitsPerMetre * ms) / 1_000;
+    return (speed * unitsPerMetre(news) * ms) / 1_000;
   }
 
   /** A long frame slides in parts of half a tile, so that it ends where short frames would. */
@@ -111,6 +115,11 @@ export class Gait {
     this.#route = { closed, goal, ends: pathOn(map, from, target), at: from };
     return this.#route.ends?.[0];
   }
+}
+
+/** A tile's side is rounded to whole units. The player keeps to the speed both in tiles and in metres. */
+export function unitsPerMetre({ unitsPerTile, metresPerTile }: MapNews): number {
+  return Math.min(unitsPerTile / metresPerTile, 1_000 / MM_PER_UNIT);
 }
 
 export function isSame(one: Place, other: Place): boolean {

@@ -27,6 +27,7 @@ export type { Character, CharacterList } from '../wire/accounts/character-calls.
 export type { DeviceStore } from './device-store.ts';
 export type { ByCode, EnterOptions, EnterRefusal, Entering, Entrance } from './entrance.ts';
 export type { Seen } from './motion.ts';
+export type { DashOptions } from './map-stay.ts';
 export type { Figure, FigureView, Tracker } from './figures.ts';
 export type { FigureOf, PoseOf, TypedFigures } from './typed-figures.ts';
 export type { WalkProgress } from './gait.ts';

@@ -5,7 +5,7 @@ import { knownFields } from './known-fields.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { BLANK_SIDE_TILES_MAX, SIDE_TILES_MAX } from '../base/tile-grid.ts';
-import { type DoorColumn, MAP_PUSH, type MapNews } from '../wire/space/map-calls.ts';
+import { type DoorColumn, GLIDE_MS_MAX, MAP_PUSH, type MapNews } from '../wire/space/map-calls.ts';
 import { boolean, integer, nullable, object, text } from '../wire/schema.ts';
 
 const NAME_MAX = 1_024;
@@ -27,7 +27,9 @@ const wholeFields = object({
 /** Throws `InvalidInputError` for what no gateway sends. */
 export function readMapNews(value: unknown): MapNews {
   const fields = knownFields(wholeFields, value, MAP_PUSH);
-  const { metresPerTile, speed, doors, isBlank, hasLayers, edgesHash } = value as Readonly<Record<string, unknown>>;
+  const { metresPerTile, speed, doors, isBlank, hasLayers, edgesHash, hasDashes, glideMs } = value as Readonly<
+    Record<string, unknown>
+  >;
   const areNumbers = typeof metresPerTile === 'number' && typeof speed === 'number';
   if (!areNumbers || metresPerTile <= 0 || speed < 0 || !Array.isArray(doors)) {
     throw new InvalidInputError(`${MAP_PUSH} lacks the side of a tile, the speed or the doors`);
@@ -39,6 +41,8 @@ export function readMapNews(value: unknown): MapNews {
   return {
     ...fields,
     ...edges,
+    ...(hasDashes === true && { hasDashes }),
+    ...(typeof glideMs === 'number' && { glideMs: Math.min(glideMs, GLIDE_MS_MAX) }),
     metresPerTile,
     speed,
     doors: columns,

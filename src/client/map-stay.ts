@@ -3,7 +3,8 @@
 // `connection.ts` owns one. It has no effect until the game enters without a place.
 // Invariants: only the latest push decides the map. The game gets a map only with all its drawn tiles and the
 // chunks around the player, and can't move before.
-import { type Frame, Gait, isSame, type WalkProgress } from './gait.ts';
+import { type Frame, Gait, isSame, unitsPerMetre, type WalkProgress } from './gait.ts';
+import { type Glide, glidedTo, isOver } from './glide.ts';
 import { type FetchedGrid, KeptTiles } from './kept-tiles.ts';
 import { KnownChunks } from './known-chunks.ts';
 import { areasOf, type TilesChange } from './map-layers.ts';
@@ -11,18 +12,32 @@ import { readMapNews } from './map-news.ts';
 import type { MotionLane } from './motion.ts';
 import { checkedPoint, KnownMap, type PlayerMap, type Sight } from './player-map.ts';
 import type { ThingChange } from './things.ts';
+import { PREDICTED_METRES_PER_SECOND_MAX } from '../base/dead-reckoning.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import type { Point } from '../base/tile-grid.ts';
 import { STOPS_SIGHT, STOPS_STEPS } from '../base/tile-layers.ts';
 import { TileMap } from '../base/tile-map.ts';
 import type { Place } from '../wire/calls/calls.ts';
-import type { MapNews } from '../wire/space/map-calls.ts';
+import { DASH_METRES_MAX, GLIDE_MS_MAX, type MapNews } from '../wire/space/map-calls.ts';
 import type { Correction } from '../wire/space/motion.ts';
 
 /** The pause after a page of tiles that didn't come. */
 const AGAIN_MS = 1_000;
 /** A call of `enter` waits this long for a map with layers. */
 const CHUNKS_WAIT_MS = 15_000;
+
+/** A dash goes on this often, even if the game doesn't look. */
+const DASH_STEP_MS = 25;
+/** The world confirms a boost within this time, or it has refused it. */
+const BOOST_WAIT_MS = 1_000;
+
+/** The options of `position.dash`. */
+export interface DashOptions {
+  /** The dash's length, up to 20. The rule must allow at least as much. */
+  readonly metres: number;
+  /** How long the dash takes, up to 1,000. */
+  readonly overMs: number;
+}
 
 /** The events that only a player on a map gets. */
 export type MapMotion =
@@ -33,6 +48,9 @@ export type MapMotion =
 /** The stay uses its connection through these members. */
 export interface StayLink extends Sight {
   readonly lane: MotionLane;
+  nowMs(): number;
+  /** The player has moved without a call of the game, so an update may be due. */
+  stepped(): void;
   isReady(): boolean;
   ask(call: string, args: unknown, settle: (outcome: Outcome<unknown>) => void): void;
   /** Returns a function that cancels the timer. */
@@ -46,6 +64,9 @@ export class MapStay {
   readonly #chunks = new KnownChunks();
   readonly #gait = new Gait();
   #current: { readonly map: KnownMap; readonly grid: FetchedGrid } | undefined;
+  #glide: Glide | undefined;
+  /** The game expects this speed, until the world names another or the time is over. */
+  #boost: { readonly speed: number; readonly untilMs: number } | undefined;
   #isFetching = false;
   #cancelWait: (() => void) | undefined;
   /** Each waits for the tiles on behalf of a call of `enter`. */
@@ -70,8 +91,52 @@ export class MapStay {
   }
 
   get point(): Point | undefined {
-    const { place } = this.#link.lane;
+    const place = this.#glide === undefined ? this.#link.lane.place : this.glide(this.#link.nowMs());
     return place && this.map?.pointOf(place);
+  }
+
+  /** Brings a dash or a shove up to this time. Returns where the screen has the player. */
+  glide(nowMs: number): Place | undefined {
+    const [glide, map, { lane }] = [this.#glide, this.map, this.#link];
+    if (glide === undefined || map === undefined || lane.place === undefined) return lane.place;
+    if (isOver(glide, nowMs)) this.#glide = undefined;
+    const wanted = glidedTo(glide, nowMs);
+    if (!glide.isDash) return wanted;
+    // A door may have closed meanwhile. A player without a connection stands still.
+    if (!lane.isInRegion) this.#glide = undefined;
+    else if (!isSame(lane.place, wanted)) lane.moveTo(map.tiles.reach(lane.place, wanted, map.closed), nowMs, map);
+    return lane.place;
+  }
+
+  /** Returns false if the player can't dash now. */
+  dash(direction: Point, { metres, overMs }: DashOptions, nowMs: number): boolean {
+    const { x, y } = checkedPoint(direction);
+    if (!(metres >= 0 && metres <= DASH_METRES_MAX && overMs >= 0 && overMs <= GLIDE_MS_MAX))
+      throw new InvalidInputError(`a dash takes up to ${DASH_METRES_MAX} metres and ${GLIDE_MS_MAX} ms`);
+    if (this.map !== undefined && this.map.news.hasDashes !== true)
+      throw new InvalidInputError('this world has no dashes: write dashes: true in the options of tilemaps()');
+    const frame = this.#frame(0, nowMs);
+    if (frame === undefined || (x === 0 && y === 0)) return false;
+    const { map, from } = frame;
+    const units = (metres * unitsPerMetre(map.news)) / Math.hypot(x, y);
+    const wanted = { lat: from.lat - Math.trunc(y * units), lon: from.lon + Math.trunc(x * units) };
+    const to = map.tiles.reach(from, wanted, map.closed);
+    const share = Math.hypot(to.lat - from.lat, to.lon - from.lon) / (Math.hypot(x, y) * units || 1);
+    const glide = { from, to, sinceMs: nowMs, overMs: overMs * share, isDash: true };
+    const goOn = (): void => {
+      this.glide(this.#link.nowMs());
+      this.#link.stepped();
+      if (this.#glide === glide) this.#link.after(DASH_STEP_MS, goOn);
+    };
+    this.#glide = glide;
+    this.#link.after(DASH_STEP_MS, goOn);
+    return true;
+  }
+
+  boost(times: number, nowMs: number): void {
+    if (!(times >= 0)) throw new InvalidInputError(`a boost needs a factor such as 1.5, but got ${times}`);
+    const speed = Math.min(PREDICTED_METRES_PER_SECOND_MAX, (this.map?.news.speed ?? 0) * times);
+    this.#boost = this.map && { speed, untilMs: nowMs + BOOST_WAIT_MS };
   }
 
   /** Takes the value of `MAP_PUSH`. While the player appears, its place is no move. */
@@ -82,12 +147,17 @@ export class MapStay {
     const former = this.#current;
     const isSameMap = former?.grid === grid && former.map.id === news.id && isSame(former.map.news.origin, news.origin);
     const map = isSameMap && former.map.news.hasLayers === news.hasLayers ? former.map : this.#newMap(news, grid);
+    const shownAt = this.glide(nowMs);
+    if (news.speed !== former?.map.news.speed) this.#boost = undefined;
     map.news = news;
     map.forgetDoors();
     this.#current = { map, grid };
     if (news.place !== null) {
       const { lane } = this.#link;
-      const isTold = isAppearing || (this.#toldMove !== undefined && isSame(this.#toldMove, news.place));
+      const overMs = isSameMap && !isAppearing ? news.glideMs : undefined;
+      const isShove = shownAt !== undefined && overMs !== undefined;
+      this.#glide = isShove ? { from: shownAt, to: news.place, sinceMs: nowMs, overMs, isDash: false } : undefined;
+      const isTold = isAppearing || isShove || (this.#toldMove !== undefined && isSame(this.#toldMove, news.place));
       this.#untoldMove = isTold ? undefined : { sequence: lane.sequence, ...news.place, reason: 'moved' };
       this.#toldMove = undefined;
       lane.put(news.place, nowMs);
@@ -119,6 +189,7 @@ export class MapStay {
   /** The player has left the world, or entered at a place. The tiles stay. */
   forget(): void {
     this.#current = undefined;
+    this.#glide = undefined;
     this.#chunks.forget();
     this.#untoldMove = undefined;
     this.#toldMove = undefined;
@@ -133,6 +204,7 @@ export class MapStay {
     const { lane } = this.#link;
     const map = this.#current?.map;
     if (map === undefined || lane.isOutdated(correction.sequence) || !map.holds(correction)) return;
+    this.#glide = undefined;
     lane.put(correction, nowMs);
     if (this.map === undefined) return;
     if (correction.reason === 'moved') this.#toldMove = correction;
@@ -151,7 +223,7 @@ export class MapStay {
   moveTo(point: Point, nowMs: number): void {
     checkedPoint(point);
     const { map } = this;
-    if (map !== undefined) this.#link.lane.moveTo(map.placeOf(point), nowMs, map);
+    if (map !== undefined && !this.#glides(nowMs)) this.#link.lane.moveTo(map.placeOf(point), nowMs, map);
   }
 
   walk(direction: Point, elapsedMs: number, nowMs: number): void {
@@ -187,9 +259,17 @@ export class MapStay {
     if (!Number.isFinite(elapsedMs)) {
       throw new InvalidInputError(`elapsedMs must be the milliseconds since the last frame, but is ${elapsedMs}`);
     }
+    if (this.#glides(nowMs)) return undefined;
     const { map } = this;
     const { place: from, isInRegion } = this.#link.lane;
-    return map === undefined || from === undefined || !isInRegion ? undefined : { map, from, elapsedMs, nowMs };
+    const speed = nowMs < (this.#boost?.untilMs ?? 0) ? this.#boost?.speed : undefined;
+    return map === undefined || from === undefined || !isInRegion ? undefined : { map, from, elapsedMs, speed, nowMs };
+  }
+
+  /** The game's own steps wait while the player glides. */
+  #glides(nowMs: number): boolean {
+    if (this.#glide !== undefined) this.glide(nowMs);
+    return this.#glide !== undefined;
   }
 
   #showOrFetch(): void {

@@ -13,6 +13,7 @@ import { type Figure, type FigureView, tracker } from './figures.ts';
 import type { WalkProgress } from './gait.ts';
 import type { HeardCalls } from './known-calls.ts';
 import type { TypedLayers } from './map-layers.ts';
+import type { DashOptions } from './map-stay.ts';
 import type { Seen } from './motion.ts';
 import type { PlayerMap } from './player-map.ts';
 import type { ClientState, StoredSession } from './session.ts';
@@ -88,6 +89,16 @@ export interface Position {
   walk(direction: Point, elapsedMs: number): void;
   /** Walks along a path to the target for one frame of the game. Call it in each frame while it returns `walking`. */
   walkTo(target: Point, elapsedMs: number): WalkProgress;
+  /**
+   * Dashes in a straight line at once, up to the first obstacle. `walk` waits meanwhile. If it returns true, make the
+   * call whose rule has `maps.allowDash`. It returns false during another dash or a shove, and without a connection.
+   */
+  dash(direction: Point, options: DashOptions): boolean;
+  /**
+   * Shows a boost before its rule has run: `walk` goes so many times as fast. The world's speed applies again when it
+   * changes, or after a second.
+   */
+  boost(times: number): void;
   /**
    * The world's time that the screen shows, for a command with `rewinds`. Read it once when the game starts, because the
    * first read starts the measuring.
@@ -288,6 +299,8 @@ export function positionOf(client: Client, carrier: Carrier): Position {
     moveTo: (place) => client.moveTo(place),
     walk: (direction, elapsedMs) => client.walk(direction, elapsedMs),
     walkTo: (target, elapsedMs) => client.walkTo(target, elapsedMs),
+    dash: (direction, options) => client.dash(direction, options),
+    boost: (times) => client.boost(times),
     get seenAt() {
       return Math.round(client.now - client.pingMs / 2);
     },

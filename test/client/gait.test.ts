@@ -54,6 +54,8 @@ class Walk {
       others: () => new Map(),
       things: () => this.things,
       isReady: () => true,
+      nowMs: () => assert.fail('nobody glides'),
+      stepped: () => undefined,
       ask: (_call, _args, settle) => settle({ kind: 'done', value: { tiles: packed(tiles.grid.tiles), next: null } }),
       after: () => assert.fail('the tiles were refused'),
       tell: () => undefined,

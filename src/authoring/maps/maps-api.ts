@@ -101,4 +101,24 @@ export interface Maps<Name extends string = string, Instanced extends string = s
   close(instance: Pick<GameMap, 'id'>, options?: { readonly inMs?: number }): void;
   /** Sets a player's top speed, from 0 to 15 metres per second. It lasts until you set another. */
   setSpeed(player: number, metresPerSecond: number): void;
+  /**
+   * Multiplies a player's speed for up to an hour, but not beyond 15 metres per second. A `times` below 1 slows them. It
+   * replaces their last boost, and needs API level 4.
+   */
+  boost(player: number, options: { readonly times: number; readonly forMs: number }): void;
+  /**
+   * Lets a player go up to 20 metres farther than they can walk, within the next two seconds. Their client does that with
+   * `position.dash`. It needs `dashes: true` in the options of `tilemaps`.
+   */
+  allowDash(player: number, options: { readonly metres: number }): void;
+  /**
+   * Knocks a player back by up to 20 metres, or until an obstacle. Rules see them there at once, and their client glides
+   * there in `overMs`: 200 by default, and 1,000 at most. Returns the way, or `undefined` if `placeOf` doesn't know the
+   * player. It needs API level 4.
+   */
+  shove(
+    player: number,
+    direction: Point,
+    options: { readonly metres: number; readonly overMs?: number },
+  ): Ray | undefined;
 }

@@ -12,6 +12,7 @@ import { command, type EntryContext, type Feature } from '../../world/core/featu
 import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { describeLayer } from '../../world/layers/region-layers.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { IMPULSES } from '../../world/maps/impulses.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PlotZoning } from '../../world/maps/plot-zoning.ts';
@@ -60,7 +61,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     version: 1,
     needs: [REGION_VISITS],
     zoning: new PlotZoning(),
-    stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true } } } },
+    stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true }, [IMPULSES]: { areDeleted: true } } } },
     commands: {
       save: command('service', saveStays, ({ stays }: Plots, saved, context) => {
         for (const each of saved.filter(({ player }) => player > 0)) {
@@ -83,15 +84,20 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
         plots.copies.tellMaps();
       }
       plots.instances.advance({ nowMs, isRevised: isRevised(context.here, 'vacated-plots') });
+      if (plots.impulses.mayHaveRows) plots.impulses.advance(nowMs);
       openMaps(plots, hearers, context);
     },
     after(plots, context) {
       // `$zones` has ended its work by now, and would miss what the rules touch. The next entry begins with them.
       if (zoneHooksOf(context) === undefined) openMaps(plots, hearers, context);
     },
-    due({ register: { isSettled, rows } }) {
+    due({ register: { isSettled, rows }, impulses }) {
       if (!isSettled) return 0;
-      const dueMs = Math.min(Number(rows.least('opensAtMs') ?? Infinity), Number(rows.least('dueAtMs') ?? Infinity));
+      const dueMs = Math.min(
+        Number(rows.least('opensAtMs') ?? Infinity),
+        Number(rows.least('dueAtMs') ?? Infinity),
+        impulses.mayHaveRows ? impulses.dueAtMs : Infinity,
+      );
       return dueMs === Infinity ? undefined : dueMs;
     },
     [isIdle]: () => true,

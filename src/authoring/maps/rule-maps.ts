@@ -17,6 +17,7 @@ import { ground } from '../zones/rule-ground.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
 import { castRay } from './rays.ts';
+import { impulseMethods } from './rule-impulses.ts';
 import { groundsOf, isDoorInWay } from './rule-doors.ts';
 import { plotsJoinedWith } from '../../world/maps/joined-maps.ts';
 
@@ -72,6 +73,7 @@ export function mapsApi(plots: Plots, call: Call): Maps {
   };
   return {
     ...readMaps(plots, (place) => placeAt(place, call.nowMs)),
+    ...actionMethods(plots, call, needDoors),
     walk(from, to, speed) {
       needDoors(from, to);
       return walkOn(groundsOf(plots, call), from, to, { speed, nowMs: call.nowMs });
@@ -79,17 +81,6 @@ export function mapsApi(plots: Plots, call: Call): Maps {
     canSee(from, to) {
       needDoors(from, to);
       return canSeeOn(groundsOf(plots, call, to), from, to, call.nowMs);
-    },
-    ray(from, direction, options) {
-      mustHaveAction(plots, 'maps.ray');
-      if (!from) return undefined;
-      const start = placeAt(spot.parse(from, 'the start of maps.ray()'), call.nowMs);
-      needDoors(start, start);
-      const walls = groundsOf(plots, call).mapAt(start);
-      if (walls === undefined || walls.tiles.tileAt(start) < 0) return undefined;
-      const { tiles, closed } = walls;
-      const { metresPerTile } = plots.maps.atlas;
-      return castRay({ tiles, closed, metresPerTile, nowMs: call.nowMs }, start, direction, options);
     },
     isFree(at) {
       if (!supports(plots.maps, 'free-tiles'))
@@ -117,6 +108,30 @@ export function mapsApi(plots: Plots, call: Call): Maps {
       stays.setSpeed(playerOf(plots, player, 'maps.setSpeed'), metresPerSecond);
     },
   };
+}
+
+function actionMethods(
+  plots: Plots,
+  call: Call,
+  needDoors: (from: Spot, to: Spot) => void,
+): Pick<Maps, 'ray' | 'boost' | 'allowDash' | 'shove'> {
+  const ray: Maps['ray'] = (from, direction, options) => {
+    mustHaveAction(plots, 'maps.ray');
+    if (!from) return undefined;
+    const start = placeAt(spot.parse(from, 'the start of maps.ray()'), call.nowMs);
+    needDoors(start, start);
+    const walls = groundsOf(plots, call).mapAt(start);
+    if (walls === undefined || walls.tiles.tileAt(start) < 0) return undefined;
+    const { tiles, closed } = walls;
+    const { metresPerTile } = plots.maps.atlas;
+    return castRay({ tiles, closed, metresPerTile, nowMs: call.nowMs }, start, direction, options);
+  };
+  const begin = (method: string, player: number): void => {
+    mustHaveAction(plots, method);
+    beginChange(plots, call, method);
+    playerOf(plots, player, method);
+  };
+  return { ray, ...impulseMethods(plots, call, { begin, ray, move: moveOnMaps(plots, call) }) };
 }
 
 function openInstance(

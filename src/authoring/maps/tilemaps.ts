@@ -23,6 +23,7 @@ const OPTIONS = [
   'instanced',
   'metresPerTile',
   'speed',
+  'dashes',
   'formerly',
   'removed',
   'together',
@@ -54,6 +55,8 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly metresPerTile?: number;
   /** The players' top speed, up to 15 metres per second. The default is 5. */
   readonly speed?: number;
+  /** Gives rules `maps.allowDash`, and checks speed so strictly that a faked dash fails. It needs API level 4. */
+  readonly dashes?: boolean;
   /** The former names of renamed maps, as in `{ woods: 'forest' }`. Such a map keeps its rows and its players. */
   readonly formerly?: { readonly [Each in Name]?: string };
   /** The maps that the world may delete, with their things. It refuses a file that lacks any other of its maps. */
@@ -116,6 +119,7 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
       removed,
       acceptedEdits,
       together: checkedTogether(names, instanced, options.together),
+      ...(options.dashes === true && { hasDashes: true }),
       usesEdges: blocks?.edges !== undefined || 'edges' in options,
       doubt: reports.find(({ doubt }) => doubt !== undefined)?.doubt,
     },
@@ -149,12 +153,13 @@ function edgesByMap(names: readonly string[], edges: unknown): ReadonlyMap<strin
 function checkedOptions(
   names: readonly string[],
   options: TilemapsOptions,
-): Required<Omit<TilemapsOptions, 'blocks' | 'edges' | 'spawns' | 'together'>> {
+): Required<Omit<TilemapsOptions, 'blocks' | 'edges' | 'spawns' | 'together' | 'dashes'>> {
   const {
     start,
     instanced = [],
     metresPerTile = 1,
     speed = 5,
+    dashes = false,
     formerly = {},
     removed = [],
     shifted = {},
@@ -174,6 +179,7 @@ function checkedOptions(
     refuse(`got ${metresPerTile} for metresPerTile: pass ${TILE_METRES_MIN} to ${TILE_METRES_MAX}`);
   if (!isBetween(speed, 0, PLAYER_SPEED_MAX))
     refuse(`got ${speed} for speed: pass 0 to ${PLAYER_SPEED_MAX} metres per second`);
+  if (typeof dashes !== 'boolean') refuse(`got ${JSON.stringify(dashes)} for dashes: pass true or false`);
   if (!Array.isArray(removed) || removed.some((name) => typeof name !== 'string' || names.includes(name)))
     refuse(`got ${JSON.stringify(removed)} for removed: pass a list with names that none of your maps has any more`);
   if (!Array.isArray(acceptedEdits) || acceptedEdits.some((name) => typeof name !== 'string'))

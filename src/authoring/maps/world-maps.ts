@@ -35,6 +35,8 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
   const apiLevel = Math.max(...entries.map(([, feature]) => feature['~plan'].apiLevel));
   if (atlas.together !== undefined && !supports({ apiLevel }, 'joined-maps'))
     throw new InvalidInputError('the option together needs API level 4: write apiLevel: 4 in the options of world()');
+  if (atlas.hasDashes === true && !supports({ apiLevel }, 'action'))
+    throw new InvalidInputError('the option dashes needs API level 4: write apiLevel: 4 in the options of world()');
   if (atlas.doubt !== undefined && supports({ apiLevel }, 'certain-walls')) throw new InvalidInputError(atlas.doubt);
   if (atlas.usesEdges === true && !supports({ apiLevel }, 'tile-edges'))
     throw new InvalidInputError(

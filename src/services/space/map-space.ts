@@ -95,9 +95,14 @@ export class MapSpace {
     if (this.isReady) this.chunks.turn(this.#terrain.chunkChanges, nowMs);
   }
 
-  /** The save follows the entry that built a wall at once, so it's under way before the builder has an answer. */
-  followWalls(): void {
-    const walls = this.isReady ? this.#terrain.chunkChanges?.takeWalls() : undefined;
+  /**
+   * The log has applied entries. Players hear of their impulses at once. The save follows the entry that built a wall at
+   * once too, so it's under way before the builder has an answer.
+   */
+  applied(): void {
+    const terrain = this.isReady ? this.#terrain : undefined;
+    if (terrain?.impulses?.changed[0] !== undefined) this.#followImpulses(terrain.impulses.changed.splice(0));
+    const walls = terrain?.chunkChanges?.takeWalls();
     if (walls === undefined || !this.region.followWalls(walls)) return;
     this.#isSaveUrgent = true;
     this.#save();
@@ -130,6 +135,14 @@ export class MapSpace {
         ? { count: tiles.length, packed: packTiles(tiles, from) }
         : { count: edges.length * SIDES_PER_TILE, packed: packEdges(edges, from) };
     this.#o.toGateway(gateway, { kind: 'tiles', hash, from, ...page });
+  }
+
+  #followImpulses(players: readonly number[]): void {
+    const nowMs = this.#o.clock.monotonicMs();
+    for (const player of new Set(players.map(playerId))) {
+      this.region.followNow(player, nowMs);
+      if (this.region.unheard.has(player)) this.tell(player, nowMs);
+    }
   }
 
   get #terrain(): Terrain {

@@ -179,7 +179,7 @@ export class Space {
 
   /** The log has applied entries. */
   applied(): void {
-    this.#maps?.followWalls();
+    this.#maps?.applied();
   }
 
   /** Hides and shows players as the log says now. */

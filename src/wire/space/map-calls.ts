@@ -45,6 +45,12 @@ export function coveredTiles(tile: number, covers: unknown, map: Pick<MapNews, '
 /** A client gets it when it appears, when the world moves its player, and when the speed or the tiles change. */
 export const MAP_PUSH = 'position.map';
 
+/** No dash and no shove is longer. */
+export const DASH_METRES_MAX = 20;
+export const GLIDE_MS_MAX = 1_000;
+/** On a map with dashes, one frame of a client walks for at most this long. */
+export const STRIDE_MS_MAX = 100;
+
 /** The value of `MAP_PUSH`. */
 export interface MapNews {
   /** The number of the map or instance. */
@@ -67,6 +73,10 @@ export interface MapNews {
   readonly doors: readonly DoorColumn[];
   /** The player's top speed, in metres per second. */
   readonly speed: number;
+  /** Rules may allow dashes, and each step must fit into the time since the last one. */
+  readonly hasDashes?: boolean;
+  /** A rule has shoved the player to `place`. The client shows that over this time. */
+  readonly glideMs?: number | undefined;
   /** Where the player stands now. It's `null` if the player goes on from where they are. */
   readonly place: Place | null;
 }

@@ -6,6 +6,7 @@ import { supports } from '../../base/api-level.ts';
 import { decodeCarried } from '../partitions/carried-values.ts';
 import { playerTable, TableZoning } from '../partitions/table-zoning.ts';
 import type { CarriedRow, Copying, Partition } from '../partitions/zoning.ts';
+import { IMPULSES, impulsesPlan } from './impulses.ts';
 import type { Moment } from './instances.ts';
 import type { PlotNews } from './plot-copies.ts';
 import { isPlotIn } from '../terrain/plot-grid.ts';
@@ -44,7 +45,7 @@ export class PlotZoning extends TableZoning<Plots> {
   readonly copying: Copying<Plots> = copying;
 
   constructor() {
-    super([playerTable(STAYS, staysPlan)]);
+    super([playerTable(STAYS, staysPlan), playerTable(IMPULSES, impulsesPlan)]);
   }
 
   override take(plots: Plots, partition: Partition): readonly CarriedRow[] {
@@ -55,6 +56,10 @@ export class PlotZoning extends TableZoning<Plots> {
   }
 
   override put(plots: Plots, carried: CarriedRow): string | undefined {
+    if (carried.table === IMPULSES) {
+      plots.impulses.use();
+      return super.put(plots, carried);
+    }
     const { register } = plots;
     const stay = decodeCarried(carried.bytes)?.row ?? {};
     const map = Number(stay['map']);

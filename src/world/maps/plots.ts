@@ -12,6 +12,7 @@ import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneGuard } from '../partitions/zoning.ts';
 import { Floors } from './floors.ts';
+import { Impulses } from './impulses.ts';
 import { Instances } from './instances.ts';
 import { allJoinedPlots } from './joined-maps.ts';
 import type { LaidMap } from './laid-map.ts';
@@ -37,6 +38,8 @@ export class Plots implements Terrain {
   readonly instances: Instances;
   readonly copies: PlotCopies;
   readonly floors: Floors;
+  readonly impulses: Impulses;
+  readonly hasDashes: boolean;
   /** The log sets it, and `.opened` writes to it. */
   resets?: ResetRows;
   /** In a log with zones, it has the guard of the rule under way. */
@@ -49,8 +52,17 @@ export class Plots implements Terrain {
     this.stays = new Stays(this.register, maps.atlas.speed, this.undoLog);
     this.copies = new PlotCopies(this.register, this.undoLog);
     this.floors = new Floors(this.register, this.undoLog);
+    this.impulses = new Impulses(this.register, this.undoLog);
+    this.hasDashes = maps.atlas.hasDashes === true;
     this.instances = new Instances(this.register, this.stays, visitors, this);
-    const tables = [this.register.totals, this.register.rows, this.stays.rows, this.copies.reserved, this.floors.rows];
+    const tables = [
+      this.register.totals,
+      this.register.rows,
+      this.stays.rows,
+      this.copies.reserved,
+      this.floors.rows,
+      this.impulses.rows,
+    ];
     this.tables = tables as readonly unknown[] as readonly Table[];
   }
 
@@ -64,7 +76,8 @@ export class Plots implements Terrain {
   }
 
   stayOf(player: number): LaidStay {
-    return this.stays.of(player);
+    const stay = this.stays.of(player);
+    return this.impulses.mayHaveRows ? this.impulses.addTo(player, stay) : stay;
   }
 
   mapAt(place: LatLon): LaidMap | undefined {

@@ -1,6 +1,6 @@
 // Saves and loads the tables of `$plots`.
 //
-// A region leaves out the reservations of zones and the floors until it has any. The first table says so.
+// A region leaves out the reservations of zones, the floors and the impulses until it has any. The first table says so.
 import type { Feature, NeededStates } from '../core/feature.ts';
 import { ofTables, type TablesState } from '../tables/of-tables.ts';
 import type { Plots } from './plots.ts';
@@ -12,6 +12,7 @@ export function savedPlots(create: (needed: NeededStates) => Plots): Saved {
   const load: Feature<Plots>['load'] = function* (reader, needed) {
     const plots = create(needed);
     for (const table of plots.tables) if (isInUse(plots, table)) yield* table.load(reader);
+    plots.impulses.mayHaveRows = plots.impulses.isInUse;
     plots.undoLog.follow();
     return plots;
   };
@@ -27,6 +28,7 @@ function tablesInUse(plots: Plots): TablesState {
   return { undoLog: plots.undoLog, tables: plots.tables.filter((table) => isInUse(plots, table)) };
 }
 
-function isInUse({ copies, floors }: Plots, table: unknown): boolean {
+function isInUse({ copies, floors, impulses }: Plots, table: unknown): boolean {
+  if (table === impulses.rows) return impulses.isInUse;
   return table === copies.reserved ? copies.isInUse : table !== floors.rows || floors.isInUse;
 }

@@ -43,6 +43,8 @@ export interface Atlas {
   readonly together?: ReadonlyMap<string, readonly string[]> | undefined;
   /** Whether the options name edges between tiles, even if no map has one. */
   readonly usesEdges?: boolean;
+  /** Whether rules may allow dashes. */
+  readonly hasDashes?: boolean;
   /** Says why a map's walls may be wrong. Kept code has no doubts. */
   readonly doubt?: string | undefined;
 }

@@ -74,6 +74,10 @@ export interface Stay {
   readonly moves: number;
   /** A publish has walled up the saved place, so `place` is the spawn point. The primary then saves a new one. */
   readonly isWalledUp?: boolean;
+  /** Rules have allowed dashes of so many millimetres since that time. It's absent once the last one is over. */
+  readonly dashes?: { readonly sinceMs: number; readonly mm: number } | undefined;
+  /** The last move was a shove, which the client shows over this time. */
+  readonly glideMs?: number | undefined;
 }
 
 /** The current state of the region's log. Ask for it anew after a restore or a change of rules. */
@@ -88,6 +92,10 @@ export interface Terrain {
   /** Finds tiles in the world's code, whether or not a map with them is open. */
   gridWith?(hash: string): TileGrid | undefined;
   readonly doorColumns: readonly DoorColumn[];
+  /** Whether `tilemaps` has the option `dashes`. The primary then checks each step against its own time. */
+  readonly hasDashes?: boolean;
+  /** Names players who have just got a boost, a dash or a shove. The primary empties the list. */
+  readonly impulses?: { readonly changed: number[] };
   /** A world without layers lacks it. If it's another object than before, any chunk may have changed. */
   readonly chunkChanges?: ChunkChanges | undefined;
 }

@@ -35,6 +35,8 @@ export class MapFollower {
   readonly #trail: Place[] = [];
   #place: Place;
   #atMs: number;
+  /** The next stride is this much longer. */
+  #extraUnits = 0;
 
   constructor(player: Followed, place: Place, nowMs: number) {
     this.#player = player;
@@ -52,6 +54,12 @@ export class MapFollower {
     if (!isDirect) trail.push(...bends);
     trail.push(to);
     while (trail.length > TRAIL_MAX) this.#place = trail.shift() ?? to;
+  }
+
+  /** The player has dashed so far, and the follower keeps up. */
+  hurry(units: number, nowMs: number): void {
+    this.#extraUnits += units;
+    this.#advance(nowMs);
   }
 
   /** Prefers an accepted `step` to the prediction, if the two are close. */
@@ -75,6 +83,7 @@ export class MapFollower {
     const predictedMs = Math.max(track.atMs, Math.min(nowMs, track.atMs + SILENT_MS));
     const predicted = untilLedge(map, track, placeOn(track, predictedMs));
     let reachUnits = (Math.max(0, nowMs - this.#atMs) * Math.max(speed, SPEED_MIN) * CATCH_UP) / mmPerUnit(map);
+    reachUnits += this.#extraUnits;
     if (reachUnits < STRIDE_UNITS_MIN) return predicted;
     for (;;) {
       const next = this.#trail[0] ?? predicted;
@@ -93,6 +102,7 @@ export class MapFollower {
 
   #goTo(place: Place, nowMs: number): void {
     this.#place = place;
+    this.#extraUnits = 0;
     this.#atMs = Math.max(this.#atMs, nowMs);
   }
 }

@@ -10,10 +10,14 @@ import type { Stay } from '../../terrain/terrain.ts';
 import { isNewer } from '../region.ts';
 import { unitsBetween } from './lines.ts';
 import { Pace } from './pace.ts';
+import { Strides } from './strides.ts';
 import { type StepVerdict, Walker } from './walker.ts';
 
 /** After the gateway has passed a move on, steps from the old place get no answer for this long. */
 export const OLD_STEPS_MS = 1_000;
+
+/** A dash may come before the rule that allows it. So a step that is too long gets no answer for this time. */
+export const DASH_WAIT_MS = 500;
 
 /** A player who has stood for so long is resting. */
 export const REST_MS = 1_000;
@@ -36,6 +40,10 @@ export class MapPlayer {
   restsAtMs = Infinity;
   /** The time at which the player left. It's `undefined` while they are connected. */
   leftAtMs: number | undefined;
+  /** It's `undefined` unless the maps have `dashes`. */
+  strides: Strides | undefined;
+  /** The newest step that is too long so far, and when the first such step came. */
+  waiting: { readonly step: MotionUpdate; readonly sinceMs: number } | undefined;
   readonly #pace: Pace;
   #moves: number;
   #speed: number;
@@ -71,12 +79,21 @@ export class MapPlayer {
   }
 
   /** A connection takes the player over. `goesOn` says that its client knows where the player is. */
-  connect(goesOn: boolean): void {
+  connect(goesOn: boolean, nowMs: number): void {
+    this.strides?.restart(goesOn, nowMs);
+    this.waiting = undefined;
     this.leftAtMs = undefined;
     this.#clock = new RemoteClock();
     this.#sequence = undefined;
     this.serial += 1;
     this.placedIn = goesOn ? 0 : this.serial;
+  }
+
+  /** A publish may add or remove the option `dashes` while the player runs. */
+  checkStrides(hasDashes: boolean, tickMs: number, nowMs: number): void {
+    this.strides = hasDashes ? new Strides(tickMs, nowMs) : undefined;
+    this.strides?.restart(true, nowMs);
+    this.waiting = undefined;
   }
 
   /** Whether the log has put the player somewhere since the last `follow`. */
@@ -95,6 +112,7 @@ export class MapPlayer {
     const isSameMap = map.hash === this.#hash && (map.layers === undefined) === (this.stay.map.layers === undefined);
     this.walker.map = map;
     this.stay = stay;
+    this.strides?.follow(stay.dashes);
     if (!isMoved && speed === this.#speed && isSameMap) return undefined;
     if (speed !== this.#speed) this.#pace.change(speed, nowMs);
     this.#moves = stay.moves;
@@ -105,6 +123,8 @@ export class MapPlayer {
     if (!isMoved) return 'news';
     this.#oldPlace = this.walker.place;
     this.walker = new Walker(map, stay.place, this.#pace, nowMs);
+    this.strides?.restart(false, nowMs);
+    this.waiting = undefined;
     this.placedIn = this.serial;
     this.isUnsaved = false;
     return 'place';
@@ -118,7 +138,9 @@ export class MapPlayer {
 
   /** A `stale` step needs no answer. */
   step(motion: MotionUpdate, nowMs: number): StepVerdict | Extract<CorrectionReason, 'moved'> | 'stale' {
-    if (this.#sequence !== undefined && !isNewer(motion.sequence, this.#sequence)) return 'stale';
+    const { strides, waiting } = this;
+    const isAgain = motion === waiting?.step;
+    if (!isAgain && this.#sequence !== undefined && !isNewer(motion.sequence, this.#sequence)) return 'stale';
     this.#sequence = motion.sequence;
     if (this.heard < this.placedIn) return 'stale';
     const old = this.#oldPlace;
@@ -126,8 +148,17 @@ export class MapPlayer {
     if (isOld && nowMs < this.#quietUntilMs) return 'stale';
     const { lat, lon, north, east } = motion;
     const before = this.walker.place;
-    const verdict = this.walker.step({ lat, lon, north, east, atMs: this.#clock.localMs(motion.timeMs, nowMs) }, nowMs);
-    if (verdict === 'too-fast' || verdict === 'blocked') return isOld ? 'moved' : verdict;
+    const sinceMs = waiting?.sinceMs ?? nowMs;
+    if (!isAgain) strides?.heard(motion.timeMs, nowMs);
+    const strict = strides && { strides, mayWait: isAgain || nowMs - sinceMs < DASH_WAIT_MS };
+    const atMs = this.#clock.localMs(motion.timeMs, nowMs);
+    const verdict = this.walker.step({ lat, lon, north, east, atMs }, nowMs, strict);
+    this.waiting = verdict === 'too-fast' && strict?.mayWait === true ? { step: motion, sinceMs } : undefined;
+    if (this.waiting !== undefined) return 'stale';
+    if (verdict === 'too-fast' || verdict === 'blocked') {
+      strides?.refused();
+      return isOld ? 'moved' : verdict;
+    }
     this.#oldPlace = undefined;
     const isElsewhere = lat !== before.lat || lon !== before.lon;
     const restsAtMs = nowMs + (north === 0 && east === 0 ? REST_MS : SILENT_MS);

@@ -20,7 +20,7 @@ import type { ZoneLink } from '../../partitions/zoning.ts';
 import { type Audiences, Interest, PHASES, type Screens, type TickFrame } from '../interest.ts';
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
 import { REPORT_TICKS, type WalkedWay } from '../trail.ts';
-import { MapPlayer, REST_MS } from './map-player.ts';
+import { DASH_WAIT_MS, MapPlayer, REST_MS } from './map-player.ts';
 import { hasFixedRooms, Rooms, UNSAVED_TILES_MAX } from './rooms.ts';
 
 /** A player who leaves stands in the fight for so long. */
@@ -193,7 +193,8 @@ export class MapRegion {
     { moves, from }: ComingBack = {},
   ): Decision<Entered, 'region-full'> {
     if (player <= 0 || player > MOTION_PLAYER_MAX) throw new InvalidInputError(`player ${player}`);
-    const stay = this.#terrain().stayOf(player);
+    const terrain = this.#terrain();
+    const stay = terrain.stayOf(player);
     const known = this.#players.get(player);
     if (known === undefined && this.#players.size >= REGION_PLAYERS_MAX) return rejected('region-full');
     const isUnmoved = known === undefined && moves === stay.moves;
@@ -207,8 +208,9 @@ export class MapRegion {
     this.#leaving.delete(player);
     this.#believesUntilMs ??= nowMs + BELIEVES_MS;
     this.#players.set(player, here);
+    if (known === undefined && terrain.hasDashes === true) here.checkStrides(true, this.described.tickMs, nowMs);
     here.follow(stay, nowMs);
-    here.connect(isBelieved || (known !== undefined && moves === stay.moves));
+    here.connect(isBelieved || (known !== undefined && moves === stay.moves), nowMs);
     here.isUnsaved ||= isBelieved || accepted !== undefined;
     here.restsAtMs = nowMs + REST_MS;
     this.#stop(player, here, nowMs);
@@ -221,6 +223,7 @@ export class MapRegion {
     const here = this.#players.get(player);
     if (here === undefined || here.leftAtMs !== undefined) return false;
     here.leftAtMs = nowMs;
+    here.waiting = undefined;
     this.#stop(player, here, nowMs);
     this.#unheard.delete(player);
     if (here.isUnsaved) this.#toSave.add(player);
@@ -242,6 +245,14 @@ export class MapRegion {
     if (verdict === 'other-room' || stay.speed === 0) this.#toSave.add(player);
     else if (here.unsavedTiles > UNSAVED_TILES_MAX && !hasFixedRooms(stay.map)) this.#toSave.add(player);
     return undefined;
+  }
+
+  /** The player has got a boost, a dash or a shove, which shouldn't wait for the next tick. */
+  followNow(player: PlayerId, nowMs: number): void {
+    const here = this.#players.get(player);
+    if (here === undefined) return;
+    this.#follow(player, here, this.#stayOf(player, here), nowMs);
+    this.#stepAgain(player, here, nowMs);
   }
 
   /** An overloaded primary has longer ticks than its players were told. */
@@ -380,17 +391,25 @@ export class MapRegion {
     if (savesAll) this.#saveAllAtMs = nowMs + SAVE_MS;
     if (nowMs >= (this.#believesUntilMs ?? 0)) this.#rooms.forget();
     for (const [player, here] of this.#players) {
+      const hasOtherCheck = (terrain.hasDashes === true) !== (here.strides !== undefined);
+      if (hasOtherCheck) here.checkStrides(terrain.hasDashes === true, this.described.tickMs, nowMs);
       this.#follow(player, here, this.#stayOf(player, here), nowMs);
+      if (here.waiting !== undefined) this.#stepAgain(player, here, nowMs);
       const redirected = here.walker.redirected(nowMs, this.#aheadMs);
       if (redirected !== undefined) this.#interest.redirect(player, redirected);
       if ((savesAll && here.isUnsaved) || here.hasNewDoors) this.#toSave.add(player);
       else if (here.isUnsaved && nowMs >= here.restsAtMs) this.#rested.add(player);
       if (here.leftAtMs !== undefined) this.#expire(player, here.leftAtMs, nowMs);
-      else if (hasOtherDoors) {
+      else if (hasOtherDoors || hasOtherCheck) {
         here.serial += 1;
         this.#unheard.add(player);
       }
     }
+  }
+
+  /** A step that still fails gets no correction from here. The player's next step gets it. */
+  #stepAgain(player: PlayerId, { waiting }: MapPlayer, nowMs: number): void {
+    if (waiting !== undefined && nowMs - waiting.sinceMs < DASH_WAIT_MS) this.move(player, waiting.step, nowMs);
   }
 
   #expire(player: PlayerId, leftAtMs: number, nowMs: number): void {
@@ -435,12 +454,14 @@ function isOnGround({ map: { tiles } }: Stay, place: Place): boolean {
   return drawnAt(tiles.grid, tiles.tileAt(place)) === GROUND;
 }
 
-function newsOf({ map, speed }: Stay, { doorColumns: doors }: Terrain): Omit<MapNews, 'place'> {
+function newsOf({ map, speed, glideMs }: Stay, { doorColumns: doors, hasDashes }: Terrain): Omit<MapNews, 'place'> {
   const { id, name, isInstance, hash, metresPerTile } = map;
   const { width, height } = map.tiles.grid;
   const { origin, unitsPerTile } = map.tiles.plot;
   const traits = {
     ...(isBlank(map.tiles.grid) && { isBlank: true }),
+    ...(hasDashes === true && { hasDashes }),
+    ...(glideMs !== undefined && { glideMs }),
     ...(map.layers && { hasLayers: true }),
     ...(map.tiles.grid.edges && { edgesHash: hash + EDGES_ENDING }),
   };

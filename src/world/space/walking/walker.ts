@@ -11,6 +11,7 @@ import { Detours } from './detours.ts';
 import { mmPerUnit, placeOn, standing, unitsBetween, untilLedge, untilWall } from './lines.ts';
 import { type Followed, MapFollower } from './map-follower.ts';
 import { type Pace, TOLERANCE } from './pace.ts';
+import type { Strides } from './strides.ts';
 
 const NO_BENDS: readonly Place[] = [];
 /** This many steps may overtake a command that waits for rows of another zone. */
@@ -18,6 +19,12 @@ const RECENT_MAX = 8;
 
 /** `other-room` is an accepted step that may have passed a doorway or a one-way edge. */
 export type StepVerdict = 'same-room' | 'other-room' | 'too-fast' | 'blocked';
+
+/** Checks a step on a map with dashes. With `mayWait`, a step that is too long leaves the player as they were. */
+export interface StrictStep {
+  readonly strides: Strides;
+  readonly mayWait: boolean;
+}
 
 export class Walker implements Followed {
   /** The region replaces it when the log is restored. */
@@ -76,24 +83,28 @@ export class Walker implements Followed {
   }
 
   /** After a refused step, the player stands at the last accepted place. */
-  step(reported: Track, nowMs: number): StepVerdict {
+  step(reported: Track, nowMs: number, strict?: StrictStep): StepVerdict {
     const { tiles, doors, closed } = this.map;
     const from = this.#place;
     const to = { lat: reported.lat, lon: reported.lon };
     const scale = mmPerUnit(this.map);
-    const allowedMm = this.#pace.allowedMm(nowMs);
-    if (unitsBetween(from, to) * scale > allowedMm) return this.#refuse('too-fast', nowMs);
+    const pacedMm = this.#pace.allowedMm(nowMs);
+    const allowedMm = strict?.strides.allowedMm(pacedMm, this.speed, nowMs) ?? pacedMm;
+    if (unitsBetween(from, to) * scale > allowedMm) return this.#refuse('too-fast', nowMs, strict);
     const isPlain = tiles.canStep(from, to, doors);
     const isStraight = isPlain || tiles.canStep(from, to, closed);
     const bends = isStraight ? NO_BENDS : (this.#detours ??= new Detours()).find(this.map, from, to, nowMs);
     if (bends === undefined) return this.#refuse('blocked', nowMs);
     const mm = unitsAlong(from, bends, to) * scale;
-    if (mm > allowedMm) return this.#refuse('blocked', nowMs);
-    this.#pace.charge(mm);
+    if (mm > allowedMm) return this.#refuse(strict?.mayWait === true ? 'too-fast' : 'blocked', nowMs, strict);
+    const { north, east } = this.#withinSpeed(believed(reported, to.lat), scale);
+    const dashedMm = strict?.strides.charge(mm, (Math.sqrt(north * north + east * east) * scale) / 1_000, nowMs) ?? 0;
+    this.#pace.charge(mm - dashedMm);
     this.#recent[this.#steps++ % RECENT_MAX] = to;
     this.stepTiles = mm / scale / tiles.plot.unitsPerTile;
-    const { north, east } = this.#withinSpeed(believed(reported, to.lat), scale);
     this.#turn(bends, to, { lat: to.lat, lon: to.lon, north, east, atMs: reported.atMs }, nowMs);
+    // A dash that grazes a corner can send the follower back to its last bend, so it gets more than the dash.
+    if (dashedMm > 0) this.#follower.hurry((2 * dashedMm) / scale, nowMs);
     const staysInRoom = isPlain ? tiles.canReturn(from, to, doors) : isWithinRoom(this.map, from, [...bends, to]);
     return staysInRoom && !doors.has(tiles.tileAt(from)) ? 'same-room' : 'other-room';
   }
@@ -135,9 +146,9 @@ export class Walker implements Followed {
     return isStopped ? standing(untilWall(map, track, wanted), nowMs) : track;
   }
 
-  #refuse(verdict: 'too-fast' | 'blocked', nowMs: number): StepVerdict {
+  #refuse(verdict: 'too-fast' | 'blocked', nowMs: number, strict?: StrictStep): StepVerdict {
     this.#recent.length = 0;
-    this.stop(nowMs);
+    if (strict?.mayWait !== true) this.stop(nowMs);
     return verdict;
   }
 
