@@ -31,6 +31,8 @@ export type LinkRefusal =
 export interface Account<World, Played = unknown> {
   /** Whether the player is a guest, who can log in only with a device's key. Guests can't give gold or items away. */
   readonly isGuest: boolean;
+  /** Whether this device has stored the player's key. If not, a guest is lost when the game ends. */
+  readonly isRemembered: boolean;
   /** The account's characters, in a world with the option `characters`. */
   readonly characters: Characters<Played>;
   /**
@@ -48,12 +50,15 @@ export interface Account<World, Played = unknown> {
   endDevice(device: { readonly number: number }): Pending<null, 'no-such-device'>;
 }
 
-export function accountOf<World, Played>(client: Client, carrier: Carrier): Account<World, Played> {
-  type Calls = Omit<Account<World>, 'isGuest' | 'characters'>;
+export function accountOf<World, Played>({ client, keys }: Own, carrier: Carrier): Account<World, Played> {
+  type Calls = Omit<Account<World>, 'isGuest' | 'isRemembered' | 'characters'>;
   const part = <Name extends keyof Calls>(name: Name): Calls[Name] => partOf(carrier, `account.${name}`) as Calls[Name];
   return {
     get isGuest() {
       return client.isGuest;
+    },
+    get isRemembered() {
+      return keys.isSaved(client.player);
     },
     characters: charactersOf(carrier),
     link: part('link'),
@@ -76,9 +81,7 @@ export function askAccount(own: Own, call: string, given: unknown): Promise<Outc
   const { client, keys } = own;
   switch (call) {
     case 'account.link':
-      return isLogIn(given)
-        ? changePassword(own, { old: null, ...given })
-        : link(client, ticketIn(given as ByService<unknown>));
+      return isLogIn(given) ? linkPassword(own, given) : link(client, ticketIn(given as ByService<unknown>));
     case 'account.changePassword':
       return changePassword(own, { name: null, ...(given as { readonly old: string; readonly password: string }) });
     case 'account.proofs':
@@ -95,6 +98,11 @@ export function askAccount(own: Own, call: string, given: unknown): Promise<Outc
     default:
       return undefined;
   }
+}
+
+/** Gives a player their first password. */
+export function linkPassword(own: Own, who: LogIn): Promise<Outcome<unknown>> {
+  return changePassword(own, { old: null, ...who });
 }
 
 async function link(client: Client, ticket: Ticket): Promise<Outcome<unknown>> {

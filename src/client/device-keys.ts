@@ -6,6 +6,7 @@
 //    answer nor two windows shut the player out.
 // 2. Older keys are kept for a while: a world that went back to a backup says which one it knows.
 // 3. A world has many addresses, and they change. So addresses only say which key to try first.
+// 4. A stored key only changes in the store. If it went on in memory, the stored copy would soon look stolen.
 import type { DeviceStore } from './device-store.ts';
 import { readPlayers, type Remembered, writePlayers } from './remembered-players.ts';
 import { isOnThisMachine, storedAddress } from './world-addresses.ts';
@@ -18,6 +19,9 @@ const ID_BYTES = 16;
 const KEY_BYTES = 32;
 
 type Session = Pick<LoggedIn, 'player' | 'isGuest'>;
+
+/** The guests whom a store couldn't take. They last as long as the page, and never hide a stored player. */
+const unsaved = new WeakMap<DeviceStore, readonly Remembered[]>();
 
 /** Each method reads the store again, because another window may have written to it. */
 export class DeviceKeys {
@@ -32,7 +36,7 @@ export class DeviceKeys {
 
   /** Returns the players whom this world may know, the likeliest first. */
   players(): readonly Remembered[] {
-    const all = readPlayers(this.#store).filter(({ player }) => player !== 0);
+    const all = this.#read().filter(({ player }) => player !== 0);
     return [...all.filter((each) => this.isOfHere(each)), ...all.filter((each) => !this.isOfHere(each))];
   }
 
@@ -51,14 +55,23 @@ export class DeviceKeys {
     return this.players().find((each) => each.player === player && this.#mayBeOfHere(each))?.device;
   }
 
+  /** Whether the store has this player's key, so that they can enter after a restart of the game. */
+  isSaved(player: number): boolean {
+    const device = this.idFor(player);
+    return device !== undefined && !this.#isUnsaved({ device });
+  }
+
   /** For a guest: remembered at once, so that a repeat finds the same one. */
   begin(): NewDevice {
-    const all = readPlayers(this.#store);
+    const all = this.#read();
     const begun = all.find((each) => each.player === 0 && this.#mayBeOfHere(each));
-    if (begun !== undefined) return { device: begun.device, key: begun.key, name: deviceName(), isKept: true };
+    if (begun !== undefined)
+      return { device: begun.device, key: begun.key, name: deviceName(), isKept: !this.#isUnsaved(begun) };
     const device = this.make();
-    writePlayers(this.#store, [this.#first(device, { player: 0, isGuest: true }), ...all]);
-    return device;
+    const guest = this.#first(device, { player: 0, isGuest: true });
+    if (this.#mayWrite([guest, ...all])) return device;
+    unsaved.set(this.#store, [guest, ...this.#unsaved]);
+    return { ...device, isKept: false };
   }
 
   /** For a player whom something else proves, too: `adopt` remembers it once the world does. */
@@ -71,13 +84,13 @@ export class DeviceKeys {
    * no room: then the device goes on as it was.
    */
   adopt(device: NewDevice, session: Session): boolean {
-    const kept = readPlayers(this.#store).filter((each) => each.isGuest || !this.#mayBeOfHere(each));
+    const kept = this.#read().filter((each) => each.isGuest || !this.#mayBeOfHere(each));
     return this.#mayWrite([this.#first(device, session), ...kept]);
   }
 
   /** For one attempt. `undefined` if the store doesn't have this device. */
   proof(device: string): DeviceProof | undefined {
-    const known = readPlayers(this.#store).find((each) => each.device === device);
+    const known = this.#read().find((each) => each.device === device);
     return known && { device, key: known.key, keyNumber: known.keyNumber, next: known.next };
   }
 
@@ -108,9 +121,7 @@ export class DeviceKeys {
     const elsewhere = (addresses: readonly string[]): string[] =>
       addresses.filter((each) => !this.#addresses.includes(each));
     this.#mayWrite(
-      readPlayers(this.#store).map((each) =>
-        each.device === device ? { ...each, addresses: elsewhere(each.addresses) } : each,
-      ),
+      this.#read().map((each) => (each.device === device ? { ...each, addresses: elsewhere(each.addresses) } : each)),
     );
   }
 
@@ -118,7 +129,7 @@ export class DeviceKeys {
   forget({ device, player }: Pick<Remembered, 'device' | 'player'>): void {
     const isEnded = (each: Remembered): boolean =>
       each.device === device || (each.player === player && this.isOfHere(each));
-    this.#mayWrite(readPlayers(this.#store).filter((each) => !isEnded(each)));
+    this.#mayWrite(this.#read().filter((each) => !isEnded(each)));
   }
 
   #mayBeOfHere(known: Remembered): boolean {
@@ -132,16 +143,41 @@ export class DeviceKeys {
 
   /** Makes the changed player the latest. Returns false if nothing was written. */
   #change(device: string, change: (known: Remembered) => Remembered | undefined): boolean {
-    const all = readPlayers(this.#store);
+    const all = this.#read();
     const known = all.find((each) => each.device === device);
     const changed = known && change(known);
-    return changed !== undefined && this.#mayWrite([changed, ...all.filter((each) => each !== known)]);
+    if (changed === undefined) return false;
+    return this.#mayWrite([changed, ...all.filter((each) => each !== known)]) || this.#isUnsaved(changed);
+  }
+
+  get #unsaved(): readonly Remembered[] {
+    return unsaved.get(this.#store) ?? [];
+  }
+
+  #isUnsaved({ device }: Pick<Remembered, 'device'>): boolean {
+    return this.#unsaved.some((each) => each.device === device);
+  }
+
+  /** A blocked store throws when it's read. */
+  #read(): readonly Remembered[] {
+    try {
+      return [...readPlayers(this.#store), ...this.#unsaved];
+    } catch {
+      return this.#unsaved;
+    }
   }
 
   /** Browsers and disks refuse a text for which they have no room. */
   #mayWrite(players: readonly Remembered[]): boolean {
+    const inMemory = players.filter((each) => this.#isUnsaved(each));
+    unsaved.set(this.#store, inMemory);
     try {
-      writePlayers(this.#store, players);
+      // A text that can't be read may hold a guest's only key, so it stays.
+      readPlayers(this.#store);
+      writePlayers(
+        this.#store,
+        players.filter((each) => !inMemory.includes(each)),
+      );
       return true;
     } catch {
       return false;

@@ -2,7 +2,7 @@
 //
 // `index.ts` makes it. A device without a player becomes a guest's, and a new name a new account: so the first player is in by one
 // line.
-import { type ByService, isLogIn, ticketIn } from './account.ts';
+import { type ByService, isLogIn, linkPassword, ticketIn } from './account.ts';
 import { CallError } from './call-error.ts';
 import { type AccountClient, byAccount, LIST_CHARACTERS } from './characters.ts';
 import type { Client } from './client.ts';
@@ -11,15 +11,15 @@ import { DeviceKeys } from './device-keys.ts';
 import type { DeviceStore } from './device-store.ts';
 import type { HeardCalls } from './known-calls.ts';
 import { type Player, playerOf } from './player.ts';
-import { byCode, byDevice, byPassword, byRegistering, byTicket } from './proofs.ts';
+import { byCode, byDevice, byGuest, byPassword, byRegistering, byTicket, type Proof } from './proofs.ts';
 import type { StoredSession } from './session.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { LoggedIn, LogIn } from '../wire/calls/calls.ts';
 
 /**
- * The reasons for which `enter` or `resume` is rejected.
+ * The reasons for which `enter`, `logIn`, `signUp` or `resume` is rejected.
  *
- * - `wrong-credentials`: this name exists, but has another password.
+ * - `wrong-credentials`: this name has another password. For `logIn`, the name may also be unknown.
  * - `bad-arguments`: the name or the password has an invalid form. `detail` says which.
  * - `world-full`: the world has no room for another player.
  * - `signed-out`: the player, staff, or a second copy of the key has signed this device out. Show your log-in form.
@@ -101,6 +101,8 @@ export class Entrance<World> {
   readonly #urls: readonly string[];
   readonly #make: MakeClient;
   readonly #store: () => DeviceStore;
+  /** The guest who entered last. `signUp` uses their connection, because a second one would replace it. */
+  #guest: Player<World> | undefined;
 
   constructor(urls: readonly string[], make: MakeClient, store: () => DeviceStore) {
     this.#urls = urls;
@@ -125,10 +127,41 @@ export class Entrance<World> {
     const fresh = { ...this.#make(), keys };
     if ('code' in by)
       return this.#entering(fresh, error, (client) => asEntered(client.prove(byCode(by as ByCode, known), options)));
-    if (isLogIn(by)) return this.#entering(fresh, error, (client) => logIn(client, { who: by, keys: known }, options));
+    if (isLogIn(by))
+      return this.#entering(fresh, error, (client) => logInOrRegister(client, { who: by, keys: known }, options));
     return this.#entering(fresh, error, (client) =>
       asEntered(client.prove(byTicket(ticketIn(by as ByService<World>), known), options)),
     );
+  }
+
+  /** Logs in to an existing account. It never creates one, so a mistyped name gets `wrong-credentials`. */
+  logIn(who: LogIn, options: EnterOptions = {}): Entering<World> {
+    const keys = new DeviceKeys(this.#store(), this.#urls);
+    const proof = byPassword(who, options.remember === true ? keys : undefined);
+    return this.#entering({ ...this.#make(), keys }, new CallError('logIn', this.logIn), (client) =>
+      asEntered(client.prove(proof, options)),
+    );
+  }
+
+  /**
+   * Creates an account, and never logs in to an existing one. If this device's player is a guest, the guest gets the
+   * account, keeps everything, and stays remembered.
+   */
+  signUp(who: LogIn, options: EnterOptions = {}): Entering<World> {
+    const error = new CallError('signUp', this.signUp);
+    const keys = new DeviceKeys(this.#store(), this.#urls);
+    const link = (client: Client): Promise<Outcome<unknown>> => linkPassword({ client, keys }, who);
+    const guest = this.#guest;
+    if (guest?.account.isGuest === true && guest.session.player === keys.players()[0]?.player) {
+      const linked = asEntered(link(guest.session.client)).then((outcome) => {
+        if (outcome.kind === 'done') return { ...outcome, value: guest };
+        explain(outcome, error);
+        return outcome;
+      });
+      return entering(linked, error);
+    }
+    const proof = byRegistering(who, options.remember === true ? keys : undefined);
+    return this.#entering({ ...this.#make(), keys }, error, (client) => signUp(client, { keys, link, proof }, options));
   }
 
   /** Resumes the session that `session.stored` returned, without a password. */
@@ -150,11 +183,11 @@ export class Entrance<World> {
       if (outcome.kind === 'done') {
         await openHoldings(client);
         const me: Player<World> = playerOf<World>(client, calls, { keys, play: (player) => this.#play(me, player) });
+        if (client.isGuest) this.#guest = me;
         return { kind: 'done', value: me };
       }
       if (!client.isReached) error.because('unavailable', outOfReach(this.#urls));
-      else if (outcome.kind === 'rejected') error.because(outcome.reason, refusal(outcome));
-      else error.becauseOf(outcome);
+      else explain(outcome, error);
       client.close();
       return outcome;
     };
@@ -171,7 +204,7 @@ export class Entrance<World> {
       return outcome;
     }
     await openHoldings(client);
-    return { kind: 'done', value: playerOf<World>(client, calls, { account: owner.account }) };
+    return { kind: 'done', value: playerOf<World>(client, calls, { account: owner.account, session: owner.session }) };
   }
 }
 
@@ -208,8 +241,38 @@ async function enterByDevice(
   return outcome.kind === 'rejected' && guest !== undefined ? { ...outcome, detail: `${GUEST}${guest}` } : outcome;
 }
 
+interface SigningUp {
+  readonly keys: DeviceKeys;
+  /** Gives the account to the guest who is logged in. */
+  readonly link: (client: Client) => Promise<Outcome<unknown>>;
+  /** Creates a new player. */
+  readonly proof: Proof;
+}
+
+/** A guest whom the world refuses is never left behind silently, as in `enter()`. */
+async function signUp(
+  client: Client,
+  { keys, link, proof }: SigningUp,
+  options: EnterOptions,
+): Promise<Outcome<unknown, EnterRefusal>> {
+  for (const known of keys.players()) {
+    if (!known.isGuest) break;
+    let isGone = false;
+    const lost = { isReplaced: options.replaceLostGuest };
+    const guest = byGuest(keys, known, lost, () => (isGone = true));
+    const outcome = await asEntered(client.prove(guest, options));
+    if (isGone) continue;
+    if (outcome.kind === 'rejected') return { ...outcome, detail: `${GUEST}${known.player}` };
+    if (outcome.kind !== 'done') return outcome;
+    if (client.isGuest) return asEntered(link(client));
+    // The player has linked a service since the device last saw them.
+    break;
+  }
+  return asEntered(client.prove(proof, options));
+}
+
 /** Two tabs of one new player may both find no account, and one of them then finds the name taken. */
-async function logIn(
+async function logInOrRegister(
   client: Client,
   { who, keys }: { readonly who: LogIn; readonly keys: DeviceKeys | undefined },
   options: EnterOptions,
@@ -221,10 +284,10 @@ async function logIn(
 }
 
 /** A later release may refuse for a reason of its own. */
-async function asEntered(
-  outcome: Outcome<LoggedIn> | Promise<Outcome<LoggedIn>>,
-): Promise<Outcome<LoggedIn, EnterRefusal>> {
-  return (await outcome) as Outcome<LoggedIn, EnterRefusal>;
+async function asEntered<Value>(
+  outcome: Outcome<Value> | Promise<Outcome<Value>>,
+): Promise<Outcome<Value, EnterRefusal>> {
+  return (await outcome) as Outcome<Value, EnterRefusal>;
 }
 
 function areOptions(given: object): given is EnterOptions {
@@ -254,7 +317,7 @@ async function openHoldings(client: Client): Promise<void> {
 }
 
 const refusals: ReadonlyMap<string, string> = new Map<EnterRefusal, string>([
-  ['wrong-credentials', 'this player has another password'],
+  ['wrong-credentials', 'no player has this name and password'],
   ['bad-arguments', 'no account can have this name or password'],
   ['world-full', 'the world has no room for another player'],
   ['signed-out', 'this device was signed out. Show your log-in form, or call enter() again for a new guest'],
@@ -271,6 +334,11 @@ const refusals: ReadonlyMap<string, string> = new Map<EnterRefusal, string>([
   ['name-missing', 'a guest has to choose a name'],
   ['session-over', 'the session is over. Enter with name and password'],
 ]);
+
+function explain(outcome: Exclude<Outcome<unknown>, { readonly kind: 'done' }>, error: CallError): void {
+  if (outcome.kind === 'rejected') error.because(outcome.reason, refusal(outcome));
+  else error.becauseOf(outcome);
+}
 
 function refusal({ reason, detail }: { readonly reason: string; readonly detail?: string }): string {
   if (detail?.startsWith(GUEST) === true) {

@@ -26,6 +26,7 @@ export type { CharacterRefusal, Characters } from './characters.ts';
 export type { Character, CharacterList } from '../wire/accounts/character-calls.ts';
 export type { DeviceStore } from './device-store.ts';
 export type { ByCode, EnterOptions, EnterRefusal, Entering, Entrance } from './entrance.ts';
+export type { LogOutOptions, LogOutRefusal } from './log-out.ts';
 export type { Seen } from './motion.ts';
 export type { DashOptions } from './map-stay.ts';
 export type { Figure, FigureView, Tracker } from './figures.ts';

@@ -12,6 +12,7 @@ import { type Carrier, facing, partOf } from './facing.ts';
 import { type Figure, type FigureView, tracker } from './figures.ts';
 import type { WalkProgress } from './gait.ts';
 import type { HeardCalls } from './known-calls.ts';
+import { logOut, type LogOutOptions, type LogOutRefusal } from './log-out.ts';
 import type { TypedLayers } from './map-layers.ts';
 import type { DashOptions } from './map-stay.ts';
 import type { Seen } from './motion.ts';
@@ -51,8 +52,16 @@ export interface Session {
   on(listener: (state: ClientState) => void): Stop;
   /** Listens for commands that were acknowledged with `one` and then lost in a failover. */
   onRegionLost(listener: (lost: RegionLost) => void): Stop;
-  /** Logs out and closes the connection permanently. Pending calls end as `uncertain` or `unavailable`. */
+  /**
+   * Closes the connection permanently. Pending calls end as `uncertain` or `unavailable`. The device still remembers the
+   * player, and `stored` still resumes the session.
+   */
   close(): void;
+  /**
+   * Ends the session and this device's key for good, and closes the connection. With any outcome but `last-proof`, the
+   * device forgets the player. Only `done` says that the world has ended the token, too.
+   */
+  logOut(options?: LogOutOptions): Pending<null, LogOutRefusal>;
   /** The underlying untyped client. */
   readonly client: Client;
 }
@@ -148,7 +157,7 @@ export type Owner<World> =
   /** The player has logged in as the account. `keys` are the device's, and `play` logs a character in. */
   | { readonly keys: DeviceKeys; readonly play: (character: number) => Promise<Outcome<Player<World>>> }
   /** The player is a later character of this account. */
-  | { readonly account: Own<World>['account'] };
+  | { readonly account: Own<World>['account']; readonly session: Session };
 
 /** Builds the typed player for a client that is logged in. */
 export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<World>): Player<World> {
@@ -189,9 +198,9 @@ export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<
     },
   };
   return facing<World, Own<World>>(carrier, {
-    session: sessionOf(client),
+    session: sessionOf(client, carrier, owner),
     position: positionOf(client, carrier) as Own<World>['position'],
-    account: 'account' in owner ? owner.account : accountOf<World, Player<World>>(client, carrier),
+    account: 'account' in owner ? owner.account : accountOf<World, Player<World>>({ client, ...owner }, carrier),
   });
 }
 
@@ -250,11 +259,20 @@ export function refuseUnknown(call: string, calls: HeardCalls): Outcome<never> {
   return calls.version === '' ? NOT_YET : rejected(UNKNOWN, `It has ${calls.near(call).join(', ')}`);
 }
 
-function sessionOf(client: Client): Session {
+function sessionOf<World>(client: Client, carrier: Carrier, owner: Owner<World>): Session {
+  // It stays theirs when they are logged out.
+  const { player } = client;
+  const leave = async (options: LogOutOptions): Promise<Outcome<unknown>> => {
+    if ('keys' in owner) return logOut({ client, ...owner }, player, options);
+    const outcome = await owner.session.logOut(options);
+    if (owner.session.state === 'closed') client.close();
+    return outcome;
+  };
+  const leaving: Carrier = { ...carrier, ask: (_call, options) => leave(options as LogOutOptions) };
   return {
     client,
-    // It stays theirs when they are logged out.
-    player: client.player,
+    player,
+    logOut: partOf(leaving, 'session.logOut') as Session['logOut'],
     get state() {
       return client.state;
     },

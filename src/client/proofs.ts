@@ -86,6 +86,14 @@ export function byDevice(keys: DeviceKeys, lost: LostGuest = {}, tried: readonly
   });
 }
 
+/** By this guest's key alone. `isGone` is called if the world refuses it, and `enter` would go on without it. */
+export function byGuest(keys: DeviceKeys, known: Remembered, lost: LostGuest, isGone: () => void): Proof {
+  return byKey(keys, {
+    device: () => known.device,
+    ended: (reason) => void (goesOn(keys, { known, reason }, lost) && isGone()),
+  });
+}
+
 /** Returns the latest guest of this address, once the world has refused all keys. A restore looks like a new world. */
 function lostAmong(keys: DeviceKeys, refused: readonly string[]): Remembered | undefined {
   const all = keys.players();

@@ -387,6 +387,7 @@ function openAccounts(
     secrets,
     rewind: () => setting.topology.rewind,
     room: setting.playerRoom,
+    knowsLogOuts: () => isWorldRevised(setting, 'log-outs'),
     shortensSessions: () =>
       isWorldRevised(setting, 'joint-sessions') && authoredWith(featuresNow(setting), 'joint-sessions'),
     // Clients send regional calls there until their player has entered. A publish may bring maps.

@@ -13,8 +13,7 @@ import { type InLog, otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, isKept } from './accounts.ts';
 import { erasureList, type ErasureList } from './erasures.ts';
 import { FORGOTTEN_AFTER_MS, NEVER, type ProofTables } from './proofs.ts';
-import { rejected } from '../base/errors.ts';
-import type { Command } from '../world/core/feature.ts';
+import { onceRevised } from './revised-commands.ts';
 import { isRevised } from '../world/core/revision.ts';
 
 const DAY_MS = 86_400_000;
@@ -108,18 +107,8 @@ function isIdle(state: Seen, player: number, days: number): boolean {
   return known?.every(({ keyNumber, seenAtMs }) => keyNumber === 1 && seenAtMs <= now - days * DAY_MS) === true;
 }
 
-/** Copies of 0.2.0 lack the command, so all copies give their answer until the log is revised. */
-function onceRevised(command: Command): Command {
-  return {
-    ...command,
-    apply: (state, args, context) =>
-      isRevised(context.here, 'returning-guests') ? command.apply(state, args, context) : rejected('unknown-call'),
-  };
-}
-
-const made = stockFeature('idle-guests', calls);
-
-export const idleGuests: StockFeature<typeof calls> = {
-  ...made,
-  commands: { ...made.commands, bringBack: onceRevised(made.commands['bringBack'] as Command) },
-};
+export const idleGuests: StockFeature<typeof calls> = onceRevised(
+  stockFeature('idle-guests', calls),
+  'bringBack',
+  'returning-guests',
+);

@@ -40,6 +40,7 @@ import { type Account, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
 import { bannedOwnerOf, barIfBanned, barParts, type Bars, checkBar, type Identity, unbar } from './identity-bans.ts';
 import { sessionEnder } from './moderation.ts';
+import { onceRevised } from './revised-commands.ts';
 import { vouched } from '../world/core/idle-promise.ts';
 
 const DAY_MS = 86_400_000;
@@ -151,6 +152,8 @@ export const logInByDevice = shape(schemaOf(keys), schemaOf(optionalSession), [
   'other-key',
 ]);
 export const endDevice = shape(schemaOf({ ...inSession, ...number }), nothing, ['session-ended', 'no-such-device']);
+const leaving = { ...inSession, device: digest.optional };
+export const logOut = shape(schemaOf(leaving), nothing, ['session-ended']);
 const newPassword = { ...player, name: column(loginName).optional, credential, ...withDevice };
 export const setPassword = shape(schemaOf({ ...newPassword, ...inSession }), schemaOf(session), [
   'session-ended',
@@ -270,17 +273,20 @@ const calls = desk
     ),
     endDevice: call(
       { takes: { ...inSession, ...number }, refuses: endDevice.refusals },
-      ({ devices, sessions, here }, { player, session, number }) => {
-        if (sessions.hasEnded(player, session)) return reject('session-ended');
-        const device = devices.get(number);
+      (state, { player, session, number }) => {
+        if (state.sessions.hasEnded(player, session)) return reject('session-ended');
+        const device = state.devices.get(number);
         if (device?.player !== player || device.isEnded) return reject('no-such-device');
-        devices.update(number, { isEnded: true });
-        // The device may have opened more sessions than it remembers.
-        const oldest = device.sessions[SESSIONS_MAX - 1];
-        if (oldest !== undefined && isRevised(here, 'whole-sign-outs')) sessions.endBefore(player, oldest);
-        for (const each of device.sessions) sessions.endSession(player, each);
+        signDeviceOut(state, device);
       },
     ),
+    /** Ends this session, the device that opened it, and the device that the game names. */
+    logOut: call({ takes: leaving, refuses: logOut.refusals }, (state, { player, session, device }) => {
+      if (state.sessions.hasEnded(player, session)) return reject('session-ended');
+      for (const each of state.devices.by('player', player))
+        if (!each.isEnded && (each.device === device || each.sessions.includes(session))) signDeviceOut(state, each);
+      if (!state.sessions.hasEnded(player, session)) state.sessions.endSession(player, session);
+    }),
     /** Signs all other devices out. */
     setPassword: call(
       { takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals },
@@ -382,7 +388,7 @@ const calls = desk
   .at('barred.checkAtMs', checkBar);
 
 /** The first version lacks these parts and calls. */
-const ADDED: readonly string[] = [...Object.keys(barParts), 'forgetIdentities', 'removeIdentity'];
+const ADDED: readonly string[] = [...Object.keys(barParts), 'forgetIdentities', 'removeIdentity', 'logOut'];
 
 /** The first version replays the entries of its time, so each later rule asks this first. */
 function isFirstVersion({ barred }: Bars): boolean {
@@ -457,6 +463,17 @@ function openedBy(
   return [session, ...(device?.sessions ?? [])].slice(0, SESSIONS_MAX);
 }
 
+function signDeviceOut(
+  { devices, sessions, here }: Desk,
+  device: { readonly number: number; readonly player: number; readonly sessions: readonly number[] },
+): void {
+  devices.update(device.number, { isEnded: true });
+  // The device may have opened more sessions than it remembers.
+  const oldest = device.sessions[SESSIONS_MAX - 1];
+  if (oldest !== undefined && isRevised(here, 'whole-sign-outs')) sessions.endBefore(device.player, oldest);
+  for (const each of device.sessions) sessions.endSession(device.player, each);
+}
+
 function endDevices({ devices }: Desk, player: number): void {
   for (const { number } of devices.by('player', player)) devices.update(number, { isEnded: true });
 }
@@ -514,6 +531,8 @@ function withSecretsHidden(made: StockFeature<typeof calls>): StockFeature<typeo
   });
 }
 
-export const proofs: StockFeature<typeof calls> = withSecretsHidden(stockFeature('proofs', stored));
+export const proofs: StockFeature<typeof calls> = withSecretsHidden(
+  onceRevised(stockFeature('proofs', stored), 'logOut', 'log-outs'),
+);
 /** In the first version, an identity is free once it leaves a player. It replays the entries of its time. */
 export const proofs1: StockFeature<typeof calls> = withSecretsHidden(stockFeature('proofs', without(stored, ADDED)));

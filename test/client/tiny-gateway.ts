@@ -75,9 +75,9 @@ export class TinyGateway {
     const frame = parsePlayerFrame(text);
     this.asked.push(frame);
     this.notify();
-    const outcome = frame.call.startsWith('account.')
-      ? this.#account(frame)
-      : (this.answers.get(frame.call) ?? { kind: 'done', value: null });
+    const outcome =
+      this.answers.get(frame.call) ??
+      (frame.call.startsWith('account.') ? this.#account(frame) : { kind: 'done', value: null });
     const isIn = frame.call.startsWith('account.') && outcome.kind === 'done';
     if (isIn && frame.calls !== undefined && this.described !== undefined && frame.calls !== this.described.version) {
       link.notify(formatPush('calls', JSON.stringify(this.described)));

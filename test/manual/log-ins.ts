@@ -21,6 +21,11 @@ export default world({ auction });
 export async function play(): Promise<readonly unknown[]> {
   const me = await connect<typeof file>().enter();
 
+  const entrance = connect<typeof file>();
+  const made = await entrance.signUp({ name: 'bea', password: 'correct horse' }).outcome();
+  const known = await entrance.logIn({ name: 'bea', password: 'correct horse' }, { remember: true }).outcome();
+  if (known.kind === 'done') await known.value.session.logOut();
+
   const linked = await me.account.link({ name: 'ann', password: 'correct horse' });
   if (linked.kind === 'rejected') console.log('not linked:', linked.reason);
   await me.account.link({ steam: ticket });
@@ -31,7 +36,7 @@ export async function play(): Promise<readonly unknown[]> {
   const late = await connect<typeof file>().enter({ inLine: (place) => console.log('your place:', place) });
 
   const back = await connect<typeof file>().enter({ code: '12-7KQF-9XMB-2TRC-0WHE', password: 'new and long' });
-  return [again, bySteam, late, back];
+  return [made, again, bySteam, late, back];
 }
 
 export async function throughABrowser(): Promise<unknown> {

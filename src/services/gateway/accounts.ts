@@ -38,7 +38,7 @@ import { AccountLog, type AccountLogOptions, type ProvesIdentities } from './acc
 import { Characters } from './characters.ts';
 import { type Caller, LogInLine, type Turn } from './log-in-line.ts';
 import { Newcomers } from './newcomers.ts';
-import { OwnAccount } from './own-account.ts';
+import { OwnAccount, type OwnAccountOptions } from './own-account.ts';
 import { ProvenTickets } from './proven-tickets.ts';
 import type { RewindGuard } from './rewind-guard.ts';
 import { toBase64Url } from './token.ts';
@@ -59,7 +59,7 @@ const NONCE_LENGTH_MIN = 16;
 /** Returns the players whom any issuer calls so. */
 const FIND = callOf<{ readonly subject: string }, readonly number[]>(proofs as Feature, 'find');
 
-export interface AccountsOptions extends AccountLogOptions {
+export interface AccountsOptions extends AccountLogOptions, Pick<OwnAccountOptions, 'knowsLogOuts'> {
   readonly cache: Cache;
   /** Says when the world has no room for new players. */
   readonly room?: Pick<PlayerRoom, 'isClosed'> | undefined;

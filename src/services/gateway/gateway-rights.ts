@@ -43,7 +43,7 @@ const NEWS = new Set<LinkNews['kind']>([
 const OWN_COMMANDS: ReadonlySet<string> = new Set([
   ...['register', 'openSession'].map((call) => `accounts.${call}`),
   ...['open', 'enterAsGuest', 'logInByDevice', 'identify', 'useCode'].map((call) => `proofs.${call}`),
-  ...['link', 'unlink', 'endDevice', 'setPassword'].map((call) => `proofs.${call}`),
+  ...['link', 'unlink', 'endDevice', 'logOut', 'setPassword'].map((call) => `proofs.${call}`),
   ...['create', 'delete', 'play'].map((call) => `${CHARACTERS}.${call}`),
   'shards.settle',
   GATHER.name,

@@ -9,7 +9,15 @@ import type { Shape } from '../../wire/calls/call-shape.ts';
 import { characterCalls } from '../../wire/accounts/character-calls.ts';
 import type { GroupRefusal } from '../../wire/calls/command.ts';
 import type { Infer } from '../../wire/schema.ts';
-import { endDevice, linkIdentity, proofsOf, readAccount, setPassword, unlinkIdentity } from '../../system/proofs.ts';
+import {
+  endDevice,
+  linkIdentity,
+  logOut,
+  proofsOf,
+  readAccount,
+  setPassword,
+  unlinkIdentity,
+} from '../../system/proofs.ts';
 import type { AccountLog } from './account-log.ts';
 import type { Characters } from './characters.ts';
 import type { Caller, LogInLine } from './log-in-line.ts';
@@ -17,6 +25,7 @@ import type { ProvenTickets } from './proven-tickets.ts';
 
 /** Of each kind: a change costs two slow hashes, or another service a question. */
 const CHANGES: Pace = { everyMs: 10_000, burst: 10 };
+const NOT_UPGRADED = rejected('not-upgraded', "the world can't end a session before all its nodes are upgraded");
 
 export interface OwnAccountOptions {
   readonly log: AccountLog;
@@ -26,6 +35,8 @@ export interface OwnAccountOptions {
   readonly secrets: Secrets;
   readonly tickets: ProvenTickets;
   readonly characters: Characters;
+  /** Nodes of 0.3.0 would drop the command. */
+  knowsLogOuts?(): boolean;
 }
 
 /** Who asks, and in which session. */
@@ -67,6 +78,7 @@ export class OwnAccount {
           log.ask('proofs.endDevice', endDevice, { player, session, number }),
         ),
       ],
+      ['account.logOut', owned(options, ownAccountCalls.logOut, ({ device }, owner) => this.#logOut(device, owner))],
       ['account.characters', owned(options, characterCalls.characters, (_none, owner) => characters.list(owner))],
       [
         'account.createCharacter',
@@ -120,6 +132,16 @@ export class OwnAccount {
       };
       return log.withToken(log.tellEconomy(await log.ask('proofs.setPassword', setPassword, asked)), device !== null);
     });
+  }
+
+  async #logOut(device: string | null, { player, session }: Owner): Promise<Outcome<unknown>> {
+    const { log, secrets } = this.#o;
+    if (this.#o.knowsLogOuts?.() === false) return NOT_UPGRADED;
+    // Every log and gateway keeps an ended session for a day.
+    const early = await this.#tooEarly(`log-out/${player}`);
+    if (early !== undefined) return early;
+    const ended = await log.ask('proofs.logOut', logOut, { player, session, device: device && secrets.digest(device) });
+    return ended.kind === 'rejected' && ended.reason === 'unknown-call' ? NOT_UPGRADED : ended;
   }
 
   async #proofs(player: number, own: string | null): Promise<Outcome<unknown>> {

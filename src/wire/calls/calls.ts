@@ -123,6 +123,9 @@ export const changePassword = shape(changed, loggedIn, ['wrong-credentials', 'na
 export const myProofs = shape(object({ device: nullable(deviceId) }), ownProofs, []);
 export const endDevice = shape(object({ number: id }), nothing, ['no-such-device']);
 
+/** Ends this session and its device for good. `device`: the ID of the one that asks. */
+export const logOut = shape(object({ device: nullable(deviceId) }), nothing, ['not-upgraded']);
+
 /** By which a link becomes a player's. */
 export const logInCalls = {
   register,
@@ -134,7 +137,7 @@ export const logInCalls = {
   logInByCode,
 } as const;
 /** Of a player who is logged in. */
-export const ownAccountCalls = { link, unlink, changePassword, proofs: myProofs, endDevice } as const;
+export const ownAccountCalls = { link, unlink, changePassword, proofs: myProofs, endDevice, logOut } as const;
 export const accountCalls = {
   name: 'account',
   promise: 'linearizable',

@@ -106,6 +106,8 @@ export const FIRST_REVISIONS = {
   'returning-guests': 1,
   /** A sign-out ends all sessions of a device. */
   'whole-sign-outs': 1,
+  /** A player can end their own session and device in one entry. */
+  'log-outs': 2,
   /** Only the world's key adds and renews callers. */
   'guarded-callers': 1,
   /** The outcome of a staff call names the rewinds before it. */
