@@ -3,6 +3,7 @@
 // Nobody inside imports it. Players' clients have their own face, `bluemarble/client`.
 // oxlint-disable-next-line typescript/triple-slash-reference -- A module can't declare the type of `*.csv`.
 /// <reference path="./data-files.d.ts" />
+export { smtpMailer, type SmtpOptions } from './adapters/mail/smtp.ts';
 export { steamLogIn, type SteamOptions } from './adapters/issuers/steam.ts';
 export type { Capability } from './authoring/core/capability.ts';
 export type { PlayerGroups, SightContext } from './authoring/builder/audience-types.ts';
@@ -132,6 +133,7 @@ export {
   type Topology,
 } from './services/topology/topology.ts';
 export { type Column, type Columns, t } from './wire/columns.ts';
+export type { Mail, Mailer, MailMeans } from './wire/accounts/email.ts';
 export type { IssuerLogIn, LogIns, StoreLogIn } from './wire/accounts/log-ins.ts';
 export type { Call, FeatureOffer, Offering, Rejection } from './wire/calls/offer.ts';
 export { placeAt, type Spot, type Way } from './wire/spot.ts';

@@ -101,7 +101,7 @@ function worldFrom(
   const parts = Object.values(features).flatMap((feature) => Object.values(feature?.parts ?? {}));
   const catalogue = catalogueIn(parts as readonly object[], hasOptions);
   const trade = tradeLimitsBy(hasOptions ? options : undefined, features, apiLevel);
-  const setup = hasOptions ? [setupBy(options, own, catalogue, trade)] : trade ? [bareSetup(trade)] : [];
+  const setup = hasOptions ? [setupBy(options, own, { catalogue, trade, apiLevel })] : trade ? [bareSetup(trade)] : [];
   const names = new Names(features);
   refuseAudiences(features);
   const requests = Requests.of(features, names);

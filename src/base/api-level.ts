@@ -124,6 +124,8 @@ export const FIRST_LEVELS = {
   'private-messages': 3,
   /** A character's session ends with its account's. */
   'joint-sessions': 3,
+  /** A world may have the option `email`. */
+  'email-log-ins': 4,
   /** The code runs only in logs that have revision 2, so its behaviours needn't ask `isRevised`. */
   'revision-2': 4,
 } as const;

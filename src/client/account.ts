@@ -5,8 +5,11 @@ import { type Characters, charactersOf, CREATE_CHARACTER, DELETE_CHARACTER, LIST
 import type { Client } from './client.ts';
 import { type DeviceKeys, random } from './device-keys.ts';
 import { type Carrier, partOf } from './facing.ts';
+import { byPassword, hasPassword } from './proofs.ts';
+import type { Renewed } from './session-terms.ts';
 import type { Pending } from './world-calls.ts';
-import type { Outcome } from '../base/errors.ts';
+import { type Outcome, rejected } from '../base/errors.ts';
+import type { EmailCode } from '../wire/accounts/email.ts';
 import type { LoggedIn, LogIn, OwnProofs, Ticket } from '../wire/calls/calls.ts';
 
 /**
@@ -27,6 +30,17 @@ export type LinkRefusal =
   | 'name-taken'
   | 'wrong-credentials';
 
+/**
+ * The reasons for which a call with an e-mail address is rejected.
+ *
+ * - `no-email`: the world lacks the option `email`, or runs an earlier release.
+ * - `bad-email`: the text is no e-mail address.
+ * - `wrong-code`: the code is mistyped, already used, or older than an hour.
+ * - `email-taken`: another player has verified this address since the code was sent.
+ * - `identity-banned`: the address belonged to a player who is still banned.
+ */
+export type EmailRefusal = 'no-email' | 'bad-email' | 'wrong-code' | 'email-taken' | 'identity-banned';
+
 /** The type of `me.account`. It manages the ways in which the player logs in. */
 export interface Account<World, Played = unknown> {
   /** Whether the player is a guest, who can log in only with a device's key. Guests can't give gold or items away. */
@@ -40,6 +54,11 @@ export interface Account<World, Played = unknown> {
    * means that another player has this identity. Enter with it to play as them. Accounts are never merged.
    */
   link(by: LogIn | ByService<World>): Pending<null, LinkRefusal>;
+  /**
+   * Adds an e-mail address with its code from `sendCode`, in place of an earlier address. A player who has a password must
+   * pass it, and any other player sets it. All other devices are signed out.
+   */
+  linkEmail(by: EmailCode): Pending<null, EmailRefusal | 'wrong-credentials' | 'too-many-identities'>;
   /** Removes a linked service, named by its `issuer` in `proofs`. The player's last way to log in can't be removed. */
   unlink(identity: { readonly issuer: string }): Pending<null, 'not-linked' | 'last-proof'>;
   /** Changes the password, and signs all other devices out. */
@@ -62,12 +81,15 @@ export function accountOf<World, Played>({ client, keys }: Own, carrier: Carrier
     },
     characters: charactersOf(carrier),
     link: part('link'),
+    linkEmail: part('linkEmail'),
     unlink: part('unlink'),
     changePassword: part('changePassword'),
     proofs: part('proofs'),
     endDevice: part('endDevice'),
   };
 }
+
+const LINK_EMAIL = 'account.linkEmail';
 
 /** By what a player logs in here. */
 export interface Own {
@@ -82,6 +104,8 @@ export function askAccount(own: Own, call: string, given: unknown): Promise<Outc
   switch (call) {
     case 'account.link':
       return isLogIn(given) ? linkPassword(own, given) : link(client, ticketIn(given as ByService<unknown>));
+    case LINK_EMAIL:
+      return linkEmail(own, given as EmailCode);
     case 'account.changePassword':
       return changePassword(own, { name: null, ...(given as { readonly old: string; readonly password: string }) });
     case 'account.proofs':
@@ -105,6 +129,17 @@ export function linkPassword(own: Own, who: LogIn): Promise<Outcome<unknown>> {
   return changePassword(own, { old: null, ...who });
 }
 
+export function linkEmail(own: Own, { email, code, password }: EmailCode): Promise<Outcome<unknown>> {
+  const again: Renewed = (former) => (hasPassword(former) ? byPassword({ email, password }) : former);
+  return knowingEmail(replaceProofs(own, { call: LINK_EMAIL, args: { email, code, password } }, again));
+}
+
+/** A gateway of 0.3.0 doesn't know the calls about e-mail. */
+export async function knowingEmail<Value>(asked: Promise<Outcome<Value>>): Promise<Outcome<Value>> {
+  const outcome = await asked;
+  return outcome.kind === 'rejected' && outcome.reason === 'unknown-call' ? rejected('no-email') : outcome;
+}
+
 async function link(client: Client, ticket: Ticket): Promise<Outcome<unknown>> {
   const outcome = await client.askAccount('account.link', ticket);
   if (outcome.kind !== 'done') return outcome;
@@ -112,15 +147,25 @@ async function link(client: Client, ticket: Ticket): Promise<Outcome<unknown>> {
   return { ...outcome, value: null };
 }
 
-async function changePassword(
+function changePassword(
+  own: Own,
+  args: { readonly old: string | null; readonly name: string | null; readonly password: string },
+): Promise<Outcome<unknown>> {
+  const again: Renewed = (former) => former?.withPassword?.(args.password) ?? former;
+  return replaceProofs(own, { call: 'account.changePassword', args }, again);
+}
+
+/** Makes a call that signs all devices out, and goes on with a new session and a new key. */
+async function replaceProofs(
   { client, keys }: Own,
-  change: { readonly old: string | null; readonly name: string | null; readonly password: string },
+  { call, args }: { readonly call: string; readonly args: object },
+  again: Renewed,
 ): Promise<Outcome<unknown>> {
   const device = keys.idFor(client.player) === undefined ? null : keys.make();
-  const outcome = await client.askAccount('account.changePassword', { ...change, device });
+  const outcome = await client.askAccount(call, { ...args, device });
   if (outcome.kind !== 'done') return outcome;
   if (device !== null) keys.adopt(device, outcome.value as LoggedIn);
-  client.renew(outcome.value, (former) => former?.withPassword?.(change.password) ?? former);
+  client.renew(outcome.value, again);
   return { ...outcome, value: null };
 }
 

@@ -2,7 +2,15 @@
 //
 // `index.ts` makes it. A device without a player becomes a guest's, and a new name a new account: so the first player is in by one
 // line.
-import { type ByService, isLogIn, linkPassword, ticketIn } from './account.ts';
+import {
+  type ByService,
+  type EmailRefusal,
+  isLogIn,
+  knowingEmail,
+  linkEmail,
+  linkPassword,
+  ticketIn,
+} from './account.ts';
 import { CallError } from './call-error.ts';
 import { type AccountClient, byAccount, LIST_CHARACTERS } from './characters.ts';
 import type { Client } from './client.ts';
@@ -11,9 +19,21 @@ import { DeviceKeys } from './device-keys.ts';
 import type { DeviceStore } from './device-store.ts';
 import type { HeardCalls } from './known-calls.ts';
 import { type Player, playerOf } from './player.ts';
-import { byCode, byDevice, byGuest, byPassword, byRegistering, byTicket, type Proof } from './proofs.ts';
+import {
+  askingForCode,
+  byCode,
+  byDevice,
+  byGuest,
+  byMailedCode,
+  byPassword,
+  byRegistering,
+  byTicket,
+  isByEmail,
+  type Proof,
+} from './proofs.ts';
 import type { StoredSession } from './session.ts';
 import type { Outcome } from '../base/errors.ts';
+import type { CodeWish, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
 import type { LoggedIn, LogIn } from '../wire/calls/calls.ts';
 
 /**
@@ -88,9 +108,9 @@ export type MakeClient = (stored?: StoredSession) => FreshClient;
  * The promise that `enter` and `resume` return. It resolves to the player, or rejects with a `CallError` if the player
  * can't enter.
  */
-export interface Entering<World> extends Promise<Player<World>> {
+export interface Entering<World, Refusal extends string = EnterRefusal> extends Promise<Player<World>> {
   /** Returns an outcome instead of throwing: the player, or the reason for the refusal. Use it for a log-in form. */
-  outcome(): Promise<Outcome<Player<World>, EnterRefusal>>;
+  outcome(): Promise<Outcome<Player<World>, Refusal>>;
 }
 
 /**
@@ -135,22 +155,46 @@ export class Entrance<World> {
   }
 
   /** Logs in to an existing account. It never creates one, so a mistyped name gets `wrong-credentials`. */
-  logIn(who: LogIn, options: EnterOptions = {}): Entering<World> {
+  logIn(who: LogIn | EmailLogIn, options: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
+    return this.#proving((keys) => byPassword(who, keys), new CallError('logIn', this.logIn), options);
+  }
+
+  /**
+   * Mails a code for `signUp`, `account.linkEmail` or `resetPassword`. The outcome is the same whether the address has an
+   * account or not, and doesn't say that the mail has arrived.
+   */
+  async sendCode(
+    wish: CodeWish,
+  ): Promise<Outcome<null, 'no-email' | 'bad-email' | 'too-many-mails' | 'bad-arguments'>> {
+    const { client } = this.#make();
+    const outcome = await knowingEmail<unknown>(client.prove(askingForCode(wish)));
+    client.close();
+    return outcome as Outcome<null, never>;
+  }
+
+  /** Sets a new password with a mailed code, and logs in. It ends all other sessions and devices, and unlinks all services. */
+  resetPassword(by: EmailCode, options: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
+    const error = new CallError('resetPassword', this.resetPassword);
+    return this.#proving((keys) => byMailedCode('account.resetPassword', by, keys), error, options);
+  }
+
+  #proving(proofBy: (keys?: DeviceKeys) => Proof, error: CallError, options: EnterOptions): Entering<World> {
     const keys = new DeviceKeys(this.#store(), this.#urls);
-    const proof = byPassword(who, options.remember === true ? keys : undefined);
-    return this.#entering({ ...this.#make(), keys }, new CallError('logIn', this.logIn), (client) =>
-      asEntered(client.prove(proof, options)),
+    const proof = proofBy(options.remember === true ? keys : undefined);
+    return this.#entering({ ...this.#make(), keys }, error, (client) =>
+      asEntered(knowingEmail(client.prove(proof, options))),
     );
   }
 
   /**
    * Creates an account, and never logs in to an existing one. If this device's player is a guest, the guest gets the
-   * account, keeps everything, and stays remembered.
+   * account, keeps everything, and stays remembered. An e-mail address needs its code from `sendCode`.
    */
-  signUp(who: LogIn, options: EnterOptions = {}): Entering<World> {
+  signUp(who: LogIn | EmailCode, options: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
     const error = new CallError('signUp', this.signUp);
     const keys = new DeviceKeys(this.#store(), this.#urls);
-    const link = (client: Client): Promise<Outcome<unknown>> => linkPassword({ client, keys }, who);
+    const link = (client: Client): Promise<Outcome<unknown>> =>
+      isByEmail(who) ? linkEmail({ client, keys }, who) : linkPassword({ client, keys }, who);
     const guest = this.#guest;
     if (guest?.account.isGuest === true && guest.session.player === keys.players()[0]?.player) {
       const linked = asEntered(link(guest.session.client)).then((outcome) => {
@@ -160,7 +204,8 @@ export class Entrance<World> {
       });
       return entering(linked, error);
     }
-    const proof = byRegistering(who, options.remember === true ? keys : undefined);
+    const known = options.remember === true ? keys : undefined;
+    const proof = isByEmail(who) ? byMailedCode('account.registerByEmail', who, known) : byRegistering(who, known);
     return this.#entering({ ...this.#make(), keys }, error, (client) => signUp(client, { keys, link, proof }, options));
   }
 
@@ -268,7 +313,7 @@ async function signUp(
     // The player has linked a service since the device last saw them.
     break;
   }
-  return asEntered(client.prove(proof, options));
+  return asEntered(knowingEmail(client.prove(proof, options)));
 }
 
 /** Two tabs of one new player may both find no account, and one of them then finds the name taken. */
@@ -316,7 +361,10 @@ async function openHoldings(client: Client): Promise<void> {
   if (held.kind === 'rejected' && held.reason === 'not-open') await client.call('holdings.open', null);
 }
 
-const refusals: ReadonlyMap<string, string> = new Map<EnterRefusal, string>([
+const refusals: ReadonlyMap<string, string> = new Map<EnterRefusal | EmailRefusal, string>([
+  ['no-email', 'this world has no log-ins by e-mail'],
+  ['bad-email', 'this is no e-mail address'],
+  ['email-taken', 'another player has this address'],
   ['wrong-credentials', 'no player has this name and password'],
   ['bad-arguments', 'no account can have this name or password'],
   ['world-full', 'the world has no room for another player'],

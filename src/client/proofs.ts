@@ -3,10 +3,13 @@
 // `login.ts` sends them, as often as it takes. A proof says what to try after a refusal, and what logs in when the session is over.
 import { type DeviceKeys, random } from './device-keys.ts';
 import type { Remembered } from './remembered-players.ts';
+import type { CodeWish, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
 import type { LoggedIn, LogIn, NewDevice, Ticket } from '../wire/calls/calls.ts';
 
 /** Two windows that log in at once need a few. A gateway closes a link after five. */
 const KEYS_TRIED_MAX = 4;
+const BY_NAME = 'account.logIn';
+const BY_EMAIL = 'account.logInByEmail';
 
 export interface Refusal {
   readonly reason: string;
@@ -20,6 +23,8 @@ export interface Proof {
   readonly nonce?: string;
   /** The device that the world shall know from then on. */
   readonly device?: NewDevice | undefined;
+  /** The call needs no log-in, and makes none. The client is logged out after its answer. */
+  readonly opensNoSession?: true;
   /** Asked for each attempt. */
   args(): unknown;
   /** What to try next; `undefined` where the refusal stands. */
@@ -33,19 +38,48 @@ export interface Proof {
 }
 
 /** Remembers the player on this device if `keys` are given. */
-export function byPassword({ name, password }: LogIn, keys?: DeviceKeys): Proof {
+export function byPassword(given: LogIn | EmailLogIn, keys?: DeviceKeys): Proof {
+  const { password } = given;
+  const who = isByEmail(given) ? { email: given.email, password } : { name: given.name, password };
   return {
-    call: 'account.logIn',
-    ...remembering({ name, password }, keys),
-    withPassword: (changed) => byPassword({ name, password: changed }, keys),
+    call: isByEmail(who) ? BY_EMAIL : BY_NAME,
+    ...remembering(who, keys),
+    withPassword: (changed) => byPassword({ ...who, password: changed }, keys),
   };
+}
+
+/** A form that has both a name and an address logs in by the name, as it always has. */
+export function isByEmail(given: object): given is EmailLogIn {
+  return 'email' in given && 'password' in given && !('name' in given);
+}
+
+/** Whether the proof keeps a password in memory. */
+export function hasPassword(proof: Proof | undefined): boolean {
+  return proof?.call === BY_NAME || proof?.call === BY_EMAIL;
+}
+
+export function byMailedCode(
+  call: 'account.registerByEmail' | 'account.resetPassword',
+  { email, code, password }: EmailCode,
+  keys?: DeviceKeys,
+): Proof {
+  return {
+    call,
+    nonce: random(16),
+    ...remembering({ email, password }, keys),
+    args: () => ({ email, code, password }),
+  };
+}
+
+export function askingForCode({ email, purpose }: CodeWish): Proof {
+  return { call: 'account.sendCode', opensNoSession: true, args: () => ({ email, purpose }) };
 }
 
 export function byRegistering({ name, password }: LogIn, keys?: DeviceKeys): Proof {
   return { call: 'account.register', nonce: random(16), ...remembering({ name, password }, keys) };
 }
 
-function remembering(who: LogIn, keys: DeviceKeys | undefined): Omit<Proof, 'call'> {
+function remembering(who: LogIn | EmailLogIn, keys: DeviceKeys | undefined): Omit<Proof, 'call'> {
   return { args: () => who, ...withDevice(keys, () => byPassword(who, keys)) };
 }
 

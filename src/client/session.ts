@@ -11,7 +11,7 @@ import { Dialer, Link, Patience } from './dialer.ts';
 import { knownFields } from './known-fields.ts';
 import { type AskedLogin, isSignOut, loggedInOf, Login, ToldPlaces } from './login.ts';
 import { Outbox } from './outbox.ts';
-import type { Proof } from './proofs.ts';
+import { hasPassword, type Proof } from './proofs.ts';
 import type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession } from './session-terms.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { LoggedIn } from '../wire/calls/calls.ts';
@@ -114,7 +114,7 @@ export class ClientSession {
 
   /** The world itself knows whether a device was signed out. */
   get #nextProof(): Proof | undefined {
-    return this.#isSignedOut && this.#again?.call === 'account.logIn' ? undefined : this.#again;
+    return this.#isSignedOut && hasPassword(this.#again) ? undefined : this.#again;
   }
 
   /** When `time` must be called, if nothing else happens before; infinity for never. */
@@ -286,8 +286,8 @@ export class ClientSession {
 
   #loginAnswered(frame: number, outcome: Outcome<unknown>, nowMs: number): void {
     // Before the answer counts: one without a session is none, and leaves the log-in undecided.
-    const loggedIn = outcome.kind === 'done' ? loggedInOf(outcome.value) : undefined;
     const login = this.#login;
+    const loggedIn = outcome.kind === 'done' && !login?.account.opensNoSession ? loggedInOf(outcome.value) : undefined;
     const { random } = this.#options;
     if (outcome.kind === 'unavailable' && outcome.place !== undefined) this.#toldPlace(outcome.place, outcome.slip);
     const decided = login?.answered(frame, outcome, { nowMs, random });
@@ -315,7 +315,7 @@ export class ClientSession {
 
   /** Names and passwords stay in memory only if the game allows it. */
   #keepProof(proof: Proof | undefined): void {
-    this.#again = proof?.call === 'account.logIn' && !this.#options.keepCredentials ? undefined : proof;
+    this.#again = hasPassword(proof) && !this.#options.keepCredentials ? undefined : proof;
   }
 
   #toldPlace(place: number, slip: string | undefined): void {

@@ -40,7 +40,7 @@ export interface DevWorldOptions extends Pick<NodePorts, 'secrets' | 'effects' |
   readonly folder: DevFolder;
   /** Gets each exception of a studio's code. `keep` lets `bluemarble replay` find a call that has no entry. */
   threw(fault: Fault, keep?: () => void): void;
-  /** Gets each line that a rule prints. */
+  /** Gets each line that a rule prints, and a line for each mail. */
   printed?(line: string): void;
   /** Gets the sentence about a limit that has dropped or cut something. */
   reachedLimit?(text: string): void;
@@ -197,6 +197,8 @@ export class DevWorld {
       ),
       followUps: overdueFile(`${folder.path}/${plan.name}`, this.#logger),
       issuers: this.#issuers,
+      showMail: ({ to, subject, code }) =>
+        this.#o.printed?.(`Mail to ${to}: ${subject}${code === null ? '' : `: ${code}`}`),
       logger: this.#logger,
       peers: this.#links.join(plan.id),
       incarnations: new Incarnations({ topology, self: plan.id, store: folder.incarnationsOf(plan), entropy }),

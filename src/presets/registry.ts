@@ -4,12 +4,13 @@
 import { invariant } from '../base/errors.ts';
 import { listedWilds } from '../demo/wilds.ts';
 import { characters } from '../system/characters.ts';
+import { emails } from '../system/emails.ts';
 import { defaultFeatureNames } from '../system/frozen/released-features.ts';
 import { systemFeatures } from '../system/system-features.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/core/feature.ts';
 import { asOwn } from '../world/core/stock-mark.ts';
-import { isSetup, type ListedFeature, setupOf } from '../world/core/world-setup.ts';
+import { isSetup, type ListedFeature, mailerOf, setupOf } from '../world/core/world-setup.ts';
 import { catalogueVersions, withCatalogue } from './catalogue-versions.ts';
 import * as stock from './stock.ts';
 
@@ -37,7 +38,7 @@ const allFeatures: readonly Feature[] = [...new Set([...stockFeatures, ...byName
 
 /** Returns the system or stock feature of this name, whether a world has it or not. */
 export function findFeature(name: string): Feature | undefined {
-  return name === characters.name ? (characters as Feature) : byName.get(name);
+  return ([characters, emails] as Feature[]).find((each) => each.name === name) ?? byName.get(name);
 }
 
 /** A world that lists one of these features gets this version. Such a world has no node before 0.2.0. */
@@ -59,7 +60,10 @@ export function worldFeatures(own: readonly Feature[]): readonly Feature[] {
   const setup = setupOf(own);
   if (setup === undefined) return [...defaultsBeside(own.map(({ name }) => name)), ...own.map(asOwn)];
   const unlisted = listableFeatures.filter(({ name }) => !setup.stock.includes(name));
-  const chosen = setup.characters === undefined ? [] : [characters as Feature];
+  const chosen = [
+    ...(setup.characters === undefined ? [] : [characters as Feature]),
+    ...(mailerOf(own) === undefined ? [] : [emails as Feature]),
+  ];
   const studios = own.map((each) => (isSetup(each) ? { ...each, unlisted, otherVersions } : asOwn(each)));
   return [...withCatalogue(allBut(unlisted), setup.catalogue), ...chosen, ...studios];
 }

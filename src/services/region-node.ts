@@ -22,6 +22,8 @@ import { Reach } from './calls/reach.ts';
 import { MemoryCache } from './cache/memory-cache.ts';
 import { Gateway } from './gateway/gateway.ts';
 import { openFinder } from './gateway/gateway-finder.ts';
+import { MailSender } from './gateway/mail-sender.ts';
+import { mailerOf } from '../world/core/world-setup.ts';
 import { Identities } from './gateway/identities.ts';
 import { LiveQueries } from './gateway/live-queries.ts';
 import { Profiles } from './gateway/profiles.ts';
@@ -379,9 +381,12 @@ function openAccounts(
   setting: NodeSetting,
   parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room' | 'shortensSessions'>,
 ): Accounts {
-  const { clock } = setting.ports;
+  const { clock, entropy, logger, effects, showMail } = setting.ports;
   const secrets = logInSecrets(setting.ports.secrets, () => setting.topology.salts);
+  // A sealed world is a copy, and must not write to the original's players.
+  const mailer = () => (isSealed(setting.topology) ? undefined : mailerOf(featuresNow(setting)));
   return new Accounts({
+    mailing: { entropy, sender: new MailSender({ clock, logger, effects, showMail, mailer }) },
     ...parts,
     clock,
     secrets,

@@ -152,9 +152,12 @@ const personal: PersonalRules = {
   tables: { accounts: { marks: {}, written: { key: 'player', marks: { player: PLAYER_MARK, name: TEXT_MARK } } } },
   // An erasure frees the login name. Nobody can type the name that replaces it.
   rowsOf: (player, _state, tables) =>
-    keyedRow(tables.get('accounts'), player, ({ name }) => ({
+    keyedRow(tables.get('accounts'), player, ({ name, credential }) => ({
       name: `#${player}`,
-      ...(name === `#${player}` ? {} : { credential: new Uint8Array(0), nonce: '-' }),
+      // A player who signed up by e-mail has a password, and no name.
+      ...(name === `#${player}` && (credential as Uint8Array).length === 0
+        ? {}
+        : { credential: new Uint8Array(0), nonce: '-' }),
     })),
   showsNoPlay: true,
 };

@@ -3,7 +3,8 @@
 // Gateways call it. An identity is a player's ID at an issuer, such as Google or Steam. A device has a key, which the
 // game stores for its player. The log sees only the SHA-256 of each secret. Guarantee: linearizable, in the log of
 // `accounts`.
-// 1. An identity belongs to at most one player. Its key is the issuer and subject, never an e-mail address.
+// 1. An identity belongs to at most one player. Its key is the issuer and subject, never an address that an issuer
+//    reports. An address that the world itself has verified is an identity (`emails.ts`).
 // 2. Each device log-in replaces the device's key, and keys are numbered. The previous key works until the new one is
 //    used, so a lost answer locks nobody out. An older key is a stolen copy, and signs the device out. A higher number
 //    means that a restore lost keys. The game then gets the known number, and retries with that key.
@@ -30,6 +31,7 @@ import {
 } from '../authoring/index.ts';
 import { without } from '../authoring/stock-feature.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
+import { EMAIL_ISSUER } from '../wire/accounts/email.ts';
 import { loginName } from '../wire/calls/calls.ts';
 import { shape } from '../wire/calls/call-shape.ts';
 import { BOUND_SESSIONS } from '../wire/calls/command.ts';
@@ -61,9 +63,9 @@ const ONLY = 1;
 export const NEVER: number = Number.MAX_SAFE_INTEGER;
 
 /** A digest is a SHA-256 in base64url. */
-const digest = t.text(43, 43).unexported;
+export const digest = t.text(43, 43).unexported;
 const player = { player: t.player };
-const session = {
+export const session = {
   ...player,
   session: t.int(1),
   expiresAtMs: t.int,
@@ -73,9 +75,9 @@ const session = {
 const inSession = { ...player, session: session.session };
 /** `isKept` means that the game stores the key after it exits. */
 const newDevice = { device: digest, key: digest, name: t.text(64), isKept: t.flag };
-const withDevice = { device: t.object(newDevice).optional };
+export const withDevice = { device: t.object(newDevice).optional };
 const identity = { issuer: t.text(1, 255), subject: t.text(1, 255) };
-const credential = column(octets(512));
+export const credential = column(octets(512));
 const found = { ...player, name: t.text(64), credential };
 const number = { number: t.int(1) };
 const proofsShown = {
@@ -119,7 +121,7 @@ const desk = feature('linearizable', {
   rules: table({ rule: t.int.key, mayGuestsGive: t.flag }),
   ...barParts,
 });
-type Desk = Omit<ContextOf<typeof desk>, 'player'>;
+export type Desk = Omit<ContextOf<typeof desk>, 'player'>;
 /** Features in this log that remove players use these tables. */
 export type ProofTables = Pick<Desk, 'devices' | 'identities' | 'codes'>;
 type Session = ObjectOf<typeof session>;
@@ -214,7 +216,7 @@ const calls = desk
         const gone = all.filter((each) => each.issuer === issuer);
         if (gone.length === 0) return reject('not-linked');
         // A device isn't enough: it can be lost, and doesn't help on another device.
-        if (gone.length === all.length && !hasPassword(accounts.of(player))) return reject('last-proof');
+        if (gone.length === all.length && !hasName(accounts.of(player))) return reject('last-proof');
         removeIdentities(state, player, gone);
       },
     ),
@@ -395,7 +397,7 @@ function isFirstVersion({ barred }: Bars): boolean {
   return barred === undefined;
 }
 
-function removeIdentities(state: Desk, player: number, gone: readonly Identity[]): void {
+export function removeIdentities(state: Desk, player: number, gone: readonly Identity[]): void {
   for (const { issuer, subject } of gone) {
     state.identities.delete({ issuer, subject });
     barIfBanned(state, player, { issuer, subject });
@@ -412,7 +414,7 @@ function knownDevice({ devices, accounts }: SeenDevices, device: string): Return
   return devices.by('device', device).find(({ player }) => accounts.of(player) !== undefined);
 }
 
-function opened(state: Desk, player: number, device: NewDevice | null): Session {
+export function opened(state: Desk, player: number, device: NewDevice | null): Session {
   const session = sessionOf(state, player);
   if (device !== null) remember(state, session, device);
   return session;
@@ -429,6 +431,11 @@ export function sessionOf(state: Desk, player: number): Session {
 
 function hasPassword(account: Pick<Account, 'credential'> | undefined): boolean {
   return account !== undefined && account.credential.length > 0;
+}
+
+/** A name that players can type always comes with a password. */
+function hasName(account: Pick<Account, 'name'> | undefined): boolean {
+  return account?.name.startsWith('#') === false;
 }
 
 /** Stores a device. A known device gets a new key, perhaps for another player. */
@@ -483,21 +490,22 @@ function endOf({ isKept }: Pick<NewDevice, 'isKept'>, nowMs: number): number {
 }
 
 interface NewPassword {
-  /** A player who has no typeable log-in name needs this one. */
+  /** A player who has neither a typeable log-in name nor an address needs this one. */
   readonly name: string | null;
   readonly credential: Uint8Array;
   readonly device: NewDevice | null;
 }
 
-function setPasswordAndSignOut(
+export function setPasswordAndSignOut(
   state: Desk,
   player: number,
   { name, credential, device }: NewPassword,
 ): Session | Rejection<'name-taken' | 'name-missing'> {
   const { accounts, sessions } = state;
   const own = accounts.of(player)?.name ?? '';
-  const isNamed = !own.startsWith('#');
-  if (!isNamed && name === null) return reject('name-missing');
+  const isNamed = hasName({ name: own });
+  const hasAddress = (): boolean => state.identities.by('player', player).some(({ issuer }) => issuer === EMAIL_ISSUER);
+  if (!isNamed && name === null && !hasAddress()) return reject('name-missing');
   const chosen = isNamed || name === null ? own : name;
   if (chosen !== own && accounts.has(chosen)) return reject('name-taken');
   accounts.change(player, { name: chosen, credential });

@@ -124,7 +124,7 @@ test('a stored guest still enters after their store was full, or unreadable, for
   ];
   for (let times = 0; times < 4; times++) assert.equal(await resultOf(entranceTo(world, full).enter()), 1);
   assert.equal(await resultOf(entranceTo(world, unreadable).enter()), 2);
-  await world.clock.live(61_000);
+  world.clock.advance(61_000);
   const me = await entranceTo(world, disk).enter();
   assert.deepEqual([me.session.player, me.account.isRemembered], [1, true]);
   me.session.close();

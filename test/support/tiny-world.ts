@@ -9,7 +9,7 @@ import type { Logger, PlayerLink, PlayerListener, Secrets } from '../../src/runt
 import { GroupRequestServer } from '../../src/services/calls/group-request-server.ts';
 import type { Ask } from '../../src/services/calls/route.ts';
 import { Dispatcher, type LedLog } from '../../src/services/core/dispatcher.ts';
-import type { NodeRole } from '../../src/services/core/node-role.ts';
+import type { NodePorts, NodeRole } from '../../src/services/core/node-role.ts';
 import { askingAmong, SagaOutbox } from '../../src/services/sagas/saga-outbox.ts';
 import { SanctionsOutbox } from '../../src/services/sanctions/sanctions-outbox.ts';
 import { BatchedSender } from '../../src/services/calls/batched-sender.ts';
@@ -186,9 +186,16 @@ export class TinyWorld {
   #links = 0;
 
   readonly #logIns: LogIns;
+  readonly #ports: Partial<NodePorts>;
 
   /** `own`: features of a studio's, beside the stock ones. `logIns`: by which other services players log in. */
-  constructor(secrets: Secrets = plainSecrets(), own: readonly Feature[] = [], logIns: LogIns = {}) {
+  constructor(
+    secrets: Secrets = plainSecrets(),
+    own: readonly Feature[] = [],
+    logIns: LogIns = {},
+    ports: Partial<NodePorts> = {},
+  ) {
+    this.#ports = ports;
     this.secrets = secrets;
     this.#logIns = logIns;
     this.topology = withAllFeatures(seedTopology({ world: 'tiny' }), own);
@@ -308,6 +315,7 @@ export class TinyWorld {
         fail: (cause) => {
           throw cause;
         },
+        ...this.#ports,
       },
     });
     peers.listen({

@@ -3,6 +3,7 @@
 // `world.ts` calls it while a world file loads. Each error says what to write.
 import { InvalidInputError } from '../../base/errors.ts';
 import { CHARACTERS_MAX } from '../../wire/accounts/character-calls.ts';
+import type { Mailer } from '../../wire/accounts/email.ts';
 import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { KIND_MAX } from '../../world/ledger/ledger.ts';
@@ -27,6 +28,8 @@ export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedF
   readonly newPlayers?: Partial<NewPlayers>;
   /** How many characters an account may have, from 1 to 16. A world that has this option must keep it. */
   readonly characters?: number;
+  /** Lets players log in by e-mail, and sends their codes. It needs API level 4. A world that has it must keep it. */
+  readonly email?: Mailer;
   /** Opts into the stricter checks of an API level. The newest is 4, and the default is 2. */
   readonly apiLevel?: number;
   /**
@@ -55,8 +58,15 @@ export function isOptions(value: unknown): boolean {
   return !isFields(value) || !['commands', 'promise', 'guarantee'].some((field) => field in value);
 }
 
+/** What `world()` has worked out before it reads the other options. */
+interface Derived {
+  readonly catalogue: Catalogue | undefined;
+  readonly trade: TradeLimits | undefined;
+  readonly apiLevel: number | undefined;
+}
+
 /** `own` holds the names of the studio's features. Throws `InvalidInputError`. */
-export function setupBy(options: unknown, own: readonly string[], catalogue?: Catalogue, trade?: TradeLimits): Feature {
+export function setupBy(options: unknown, own: readonly string[], { catalogue, trade, apiLevel }: Derived): Feature {
   if (!isFields(options)) {
     throw new InvalidInputError('the options of world() must be an object: write world({ … }, { stock: [chat] })');
   }
@@ -67,7 +77,7 @@ export function setupBy(options: unknown, own: readonly string[], catalogue?: Ca
   }
   refuseUnknownKeys(
     options,
-    ['stock', 'newPlayers', 'characters', 'apiLevel', 'topology', 'divisible', 'trade'],
+    ['stock', 'newPlayers', 'characters', 'apiLevel', 'topology', 'divisible', 'trade', 'email'],
     'world()',
   );
   const listed = readStock(options['stock']);
@@ -75,10 +85,11 @@ export function setupBy(options: unknown, own: readonly string[], catalogue?: Ca
   refuseMissingNeeds(listed, own);
   const newPlayers = options['newPlayers'] === undefined ? undefined : readNewPlayers(options['newPlayers']);
   if (catalogue !== undefined) refuseUnlistedKinds(new CatalogueIndex(catalogue), newPlayers?.items ?? []);
-  const { characters, topology } = options;
+  const { characters, topology, email } = options;
   const setup = {
     ...setupFeature(listed, newPlayers, catalogue, trade),
     ...(topology !== undefined && { topology: readTopologyName(topology) }),
+    ...(email !== undefined && { mailer: readMailer(email, apiLevel) }),
   };
   return (characters === undefined ? setup : withCharacters(setup, readCharacters(characters))) as Feature;
 }
@@ -207,6 +218,17 @@ function readNewPlayers(given: unknown): NewPlayers {
 function readCharacters(given: unknown): number {
   if (typeof given === 'number' && Number.isInteger(given) && given >= 1 && given <= CHARACTERS_MAX) return given;
   throw new InvalidInputError(`characters must be a whole number from 1 to ${CHARACTERS_MAX}: write characters: 3`);
+}
+
+function readMailer(given: unknown, apiLevel: number | undefined): Mailer {
+  if (!supports({ apiLevel }, 'email-log-ins')) {
+    const level = `apiLevel: ${FIRST_LEVELS['email-log-ins']}`;
+    throw new InvalidInputError(`the option email needs a newer API level: write { ${level} } in world()`);
+  }
+  const { send, secrets = [] } = isFields(given) ? given : ({} as Fields);
+  if (typeof send === 'function' && Array.isArray(secrets) && secrets.every((name) => typeof name === 'string'))
+    return given as Mailer;
+  throw new InvalidInputError("email must be smtpMailer({ from }), or { secrets: ['MAIL_KEY'], send(mail) { … } }");
 }
 
 function readTopologyName(given: unknown): TopologyName {

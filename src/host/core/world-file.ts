@@ -4,6 +4,9 @@
 // (see `world/test-players/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
 // would be left out. Otherwise that feature's guarantee would only seem to hold.
 import { issuerPackages } from '../../adapters/issuers/known-issuer.ts';
+import { smtpDriver } from '../../adapters/mail/smtp-driver.ts';
+import { usesSmtp } from '../../adapters/mail/smtp.ts';
+import { mailerOf } from '../../world/core/world-setup.ts';
 import {
   type LoadedModule,
   loadModule,
@@ -56,6 +59,7 @@ export async function readWorldFile(
   const world = worldFileOf(file, await loadModule(file, absent, options));
   // Check the packages before a world uses the file. Later, a gateway could only refuse players.
   if (Object.values(world.logIns).some((logIn) => typeof logIn !== 'function')) await issuerPackages();
+  if (usesSmtp(mailerOf(world.features))) await smtpDriver();
   return world;
 }
 

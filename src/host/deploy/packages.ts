@@ -1,5 +1,7 @@
 // Lists the optional packages that a game's servers load.
+import { usesSmtp } from '../../adapters/mail/smtp.ts';
 import type { Topology } from '../../services/topology/topology.ts';
+import type { Mailer } from '../../wire/accounts/email.ts';
 import type { LogIns } from '../../wire/accounts/log-ins.ts';
 
 export interface NeededPackage {
@@ -16,12 +18,17 @@ const DRIVERS = [
 ] as const;
 
 /** `topology` belongs to the project's world, if it has one. */
-export function neededPackages(logIns: LogIns, topology: Topology | undefined): readonly NeededPackage[] {
+export function neededPackages(
+  logIns: LogIns,
+  topology: Topology | undefined,
+  mailer?: Mailer,
+): readonly NeededPackage[] {
   const addresses = [...Object.values(topology?.engines ?? {}), topology?.backup?.to].map(String);
   const issuer = Object.keys(logIns).find((name) => typeof logIns[name] === 'object');
   const forLogIns = issuer === undefined ? [] : ['jose', 'openid-client'];
   return [
     ...forLogIns.map((name) => ({ name, purpose: `the log-in ${issuer}` })),
+    ...(usesSmtp(mailer) ? [{ name: 'nodemailer', purpose: 'the mails' }] : []),
     ...DRIVERS.filter(({ scheme }) => addresses.some((address) => address.startsWith(scheme))),
   ];
 }

@@ -8,6 +8,7 @@ import type { Feature } from '../../world/core/feature.ts';
 import { readWorldFile } from '../core/world-file.ts';
 import { withKeptTopologies } from '../core/logged-topology.ts';
 import { findWorld } from '../core/world-folder.ts';
+import { mailerOf } from '../../world/core/world-setup.ts';
 import { neededPackages } from './packages.ts';
 
 /** The deployment files go into this folder of the project. */
@@ -71,7 +72,7 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
   refuseOutsidePackages(dependencies);
   const { features, logIns } = await readWorldFile(`${folder}/${worldFile}`);
   const world = findWorld(data);
-  const missing = neededPackages(logIns, world && withKeptTopologies(world).topology).filter(
+  const missing = neededPackages(logIns, world && withKeptTopologies(world).topology, mailerOf(features)).filter(
     ({ name }) => !Object.hasOwn(dependencies, name),
   );
   if (missing.length > 0) {

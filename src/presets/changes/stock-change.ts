@@ -7,8 +7,9 @@ import { defaultsBeside, findFeature, listableFeatures } from '../registry.ts';
 import type { RemovedStock } from '../../services/topology/topology.ts';
 import { isSystemName } from '../../system/system-features.ts';
 import { CHARACTERS } from '../../wire/accounts/character-calls.ts';
+import { EMAILS } from '../../wire/accounts/email.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
-import { type ListedFeature, listedWith, setupOf } from '../../world/core/world-setup.ts';
+import { type ListedFeature, listedWith, mailerOf, setupOf } from '../../world/core/world-setup.ts';
 import { listedIn, partFault, retiredLine } from './retired-stock.ts';
 import type { FormerWorld, NamedFeatures } from './former-world.ts';
 
@@ -91,6 +92,7 @@ export class StockChange {
       ...this.#retiredFaults(file),
       ...this.#optionFaults(file),
       ...this.#characterFaults(file),
+      ...this.#emailFaults(file),
     ];
   }
 
@@ -100,6 +102,14 @@ export class StockChange {
     return [
       `The world in ${this.#world.folder} has characters, and ${file} lacks that option. Put it back. ` +
         'To allow no new characters, write `characters: 1`.',
+    ];
+  }
+
+  #emailFaults({ file, features }: NamedFeatures): readonly string[] {
+    if (!this.#has(EMAILS) || mailerOf(features) !== undefined) return [];
+    return [
+      `The world in ${this.#world.folder} has the option email, and ${file} lacks it. ` +
+        'Put it back, or players who signed up by e-mail could no longer log in.',
     ];
   }
 

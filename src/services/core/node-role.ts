@@ -1,6 +1,7 @@
 // Defines what both kinds of node must provide, and the ports that they get.
 //
 // `node.ts` runs `global-node.ts`, `region-node.ts` or both (`combined-node.ts`) behind it.
+import type { Mail } from '../../wire/accounts/email.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { LimitQuery } from '../../base/query-runner.ts';
 import type { ReachedLimit } from '../../base/reached-limits.ts';
@@ -163,6 +164,8 @@ export interface NodePorts {
   readonly cache?: Cache | undefined;
   /** Verifies the ID tokens by which players log in. Without it, no issuer can be reached. */
   readonly issuers?: Issuers | undefined;
+  /** Gets the world's mails in place of the studio's mailer, as in `dev` and in tests. */
+  readonly showMail?: ((mail: Mail) => void) | undefined;
   /** Runs the studio's effects. Without it, each effect ends as `uncertain` at once. */
   readonly effects?: EffectHost | undefined;
   /** The servers that carry events between regions. Without them, events use the connections between nodes. */

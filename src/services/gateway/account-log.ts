@@ -3,12 +3,14 @@
 // `accounts.ts` and `own-account.ts` ask through it. The only services that know calls of a feature: those that no player may make.
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
+import { EMAILS } from '../../wire/accounts/email.ts';
 import type { LoggedIn, NewDevice, OpenedSession } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { type GroupRefusal, isBoundSession } from '../../wire/calls/command.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { NOTE_SESSION, noteSession } from '../../wire/economy/restriction-calls.ts';
 import { openSession } from '../../system/accounts.ts';
+import { openByPassword } from '../../system/emails.ts';
 import { openWithDevice } from '../../system/proofs.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
@@ -37,6 +39,12 @@ export interface ProvesIdentities {
   ): Promise<Outcome<{ readonly issuer: string; readonly subject: string }>>;
 }
 
+/** A player and the hash of their password. */
+export interface Credential {
+  readonly player: number;
+  readonly credential: Uint8Array;
+}
+
 /** A session as the log opened it. Earlier rules say nothing of guests. */
 export type Opened = OpenedSession & { readonly isGuest?: boolean };
 
@@ -62,6 +70,11 @@ export class AccountLog {
       : rejected(UNKNOWN, 'players of this world log in by name and password');
   }
 
+  /** Whether the world has the option `email`. */
+  get hasEmails(): boolean {
+    return this.#o.calls.find(`${EMAILS}.open`) !== undefined;
+  }
+
   ask<Args, Value>(name: string, shape: Shape<Args, Value>, args: Args): Promise<Outcome<Value>> {
     return new Promise((settle) => this.guard.serve(name, shape, args, settle));
   }
@@ -76,6 +89,19 @@ export class AccountLog {
     return isUnknown
       ? this.withToken(await this.ask('accounts.openSession', openSession, { player }))
       : this.withToken(opened, device !== null);
+  }
+
+  /** Logs a player in whose password fits this hash. With `email`, the log refuses if a reset has come in between. */
+  async openByPassword({ player, credential }: Credential, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
+    if (!this.hasEmails) return this.open(player, device);
+    const opened = await this.ask(`${EMAILS}.open`, openByPassword, {
+      player,
+      credential,
+      device: this.hashed(device),
+    });
+    // The log gets a published option some moments after this gateway.
+    const isUnknown = opened.kind === 'rejected' && opened.reason === UNKNOWN;
+    return isUnknown ? this.open(player, device) : this.withToken(opened, device !== null);
   }
 
   /** The session ends at `latestEndMs`, if that comes before its usual end. */

@@ -19,6 +19,7 @@ import {
 } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { playArgs } from '../../wire/accounts/character-calls.ts';
+import { emailCalls } from '../../wire/accounts/email.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { type Infer, nullable } from '../../wire/schema.ts';
 import { readCredential, registerAccount } from '../../system/accounts.ts';
@@ -34,8 +35,9 @@ import {
 import type { PlayerRoom } from '../core/player-room.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { callOf } from '../../world/core/named-calls.ts';
-import { AccountLog, type AccountLogOptions, type ProvesIdentities } from './account-log.ts';
+import { AccountLog, type AccountLogOptions, type Credential, type ProvesIdentities } from './account-log.ts';
 import { Characters } from './characters.ts';
+import { EmailLogIns, type EmailLogInsOptions } from './email-log-ins.ts';
 import { type Caller, LogInLine, type Turn } from './log-in-line.ts';
 import { Newcomers } from './newcomers.ts';
 import { OwnAccount, type OwnAccountOptions } from './own-account.ts';
@@ -59,7 +61,8 @@ const NONCE_LENGTH_MIN = 16;
 /** Returns the players whom any issuer calls so. */
 const FIND = callOf<{ readonly subject: string }, readonly number[]>(proofs as Feature, 'find');
 
-export interface AccountsOptions extends AccountLogOptions, Pick<OwnAccountOptions, 'knowsLogOuts'> {
+export interface AccountsOptions
+  extends AccountLogOptions, Pick<OwnAccountOptions, 'knowsLogOuts'>, Pick<EmailLogInsOptions, 'mailing'> {
   readonly cache: Cache;
   /** Says when the world has no room for new players. */
   readonly room?: Pick<PlayerRoom, 'isClosed'> | undefined;
@@ -95,6 +98,7 @@ export class Accounts {
   readonly #line: LogInLine;
   readonly #quick: LogInLine;
   readonly #newcomers: Newcomers;
+  readonly #emails: EmailLogIns;
   #decoy: Promise<Uint8Array> | undefined;
 
   constructor(options: AccountsOptions) {
@@ -106,19 +110,45 @@ export class Accounts {
     this.#quick = new LogInLine(clock, secrets, QUICK_TURNS);
     this.#newcomers = new Newcomers(options);
     const characters = new Characters({ ...options, log: this.#log, newcomers: this.#newcomers });
-    this.own = new OwnAccount({ ...options, log: this.#log, line: this.#line, tickets: this.#tickets, characters });
+    const emails = this.#openEmails();
+    this.#emails = emails;
+    const tickets = this.#tickets;
+    this.own = new OwnAccount({ ...options, log: this.#log, line: this.#line, tickets, characters, emails });
     const play = way({ args: playArgs }, (asked, { caller }) =>
       this.#quickly(`${asked.player} ${asked.token}`, caller, () => characters.play(asked)),
     );
     this.ways = new Map([
-      ['account.register', way(logInCalls.register, (who, entrant) => this.#register(who, entrant))],
+      ['account.register', once(logInCalls.register, (who, entrant) => this.#register(who, entrant))],
       ['account.logIn', way(logInCalls.logIn, (who, entrant) => this.#logIn(who, entrant))],
       ['account.enterAsGuest', way(logInCalls.enterAsGuest, (device, entrant) => this.#enterAsGuest(device, entrant))],
       ['account.logInByDevice', way(logInCalls.logInByDevice, (proof, entrant) => this.#logInByDevice(proof, entrant))],
       ['account.logInBy', way(logInCalls.logInBy, (ticket, entrant) => this.#logInBy(ticket, entrant))],
       ['account.logInByCode', way(logInCalls.logInByCode, (given, entrant) => this.#logInByCode(given, entrant))],
       ['account.play', play],
+      ['account.logInByEmail', way(emailCalls.logInByEmail, (who, entrant) => emails.logIn(who, entrant))],
+      [
+        'account.registerByEmail',
+        once(emailCalls.registerByEmail, (given, entrant) => emails.register(given, entrant)),
+      ],
+      ['account.resetPassword', once(emailCalls.resetPassword, (given, entrant) => emails.reset(given, entrant))],
     ]);
+  }
+
+  #openEmails(): EmailLogIns {
+    return new EmailLogIns({
+      ...this.#o,
+      log: this.#log,
+      passwords: {
+        inTurn: (who, caller, work) => this.#inTurn('register', { who, caller }, work),
+        logIn: (who, asker, find) => this.#logIn(who, asker, find),
+        refusalOfNew: (network) => this.#refusalOfNew(network),
+      },
+    });
+  }
+
+  /** Mails a code. It needs no log-in. Throws `InvalidInputError` for what the call doesn't take. */
+  sendCode(args: unknown, { address }: Entrant): Promise<Outcome<null>> {
+    return this.#emails.sendCode(emailCalls.sendCode.args.parse(args, 'args'), address);
   }
 
   get guard(): RewindGuard {
@@ -133,7 +163,8 @@ export class Accounts {
   /** What an operator should know while many players wait to be let in; `undefined` while few do. */
   trouble(): string | undefined {
     const waiting = this.waiting();
-    if (waiting < LONG_LINE) return this.guard.trouble() ?? this.#newcomers.trouble();
+    if (waiting < LONG_LINE)
+      return this.guard.trouble() ?? this.#newcomers.trouble() ?? this.#o.mailing?.sender.trouble();
     return `${waiting} players wait in line to log in, and all get in one after another. More gateways, on cores of their own, shorten the wait`;
   }
 
@@ -148,9 +179,6 @@ export class Accounts {
   }
 
   async #register(who: LogIn, { nonce, caller, device, address }: Known): Promise<Outcome<LoggedIn>> {
-    const missing: CommonRefusal = 'command-id-missing';
-    if (nonce.length < NONCE_LENGTH_MIN)
-      return rejected(missing, 'commandId must be 128 random bits as text, the same for every repeat');
     const { name, password } = who;
     return this.#inTurn('register', { who, caller }, async (turn) => {
       const known = await this.#log.ask('accounts.readCredential', readCredential, { name });
@@ -172,21 +200,26 @@ export class Accounts {
   }
 
   /** `wrong-credentials` tells neither by its words nor by its time whether the name exists. */
-  async #logIn(who: LogIn, { caller, device }: Known): Promise<Outcome<LoggedIn>> {
-    const { name, password } = who;
+  async #logIn(
+    who: LogIn,
+    { caller, device }: Known,
+    find = (): Promise<Outcome<Credential>> =>
+      this.#log.ask('accounts.readCredential', readCredential, { name: who.name }),
+  ): Promise<Outcome<LoggedIn>> {
+    const { password } = who;
     return this.#inTurn('log-in', { who, caller }, async (turn) => {
-      const known = await this.#log.ask('accounts.readCredential', readCredential, { name });
+      const known = await find();
       if (known.kind === 'rejected') {
         await this.#o.secrets.verifyPassword(password, await this.#decoyHash());
         return rejected('wrong-credentials');
       }
       if (known.kind !== 'done') return known;
-      const { player, credential } = known.value;
+      const { credential } = known.value;
       if (turn.credential === undefined || !isEqual(turn.credential, credential)) {
         if (!(await this.#o.secrets.verifyPassword(password, credential))) return rejected('wrong-credentials');
         turn.credential = credential;
       }
-      return this.#log.open(player, device);
+      return this.#log.openByPassword(known.value, device);
     });
   }
 
@@ -282,7 +315,7 @@ export class Accounts {
           used.reason === 'wrong-code' &&
           (await this.#o.secrets.verifyPassword(password, known.value.credential));
         // The answer to the first attempt was lost, and the code is used up.
-        return isLate ? this.#log.open(player, device) : this.#log.withToken(used, device !== null);
+        return isLate ? this.#log.openByPassword(known.value, device) : this.#log.withToken(used, device !== null);
       },
     );
   }
@@ -324,6 +357,16 @@ export class Accounts {
 }
 
 const mayBeDevice = nullable(newDevice);
+
+/** A way that the world takes only once. Its nonce tells a repeat from another caller. */
+function once<Args>(...[shape, run]: Parameters<typeof way<Args>>): Way {
+  const missing: CommonRefusal = 'command-id-missing';
+  return way(shape, async (args, entrant) =>
+    entrant.nonce.length < NONCE_LENGTH_MIN
+      ? rejected(missing, 'commandId must be 128 random bits as text, the same for every repeat')
+      : run(args, entrant),
+  );
+}
 
 function way<Args>(
   { args }: Pick<Shape<Args, unknown>, 'args'>,

@@ -6,6 +6,7 @@ import type { NodeId } from '../../base/id.ts';
 import { JUMP_NUMBERS } from '../../system/accounts.ts';
 import { REPORT_PLAYERS } from '../../wire/accounts/attendance-calls.ts';
 import { CHARACTERS } from '../../wire/accounts/character-calls.ts';
+import { EMAILS } from '../../wire/accounts/email.ts';
 import { decodeCommand } from '../../wire/calls/command.ts';
 import type { LinkNews } from '../../wire/peers/link-news.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
@@ -45,6 +46,7 @@ const OWN_COMMANDS: ReadonlySet<string> = new Set([
   ...['open', 'enterAsGuest', 'logInByDevice', 'identify', 'useCode'].map((call) => `proofs.${call}`),
   ...['link', 'unlink', 'endDevice', 'logOut', 'setPassword'].map((call) => `proofs.${call}`),
   ...['create', 'delete', 'play'].map((call) => `${CHARACTERS}.${call}`),
+  ...['issue', 'register', 'link', 'reset', 'open'].map((call) => `${EMAILS}.${call}`),
   'shards.settle',
   GATHER.name,
   JUMP_NUMBERS,

@@ -7,6 +7,7 @@ import type { Cache, Secrets } from '../../runtime/ports.ts';
 import { type OpenedSession, ownAccountCalls, type Ticket } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { characterCalls } from '../../wire/accounts/character-calls.ts';
+import { emailCalls } from '../../wire/accounts/email.ts';
 import type { GroupRefusal } from '../../wire/calls/command.ts';
 import type { Infer } from '../../wire/schema.ts';
 import {
@@ -20,6 +21,7 @@ import {
 } from '../../system/proofs.ts';
 import type { AccountLog } from './account-log.ts';
 import type { Characters } from './characters.ts';
+import type { EmailLogIns } from './email-log-ins.ts';
 import type { Caller, LogInLine } from './log-in-line.ts';
 import type { ProvenTickets } from './proven-tickets.ts';
 
@@ -35,6 +37,7 @@ export interface OwnAccountOptions {
   readonly secrets: Secrets;
   readonly tickets: ProvenTickets;
   readonly characters: Characters;
+  readonly emails: EmailLogIns;
   /** Nodes of 0.3.0 would drop the command. */
   knowsLogOuts?(): boolean;
 }
@@ -79,6 +82,15 @@ export class OwnAccount {
         ),
       ],
       ['account.logOut', owned(options, ownAccountCalls.logOut, ({ device }, owner) => this.#logOut(device, owner))],
+      [
+        'account.linkEmail',
+        owned(
+          options,
+          emailCalls.linkEmail,
+          async ({ device, ...given }, owner) =>
+            (await this.#tooEarly(`password/${owner.player}`)) ?? options.emails.link(given, { ...owner, device }),
+        ),
+      ],
       ['account.characters', owned(options, characterCalls.characters, (_none, owner) => characters.list(owner))],
       [
         'account.createCharacter',
@@ -100,8 +112,14 @@ export class OwnAccount {
     const early = await this.#tooEarly(`link/${player}`);
     if (early !== undefined) return early;
     return this.#o.tickets.use<unknown>(ticket, { ...caller, marks: ['link', player] }, async (identity) => {
-      const linked = await this.#o.log.ask('proofs.link', linkIdentity, { player, session, ...identity });
-      return linked.kind === 'done' ? this.#o.log.tellEconomy(await this.#o.log.open(player, null)) : linked;
+      const { log } = this.#o;
+      const link = () => log.ask('proofs.link', linkIdentity, { player, session, ...identity });
+      const linked = await link();
+      if (linked.kind !== 'done') return linked;
+      const opened = await log.open(player, null);
+      // A reset may have come between both entries. The log then refuses the repeat, and the thief gets no token.
+      const again = log.hasEmails && opened.kind === 'done' ? await link() : linked;
+      return again.kind === 'done' ? log.tellEconomy(opened) : again;
     });
   }
 
@@ -121,7 +139,7 @@ export class OwnAccount {
       // Else the answer to the first attempt may have been lost.
       if (!isRight)
         return (await secrets.verifyPassword(password, credential))
-          ? log.open(player, device)
+          ? log.openByPassword(known.value, device)
           : rejected('wrong-credentials');
       const asked = {
         player,
@@ -150,7 +168,10 @@ export class OwnAccount {
     const { name, hasPassword, identities, devices } = found.value;
     const known = own === null ? undefined : this.#o.secrets.digest(own);
     const shown = devices.map(({ device, ...rest }) => ({ ...rest, isThis: device === known }));
-    return { ...found, value: { name: hasPassword ? name : null, identities, devices: shown } };
+    return {
+      ...found,
+      value: { name: hasPassword && !name.startsWith('#') ? name : null, identities, devices: shown },
+    };
   }
 }
 

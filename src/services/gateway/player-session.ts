@@ -63,6 +63,8 @@ const SLOW_MOTION_BYTES: number = 16 * 1024;
 const UNREAD_BYTES_MAX: number = 512 * 1024;
 
 const RESUME = 'account.resume';
+/** It's for one link. The log also counts for each address and each network. */
+const CODE_WISHES = { everyMs: 60_000, burst: 5 };
 
 export type { GatewayParts };
 
@@ -236,6 +238,8 @@ export class PlayerSession implements Viewer {
       case 'position.tiles':
       case 'position.time':
         return this.#position(frame);
+      case 'account.sendCode':
+        return this.#sendCode(frame);
       case WATCH:
       case UNWATCH:
         return this.#watch(frame);
@@ -427,6 +431,15 @@ export class PlayerSession implements Viewer {
       // Banned players may go on with their account.
       if (sanctions.isOver(identity)) this.sanctioned();
     });
+  }
+
+  #sendCode(frame: PlayerFrame): void {
+    const { accounts, clock } = this.#gateway.parts;
+    this.#paces ??= new CallPaces();
+    if (this.#paces.tooFast(frame.call, CODE_WISHES, clock.monotonicMs()) !== undefined)
+      return this.#answer(frame.id, rejected('too-many-mails'));
+    const work = this.#begun(frame, (entrant) => accounts.sendCode(frame.args, entrant));
+    if (work !== undefined) void this.#outcomeOf(frame, work).then((outcome) => this.#answer(frame.id, outcome));
   }
 
   /** `undefined` when the frame was refused already. */

@@ -10,6 +10,7 @@ import type { Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { CHARACTERS } from '../../wire/accounts/character-calls.ts';
+import { EMAILS } from '../../wire/accounts/email.ts';
 import { JUMP_NUMBERS, jumpNumbers } from '../../system/accounts.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { Timers } from '../core/timers.ts';
@@ -22,6 +23,7 @@ const MAKING_PLAYERS: readonly string[] = [
   'proofs.enterAsGuest',
   'proofs.identify',
   `${CHARACTERS}.create`,
+  `${EMAILS}.register`,
 ];
 
 export interface RewindGuardOptions {

@@ -1,6 +1,6 @@
 // Runs one try of a studio's effect, and turns whatever its function does into one answer.
 //
-// `outside.ts` calls it on the leader of the effects' log.
+// `outside.ts` calls it on the leader of the effects' log. Gateways run the studio's mailer with it.
 // Invariant: a failure's reason has only our own words, because logs keep it and `/v1/audit` shows it to everybody.
 // The node's own log gets the error's place and codes. Its message could hold a secret in any encoding.
 import { withinBudget } from '../../base/step-budget.ts';
@@ -32,9 +32,11 @@ export interface TryPorts {
   readonly logger?: Logger | undefined;
 }
 
+export type TriedEffect = Pick<KnownEffect, 'secrets' | 'tryMs' | 'refuses' | 'readInput' | 'readResult' | 'run'>;
+
 /** Calls `answer` exactly once. `effect` is `undefined` if a publish has removed it. */
 export function tryEffect(
-  effect: KnownEffect | undefined,
+  effect: TriedEffect | undefined,
   { call, key, args }: Pick<StepToDo, 'call' | 'key' | 'args'>,
   { clock, effects: host, logger }: TryPorts,
   answer: (said: Answer) => void,
@@ -79,7 +81,7 @@ function retryAfter(ms: number): RetryAfter {
   return { '~retryAfterMs': Math.ceil(ms) };
 }
 
-function answerFor(said: unknown, effect: KnownEffect, secrets: readonly string[]): Answer {
+function answerFor(said: unknown, effect: TriedEffect, secrets: readonly string[]): Answer {
   const { kind, reason, '~retryAfterMs': pauseMs } = Object(said) as Readonly<Record<string, unknown>>;
   if (pauseMs !== undefined) {
     if (!Number.isSafeInteger(pauseMs)) return failed('it passed no number to retryAfter');

@@ -5,6 +5,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { LogIns } from '../../wire/accounts/log-ins.ts';
 import type { CallAnswers } from '../../wire/calls/world-description.ts';
 import { characters } from '../../system/characters.ts';
+import { emails } from '../../system/emails.ts';
 import { formerFeatures, foundingVersions } from '../../system/frozen/released-features.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
@@ -193,7 +194,7 @@ function findStock(featureVersion: FeatureVersion, code: WorldCode): Feature | u
     findIn(code.features) ??
     findIn(featuresNow(code)) ??
     findIn(systemFeatures) ??
-    findIn([characters as Feature]) ??
+    findIn([characters, emails] as Feature[]) ??
     findIn(featuresNow(code).find(isSetup)?.otherVersions ?? []) ??
     findIn(unlistedIn(code.features).flatMap(({ features }) => features))
   );

@@ -1,6 +1,7 @@
 // What a simulated cluster is made of, and what its hosts are handed.
 //
 // `run.ts` fills it in, `cluster.ts` adds the network, the hosts of nodes take what they need.
+import type { Mail } from '../../wire/accounts/email.ts';
 import type { Random } from '../../base/random.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import type { NodeProbe } from '../../services/node-probe.ts';
@@ -37,6 +38,8 @@ export interface Overheard {
   readonly notified?: ((gateway: number, notice: Extract<PeerMessage, { kind: 'notice' }>) => void) | undefined;
   /** A studio's feature threw at one of the copies. */
   readonly failed?: ((fault: Fault) => void) | undefined;
+  /** A gateway would have sent this mail. */
+  readonly mailed?: ((mail: Mail) => void) | undefined;
   /** A rule printed this line. */
   readonly printed?: ((line: string) => void) | undefined;
   /** A twin test records all entries and queries here. */

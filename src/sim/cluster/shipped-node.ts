@@ -60,6 +60,7 @@ export function startShippedNode(world: World, life: VirtualProcess, parts: read
     incarnations,
     adopted,
     secrets: quickSecrets,
+    showMail: world.mailed,
     machine: { pid: node, residentBytes: () => 0 },
     openStorage: missingDisk,
     openCopy: missingDisk,

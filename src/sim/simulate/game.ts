@@ -48,6 +48,9 @@ import { PlayRecord } from '../twin/play-record.ts';
 import { describeDifference, type TwinReport } from '../twin/twin-report.ts';
 import { ChangeError, HEAL_AND_REPEAT } from './change-error.ts';
 import { splitsOf, withFewCopies, type Zones } from './division.ts';
+import { type TestEmail, testEmail } from './email.ts';
+import type { Proof } from '../../client/proofs.ts';
+import type { Mail } from '../../wire/accounts/email.ts';
 import { ErasureWatch } from './erasure-watch.ts';
 import { FaithfulSpace } from './faithful-space.ts';
 import { GameTwin, TWIN_SHARDS, type TwinOptions } from './game-twin.ts';
@@ -142,6 +145,12 @@ export class SimulatedGame implements Growth {
   /** What ends each cut, by region. */
   readonly #cuts = new Map<string, () => void>();
   readonly #warnings = new Set<string>();
+  readonly #mails: Mail[] = [];
+  readonly email: TestEmail<object> = testEmail(
+    this.#mails,
+    (name, proof) => this.#prove(name, proof),
+    (error) => this.#story.addTo(error),
+  );
   /** The errors of rules without a caller, until the test gets them. */
   readonly #unasked: unknown[] = [];
   /** If set, it gets those errors instead, and the game goes on. */
@@ -194,6 +203,7 @@ export class SimulatedGame implements Growth {
       notified: (_gateway, { player, push, value }) => {
         if (push === MOVED_PUSH) this.#space.moved(playerId(player), parseMove(value));
       },
+      mailed: (mail) => void this.#mails.push(mail),
       // Rehearsals and drawn games make calls that the author never wrote.
       printed: copy === undefined && !isDrawn ? print : undefined,
       failed: (fault) => {
@@ -300,6 +310,20 @@ export class SimulatedGame implements Growth {
     const player = this.#newPlayer(name, region);
     this.#players.set(name, player);
     await player.logIn();
+    return this.#enteredAccount(player);
+  }
+
+  async #prove(name: string, proof: Proof): Promise<Outcome<unknown>> {
+    this.#mustLive();
+    const player = this.#newPlayer(name, regionOf('eu', this.#judged.cluster.world.topology));
+    const outcome = await player.prove(proof);
+    if (player.player === 0) return outcome;
+    // An earlier player with this address may still be connected.
+    this.#players.set(`${name} ${this.#players.size}`, player);
+    return { kind: 'done', value: await this.#enteredAccount(player) };
+  }
+
+  async #enteredAccount(player: TestPlayer): Promise<object> {
     const account: object = {
       characters: charactersOf({
         ask: async (call, args): Promise<Outcome<unknown>> => {

@@ -12,6 +12,7 @@ import type { TypedThings } from '../../client/typed-things.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import type { TwinReport } from '../twin/twin-report.ts';
+import type { TestEmail } from './email.ts';
 import type { TwinOptions } from './game-twin.ts';
 import { SimulatedGame } from './game.ts';
 import type { Growth, SplitOptions } from './growth.ts';
@@ -26,6 +27,7 @@ import type { AnyStandIns, EffectStandIns } from './effect-stand-ins.ts';
 
 export type { TwinDifference, TwinReport, TwinRule } from '../twin/twin-report.ts';
 export type { EffectStandIns } from './effect-stand-ins.ts';
+export type { TestEmail } from './email.ts';
 export { ChangeError } from './change-error.ts';
 export type { TwinOptions } from './game-twin.ts';
 export type { Growth, NodeOptions, SeenTopology, ShardOptions, SplitOptions } from './growth.ts';
@@ -83,6 +85,8 @@ export interface Game<World, Where = Position> extends Growth {
    * `at`.
    */
   call(name: string, args?: unknown, at?: Region): Pending<unknown, string>;
+  /** Signs players up by e-mail, and has the world's mails. The world's mailer never runs. */
+  readonly email: TestEmail<Player<World, Where>>;
   /** Cuts the power of the machine that leads a group, or is the primary of a region. `heal` restarts it. */
   kill(victim: Victim): void;
   /** Cuts the node of a region or zone off from all other nodes. Its players stay connected to it. */

@@ -15,7 +15,7 @@ import {
 import type { Carrier } from '../../client/facing.ts';
 import { HeardCalls } from '../../client/known-calls.ts';
 import { type Position, positionOf, refuseUnknown } from '../../client/player.ts';
-import { byPassword } from '../../client/proofs.ts';
+import { byPassword, type Proof } from '../../client/proofs.ts';
 import type { ClientState } from '../../client/session.ts';
 import { type Shown, Watches } from '../../client/watches.ts';
 import type { Stop } from '../../client/world-calls.ts';
@@ -115,6 +115,16 @@ export class TestPlayer implements Carrier {
         ? `"${name}" can't register: ${outcome.reason}`
         : `"${name}" can't register in ${region.name} while so much of the world is down: await game.heal() first`,
     );
+  }
+
+  /** Sends any proof. The timeline leaves out its arguments and the token. */
+  async prove(proof: Proof): Promise<Outcome<unknown>> {
+    const note = this.#o.story.calls(this.name, proof.call, null);
+    const outcome = await this.#o.time.until<Outcome<unknown>>((settle) => this.#client.logIn(proof, settle));
+    note(describeOutcome(outcome.kind === 'done' ? { ...outcome, value: null } : outcome, undefined));
+    if (outcome.kind === 'done' && proof.opensNoSession !== true) this.player = (outcome.value as LoggedIn).player;
+    else this.#client.close();
+    return outcome;
   }
 
   /** Logs in as a character of this account. */

@@ -10,20 +10,35 @@ const CODE_DIGITS = 16;
 
 /** `bytes`: random ones, `CODE_BYTES` of them. */
 export function formatCode(player: number, bytes: Uint8Array): string {
+  return `${player}-${formatDigits(bytes)}`;
+}
+
+/** Returns a code without a player's number, as mails have it. */
+export function formatDigits(bytes: Uint8Array): string {
   let bits = 0n;
   for (const byte of bytes) bits = bits * 256n + BigInt(byte);
   const digits = Array.from(
     { length: CODE_DIGITS },
     (_, place) => DIGITS[Number((bits >> BigInt(5 * place)) % 32n)],
   ).join('');
-  return [player, ...(digits.match(/.{4}/g) ?? [])].join('-');
+  return inGroups(digits);
 }
 
 /** The code as `formatCode` writes it, and whose it is; `undefined` for any other text. */
 export function readCode(typed: string): { readonly player: number; readonly code: string } | undefined {
   const [, player = '', rest = ''] = /^\s*#?(\d{1,15})[\s-]+(.*)$/.exec(typed) ?? [];
-  const digits = rest.toUpperCase().replaceAll(/[\s-]/g, '').replaceAll('O', '0').replaceAll(/[IL]/g, '1');
+  const digits = readDigits(rest);
+  if (digits === undefined || Number(player) === 0) return undefined;
+  return { player: Number(player), code: `${Number(player)}-${digits}` };
+}
+
+/** Returns the code as `formatDigits` writes it, or `undefined` for any other text. */
+export function readDigits(typed: string): string | undefined {
+  const digits = typed.toUpperCase().replaceAll(/[\s-]/g, '').replaceAll('O', '0').replaceAll(/[IL]/g, '1');
   const isCode = digits.length === CODE_DIGITS && [...digits].every((digit) => DIGITS.includes(digit));
-  if (!isCode || Number(player) === 0) return undefined;
-  return { player: Number(player), code: [Number(player), ...(digits.match(/.{4}/g) ?? [])].join('-') };
+  return isCode ? inGroups(digits) : undefined;
+}
+
+function inGroups(digits: string): string {
+  return (digits.match(/.{4}/g) ?? []).join('-');
 }

@@ -82,7 +82,7 @@ export type NewDevice = Infer<typeof newDevice>;
 const deviceProof = object({ device: deviceId, key: deviceKey, keyNumber: id, next: deviceKey });
 export type DeviceProof = Infer<typeof deviceProof>;
 
-const password = text(8, 128);
+export const password = text(8, 128);
 /** What a service, such as Google or Steam, gave the game. `nonce`: the text whose SHA-256 the ticket has; `null` where it has none. */
 const ticket = object({ service: text(1, 32), ticket: text(1, 8_192), nonce: nullable(text(1, 256)) });
 export type Ticket = Infer<typeof ticket>;
@@ -109,7 +109,7 @@ export const enterAsGuest = shape(newDevice, loggedIn, ['world-full', 'device-kn
 export const logInByDevice = shape(deviceProof, loggedIn, ['unknown-device', 'signed-out', 'other-key']);
 /** `identity-banned`: the identity has left a player who is still banned. */
 export const logInBy = shape(ticket, loggedIn, [...ticketRefusals, 'world-full', 'identity-banned']);
-/** A code that staff have given the player, or that was sent by e-mail. It sets a new password, unlinks all identities, and signs all devices out. */
+/** A code that staff have given the player. It sets a new password, unlinks all identities, and signs all devices out. */
 export const logInByCode = shape(coded, loggedIn, ['wrong-code', 'name-taken', 'name-missing']);
 
 // After log-in. A call that returns a session begins a new one: resume it by its token.

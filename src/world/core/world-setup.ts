@@ -2,6 +2,7 @@
 //
 // `world()` puts them into the studio's list as the feature `$setup`. So they're part of the kept code and its digest.
 // Every log has this feature. A publish changes the options at one entry, and earlier entries replay with their own.
+import type { Mailer } from '../../wire/accounts/email.ts';
 import type { Catalogue } from '../../wire/economy/item-catalogue.ts';
 import type { Feature } from './feature.ts';
 import { isIdle, vouched } from './idle-promise.ts';
@@ -55,6 +56,8 @@ export interface SetupFeature extends Feature<SetupState> {
   readonly setup: WorldSetup;
   /** The topology with which a new world starts. No log reads it. */
   readonly topology?: TopologyName;
+  /** The option `email`. Only gateways call it. */
+  readonly mailer?: Mailer;
   readonly listed: readonly ListedFeature[];
   /** The stock features that the world lacks. `worldFeatures` fills this in, because old entries may need them. */
   readonly unlisted: readonly ListedFeature[];
@@ -118,6 +121,11 @@ export function setupOf(features: readonly Feature[]): WorldSetup | undefined {
 /** Returns the topology that a world file names for a new world. */
 export function topologyNameOf(features: readonly Feature[]): TopologyName {
   return features.find(isSetup)?.topology ?? 'standard';
+}
+
+/** Returns the option `email`, if the world has it. */
+export function mailerOf(features: readonly Feature[]): Mailer | undefined {
+  return features.find(isSetup)?.mailer;
 }
 
 /** Returns a world's catalogue of items, if it has one. Pass the studio's features, or all of them. */

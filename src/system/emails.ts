@@ -1,0 +1,258 @@
+// E-mail log-ins: keeps the codes that gateways have mailed, and gives a verified address to its player.
+//
+// Only a world with the option `email` has it, and only gateways call it. A verified address is an identity in
+// `proofs`, so exports, erasures and bans cover it. Guarantee: linearizable, in the log of `accounts`.
+// 1. An address belongs to nobody until its code comes back, together with the password. So nobody can prepare an
+//    account for another person's address.
+// 2. The tables hold only keyed digests of codes, of unverified addresses and of networks.
+// 3. A code's first digits select its row, and wrong guesses count only there. A new code ends no earlier one. So a
+//    stranger can't use up the codes in somebody's mailbox.
+// 4. Mails are counted alike for known and unknown addresses.
+// Source: `docs/decisions/0235`.
+import type { Capability } from '../authoring/core/capability.ts';
+import type { Call } from '../authoring/core/entry.ts';
+import type { FeatureState } from '../authoring/core/feature-state.ts';
+import {
+  call,
+  type ContextOf,
+  feature,
+  type ObjectOf,
+  reject,
+  schemaOf,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
+import { isEqual } from '../base/bytes.ts';
+import { invariant } from '../base/errors.ts';
+import { earlyMs, type Pace, paidAfter } from '../base/pace.ts';
+import { EMAIL_ISSUER, EMAILS, MAILED_CODE_MS } from '../wire/accounts/email.ts';
+import { shape } from '../wire/calls/call-shape.ts';
+import { nothing } from '../wire/schema.ts';
+import { vouched } from '../world/core/idle-promise.ts';
+import { refusalUnlessAccount } from './account-characters.ts';
+import { accountBook } from './accounts.ts';
+import { erasureList } from './erasures.ts';
+import { bannedOwnerOf, type Identity, unbar } from './identity-bans.ts';
+import { sessionEnder } from './moderation.ts';
+import {
+  credential,
+  type Desk as Proofs,
+  digest,
+  IDENTITIES_MAX,
+  opened,
+  removeIdentities,
+  session,
+  setPasswordAndSignOut,
+  withDevice,
+} from './proofs.ts';
+
+/** It's for one address and purpose. A code outlasts the wait, so the owner of a flooded address always has one. */
+export const MAILS_TO_ADDRESS: Pace = { everyMs: 900_000, burst: 3 };
+/** It's for one network of players, such as a school. */
+export const MAILS_FROM_NETWORK: Pace = { everyMs: 30_000, burst: 100 };
+/** A code ends with this many wrong guesses. */
+export const GUESSES_MAX = 5;
+/** This bounds the memory that a flood from many networks can take. */
+const CODES_MAX = 200_000;
+
+const email = { email: t.text(3, 254) };
+const coded = { selector: digest, code: digest };
+/** `owner` is the player whose password the code resets, or 0. */
+const issued = { ...coded, owner: t.int(0), address: digest, network: digest.optional };
+/** `attempt` is the same when a client repeats its call. */
+const used = { ...email, ...coded, attempt: digest, credential, ...withDevice };
+const linked = { ...used, player: t.player, session: session.session };
+const checked = { player: t.player, credential, ...withDevice };
+const known = { player: t.player, credential };
+/** It has no session after a wrong guess. A rejection would roll the count back. */
+const maybe = { session: t.object(session).optional };
+const CODE_REFUSALS = ['wrong-code', 'repeated'] as const;
+const ADDRESS_REFUSALS = [...CODE_REFUSALS, 'email-taken', 'identity-banned'] as const;
+
+/** Gateways call with these shapes. */
+export const findAddress = shape(schemaOf(email), schemaOf(known), ['no-such-account']);
+export const issueCode = shape(schemaOf(issued), nothing, ['too-many-mails']);
+export const registerAddress = shape(schemaOf(used), schemaOf(maybe), [...ADDRESS_REFUSALS, 'world-full']);
+export const resetByAddress = shape(schemaOf(used), schemaOf(maybe), CODE_REFUSALS);
+export const linkAddress = shape(schemaOf(linked), schemaOf(maybe), [
+  ...ADDRESS_REFUSALS,
+  'session-ended',
+  'no-such-account',
+  'too-many-identities',
+]);
+export const openByPassword = shape(schemaOf(checked), schemaOf(session), ['wrong-credentials']);
+
+interface LentProofs {
+  /** Returns the tables of `proofs`, which this entry may then change. */
+  desk(): Proofs;
+  /** Returns the player who has this address. */
+  of(address: string): number | undefined;
+}
+
+const lentProofs: Capability<LentProofs, 'linearizable'> = {
+  kind: 'capability',
+  of: 'proofs',
+  guarantee: 'linearizable',
+  open(state, entry) {
+    const { parts, call: own } = state as FeatureState;
+    return {
+      ...ownersIn(parts),
+      desk() {
+        (entry as Call).lendTo(own);
+        return { ...parts, now: own.nowMs, order: entry.order, here: own.here } as unknown as Proofs;
+      },
+    };
+  },
+  look: (state) => ownersIn((state as FeatureState).reading),
+};
+
+function ownersIn(tables: FeatureState['parts']): Pick<LentProofs, 'of'> {
+  return { of: (address) => (tables['identities'] as Proofs['identities']).get(identityOf(address))?.player };
+}
+
+const desk = feature('linearizable', {
+  accounts: accountBook,
+  sessions: sessionEnder,
+  erasures: erasureList,
+  proofs: lentProofs,
+  codes: table({
+    selector: digest.key,
+    code: digest,
+    owner: t.int(0).index,
+    guesses: t.int,
+    /** Names the attempt that has used the code. It's empty before that. */
+    usedBy: t.text(43),
+    endsAtMs: t.time,
+  }),
+  paces: table({ of: digest.key, paidAtMs: t.time }),
+});
+type Desk = Omit<ContextOf<typeof desk>, 'player'>;
+type Used = ObjectOf<typeof used>;
+
+interface Seen {
+  readonly accounts: Pick<Desk['accounts'], 'of'>;
+  readonly proofs: Pick<LentProofs, 'of'>;
+}
+
+const calls = desk
+  .commandsBy('service', {
+    /** Counts a mail, and stores its code. The gateway sends the mail afterwards. */
+    issue: call({ takes: issued, refuses: issueCode.refusals }, (state, { address, network, ...code }) => {
+      const { codes, paces, now } = state;
+      const counted: (readonly [string, Pace])[] = [[address, MAILS_TO_ADDRESS]];
+      if (network !== null) counted.push([network, MAILS_FROM_NETWORK]);
+      const paidAtMs = (of: string): number => paces.get(of)?.paidAtMs ?? 0;
+      if (codes.count >= CODES_MAX || counted.some(([of, pace]) => earlyMs(pace, paidAtMs(of), now) > 0))
+        return reject('too-many-mails');
+      for (const [of, pace] of counted) paces.put({ of, paidAtMs: paidAfter(pace, paidAtMs(of), now) });
+      codes.put({ ...code, guesses: 0, usedBy: '', endsAtMs: now + MAILED_CODE_MS });
+    }),
+    /** Creates a player who has this address and password. */
+    register: call({ takes: used, returns: maybe, refuses: registerAddress.refusals }, (state, asked) => {
+      const refused = refusalOfCode(state, asked, 0) ?? refusalOfAddress(state, asked.email, 0);
+      if (refused !== undefined) return refused;
+      const player = state.accounts.open()?.player;
+      if (player === undefined) return reject('world-full');
+      const proofs = giveAddress(state, player, asked);
+      state.accounts.change(player, { name: `#${player}`, credential: asked.credential });
+      return { session: opened(proofs, player, asked.device) };
+    }),
+    /** Replaces the player's address, and signs all other devices out. The gateway has checked any existing password. */
+    link: call({ takes: linked, returns: maybe, refuses: linkAddress.refusals }, (state, asked) => {
+      const { player, email } = asked;
+      if (state.sessions.hasEnded(player, asked.session) || state.erasures.has(player)) return reject('session-ended');
+      const stranger = refusalUnlessAccount(state, player);
+      if (stranger !== undefined) return stranger;
+      // Otherwise the answer to an earlier attempt was lost.
+      if (state.proofs.of(email) !== player) {
+        const refused = refusalOfCode(state, asked, 0) ?? refusalOfAddress(state, email, player);
+        if (refused !== undefined) return refused;
+        const proofs = state.proofs.desk();
+        const all = proofs.identities.by('player', player);
+        const former = all.filter(({ issuer }) => issuer === EMAIL_ISSUER);
+        if (all.length - former.length >= IDENTITIES_MAX) return reject('too-many-identities');
+        removeIdentities(proofs, player, former);
+        giveAddress(state, player, asked);
+      }
+      return setPassword(state, player, asked);
+    }),
+    /** Sets a new password, and ends all other ways in: sessions, devices, codes and services. Sanctions stay. */
+    reset: call({ takes: used, returns: maybe, refuses: resetByAddress.refusals }, (state, asked) => {
+      const player = state.proofs.of(asked.email);
+      if (player === undefined || state.erasures.has(player)) return reject('wrong-code');
+      const refused = refusalOfCode(state, asked, player);
+      if (refused !== undefined) return refused;
+      for (const { selector } of state.codes.by('owner', player))
+        if (selector !== asked.selector) state.codes.delete(selector);
+      state.codes.update(asked.selector, { usedBy: asked.attempt });
+      const proofs = state.proofs.desk();
+      const services = proofs.identities.by('player', player).filter(({ issuer }) => issuer !== EMAIL_ISSUER);
+      removeIdentities(proofs, player, services);
+      return setPassword(state, player, asked);
+    }),
+    /** Opens a session, unless a reset has replaced the password while the gateway checked it. */
+    open: call({ takes: checked, returns: session, refuses: openByPassword.refusals }, (state, asked) => {
+      const account = state.accounts.of(asked.player);
+      if (account === undefined || !isEqual(account.credential, asked.credential)) return reject('wrong-credentials');
+      return opened(state.proofs.desk(), asked.player, asked.device);
+    }),
+  })
+  .queriesBy('service', {
+    find: call({ takes: email, returns: known, refuses: findAddress.refusals }, (state: Seen, asked) => {
+      const player = state.proofs.of(asked.email);
+      return (player === undefined ? undefined : state.accounts.of(player)) ?? reject('no-such-account');
+    }),
+  })
+  .at('codes.endsAtMs', ({ codes }, { selector }) => void codes.delete(selector))
+  .at('paces.paidAtMs', ({ paces }, { of }) => void paces.delete(of));
+
+/** Returns the answer for a code that doesn't work, and counts a wrong guess. */
+function refusalOfCode({ codes, now }: Desk, { selector, code, attempt }: Used, owner: number) {
+  const row = codes.get(selector);
+  if (row === undefined || row.endsAtMs <= now || row.owner !== owner) return reject('wrong-code');
+  if (row.code === code) {
+    if (row.usedBy === '') return undefined;
+    return row.usedBy === attempt ? reject('repeated') : reject('wrong-code');
+  }
+  if (row.guesses + 1 >= GUESSES_MAX) codes.delete(selector);
+  else codes.update(selector, { guesses: row.guesses + 1 });
+  return { session: null };
+}
+
+/** Only the holder of a right code gets here, so the answer may say that the address is known. */
+function refusalOfAddress({ proofs }: Desk, address: string, player: number) {
+  if (proofs.of(address) !== undefined) return reject('email-taken');
+  const banned = bannedOwnerOf(proofs.desk(), identityOf(address));
+  return banned === undefined || banned === player ? undefined : reject('identity-banned');
+}
+
+/** Also uses up the code. */
+function giveAddress(state: Desk, player: number, { email, selector, attempt }: Used): Proofs {
+  const proofs = state.proofs.desk();
+  state.codes.update(selector, { usedBy: attempt });
+  unbar(proofs, identityOf(email));
+  proofs.identities.put({ ...identityOf(email), player, linkedAtMs: state.now });
+  return proofs;
+}
+
+function setPassword({ proofs }: Desk, player: number, { credential, device }: Used): ObjectOf<typeof maybe> {
+  const made = setPasswordAndSignOut(proofs.desk(), player, { name: null, credential, device });
+  invariant('session' in made, 'a player with an address needs no name');
+  return { session: made };
+}
+
+function identityOf(address: string): Identity {
+  return { issuer: EMAIL_ISSUER, subject: address };
+}
+
+const made = stockFeature(EMAILS, calls);
+
+/** Operators can't browse its tables, and it writes no audit lines. */
+export const emails: StockFeature<typeof calls> = vouched<StockFeature<typeof calls>>({
+  ...made,
+  shownTables: {},
+  facts: () => [],
+  queries: Object.fromEntries(Object.entries(made.queries).filter(([name]) => name === 'find')),
+});

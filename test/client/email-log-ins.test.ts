@@ -1,0 +1,283 @@
+// Log-ins by e-mail: the client, a gateway and the log of accounts as shipped, in one process.
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import test from 'node:test';
+import { openEffectHost } from '../../src/adapters/node/processes/effect-host.ts';
+import type { Outcome } from '../../src/base/errors.ts';
+import { memoryStore } from '../../src/client/device-store.ts';
+import { type CodeWish, connect, type Player } from '../../src/client/index.ts';
+import { type Mail, type Mailer, world } from '../../src/index.ts';
+import { quickSecrets } from '../../src/sim/machine/quick-secrets.ts';
+import { GUESSES_MAX, MAILS_FROM_NETWORK, MAILS_TO_ADDRESS } from '../../src/system/emails.ts';
+import { MAILED_CODE_MS } from '../../src/wire/accounts/email.ts';
+import { proofs } from '../../src/system/proofs.ts';
+import { encodeCommand, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
+import { encodeWith } from '../../src/wire/schema.ts';
+import { socketTo } from '../support/tiny-socket.ts';
+import { TinyWorld } from '../support/tiny-world.ts';
+import { TinyGateway } from './tiny-gateway.ts';
+
+const email = 'ann@example.com';
+const ANN = { email, password: 'correct horse' };
+const NEW = { email, password: 'another horse' };
+
+class MailingWorld {
+  readonly mails: Mail[] = [];
+  readonly tiny: TinyWorld;
+  /** The next check of a password waits for it. */
+  pause: Promise<void> | undefined;
+
+  constructor(send: Mailer['send'] = (mail) => this.mails.push(mail)) {
+    const own = world({}, { apiLevel: 4, stock: [], email: { send } });
+    const verifyPassword: typeof quickSecrets.verifyPassword = async (...words) => {
+      const { pause } = this;
+      this.pause = undefined;
+      await pause;
+      return quickSecrets.verifyPassword(...words);
+    };
+    const ports = { entropy: { bytes: (count: number) => randomBytes(count) }, effects: openEffectHost() };
+    this.tiny = new TinyWorld({ ...quickSecrets, verifyPassword }, own, { steam: ({ ticket }) => ticket }, ports);
+  }
+
+  at(device = memoryStore(), lost?: (text: string) => boolean) {
+    return connect<unknown>('ws://127.0.0.1:7408', { WebSocket: socketTo(this.tiny, lost), device });
+  }
+
+  async ask(purpose: CodeWish['purpose'], to = email): Promise<string> {
+    const outcome = await this.at().sendCode({ email: to, purpose });
+    await this.tiny.clock.live(5);
+    return outcome.kind === 'rejected' ? outcome.reason : outcome.kind;
+  }
+
+  async code(purpose: CodeWish['purpose'], to = email): Promise<string> {
+    assert.equal(await this.ask(purpose, to), 'done');
+    return this.mails.at(-1)?.code ?? assert.fail('no code came');
+  }
+
+  async signUp(device = memoryStore()): Promise<Player<unknown>> {
+    return this.at(device).signUp({ ...ANN, code: await this.code('verify') }, { remember: true });
+  }
+}
+
+/** Returns the player's number, or the reason of the refusal. */
+async function resultOf(entering: { outcome(): Promise<Outcome<Player<unknown>>> }): Promise<number | string> {
+  const outcome = await entering.outcome();
+  if (outcome.kind !== 'done') return outcome.kind === 'rejected' ? outcome.reason : outcome.kind;
+  outcome.value.session.close();
+  return outcome.value.session.player;
+}
+
+const reasonOf = (outcome: Outcome<unknown>): string => (outcome.kind === 'rejected' ? outcome.reason : outcome.kind);
+
+test('an address logs in only after its code has come back, and the code works once', async () => {
+  const w = new MailingWorld();
+  const code = await w.code('verify', ' Ann@Example.com ');
+  assert.equal(w.mails[0]?.to, email);
+  assert.equal(await resultOf(w.at().logIn(ANN)), 'wrong-credentials');
+  assert.equal(await resultOf(w.at().signUp({ ...ANN, email: 'bob@example.com', code })), 'wrong-code');
+  assert.equal(await resultOf(w.at().signUp({ ...ANN, code: code.toLowerCase() })), 1);
+  assert.equal(await resultOf(w.at().signUp({ ...ANN, code })), 'wrong-code');
+  assert.equal(await resultOf(w.at().resetPassword({ ...NEW, code })), 'wrong-code');
+  assert.equal(await resultOf(w.at().logIn({ ...ANN, email: 'ANN@example.com' })), 1);
+  assert.equal(await resultOf(w.at().logIn(NEW)), 'wrong-credentials');
+});
+
+test('a player with only an address changes their password, and keeps their last way in', async () => {
+  const w = new MailingWorld();
+  const me = await w.signUp();
+  const { name, identities } = await me.account.proofs().orThrow();
+  assert.deepEqual([name, identities], [null, [{ issuer: 'mailto:', subject: email }]]);
+  assert.equal(reasonOf(await me.account.unlink({ issuer: 'mailto:' })), 'last-proof');
+  await me.account.changePassword({ old: ANN.password, password: NEW.password }).orThrow();
+  me.session.close();
+  assert.equal(await resultOf(w.at().logIn(NEW)), 1);
+});
+
+test('a guest who signs up by e-mail is the same player', async () => {
+  const [w, device] = [new MailingWorld(), memoryStore()];
+  await resultOf(w.at().enter());
+  await resultOf(w.at(device).enter());
+  const me = await w.signUp(device);
+  await me.holdings.mine().orThrow();
+  assert.deepEqual([me.session.player, me.account.isGuest], [2, false]);
+  me.session.close();
+  assert.equal(await resultOf(w.at(device).enter()), 2);
+  assert.equal(await resultOf(w.at().logIn(ANN)), 2);
+});
+
+test('a reset ends the old password, all sessions, devices and services, and the other codes', async () => {
+  const [w, device] = [new MailingWorld(), memoryStore()];
+  const thief = await w.signUp(device);
+  await thief.account.link({ steam: 'of the thief' }).orThrow();
+  await thief.holdings.mine().orThrow();
+  const stored = thief.session.stored ?? assert.fail();
+  thief.session.close();
+  const [earlier, code] = [await w.code('reset'), await w.code('reset')];
+  assert.equal(await resultOf(w.at().resetPassword({ ...NEW, code })), 1);
+  assert.equal(await resultOf(w.at().resume(stored)), 'session-over');
+  assert.equal(await resultOf(w.at(device).enter()), 'signed-out');
+  assert.equal(await resultOf(w.at().enter({ steam: 'of the thief' })), 2);
+  assert.equal(await resultOf(w.at().logIn(ANN)), 'wrong-credentials');
+  for (const used of [earlier, code])
+    assert.equal(await resultOf(w.at().resetPassword({ ...ANN, code: used })), 'wrong-code');
+  assert.equal(await resultOf(w.at().logIn(NEW)), 1);
+});
+
+test('a log-in with the old password fails if a reset overtakes it', async () => {
+  const w = new MailingWorld();
+  const me = await w.at().enter();
+  await me.account.link({ name: 'ann', password: ANN.password }).orThrow();
+  await me.account.linkEmail({ ...ANN, code: await w.code('verify') }).orThrow();
+  me.session.close();
+  const [code, checked] = [await w.code('reset'), Promise.withResolvers<void>()];
+  w.pause = checked.promise;
+  const slow = w.tiny.link();
+  const id = slow.send({ call: 'account.logIn', args: { name: 'ann', password: ANN.password } });
+  await w.tiny.clock.live(20);
+  assert.equal(await resultOf(w.at().resetPassword({ ...NEW, code })), 1);
+  checked.resolve();
+  await w.tiny.clock.live(20);
+  assert.deepEqual([slow.outcome(id)?.['kind'], slow.outcome(id)?.['reason']], ['rejected', 'wrong-credentials']);
+});
+
+test('a link gives no new session if a sign-out overtakes it', async () => {
+  const w = new MailingWorld();
+  const thief = await w.signUp();
+  const { token } = thief.session.stored ?? assert.fail();
+  thief.session.close();
+  const [link, auth] = [w.tiny.link(), w.tiny.group('auth')];
+  const propose = auth.propose.bind(auth);
+  let release: (() => void) | undefined;
+  auth.propose = (command, answer) => {
+    if (Buffer.from(command).includes('proofs.open')) release = () => propose(command, answer);
+    else propose(command, answer);
+  };
+  await link.call('account.resume', { token });
+  const id = link.send({ call: 'account.link', args: { service: 'steam', ticket: 'of the thief' } });
+  await w.tiny.clock.live(20);
+  const args = encodeWith(proofs.commands['signOut']?.args ?? assert.fail(), { player: 1, by: 'mara' });
+  propose(encodeCommand({ ...OF_A_SERVICE, call: 'proofs.signOut', args }), () => undefined);
+  (release ?? assert.fail('no session was asked for'))();
+  await w.tiny.clock.live(20);
+  assert.equal(link.outcome(id)?.['kind'], 'rejected');
+});
+
+test('a session alone adds no address, and a new address ends the codes of the old one', async () => {
+  const w = new MailingWorld();
+  const me = await w.signUp();
+  const [reset, other] = [await w.code('reset'), { ...ANN, email: 'new@example.com' }];
+  const code = await w.code('verify', other.email);
+  assert.equal(reasonOf(await me.account.linkEmail({ ...other, code, password: 'a guess!' })), 'wrong-credentials');
+  await me.account.linkEmail({ ...other, code }).orThrow();
+  me.session.close();
+  assert.equal(await resultOf(w.at().resetPassword({ ...NEW, code: reset })), 'wrong-code');
+  assert.equal(await resultOf(w.at().logIn(ANN)), 'wrong-credentials');
+  assert.equal(await resultOf(w.at().logIn(other)), 1);
+});
+
+test('of two codes for one address, only the first that comes back makes a player', async () => {
+  const w = new MailingWorld();
+  const [first, second] = [await w.code('verify'), await w.code('verify')];
+  assert.equal(await resultOf(w.at().signUp({ ...ANN, code: first })), 1);
+  assert.equal(await resultOf(w.at().signUp({ ...NEW, code: second })), 'email-taken');
+});
+
+test('known and unknown addresses get the same answers, up to the same limit', async () => {
+  const w = new MailingWorld();
+  (await w.signUp()).session.close();
+  w.tiny.clock.advance(MAILS_TO_ADDRESS.everyMs);
+  const answers = async (to: string): Promise<readonly string[]> => {
+    const all = [];
+    for (const purpose of ['verify', 'reset'] as const)
+      for (let times = 0; times <= MAILS_TO_ADDRESS.burst; times++) all.push(await w.ask(purpose, to));
+    return all;
+  };
+  const known = await answers(email);
+  assert.deepEqual(known.slice(0, 4), ['done', 'done', 'done', 'too-many-mails']);
+  assert.deepEqual(await answers('bob@example.com'), known);
+  const kinds = new Set(w.mails.slice(1).map(({ to, purpose, code }) => `${to[0]} ${purpose} ${code !== null}`));
+  assert.deepEqual([...kinds], ['a taken false', 'a reset true', 'b verify true']);
+});
+
+test("a stranger's requests and guesses don't stop the owner's code", async () => {
+  const w = new MailingWorld();
+  const code = await w.code('verify');
+  while ((await w.ask('verify')) === 'done');
+  const wrong = `${code.startsWith('0') ? 1 : 0}${code.slice(1)}`;
+  for (let times = 0; times < 2 * GUESSES_MAX; times++)
+    assert.equal(await resultOf(w.at().signUp({ ...NEW, code: wrong })), 'wrong-code');
+  assert.equal(await resultOf(w.at().signUp({ ...ANN, code })), 1);
+});
+
+test('a code ends after five wrong guesses, and after an hour', async () => {
+  const w = new MailingWorld();
+  const [guessed, late] = [await w.code('verify'), await w.code('verify')];
+  for (let times = 0; times < GUESSES_MAX; times++)
+    await resultOf(w.at().signUp({ ...ANN, code: `${guessed.slice(0, 4)}-0000-0000-000${times}` }));
+  assert.equal(await resultOf(w.at().signUp({ ...ANN, code: guessed })), 'wrong-code');
+  w.tiny.clock.advance(MAILED_CODE_MS);
+  assert.equal(await resultOf(w.at().signUp({ ...ANN, code: late })), 'wrong-code');
+});
+
+test('one connection and one network get only so many mails', async () => {
+  const w = new MailingWorld();
+  let asked = 0;
+  const link = (address: string) => Object.assign(w.tiny.link(), { address });
+  const ask = async (from: ReturnType<typeof link>) =>
+    (await from.call('account.sendCode', { email: `a${asked++}@example.com`, purpose: 'verify' }))['kind'];
+  const one = link('192.0.2.1');
+  while ((await ask(one)) === 'done');
+  assert.equal(w.mails.length, 5);
+  while ((await ask(link('192.0.2.1'))) === 'done');
+  assert.equal(w.mails.length, MAILS_FROM_NETWORK.burst);
+  assert.equal(await ask(link('192.0.2.2')), 'done');
+});
+
+test('a text that is not one plain address gets no mail', async () => {
+  const w = new MailingWorld();
+  const breaks = [`${email}\r\nBcc: eve@example.com`, `${email}\n`, `\r${email}`, `${email}\u2028`, `${email}\0`];
+  const others = ['', 'ann', `${email},eve@example.com`, `Ann <${email}>`, `"a b"@example.com`, '\u212Aim@example.com'];
+  for (const to of [...breaks, ...others]) assert.equal(await w.ask('verify', to), 'bad-email', JSON.stringify(to));
+  assert.deepEqual(w.mails, []);
+});
+
+test('a sign-up and a reset whose answers are lost still let the player in', async () => {
+  const w = new MailingWorld();
+  const once = (call: string) => {
+    let left = 1;
+    return w.at(memoryStore(), (text) => text.includes(call) && left-- > 0);
+  };
+  assert.equal(await resultOf(once('registerByEmail').signUp({ ...ANN, code: await w.code('verify') })), 1);
+  assert.equal(await resultOf(once('resetPassword').resetPassword({ ...NEW, code: await w.code('reset') })), 1);
+});
+
+test('no entry has a code or an address that somebody only asked for', async () => {
+  const [w, entries] = [new MailingWorld(), [] as string[]];
+  w.tiny.group('auth').conduct = (command) => (entries.push(Buffer.from(command).toString('latin1')), 'apply');
+  const code = await w.code('verify');
+  assert.doesNotMatch(entries.join(), /example\.com/);
+  await resultOf(w.at().signUp({ ...ANN, code }));
+  assert.ok(entries.length > 1 && !entries.join().includes(code.slice(5)));
+});
+
+test('a mailer that throws changes no answer, and the log has neither its message nor the code', async () => {
+  const w = new MailingWorld(({ to, code }) => assert.fail(`can't send ${code} to ${to}`));
+  for (let times = 0; times < 3; times++) assert.equal(await w.ask('verify'), 'done');
+  w.tiny.clock.advance(10_000);
+  assert.match(JSON.stringify(w.tiny.troubles.list()), /failed to send the last 3 mails/);
+  const logged = JSON.stringify(w.tiny.logger.lines.filter(({ event }) => event === 'effect-failed'));
+  assert.match(logged, /email\.send.*its function threw/);
+  assert.doesNotMatch(logged, /example\.com|can't send/);
+});
+
+test('a world without the option, and a gateway of 0.3.0, refuse with no-email', async () => {
+  const old = new TinyGateway();
+  for (const call of ['sendCode', 'logInByEmail'])
+    old.answers.set(`account.${call}`, { kind: 'rejected', reason: 'unknown-call' });
+  for (const WebSocket of [socketTo(new TinyWorld()), old.Socket]) {
+    const entrance = connect<unknown>('ws://127.0.0.1:7408', { WebSocket });
+    assert.equal(reasonOf(await entrance.sendCode({ email, purpose: 'reset' })), 'no-email');
+    assert.equal(await resultOf(entrance.logIn(ANN)), 'no-email');
+  }
+  assert.throws(() => world({}, { apiLevel: 3, stock: [], email: { send() {} } }), /needs a newer API level/);
+});

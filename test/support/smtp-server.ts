@@ -1,0 +1,37 @@
+// A real SMTP server on loopback, which demands a log-in and keeps the mails that it gets.
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+import { SMTPServer } from 'smtp-server';
+import { freeBasePort } from './free-base-port.ts';
+import type { Ending } from './players.ts';
+
+export const SMTP_PASSWORD = 'the p@ssword of the mail server';
+
+export interface ReceivedMail {
+  readonly to: readonly string[];
+  /** The headers and the body. */
+  readonly text: string;
+}
+
+/** With `secure`, it has a certificate that nobody trusts. */
+export async function startSmtpServer(t: Ending, secure = false): Promise<{ url: string; mails: ReceivedMail[] }> {
+  const mails: ReceivedMail[] = [];
+  const server = new SMTPServer({
+    secure,
+    allowInsecureAuth: true,
+    disableReverseLookup: true,
+    onAuth: ({ username, password }, _session, answer) =>
+      password === SMTP_PASSWORD ? answer(null, { user: username }) : answer(new Error('wrong password')),
+    onData: (stream, { envelope }, answer) =>
+      void text(stream).then((whole) => {
+        mails.push({ to: envelope.rcptTo.map(({ address }) => address), text: whole });
+        answer(null);
+      }),
+  });
+  // A client that refuses the certificate breaks the connection.
+  server.on('error', () => {});
+  const port = await freeBasePort();
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  t.after(() => new Promise<void>((resolve) => server.close(() => resolve())));
+  return { url: `smtp${secure ? 's' : ''}://game:${encodeURIComponent(SMTP_PASSWORD)}@127.0.0.1:${port}`, mails };
+}
