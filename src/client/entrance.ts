@@ -365,7 +365,7 @@ const refusals: ReadonlyMap<string, string> = new Map<EnterRefusal | EmailRefusa
   ['no-email', 'this world has no log-ins by e-mail'],
   ['bad-email', 'this is no e-mail address'],
   ['email-taken', 'another player has this address'],
-  ['wrong-credentials', 'no player has this name and password'],
+  ['wrong-credentials', "this player has another password, or doesn't exist"],
   ['bad-arguments', 'no account can have this name or password'],
   ['world-full', 'the world has no room for another player'],
   ['signed-out', 'this device was signed out. Show your log-in form, or call enter() again for a new guest'],

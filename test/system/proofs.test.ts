@@ -396,6 +396,17 @@ test('the audit log has no line for a log-in, and none with a proof', () => {
   assert.deepEqual(facts, ['accounts', 'accounts', 'moderation.list', 'proofs.cautions']);
 });
 
+test("a log-out ends its own session and device, and never another player's device", () => {
+  const desk = new Desk();
+  const ada = desk.session('identify', { ...steam, device: device('phone') });
+  const bob = desk.session('identify', { ...google, device: device('laptop') });
+  const leaving = { player: ada.player, session: ada.session, device: digest('laptop') };
+  assert.equal(desk.reason('logOut', leaving), 'done');
+  assert.equal(desk.reason('logOut', leaving), 'session-ended');
+  assert.equal(desk.reason('logInByDevice', keyOf('phone', 1)), 'signed-out');
+  assert.equal(desk.proofsOf(bob.player).devices.length, 1);
+});
+
 test('each refusal that is declared was answered above, and no other', () => {
   for (const caller of ['service', 'operator'] as const) {
     for (const [call, answers] of answersOf(proofs, caller)) {
@@ -403,6 +414,13 @@ test('each refusal that is declared was answered above, and no other', () => {
       assert.deepEqual(new Set(reasons), answers, call);
     }
   }
+});
+
+test('a log that copies of 0.3.0 may follow knows no log-out', () => {
+  const desk = new Desk(unrevisedMachine);
+  const { player, session } = desk.session('identify', { ...steam, device: device('phone') });
+  assert.equal(desk.reason('logOut', { player, session, device: null }), 'unknown-call');
+  assert.equal(desk.proofsOf(player).devices.length, 1);
 });
 
 test("staff see a player's ban, however many sessions the player has ended", () => {

@@ -50,6 +50,7 @@ test('calls of players are described with what they take, return and may be refu
     'changePassword',
     'proofs',
     'endDevice',
+    'logOut',
   ]);
   assert.deepEqual(Object.keys(features.position.calls), ['enter', 'leave', 'of', 'scene']);
   assert.equal(features.accounts, undefined, 'services alone call it');
