@@ -50,6 +50,7 @@ import { isRevised } from '../world/core/revision.ts';
 import { homeHooksOf } from '../world/division/home-hooks.ts';
 import { SERVICE_SESSIONS } from '../wire/calls/command.ts';
 import { dealRefusal, guardRefusal } from '../world/ledger/trade-limits.ts';
+import { watchedHoldings } from './watched-holdings.ts';
 
 /** In a world whose file has no options, every player starts with this gold and these items. */
 export const FIRST_GOLD = 1_000;
@@ -94,6 +95,7 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
     },
     of: query('operator', holdingsOf, (ledger: Ledger, { player }) => readOf(ledger, player)),
     audit: countedAudit,
+    ...watchedHoldings(myHoldings.value, readOf),
   },
   events: [
     taker(consumeItem, (ledger: Ledger, request, context) => {

@@ -118,10 +118,10 @@ test('a query says whether players can watch it, and a table which columns they 
     herbs: table({ id: t.id, place: t.place.seen, kind: t.text(9).seen, worth: t.int }),
     secrets: table({ id: t.id }),
   }).commandsBy('operator', { weed: () => null });
-  const { holdings, mail, garden: shown } = featuresOfWorld(world({ garden }));
+  const { holdings, trade, mail, garden: shown } = featuresOfWorld(world({ garden }));
   assert.deepEqual(
-    [holdings.calls.mine.isWatchable, mail.calls.mine.isWatchable, mail.calls.send.isWatchable],
-    [false, true, undefined],
+    [holdings.calls.mine, trade.calls.offers, mail.calls.mine, mail.calls.send].map(({ isWatchable }) => isWatchable),
+    [true, false, true, undefined],
   );
   assert.deepEqual(
     [Object.keys(shown.tables), shown.tables.herbs.seen, mail.tables.letters.seen],

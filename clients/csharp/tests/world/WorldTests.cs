@@ -126,7 +126,7 @@ namespace BlueMarble.Tests
             Equal("bad-arguments", (await ann.CallAsync("auction.open", JsonValue.Object().With("title", "half \ud83d"))).Reason);
             var reasons = new List<string>();
             ann.Watch("pets.all", null, shown => reasons.Add(shown.Reason));
-            ann.Watch("holdings.mine", null, shown => reasons.Add(shown.Reason));
+            ann.Watch("trade.offers", null, shown => reasons.Add(shown.Reason));
             await Until("both watches are refused", () => reasons.Contains("unknown-call") && reasons.Contains("not-watchable"));
             Equal(ClientState.Ready, ann.State);
         }
