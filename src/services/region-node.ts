@@ -25,6 +25,7 @@ import { openFinder } from './gateway/gateway-finder.ts';
 import { MailSender } from './gateway/mail-sender.ts';
 import { mailerOf } from '../world/core/world-setup.ts';
 import { Identities } from './gateway/identities.ts';
+import { CatchUps } from './gateway/catch-ups.ts';
 import { LiveQueries } from './gateway/live-queries.ts';
 import { Profiles } from './gateway/profiles.ts';
 import { openOutsideCalls, openRegionCalls, openSanctions } from './log-lists.ts';
@@ -315,7 +316,7 @@ function openGateway(
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: ports.parcelOf, isLand });
   const visits = new Visits({ clock, node: self, calls });
-  const live = openLiveQueries(setting, { calls, regional, presences, survey }, zones);
+  const watching = openLiveQueries(setting, { calls, regional, presences, survey }, { zones, route: asked });
   const sanctions = openSanctions(setting, { clock, calls });
   const keys = { guard: accounts.guard, issued: new IssuedKeys(setting, asked) };
   const outside = openOutsideCalls(setting, { calls, ...keys, clock, survey, shards, profiles, zones });
@@ -337,7 +338,7 @@ function openGateway(
     profiles,
     arrive,
     survey,
-    live,
+    ...watching,
     visits,
     subscriptions: setting.links?.subscriptions,
     sanctions,
@@ -361,10 +362,12 @@ function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {
 }
 
 function openLiveQueries(
-  { topology, ports: { clock }, releases }: NodeSetting,
+  setting: NodeSetting,
   { calls, regional, presences, survey }: Pick<Gateway['parts'], 'calls' | 'regional' | 'presences' | 'survey'>,
-  zones: ZoneRouting,
-): LiveQueries {
+  { zones, route }: { readonly zones: ZoneRouting; readonly route: AskingRoute },
+): Pick<Gateway['parts'], 'live' | 'catchUps'> {
+  const { topology, releases } = setting;
+  const { clock } = setting.ports;
   const regions = namedRegions(topology);
   const regionFor = (player: PlayerId, name: string | null): number | undefined =>
     name === null ? regional.hears(player) : regions.find((region) => region.name === name)?.number;
@@ -374,7 +377,7 @@ function openLiveQueries(
   const live = new LiveQueries({ clock, calls, canTravel, regionFor, zoneFor, zones, isBetweenRegions, survey });
   // Copies of the store report no change when a node returns with other code.
   releases?.watch(() => live.codeChanged());
-  return live;
+  return { live, catchUps: new CatchUps({ clock, route, calls, live, regionFor, topology: () => setting.topology }) };
 }
 
 function openAccounts(

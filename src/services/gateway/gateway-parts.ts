@@ -8,6 +8,7 @@ import type { NearPushes } from '../space/near-pushes.ts';
 import type { Presences } from '../space/presences.ts';
 import type { Sights } from '../space/sights.ts';
 import type { Accounts } from './accounts.ts';
+import type { CatchUps } from './catch-ups.ts';
 import type { GatewayFinder } from './gateway-finder.ts';
 import type { LiveQueries } from './live-queries.ts';
 import type { Profiles } from './profiles.ts';
@@ -33,6 +34,8 @@ export interface GatewayParts {
   readonly finder?: GatewayFinder | undefined;
   /** Queries that players watch. */
   readonly live: LiveQueries;
+  /** Brings watches up to date with their player's commands. It's absent only in tests of single parts. */
+  readonly catchUps?: CatchUps | undefined;
   readonly sanctions: Sanctions;
   /** Puts the parcel into the arguments of a call about a place; throws `InvalidInputError` where they name none. */
   readonly survey: Survey;

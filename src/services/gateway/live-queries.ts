@@ -16,12 +16,12 @@ import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { type QueryWay, wayOf } from '../../wire/economy/query-ways.ts';
 import { NEWS_EVERY_MS } from '../../wire/clients/live-news.ts';
-import { unwatchArgs, WATCH, watchArgs, type WatchRefusal } from '../../wire/clients/live-queries.ts';
+import { unwatchArgs, WATCH, watchArgs, WATCHES_MAX, type WatchRefusal } from '../../wire/clients/live-queries.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import type { NewsMessage } from '../../wire/peers/peer.ts';
 import type { Infer } from '../../wire/schema.ts';
 import { UNDER_WAY } from '../../wire/zones/zones.ts';
-import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
+import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
 import { type Gathering, isRedirect, nextLogOf, type Redirect } from '../calls/zone-calls.ts';
 import { askNews, askResult, shownOf } from './live-asks.ts';
 import { longNameOf } from './live-frames.ts';
@@ -53,8 +53,6 @@ const REST = 20;
  * sent them whole.
  */
 const KEPT_MAX: number = 64 * 1024 * 1024;
-/** Of one link: a page shows a few. */
-const WATCHES_MAX = 64;
 /** A watch that still lacks a slot after so many runs is unavailable, and then runs once a second. */
 const STEPS_MAX = 12;
 const RETRY_AFTER_MS = 1_000;
@@ -90,6 +88,7 @@ export class LiveQueries {
   #left = FRAMES_MAX;
   #refillsAtMs = 0;
   #numbers = 0;
+  #runs = 0;
 
   constructor(options: LiveQueriesOptions) {
     this.#o = options;
@@ -152,6 +151,7 @@ export class LiveQueries {
       number: 0,
       knows,
       usedUntilMs: former?.usedUntilMs ?? 0,
+      caughtUpAt: former?.caughtUpAt ?? 0,
       query: undefined,
       settle,
     };
@@ -170,6 +170,40 @@ export class LiveQueries {
     this.#leave(watch);
     // Each call gets an answer, also if its first result never came.
     watch.settle?.(done(null));
+    for (const wait of [...(watch.waits ?? [])]) if (watch.waits?.delete(wait)) wait.ended(false);
+  }
+
+  watchesStore(watcher: Watcher): boolean {
+    const mine = this.#watches.get(watcher)?.values();
+    return mine?.some(({ read }) => 'call' in read && isOfStore(read.call)) === true;
+  }
+
+  watchOf(watcher: Watcher, as: number): Watch | undefined {
+    return this.#watches.get(watcher)?.get(as);
+  }
+
+  /** Calls `ended` once the watch has been sent a result that was read from now on. Returns what ends the wait. */
+  refresh(watch: Watch, ended: (isFresh: boolean) => void): () => void {
+    const wait = { run: this.#runs + 1, ended };
+    if (watch.query !== undefined) this.#review(watch);
+    const { query } = watch;
+    if (query === undefined) ended(false);
+    else {
+      (watch.waits ??= new Set()).add(wait);
+      query.awaited.add(watch);
+      this.#serveAwaited(query);
+      this.#goOn();
+    }
+    return () => void watch.waits?.delete(wait);
+  }
+
+  /** A query that is under way comes back here when it has been sent. */
+  #serveAwaited(query: LiveQuery): void {
+    if (query.isUnderWay || !query.endWaits() || !('source' in query.asked) || query.seen === undefined) return;
+    if (this.#queries.get(query.key) !== query) return;
+    query.asked.source.hurry(query, query.readyAtMs);
+    if (query.readyAtMs <= this.#o.clock.monotonicMs()) this.#askSoon(query);
+    this.#lookAt(0);
   }
 
   /** The link has ended. */
@@ -270,6 +304,7 @@ export class LiveQueries {
     query.add(watch);
     if (query.isMissed) this.#askSoon(query);
     else if (query.isBehind) this.#behind.add(query);
+    if (query.awaited.size > 0) this.#serveAwaited(query);
     this.#lookAt(0);
   }
 
@@ -386,6 +421,7 @@ export class LiveQueries {
     const { player } = first.watcher;
     query.isUnderWay = true;
     const askedAtMs = this.#o.clock.monotonicMs();
+    const run = ++this.#runs;
     askResult(this.#o.calls, asked, first, (outcome, epoch) => {
       query.isUnderWay = false;
       if (this.#queries.get(query.key) !== query) return;
@@ -393,13 +429,17 @@ export class LiveQueries {
       if (looked === undefined) return this.#retry(query, source, player, outcome);
       const { isOwn, isTimed, reads, maxAgeMs } = looked;
       const shown = this.#placed(query, { isOwn, player });
-      if (shown === undefined || shown.isUnderWay) return;
+      if (shown === undefined || shown.isUnderWay || shown.run > run) return;
       for (const watch of first.place?.steps ? shown.watches : []) watch.place &&= { log: watch.place.log, steps: 0 };
       const order = 'order' in outcome ? (outcome.order ?? 0) : 0;
       const nowMs = this.#o.clock.monotonicMs();
       const workedMs = Math.max(0, nowMs - askedAtMs - source.answeredInMs);
       // A single slow answer may have waited for an election.
-      const restsUntilMs = Math.max(askedAtMs + maxAgeMs, nowMs + REST * Math.min(workedMs, shown.workedMs));
+      const restedMs = nowMs + REST * Math.min(workedMs, shown.workedMs);
+      const restsUntilMs = Math.max(askedAtMs + maxAgeMs, restedMs);
+      // Each run of a shared query may send frames to thousands.
+      shown.readyAtMs = Math.max(restedMs, shown.watches.size > 1 ? askedAtMs + LOOK_MS : 0);
+      shown.run = run;
       const holdsMs = outcome.kind === 'done' ? (isTimed ? TIMED_MS : Infinity) : THROWN_MS;
       shown.workedMs = workedMs;
       source.readClocks(nowMs, this.#o.clock.wallMs());
@@ -483,6 +523,7 @@ export class LiveQueries {
     this.#kept += query.kept;
     if (query.isBehind || query.isMissed) this.#behind.add(query);
     if (this.#behind.size > 0) this.#lookAt(0);
+    if (query.awaited.size > 0) this.#serveAwaited(query);
     if (!('source' in query.asked)) return;
     query.asked.source.follow(query);
     this.#lookAt(query.asked.source.dueMs);

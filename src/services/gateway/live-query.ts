@@ -5,6 +5,7 @@
 //    has more than `UNREAD_MAX` and one frame waiting.
 // 2. Then they get the changes since the result that they have, or the whole new one if that is shorter.
 // 3. A watch that has used up its share of characters is behind, too.
+// 4. A watch that has caught up never gets a result from an earlier run, even if it moves to another query.
 import type { Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { ChangeFrames, frameOf, type Result, resultOf, type Shown, type WholeResult } from './live-frames.ts';
@@ -41,6 +42,17 @@ export interface Watch {
   query: LiveQuery | undefined;
   /** Answers the call to watch; `undefined` once it is answered. */
   settle: ((outcome: Outcome<null>) => void) | undefined;
+  /** The watch has caught up with this run of the gateway. */
+  caughtUpAt: number;
+  /** These wait for a result from a later run. */
+  waits?: Set<FreshWait>;
+}
+
+export interface FreshWait {
+  /** The result must come from this run of the gateway, or a later one. */
+  readonly run: number;
+  /** Gets `false` if the watch has ended first. */
+  ended(isFresh: boolean): void;
 }
 
 /** From one result to the next. */
@@ -61,6 +73,12 @@ export class LiveQuery {
   seen: Seen | undefined;
   /** The log took so long for the latest run, without the way there and back. */
   workedMs = 0;
+  /** Numbers the run that gave the result, among all runs of the gateway. */
+  run = 0;
+  /** Even a player who waits gets no run before this time. */
+  readyAtMs = 0;
+  /** These watches wait to catch up. */
+  readonly awaited: Set<Watch> = new Set();
   readonly #clock: Clock;
   readonly #watches = new Set<Watch>();
   readonly #behind = new Set<Watch>();
@@ -79,6 +97,8 @@ export class LiveQuery {
     this.number = o.number;
     this.asked = o.asked;
     this.key = o.key;
+    // The gateway's own refusal is always current.
+    if ('refused' in o.asked) this.run = Infinity;
   }
 
   get watches(): ReadonlySet<Watch> {
@@ -120,13 +140,31 @@ export class LiveQuery {
     watch.query = this;
     this.#watches.add(watch);
     this.#behind.add(watch);
+    if (watch.waits?.size || watch.caughtUpAt > this.run) this.awaited.add(watch);
     if (this.#result !== undefined) this.#serve(watch, this.#result);
   }
 
   remove(watch: Watch): void {
     this.#watches.delete(watch);
     this.#behind.delete(watch);
+    this.awaited.delete(watch);
     watch.query = undefined;
+  }
+
+  /** Ends the waits that have been sent their result. Returns whether some need another run. */
+  endWaits(): boolean {
+    let needsRun = false;
+    for (const watch of [...this.awaited]) {
+      needsRun ||= watch.caughtUpAt > this.run;
+      for (const wait of [...(watch.waits ?? [])]) {
+        needsRun ||= wait.run > this.run;
+        if (wait.run > this.run || this.#behind.has(watch) || !watch.waits?.delete(wait)) continue;
+        watch.caughtUpAt = Math.max(watch.caughtUpAt, wait.run);
+        wait.ended(true);
+      }
+      if (!watch.waits?.size && watch.caughtUpAt <= this.run) this.awaited.delete(watch);
+    }
+    return needsRun;
   }
 
   /** Each step sends one frame, so that a gateway does other work between thousands. The result is there at once. */
@@ -168,7 +206,7 @@ export class LiveQuery {
   /** False if they can't read it now. */
   #serve(watch: Watch, result: Result): boolean {
     const { as, number, settle } = watch;
-    if (result.whole === undefined) return false;
+    if (result.whole === undefined || watch.caughtUpAt > this.run) return false;
     watch.settle = undefined;
     settle?.({ kind: 'done', value: null });
     for (const { to, text } of this.#stepsFrom(watch.knows, { ...result, whole: result.whole })) {

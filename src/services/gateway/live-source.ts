@@ -124,6 +124,13 @@ export class LiveSource implements SourceOptions {
     query.seen = { order: 0, epoch: undefined, reads: [], untilMs: OUTDATED, restsUntilMs };
   }
 
+  /** Has the query run again by this time, even if nothing has changed. */
+  hurry({ seen }: SeenQuery, atMs: number): void {
+    if (seen === undefined) return;
+    seen.restsUntilMs = Math.min(seen.restsUntilMs, atMs);
+    this.#outdate(seen);
+  }
+
   remove(query: SeenQuery): void {
     this.record(query, undefined);
     this.queries.delete(query);

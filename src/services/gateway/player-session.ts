@@ -31,7 +31,7 @@ import {
   playerFramesIn,
 } from '../../wire/clients/player.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
-import { UNWATCH, WATCH } from '../../wire/clients/live-queries.ts';
+import { CATCH_UP, UNWATCH, WATCH } from '../../wire/clients/live-queries.ts';
 import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
 import type { Entrant } from './accounts.ts';
 import { Arrival } from './arrival.ts';
@@ -243,6 +243,8 @@ export class PlayerSession implements Viewer {
       case WATCH:
       case UNWATCH:
         return this.#watch(frame);
+      case CATCH_UP:
+        return this.#catchUp(frame);
       default: {
         const call = this.#gateway.parts.calls.find(frame.call);
         const refusal = refusedToPlayers(call);
@@ -357,6 +359,16 @@ export class PlayerSession implements Viewer {
   #watch({ id, call, args }: PlayerFrame): void {
     if (this.#identity === undefined) return this.#refuse(id, 'not-logged-in');
     this.#gateway.parts.live.asked(this, { call, args }, (outcome) => this.#answer(id, outcome));
+  }
+
+  #catchUp({ id, args }: PlayerFrame): void {
+    const { catchUps } = this.#gateway.parts;
+    if (catchUps === undefined) return this.#refuse(id, 'unknown-call');
+    if (this.#identity === undefined) return this.#refuse(id, 'not-logged-in');
+    const ask = (): void => catchUps.asked(this, args, (outcome) => this.#answer(id, outcome));
+    // This node's copy of the store may lack what the player has done at their former gateway.
+    if (this.#arrival !== undefined && this.#gateway.parts.live.watchesStore(this)) this.#arrival.after(ask);
+    else ask();
   }
 
   #position(frame: PlayerFrame): void {

@@ -34,6 +34,13 @@ export class TokenBucket {
     if (this.#level >= 0) return 'admitted';
     return this.#level >= -debtMax * 1_000 ? 'over' : 'flood';
   }
+
+  /** Takes a token if there is one. A refusal leaves no debt. */
+  tryTake(nowMs: number): boolean {
+    const isAdmitted = this.take(nowMs) === 'admitted';
+    if (!isAdmitted) this.#level += 1_000;
+    return isAdmitted;
+  }
 }
 
 // One player's pace in the calls that have one: asked too fast, they are not passed on. A session has one. The log holds

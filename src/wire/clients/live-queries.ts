@@ -9,6 +9,12 @@ import { boolean, integer, type Infer, list, nothing, nullable, object, octets, 
 export const WATCH = 'watch';
 /** Ends that. */
 export const UNWATCH = 'unwatch';
+/** Brings watches up to date with the commands that have had their answers. */
+export const CATCH_UP = 'catchUp';
+/** A link watches at most so many queries. A page shows a few. */
+export const WATCHES_MAX = 64;
+/** One `catchUp` names at most so many commands. */
+export const AFTER_MAX = 16;
 
 const ARGS_BYTES_MAX: number = 64 * 1024;
 /** An answer has at most 60,000 characters, and a row at least one. */
@@ -61,6 +67,12 @@ export const watchArgs = object({
   edits: nullable(boolean()),
 });
 export const unwatchArgs = object({ as: count });
+/** `watches` has the client's numbers. `after` names the commands whose events must have run too, with their regions. */
+export const catchUpArgs = object({
+  watches: list(count, WATCHES_MAX),
+  after: list(object({ call: text(1, CALL_NAME_MAX), region: nullable(text(1, REGION_MAX)) }), AFTER_MAX),
+});
+export type CatchUp = Infer<typeof catchUpArgs>;
 
 // What a gateway sends to a client that watches a query, and the calls by which the client says so. No call of a feature
 // is named like those of a gateway: it would have a dot.

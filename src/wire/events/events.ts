@@ -79,6 +79,19 @@ export const trimEvents = shape(taken, nothing, []);
 /** The next batch for each destination that has any waiting, the busy ones left out. */
 export const pendingEvents = shape(wanted, list(batch, LOG_NUMBER_MAX), []);
 
+/** A log names only so many of the events that wait in it, the oldest first. */
+export const WAITING_NAMED_MAX = 256;
+const progress = object({
+  /** Lists the logs that have lately got events, each with the last one that it hasn't acknowledged, or 0. */
+  sent: list(taken, LOG_NUMBER_MAX),
+  taken: list(object({ origin: log, upTo: count }), LOG_NUMBER_MAX),
+  /** A divided log has taken these events, and runs them when their rows arrive. */
+  waiting: list(count, WAITING_NAMED_MAX),
+});
+export type EventProgress = Infer<typeof progress>;
+/** Gateways ask it to learn when a command's events have run. */
+export const eventProgress = shape(nothing, progress, []);
+
 /**
  * Extends an event's schema with an optional `command`: the ID of the command that caused the event. It also reads
  * events without one.

@@ -26,6 +26,8 @@ export interface EventDivision {
   ): Result | undefined;
   /** Returns whether events of this name come again, so that the log needn't keep one that it can't take. */
   comesAgain(event: string): boolean;
+  /** Names the events that the log has taken and not run yet, the oldest first. */
+  waitingEvents(): IteratorObject<number>;
 }
 
 export interface DivisionService {

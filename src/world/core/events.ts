@@ -19,11 +19,13 @@ import {
   deliverAfter,
   deliverEvents,
   type EventBatch,
+  eventProgress,
   type EventShape,
   openEvent,
   pendingEvents,
   trimEvents,
   type EventCursor,
+  WAITING_NAMED_MAX,
 } from '../../wire/events/events.ts';
 import { isMirrorEvent } from '../../wire/events/mirrors.ts';
 import { integer } from '../../wire/schema.ts';
@@ -40,6 +42,8 @@ import { nestedContextOf, type Redeliver } from './nested-context.ts';
 import { type BoundTaker, divisionIn } from './event-division.ts';
 
 export const EVENTS = 'events';
+/** An acknowledged event may still wait in its log, or travel on. A failover on its way takes less than this. */
+const LATELY_MS = 30_000;
 
 export interface EventState {
   readonly undoLog: UndoLog;
@@ -106,6 +110,13 @@ export function eventsFeature(number: number, bound: readonly BoundTaker[], keep
     queries: {
       pending: query('service', pendingEvents, ({ outboxes }: EventState, wanted) =>
         done(outboxes.batches(wanted).map((batch) => ({ origin: number, ...batch }))),
+      ),
+      progress: query('service', eventProgress, ({ outboxes, cursors }: EventState, _none, { here, nowMs }) =>
+        done({
+          sent: outboxes.sentSince(nowMs - LATELY_MS),
+          taken: [...cursors],
+          waiting: (here && divisionIn({ here }))?.waitingEvents().take(WAITING_NAMED_MAX).toArray() ?? [],
+        }),
       ),
       skipped: query('service', skippedEvents, ({ skipped }: EventState) => done(skipped.counts())),
     },

@@ -14,7 +14,8 @@ export interface NamedCall {
   readonly feature: Pick<
     Feature,
     'name' | 'promise' | 'stockName' | 'stockTraits' | 'slots' | 'shownTables' | 'playerTables' | 'seesPlaces'
-  >;
+  > &
+    Partial<Pick<Feature, 'needs'>>;
   readonly mode: 'command' | 'query';
   readonly by: Caller;
   readonly args: Schema<unknown>;

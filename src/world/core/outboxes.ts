@@ -95,6 +95,13 @@ export class Outboxes {
     return serialMs(this.lastNumber(to));
   }
 
+  /** Lists the logs that lack events, or have got some since this time. `upTo` is 0 if a log has acknowledged all. */
+  sentSince(sinceMs: number): { to: number; upTo: number }[] {
+    return [...this.#boxes]
+      .map(([to, { always, latest, lastNumber }]) => ({ to, upTo: always.size + latest.size > 0 ? lastNumber : 0 }))
+      .filter(({ to, upTo }) => upTo > 0 || this.lastMs(to) >= sinceMs);
+  }
+
   /** Returns whether an event that must arrive has waited for this log since this time. */
   waitsSince(to: number, sinceMs: number): boolean {
     const { always } = this.#boxes.get(to) ?? EMPTY;

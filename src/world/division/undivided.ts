@@ -82,6 +82,10 @@ export class Undivided implements Division {
     return event === homeFound.name;
   }
 
+  waitingEvents(): IteratorObject<number> {
+    return [].values();
+  }
+
   get queryGuard(): QueryGuard | undefined {
     return undefined;
   }

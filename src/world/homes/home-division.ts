@@ -102,6 +102,13 @@ export class HomeDivision extends ShardDivision {
     return homes.take(event, run.bind(undefined, bound, body, context));
   }
 
+  /** A late job waits for a shard that is away, without a limit. So nobody waits for it. */
+  override waitingEvents(): IteratorObject<number> {
+    return Iterator.from(this.#holder.hooks?.shard.state.jobs ?? [])
+      .filter(({ work: { kind }, isLate }) => !isLate && (kind === 'event' || kind === 'request'))
+      .map(({ id }) => id);
+  }
+
   override get queryGuard(): HomeLog | undefined {
     return this.#holder.hooks;
   }

@@ -56,6 +56,10 @@ export class ZoneDivision extends Undivided {
     return this.#log.take(bound.feature.name, context.origin, body, run.bind(undefined, bound, body, context));
   }
 
+  override waitingEvents(): IteratorObject<number> {
+    return Iterator.from(this.#log.zone.state.waiting).map(({ id }) => id);
+  }
+
   override get queryGuard(): ZoneLog {
     return this.#log;
   }

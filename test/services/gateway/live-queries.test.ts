@@ -169,7 +169,7 @@ test("what can't be watched is refused with a reason, and nobody else notices", 
   assert.equal(await reasonOf('notes.none'), 'unknown-call');
   assert.equal(await reasonOf('notes.$run'), 'not-allowed');
   assert.equal(await reasonOf('notes.write', { args: { text: 'x' } }), 'not-watchable');
-  assert.equal(await reasonOf('holdings.mine'), 'not-watchable');
+  assert.equal(await reasonOf('trade.offers'), 'not-watchable');
   assert.equal(await reasonOf('notes.all', { args: { page: 1 } }), 'bad-arguments');
   assert.equal(await reasonOf('notes.all', { as: 'one' }), 'bad-arguments');
   assert.equal((await watch(ann.link, 'notes.all'))['kind'], 'done');
@@ -276,4 +276,22 @@ test('only a client that asks gets edits, and their short name continues a watch
   assert.deepEqual([long?.gone, long?.put], [[1], [[1, { page: 2, writer: 2, text: 'new' }]]]);
   await watch(eve.link, 'notes.all', { state, edits: true });
   assert.deepEqual(watched(eve.link), [{ as: 1, watch: number, state: long?.state }]);
+});
+
+test('catchUp answers after the fresh result, names unknown watches, and limits a flood', async () => {
+  const { tiny } = notesWorld();
+  const [ann] = await players(tiny, 1);
+  assert.ok(ann);
+  const catchUp = (args: Json): Promise<Json> => ann.link.call('catchUp', args);
+  assert.equal((await tiny.link().call('catchUp', { watches: [], after: [] }))['reason'], 'not-logged-in');
+  assert.equal((await catchUp({ watches: 'all', after: [] }))['reason'], 'bad-arguments');
+  await watch(ann.link, 'notes.all', { as: 1 });
+  const after = [{ call: 'notes.none', region: 'nowhere' }];
+  assert.deepEqual((await catchUp({ watches: [1, 9], after }))['value'], [9]);
+  const watches = Array.from({ length: 60 }, (_, place) => place + 2);
+  for (const as of watches) await watch(ann.link, 'notes.all', { as });
+  const ids = Array.from({ length: 5 }, () => ann.link.send({ call: 'catchUp', args: { watches, after: [] } }));
+  await tiny.clock.live(SEEN_MS);
+  const behind = ids.map((id) => (ann.link.outcome(id)?.['value'] as readonly number[]).length);
+  assert.deepEqual(behind, [0, 0, 0, 0, 5 * 60 - 256]);
 });
