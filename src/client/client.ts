@@ -94,6 +94,11 @@ export class Client {
     return this.#connection.session.isReached;
   }
 
+  /** The region that gets regional calls now, unless they name another one. */
+  get region(): string | undefined {
+    return this.#connection.session.region;
+  }
+
   /** The player's position in the log-in queue, with 1 for the next. It's `undefined` if the player isn't waiting. */
   get place(): number | undefined {
     return this.#connection.session.place;

@@ -4,9 +4,10 @@
 // It knows no world. `world-calls.ts` says to the compiler what there is, and the carrier refuses the rest.
 import { CallError } from './call-error.ts';
 import { type CallOptions, NO_OPTIONS } from './calls.ts';
+import type { Guesses, MadeCall } from './guesses.ts';
 import type { Shown } from './watches.ts';
 import type { Pending, Stop, WorldCalls } from './world-calls.ts';
-import type { Outcome } from '../base/errors.ts';
+import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import type { GroupRefusal } from '../wire/calls/command.ts';
 import type { WatchRefusal } from '../wire/clients/live-queries.ts';
 import type { CommonRefusal } from '../wire/clients/player.ts';
@@ -26,6 +27,8 @@ export interface Carrier {
   on(push: string, listener: (value: unknown) => void): Stop;
   /** The listener hears the query's result, then each new one, or why there is none. */
   watch(call: string, args: unknown, listener: (shown: Shown) => void): Stop;
+  /** It's absent if the carrier has no watches. */
+  readonly guesses?: Guesses;
   /** Makes the error that a caller is thrown, if the carrier has more to say. Each call then records its stack. */
   failed?(error: CallError): Error;
 }
@@ -53,6 +56,11 @@ const mistakes: ReadonlyMap<string, string> = new Map<Reserved, string>([
   ['not-watchable', "players can't watch this call. Ask it again when they need it"],
   ['too-many-watches', 'this player watches too many queries at once. Stop those that nobody looks at'],
 ]);
+
+export function isMistake(reason: string): boolean {
+  return mistakes.has(reason);
+}
+
 /** The call has not happened, and may be made again once its log has room for more events. */
 const BUSY = 'too-many-events-wait';
 
@@ -80,16 +88,29 @@ function byName(make: (name: string) => unknown): object {
 /** A call or a push, `feature.name`: only the types know which. */
 export function partOf(carrier: Carrier, name: string): unknown {
   let stacksLeft = carrier.failed === undefined ? CALLS_WITH_STACK : Infinity;
+  const { guesses } = carrier;
   const withoutStack = endingsOf(carrier, name, undefined);
   const call = (args?: unknown, options: CallOptions = NO_OPTIONS): Pending<unknown, string> => {
     const hasStack = stacksLeft > 0;
     if (hasStack) stacksLeft -= 1;
     const endings = hasStack ? endingsOf(carrier, name, new CallError(name, call)) : withoutStack;
     // No fields are what a call without arguments takes, and one whose arguments all have defaults.
-    const outcome: Promise<Outcome<unknown>> & Partial<Pending<unknown, string>> = carrier
-      .ask(name, args ?? {}, options)
-      .then(endings.outcomeOf);
+    const asked =
+      guesses?.linesUp === true
+        ? guesses.inTurn(carrier.ask.bind(carrier, name, args ?? {}, options))
+        : carrier.ask(name, args ?? {}, options);
+    const madeAt = guesses?.results ?? 0;
+    const outcome: Promise<Outcome<unknown>> & Partial<Pending<unknown, string>> = asked.then(endings.outcomeOf);
     outcome.orThrow = () => outcome.then(endings.valueOf);
+    outcome.optimistic = (query: object, ...words: readonly unknown[]) => {
+      addGuess(carrier, { call: name, region: options.region, asked, madeAt }, query, words);
+      return outcome as Pending<unknown, string>;
+    };
+    outcome.synced = async () => {
+      const synced = guesses?.synced({ call: name, region: options.region, asked, madeAt });
+      const { kind } = await outcome;
+      return synced ?? kind === 'done';
+    };
     return outcome as Pending<unknown, string>;
   };
   const on = (listener: (value: unknown) => void): Stop => {
@@ -99,7 +120,22 @@ export function partOf(carrier: Carrier, name: string): unknown {
       for (const stop of stops) stop();
     };
   };
+  parts.set(call, { carrier, name });
   return Object.assign(call, { on, watch: watching(carrier, name) });
+}
+
+/** A game names a query by its function. */
+const parts = new WeakMap<object, { readonly carrier: Carrier; readonly name: string }>();
+
+/** `words` has the guess, or the query's arguments and the guess. */
+function addGuess(carrier: Carrier, made: MadeCall, query: object, words: readonly unknown[]): void {
+  const [args, change] = words.length === 1 ? [{}, ...words] : words;
+  const part = parts.get(query);
+  if (part === undefined || part.carrier.guesses !== carrier.guesses || typeof change !== 'function') {
+    const example = 'optimistic(me.holdings.mine, (mine) => ...)';
+    throw new InvalidInputError(`${made.call} was sent without its guess. Pass this player's query: ${example}`);
+  }
+  carrier.guesses?.add(made, { call: part.name, args }, change as (value: unknown) => unknown);
 }
 
 /** Node has no such function. */

@@ -40,7 +40,7 @@ export type { ClientState, StoredSession } from './session-terms.ts';
 export type { StockCalls } from './stock-world.ts';
 export type { ThingChange } from './things.ts';
 export type { ThingOf, TypedThings } from './typed-things.ts';
-export type { Pending, Pushed, WorldCalls } from './world-calls.ts';
+export type { Guess, Pending, Pushed, WatchedCall, WorldCalls } from './world-calls.ts';
 export type { OwnCall, OwnCalls } from '../wire/calls/feature-calls.ts';
 export type { RegionLost, StatedBound } from '../wire/clients/player.ts';
 export type { Outcome } from '../base/errors.ts';

@@ -7,7 +7,7 @@ import { type PlayedCall, readCalls } from '../wire/calls/described-calls.ts';
 import { isPromise, type OwnCall, type OwnCalls, type PromiseKind } from '../wire/calls/feature-calls.ts';
 import { CALL_NAME_MAX } from '../wire/clients/player.ts';
 import { stockCalls } from '../wire/calls/stock-facts.ts';
-import { UNWATCH, WATCH } from '../wire/clients/live-queries.ts';
+import { CATCH_UP, UNWATCH, WATCH } from '../wire/clients/live-queries.ts';
 
 /** Every world has these features, so no studio's feature can have their names. */
 const RESERVED: readonly string[] = ['account', 'holdings', 'names', 'position', 'trade'];
@@ -53,9 +53,12 @@ function promiseOf({ promise, isRegional }: OwnCall): PromiseKind | undefined {
 // again.
 
 /** What gateways answer themselves, whatever the world. Releases before 0.2.0 refuse it as unknown. */
-const ofGateways: ReadonlyMap<string, PlayedCall> = new Map(
-  [WATCH, UNWATCH].map((name) => [name, { kind: 'query', promise: 'linearizable' }]),
-);
+const ofGateways: ReadonlyMap<string, PlayedCall> = new Map([
+  [WATCH, { kind: 'query', promise: 'linearizable' }],
+  [UNWATCH, { kind: 'query', promise: 'linearizable' }],
+  // A gateway answers it even while it's cut off, so that answer is no reason to stay there.
+  [CATCH_UP, { kind: 'query', promise: 'ephemeral' }],
+]);
 
 export class HeardCalls implements KnownCalls {
   /** The rows of these tables move with their players. */

@@ -166,9 +166,11 @@ export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<
     on: (push, listener) => void client.on(push, listener),
     onState: (listener) => void client.onState(listener),
     after: (ms, then) => void setTimeout(() => client.state === 'closed' || then(), ms),
+    regionOf: (call) => (calls.get(call)?.promise === 'regional' ? client.region : undefined),
   });
   const asker = { client, calls, owner };
   const carrier: Carrier = {
+    guesses: watches.guesses,
     ask: (call, args, options) => askWorld(asker, call, args, options),
     on: (push, listener) => client.on(push, listener),
     watch(call, args, listener) {

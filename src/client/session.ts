@@ -86,6 +86,11 @@ export class ClientSession {
     return this.#loggedIn?.player ?? 0;
   }
 
+  /** Regional calls go there now, unless they name a region. */
+  get region(): string | undefined {
+    return this.#book.standsIn ?? this.#book.home;
+  }
+
   /** Whether nothing but this device proves the player. */
   get isGuest(): boolean {
     return this.#loggedIn?.isGuest === true;

@@ -3,7 +3,8 @@
 // `player.ts` has one for each player, and so have players of simulated worlds. Each query is watched once, however many
 // listeners it has. A new link knows nothing of what the one before watched: it's told again, with the name of the result
 // that is here, so that only what has changed meanwhile is sent. Each listener gets a copy of its own, and may change it.
-import { type Outcome, rejected } from '../base/errors.ts';
+import { copyOf, type GuessedWatch, Guesses, type GuessLink, type Shown } from './guesses.ts';
+import { rejected } from '../base/errors.ts';
 import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
 import { patched } from '../wire/clients/differences.ts';
 import { edited } from '../wire/clients/edits.ts';
@@ -18,35 +19,29 @@ const UNKNOWN: CommonRefusal = 'unknown-call';
 const BAD_ARGUMENTS: CommonRefusal = 'bad-arguments';
 
 /** A player's link, whichever it is by now. */
-export interface WatchLink {
-  ask(call: string, args: unknown): Promise<Outcome<unknown>>;
+export interface WatchLink extends GuessLink {
   on(push: string, listener: (value: unknown) => void): void;
   onState(listener: (state: string) => void): void;
-  after(ms: number, then: () => void): void;
 }
 
-/** `done` with the whole result, or why there is none. */
-export type Shown = Extract<Outcome<unknown>, { kind: 'done' | 'rejected' }>;
+export type { Shown };
 type Listener = (shown: Shown) => void;
 
-interface WatchedQuery {
-  /** Our number for it. */
-  readonly as: number;
-  readonly call: string;
-  readonly args: unknown;
+interface WatchedQuery extends GuessedWatch {
   readonly listeners: Set<() => void>;
   /** The gateway's name for the result that is here. */
   state: string | undefined;
   /** The result of that name. Changes apply to it. */
   result: Shown | undefined;
-  /** Listeners have heard this last: the result, or why the gateway has refused the watch. */
+  latest: Shown | undefined;
+  /** Listeners have heard this last. It may have guesses. */
   shown: Shown | undefined;
   isUnderWay: boolean;
-  /** The gateway has refused the watch itself, so it sends nothing. */
   isRefused: boolean;
 }
 
 export class Watches {
+  readonly guesses: Guesses;
   readonly #link: WatchLink;
   /** By call and arguments. */
   readonly #watched = new Map<string, WatchedQuery>();
@@ -56,6 +51,7 @@ export class Watches {
 
   constructor(link: WatchLink) {
     this.#link = link;
+    this.guesses = new Guesses(link, this.#watched);
     // A published file may take the arguments that were refused.
     link.on(CALLS_PUSH, () => {
       for (const watched of this.#watched.values()) if (watched.isRefused) this.#ask(watched);
@@ -64,6 +60,7 @@ export class Watches {
     link.onState((state) => {
       this.#numbers.clear();
       if (state === 'ready') for (const watched of this.#watched.values()) this.#ask(watched);
+      this.guesses.changed(state);
     });
   }
 
@@ -79,14 +76,17 @@ export class Watches {
         listeners: new Set(),
         state: undefined,
         result: undefined,
+        latest: undefined,
         shown: undefined,
+        shownAt: 0,
         isUnderWay: false,
         isRefused: false,
+        show: (shown) => this.#show(query, shown),
       };
       this.#watched.set(key, watched);
       this.#ask(watched);
     }
-    const query = watched;
+    const query: WatchedQuery = watched;
     const { listeners, as } = query;
     let heard: Shown | undefined;
     // One function may listen twice.
@@ -102,6 +102,7 @@ export class Watches {
       if (!listeners.delete(hears) || listeners.size > 0) return;
       this.#watched.delete(key);
       this.#forgetNumber(query);
+      this.guesses.ended(query);
       void this.#link.ask(UNWATCH, { as });
     };
   }
@@ -119,8 +120,8 @@ export class Watches {
       watched.isRefused = outcome.kind === 'rejected';
       if (outcome.kind === 'done') return;
       const isFinal = outcome.kind === 'rejected' && outcome.reason !== UNKNOWN && outcome.reason !== 'not-logged-in';
-      const { shown } = watched;
-      if (isFinal && (shown?.kind !== 'rejected' || shown.reason !== outcome.reason)) this.#show(watched, outcome);
+      const { latest } = watched;
+      if (isFinal && (latest?.kind !== 'rejected' || latest.reason !== outcome.reason)) this.#take(watched, outcome);
       if (!isFinal || PASSING.includes(outcome.reason))
         this.#link.after(AGAIN_MS, () => watched.listeners.size > 0 && this.#ask(watched));
     });
@@ -140,7 +141,14 @@ export class Watches {
     if (watched === undefined) return;
     watched.state = state;
     watched.result = shownBy(frame, watched.result) ?? watched.result;
-    if (watched.result !== undefined) this.#show(watched, watched.result);
+    if (watched.result !== undefined) this.#take(watched, watched.result);
+  }
+
+  #take(watched: WatchedQuery, latest: Shown): void {
+    // A new gateway may only confirm the result.
+    if (latest === watched.latest) return;
+    watched.latest = latest;
+    this.guesses.heard(watched, latest);
   }
 
   #forgetNumber(watched: WatchedQuery): void {
@@ -160,10 +168,6 @@ export class Watches {
     }
     if (thrown.length > 0) throw thrown[0];
   }
-}
-
-function copyOf<Value>(value: Value): Value {
-  return value === undefined ? value : (JSON.parse(JSON.stringify(value)) as Value);
 }
 
 /** `null` means absent, except in `value`: a query may return it. */

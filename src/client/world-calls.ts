@@ -16,7 +16,31 @@ export type Stop = () => void;
 export interface Pending<Value, Reason extends string> extends Promise<Outcome<Value, Reason>> {
   /** Returns only the call's value. Throws a `CallError` if the outcome isn't `done`. */
   orThrow(): Promise<Value>;
+  /**
+   * Shows a guess on the watches of a query at once, until their result includes this command. The guess ends at once
+   * if the command isn't `done`. It gets a copy of the result, and may run several times.
+   */
+  optimistic<Result>(query: WatchedCall<[], Result>, guess: Guess<NoInfer<Result>>): Pending<Value, Reason>;
+  /** Shows a guess on the watches that have these arguments. */
+  optimistic<Args, Result>(
+    query: WatchedCall<[args: Args], Result>,
+    args: NoInfer<Args>,
+    guess: Guess<NoInfer<Result>>,
+  ): Pending<Value, Reason>;
+  /**
+   * Resolves to `true` once all of the player's watches show this command, with its orders and events. It resolves to
+   * `false` if the command isn't `done`, or if the world hasn't confirmed that after six tries.
+   */
+  synced(): Promise<boolean>;
 }
+
+/** A query that a player can watch, such as `me.holdings.mine`. */
+export type WatchedCall<Words extends readonly unknown[], Result> = ((...words: Words) => {
+  orThrow(): Promise<Result>;
+}) & { readonly watch: unknown };
+
+/** Returns the result that a command will lead to. */
+export type Guess<Result> = (result: Result) => Result;
 
 /** A push as the client sees it: a message that the player gets without a request. */
 export interface Pushed<Value> {
@@ -104,8 +128,8 @@ type StockOffer<Name extends keyof StockWorld, P> = [P] extends [never]
     ? CatalogueWorld<P>[Name]
     : StockWorld[Name];
 
-/** Players can watch their holdings in a world with a catalogue. */
-type IsStockLive<Name, P> = [P] extends [never] ? false : Name extends 'holdings' ? true : false;
+/** Players can watch their holdings. */
+type IsStockLive<Name> = Name extends 'holdings' ? true : false;
 
 /**
  * All calls and pushes of a world, as `feature.call`: your own, the system's, and those of the listed stock features.
@@ -116,6 +140,6 @@ export type WorldCalls<World> = {
 } & {
   readonly [Name in Exclude<StockName<World>, keyof KnownOffer<World>>]: CallsTo<
     StockOffer<Name, PropsOf<Features<World>>>,
-    IsStockLive<Name, PropsOf<Features<World>>>
+    IsStockLive<Name>
   >;
 };

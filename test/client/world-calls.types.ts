@@ -72,8 +72,16 @@ export function watchedQueries(me: Player<OfferedWorld>): void {
   me.auction.find.watch((lot) => void lot);
   // @ts-expect-error: a command changes something each time.
   void me.auction.bid.watch;
-  // @ts-expect-error: queries of stock features can't be watched.
-  void me.holdings.mine.watch;
+  // @ts-expect-error: most queries of stock features can't be watched.
+  void me.trade.offers.watch;
+  const sent = me.holdings.open();
+  void sent.optimistic(me.holdings.mine, (mine) => ({ ...mine, gold: mine.gold - 5 })).orThrow();
+  // @ts-expect-error: a guess returns a result of its query.
+  void sent.optimistic(me.holdings.mine, (mine) => mine.gold - 5);
+  // @ts-expect-error: the query needs its arguments.
+  void sent.optimistic(me.auction.find, (lot) => lot);
+  // @ts-expect-error: nobody can watch this query.
+  void sent.optimistic(me.trade.offers, (offers) => offers);
 }
 
 export async function stockCalls(

@@ -375,6 +375,7 @@ export class SimulatedGame implements Growth {
     await player.openHoldings();
     await this.#twin?.house(player.player);
     const carrier = {
+      guesses: player.guesses,
       ask: (...words: Parameters<TestPlayer['ask']>) => this.#ask(player, words),
       on: (...words: Parameters<TestPlayer['on']>) => player.on(...words),
       watch: (...words: Parameters<TestPlayer['watch']>) => player.watch(...words),

@@ -13,6 +13,7 @@ import {
   PLAY_CHARACTER,
 } from '../../client/characters.ts';
 import type { Carrier } from '../../client/facing.ts';
+import type { Guesses } from '../../client/guesses.ts';
 import { HeardCalls } from '../../client/known-calls.ts';
 import { type Position, positionOf, refuseUnknown } from '../../client/player.ts';
 import { byPassword, type Proof } from '../../client/proofs.ts';
@@ -55,6 +56,7 @@ type Listener = (value: unknown) => void;
 export class TestPlayer implements Carrier {
   readonly name: string;
   readonly region: RegionPlan;
+  readonly guesses: Guesses;
   /** The player's number, or 0 before the log-in. */
   player = 0;
   readonly #o: Surrounding;
@@ -68,7 +70,7 @@ export class TestPlayer implements Carrier {
   #watchState: (state: ClientState) => void = () => {};
 
   constructor(surrounding: Surrounding, name: string, region: RegionPlan) {
-    const { judged, random, story, ping } = surrounding;
+    const { judged, random, story, ping, time } = surrounding;
     this.name = name;
     this.region = region;
     this.#o = surrounding;
@@ -88,8 +90,12 @@ export class TestPlayer implements Carrier {
       ask: (call, args) => this.#askGateway(call, args),
       on: (push, listener) => void this.#watchPushes.set(push, listener),
       onState: (listener) => void (this.#watchState = listener),
-      after: (ms, then) => judged.workload.after(ms, () => this.isLoggedOut || then()),
+      after: (ms, then) => judged.workload.after(ms, () => this.isLoggedOut || (then(), time.notify())),
+      regionOf: (call) =>
+        judged.workload.calls.get(call)?.feature.promise === 'regional' ? this.#client.region : undefined,
+      awaited: (promise) => time.until((settle, fail) => void promise.then(settle, fail)),
     });
+    this.guesses = this.#watches.guesses;
   }
 
   /** Whether the player has logged out, or staff have signed them out. */
@@ -278,7 +284,7 @@ export class TestPlayer implements Carrier {
     return outcome?.kind === 'rejected' ? outcome : undefined;
   }
 
-  /** Begins or ends a watch. */
+  /** Begins, ends or catches up a watch. */
   #askGateway(call: string, args: unknown): Promise<Outcome<unknown>> {
     return new Promise((resolve) =>
       this.#client.call({ call, kind: 'query', promise: 'linearizable', args }, (outcome) => {

@@ -77,6 +77,10 @@ export class SimulatedClient {
     return this.#session.state;
   }
 
+  get region(): string | undefined {
+    return this.#session.region;
+  }
+
   /** Whether the gateway has closed the link, and the client has yet to learn that. */
   get isLosingLink(): boolean {
     return this.#link?.isClosed === true;

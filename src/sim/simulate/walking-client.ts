@@ -42,6 +42,10 @@ export class WalkingClient {
     return this.shipped.state;
   }
 
+  get region(): string | undefined {
+    return this.shipped.region;
+  }
+
   get isLosingLink(): boolean {
     return this.#socket?.isClosing === true;
   }
