@@ -24,6 +24,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   presets: [...ENGINE, 'authoring', 'system', 'stock', 'demo', 'services'],
   adapters: ['base', 'wire', 'runtime'],
   client: ['base', 'wire', 'presets'],
+  react: ['base', 'client'],
   dashboard: ['base', 'wire', 'client'],
   verify: ['base'],
   crowd: PARTS,
@@ -230,7 +231,7 @@ function restrictImports(
     patterns.push({ group: ['**/runtime/*', '!**/ports.ts'], message: 'Adapters know the ports alone.' });
   }
   if (room !== 'adapters' && room !== 'cli') {
-    const outside = room === 'dashboard' ? '^node:' : '^[^.]';
+    const outside = room === 'dashboard' || room === 'react' ? '^node:' : '^[^.]';
     patterns.push({ regex: outside, message: 'Only adapters and cli reach outside: ask through a port.' });
   }
   return { files, rules: { 'eslint/no-restricted-imports': ['error', { patterns }] } };

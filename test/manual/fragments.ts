@@ -6,10 +6,6 @@ import { auction } from '../../examples/auction.ts';
 import type isle from '../../examples/isle.ts';
 import type world from '../../examples/auction.ts';
 
-/** As React has them. */
-declare function useState<Value>(): [Value | undefined, (next: () => Value) => void];
-declare function useEffect(run: () => () => void, on: readonly unknown[]): void;
-
 export const quests = feature('linearizable', { auction, holdings, done: table({ player: t.player.key }) });
 
 const buy = (_context: unknown, { price }: { readonly price: number }): number => price;
@@ -35,12 +31,6 @@ export const nextAction: NextAction = (random) => {
   if (random.integer(1, 10) <= 2) return { call: 'auction.open', args: { title: 'a rope' } };
   return { call: 'auction.bid', args: { lot: random.integer(1, 20), gold: random.integer(1, 100) } };
 };
-
-export function useLive<Value>(query: { watch(listener: (value: Value) => void): () => void }): Value | undefined {
-  const [value, show] = useState<Value>();
-  useEffect(() => query.watch((latest) => show(() => latest)), [query]);
-  return value;
-}
 
 /** Draws lots, and is called by nobody: the compiler reads it. */
 export async function play(draw: (lots: unknown) => void): Promise<void> {

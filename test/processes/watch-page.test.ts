@@ -1,13 +1,10 @@
 // The examples of pages that watch a list, in a real browser, with a gateway that sends what the protocol says.
-//
-// React's place is taken by Preact's copy of it, which the project has already.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { WebSocketServer } from 'ws';
 import { formatOutcome, formatPush, parsePlayerFrame } from '../../src/wire/clients/player.ts';
@@ -18,11 +15,7 @@ import { studioFolder } from '../support/studio-folder.ts';
 const exampleOf = (name: string): string => readFileSync(join(import.meta.dirname, '../../examples', name), 'utf8');
 const PAGE = exampleOf('lots.html');
 const [, SCRIPT = ''] = /<script type="module">(.*)<\/script>/s.exec(PAGE) ?? [];
-const REACT = {
-  react: 'preact/compat',
-  'react-dom/client': 'preact/compat/client',
-  'react/jsx-runtime': 'preact/jsx-runtime',
-};
+const PACKAGES = join(import.meta.dirname, '../../node_modules');
 const CALLS = { version: 'a1', features: { auction: { guarantee: 'linearizable', commands: [], queries: ['lots'] } } };
 const ANN = { player: 7, session: 40, expiresAtMs: 86_400_000, token: 'token-40', region: 'eu' };
 
@@ -38,13 +31,10 @@ for (const [name, script] of [
 async function bundled(t: TestContext, name: string, script: string): Promise<string> {
   const input = join(studioFolder(t), name);
   writeFileSync(input, script);
-  const alias = Object.fromEntries(
-    Object.entries(REACT).map(([react, preact]) => [react, fileURLToPath(import.meta.resolve(preact))]),
-  );
   const bundle = await rolldown({
     input,
     platform: 'browser',
-    resolve: { alias, conditionNames: ['bm-source', 'import'] },
+    resolve: { modules: ['node_modules', PACKAGES], conditionNames: ['bm-source', 'import'] },
   });
   const {
     output: [{ code }],

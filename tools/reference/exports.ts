@@ -17,6 +17,12 @@ const ENTRIES: readonly Entry[] = [
     use: 'the [stock features](stock-features.md) that a world lists',
   },
   { name: 'bluemarble/client', file: 'src/client/index.ts', use: 'players, in browsers and in Node.js' },
+  { name: 'bluemarble/react', file: 'src/react/index.ts', use: '[React](../build/react.md)' },
+  {
+    name: 'bluemarble/stores',
+    file: 'src/client/stores/index.ts',
+    use: '[Vue and Svelte](../build/react.md#vue-and-svelte)',
+  },
   { name: 'bluemarble/test', file: 'src/sim/simulate/index.ts', use: 'tests that run a whole world' },
   {
     name: 'bluemarble/feature',

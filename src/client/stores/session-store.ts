@@ -1,0 +1,119 @@
+// The player of a page as a store. It takes any way of entering as a function, so it knows none of them.
+//
+// The stores stay in this module, which no hot reload replaces. So a page keeps its connection while its own code changes.
+// Invariant: attempts run one after the other, and each player that the store lets go is closed.
+import type { ClientState } from '../session-terms.ts';
+import type { Stop } from '../world-calls.ts';
+import { SharedValue, type Store } from './store.ts';
+
+/** The parts of a player that a session store uses. The players of `connect` and of `simulate` both fit. */
+export interface EnteredPlayer {
+  readonly session: {
+    readonly state?: ClientState;
+    on?(listener: (state: ClientState) => void): Stop;
+    close(): void;
+  };
+  readonly account?: object;
+}
+
+/** Enters the world in any way, such as `() => world.enter()`. */
+export type WayIn<Me> = () => PromiseLike<Me>;
+
+/** The value of a session store. */
+export interface SessionState<Me> {
+  /** The player. They stay the same object during a reconnect, and are `undefined` while nobody is logged in. */
+  readonly me: Me | undefined;
+  /** It's `idle` before the first attempt, and `entering` during each. Otherwise it's the state of the connection. */
+  readonly state: 'idle' | 'entering' | ClientState;
+  /** Says why the last attempt failed. A refusal is a `CallError` with a `reason`. */
+  readonly error: Error | undefined;
+}
+
+/** The player of a page, and the functions that change them. */
+export interface SessionStore<Me> extends Store<SessionState<Me>> {
+  /**
+   * Enters, and then closes the former player's connection. If the attempt fails, the former player stays, and `error`
+   * says why. It resolves to the new player, or to `undefined`.
+   */
+  readonly enter: (way: WayIn<Me>) => Promise<Me | undefined>;
+  /** Enters only if the store is `idle`. So code that a hot reload runs again opens no second connection. */
+  readonly enterOnce: (way: WayIn<Me>) => void;
+  /** Closes the connection, and cancels all attempts. The device still remembers its player. */
+  readonly close: () => void;
+}
+
+const stores = new Map<string, unknown>();
+
+/** Returns the page's session store. It's always the same one, so pass a `name` only for a second player. */
+export function sessionStore<Me extends EnteredPlayer>(name: string = ''): SessionStore<Me> {
+  if (!stores.has(name)) stores.set(name, new PageSession<Me>());
+  return stores.get(name) as SessionStore<Me>;
+}
+
+class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
+  readonly #value = new SharedValue<SessionState<Me>>({ me: undefined, state: 'idle', error: undefined });
+  readonly get = this.#value.get;
+  readonly subscribe = this.#value.subscribe;
+  #me: Me | undefined;
+  /** A later character reaches its account through this player's connection. */
+  #owner: Me | undefined;
+  #stopListening: Stop | undefined;
+  #error: Error | undefined;
+  readonly #attempts = new Set<object>();
+  #lastAttempt: Promise<unknown> = Promise.resolve();
+
+  readonly enter = (way: WayIn<Me>): Promise<Me | undefined> => {
+    const attempt = {};
+    this.#attempts.add(attempt);
+    this.#error = undefined;
+    const run = (): Promise<Me | undefined> => this.#run(attempt, way);
+    const entered = this.#lastAttempt.then(run, run);
+    this.#lastAttempt = entered;
+    this.#show();
+    return entered;
+  };
+
+  readonly enterOnce = (way: WayIn<Me>): void => {
+    if (this.get().state === 'idle') void this.enter(way);
+  };
+
+  readonly close = (): void => {
+    this.#attempts.clear();
+    this.#error = undefined;
+    this.#become(undefined);
+    this.#show();
+  };
+
+  async #run(attempt: object, way: WayIn<Me>): Promise<Me | undefined> {
+    let me: Me | undefined;
+    let error: Error | undefined;
+    try {
+      if (this.#attempts.has(attempt)) me = await way();
+    } catch (cause) {
+      error = cause instanceof Error ? cause : new Error(String(cause));
+    }
+    if (!this.#attempts.delete(attempt)) return void me?.session.close();
+    this.#error = error;
+    if (me !== undefined) this.#become(me);
+    this.#show();
+    return me;
+  }
+
+  #become(me: Me | undefined): void {
+    const former = [this.#me, this.#owner];
+    if (me?.account === undefined || me.account !== this.#owner?.account) this.#owner = me;
+    this.#me = me;
+    this.#stopListening?.();
+    this.#stopListening = me?.session.on?.(() => this.#show());
+    for (const each of new Set(former)) if (each !== me && each !== this.#owner) each?.session.close();
+  }
+
+  #show(): void {
+    const linked = this.#me === undefined ? 'logged-out' : (this.#me.session.state ?? 'ready');
+    const me = linked === 'ready' || linked === 'connecting' ? this.#me : undefined;
+    const state = this.#attempts.size > 0 ? 'entering' : linked;
+    const before = this.get();
+    if (me !== before.me || state !== before.state || this.#error !== before.error)
+      this.#value.set({ me, state, error: this.#error });
+  }
+}

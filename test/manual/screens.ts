@@ -1,0 +1,41 @@
+// The manual's fragments about guesses, React and stores, for the compiler. `fragments.test.ts` compares them.
+import { connect, type Player } from 'bluemarble/client';
+import { useLive, useLiveState, usePush, usePushes, useSession } from 'bluemarble/react';
+import { liveStore, sessionStore } from 'bluemarble/stores';
+import type world from '../../examples/auction.ts';
+
+declare function show(value: unknown): void;
+declare function shallowRef<Value>(value: Value): { value: Value };
+declare function onScopeDispose(stop: () => void): void;
+
+export async function guess(me: Player<typeof world>, lot: number): Promise<void> {
+  const bid = await me.auction
+    .bid({ lot, gold: 5 })
+    .optimistic(me.holdings.mine, (mine) => ({ ...mine, gold: mine.gold - 5 }))
+    .optimistic(me.auction.lots, (lots) => lots.map((each) => (each.lot === lot ? { ...each, gold: 5 } : each)));
+  if (bid.kind === 'rejected') show(bid.reason);
+
+  const opening = me.auction.open({ title: 'a rope' });
+  if (await opening.synced()) show('Your lot is on the list');
+  else show(await opening);
+}
+
+export function useScreen(name: string, password: string): unknown {
+  const { me, state, error, enter } = useSession(() => connect<typeof world>().enter());
+  const logIn = () => enter(() => connect<typeof world>().enter({ name, password }));
+
+  const gold = useLive(me?.holdings.mine)?.gold;
+  const lots = useLiveState(me?.auction.lots);
+  const sales = usePushes(me?.auction.sold, 20);
+  usePush(me?.auction.outbid, ({ lot }) => show(`You were outbid on lot ${lot}`));
+  return [state, error, logIn, gold, lots.value?.[0]?.title, sales[0]?.gold];
+}
+
+export function stores(me: Player<typeof world>): void {
+  const session = sessionStore<Player<typeof world>>();
+  session.enterOnce(() => connect<typeof world>().enter());
+
+  const store = liveStore(me.auction.lots);
+  const lots = shallowRef(store.get());
+  onScopeDispose(store.subscribe((latest) => (lots.value = latest)));
+}
