@@ -1,7 +1,7 @@
 // Log-in through a browser, for games that have no token of the player yet.
 //
 // `index.ts` gives it out. The gateway leads the browser to the service and back to the game (docs/reference/protocol.md).
-import { gatewayAddress } from './world-addresses.ts';
+import { gatewayRoot } from './world-addresses.ts';
 import { toBase64Url } from '../base/base64url.ts';
 import { LOG_IN_PATH } from '../wire/accounts/log-ins.ts';
 
@@ -23,7 +23,7 @@ export interface BrowserLogIn {
 export async function browserLogIn(gateway: string, service: string, to: string): Promise<BrowserLogIn> {
   const nonce = toBase64Url(crypto.getRandomValues(new Uint8Array(32)));
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(nonce)));
-  const page = new URL(`${LOG_IN_PATH}${service}`, gatewayAddress(gateway).replace(/^ws/, 'http'));
+  const page = new URL(`${gatewayRoot(gateway)}${LOG_IN_PATH}${service}`);
   page.search = new URLSearchParams({ nonce: toBase64Url(digest), to }).toString();
   return { address: page.href, nonce };
 }

@@ -42,10 +42,9 @@ function browserStore(): DeviceStore | undefined {
   if (here.location === undefined) return undefined;
   try {
     return here.localStorage;
-  } catch (cause) {
-    // Browsers throw a SecurityError for pages whose storage is blocked.
-    if (cause instanceof DOMException) return undefined;
-    throw cause;
+  } catch {
+    // Most browsers throw a SecurityError for blocked storage. Firefox has errors of its own for damaged storage.
+    return undefined;
   }
 }
 

@@ -12,6 +12,8 @@ import { afterMicrotasks } from './after-microtasks.ts';
 const LIST_LENGTH_MAX = Math.floor(PLAYER_FRAME_BYTES_MAX / 3);
 /** Above this, the oldest events are reported at once. They keep their order, but a push may overtake an answer. */
 const HELD_EVENTS_MAX = 4_096;
+/** Browsers report this code for a connection that failed (RFC 6455, section 7.4.1). */
+const NOT_OPENED = 1_006;
 const NO_FRAMES: readonly unknown[] = [];
 /** Its `then` queues a microtask. In Node.js, `queueMicrotask` also makes an async resource each time. */
 const RESOLVED: Promise<void> = Promise.resolve();
@@ -52,7 +54,7 @@ export class GatewaySocket {
   #isWaiting = false;
 
   constructor(Socket: SocketConstructor, url: string, listener: SocketListener) {
-    const socket = new Socket(askingForLists(url));
+    const socket = openSocket(Socket, askingForLists(url));
     this.#socket = socket;
     this.#listener = listener;
     socket.binaryType = 'arraybuffer';
@@ -135,6 +137,24 @@ export function readFrames(text: string): readonly unknown[] {
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     return NO_FRAMES;
+  }
+}
+
+/** Some browsers throw for an address that the page's policy forbids. Then the next gateway must get its turn. */
+function openSocket(Socket: SocketConstructor, url: string): Socket {
+  try {
+    return new Socket(url);
+  } catch (cause) {
+    if (Object(cause).name !== 'SecurityError') throw cause;
+    return {
+      binaryType: '',
+      bufferedAmount: 0,
+      send() {},
+      close() {},
+      addEventListener(type: string, listener: (event: { readonly code: number; readonly data: null }) => void) {
+        if (type === 'close') void RESOLVED.then(() => listener({ code: NOT_OPENED, data: null }));
+      },
+    };
   }
 }
 

@@ -10,7 +10,7 @@ import { type DeviceStore, deviceStore } from './device-store.ts';
 import { Entrance, type FreshClient } from './entrance.ts';
 import { HeardCalls, type KnownCalls, knownCalls } from './known-calls.ts';
 import type { SessionOptions, StoredSession } from './session.ts';
-import { gatewayAddress, type PageLocation, worldAddresses } from './world-addresses.ts';
+import { gatewayAddresses, type PageLocation, parsedUrl, worldAddresses } from './world-addresses.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { OwnCalls } from '../wire/calls/feature-calls.ts';
 import { OUTSTANDING_CALLS_MAX } from '../wire/clients/player.ts';
@@ -105,6 +105,9 @@ const REACH_MS = 1_000;
  * `address` names a gateway, such as `wss://play.example.com`, or lists several to try in order. The default is the
  * world on this machine. In a browser, it's the world on the page's host. Throws `InvalidInputError` if an address is
  * invalid or no WebSocket is available.
+ *
+ * If a proxy serves the gateway below a path, end the address with a slash: `wss://example.com/game/`, or `/game/` on
+ * the page's own host.
  */
 export function connect<World = unknown>(
   address?: string | readonly string[],
@@ -121,7 +124,7 @@ export function connect(
   options: EntranceOptions = {},
 ): Client | Entrance<unknown> {
   if (isOptions(where)) return clientOf(where);
-  const urls = where === undefined ? localAddresses() : [where].flat().map(gatewayAddress);
+  const urls = where === undefined ? localAddresses() : [where].flat().flatMap(gatewayAddresses);
   if (urls.length === 0) throw new InvalidInputError("name at least one gateway, such as 'wss://play.example.com'");
   const Socket = options.WebSocket ?? globalSocket();
   const { findGateways = true } = options;
@@ -205,7 +208,7 @@ function withFreshNumbers({ nextNumber, ...session }: StoredSession): StoredSess
 }
 
 function checkUrl(url: string): void {
-  const protocol = URL.canParse(url) ? new URL(url).protocol : '';
+  const protocol = parsedUrl(url)?.protocol;
   if (protocol !== 'ws:' && protocol !== 'wss:') {
     throw new InvalidInputError(`${url} is no address of a gateway: it must begin with ws:// or wss://`);
   }

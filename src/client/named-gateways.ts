@@ -2,7 +2,7 @@
 //
 // `dialer.ts` calls it. The client will send its token there, so a named address must be as safe as the one in use.
 import type { GatewayList } from '../wire/clients/gateway-list.ts';
-import { gatewayAddress, isOnThisMachine, storedAddress } from './world-addresses.ts';
+import { gatewayAddresses, isOnThisMachine, parsedUrl, storedAddress } from './world-addresses.ts';
 
 /** Returns the usable addresses, in the world's order. `dialled` is the address of the gateway that has sent the list. */
 export function usableGateways({ here, others }: GatewayList, dialled: string): readonly string[] {
@@ -10,13 +10,13 @@ export function usableGateways({ here, others }: GatewayList, dialled: string): 
   const isDirect = isAddress(here) && portOf(here) === portOf(dialled) && isOnThisMachine(storedAddress(dialled));
   return others
     .filter(isAddress)
-    .map(gatewayAddress)
+    .flatMap(gatewayAddresses)
     .filter((url) => url.startsWith('wss:') || !dialled.startsWith('wss:'))
     .filter((url) => isDirect || !isOnThisMachine(storedAddress(url)));
 }
 
 function isAddress(url: string): boolean {
-  return /^wss?:\/\/[^/]/.test(url) && URL.canParse(url);
+  return /^wss?:\/\/[^/]/.test(url) && parsedUrl(url) !== undefined;
 }
 
 function portOf(url: string): string {

@@ -18,16 +18,44 @@ export interface PageLocation {
   readonly host: string;
 }
 
-/** Throws `InvalidInputError` for an address that is none. */
-export function gatewayAddress(given: string): string {
-  const url = URL.canParse(given) ? new URL(given) : undefined;
+/** Returns `undefined` for a text that isn't a URL. Safari 16 lacks `URL.canParse`. */
+export function parsedUrl(text: string): URL | undefined {
+  try {
+    return new URL(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Returns the URLs to dial for one address. A path that ends in a slash is a prefix of the gateway's own paths. Releases
+ * before 0.4.0 dialled such a path as it is, so that URL comes second. Throws `InvalidInputError` for an invalid address.
+ */
+export function gatewayAddresses(given: string): readonly string[] {
+  const { origin, path, query } = partsOf(given);
+  const paths = path === '/' ? [PATH] : path.endsWith('/') ? [path.slice(0, -1) + PATH, path] : [path];
+  return paths.map((each) => origin + each + query);
+}
+
+/** Returns the `http:` or `https:` URL below which a gateway's paths begin, without a slash at its end. */
+export function gatewayRoot(given: string): string {
+  const { origin, path } = partsOf(given);
+  return origin.replace('ws', 'http') + (/^(.*)\/(?:v1\/ws)?$/.exec(path)?.[1] ?? '');
+}
+
+/** In a browser, an address that begins with a slash lies on the page's host. */
+function partsOf(given: string): { readonly origin: string; readonly path: string; readonly query: string } {
+  const { location: page } = globalThis as { readonly location?: PageLocation };
+  const url = parsedUrl(
+    page !== undefined && /^\/(?!\/)/.test(given) ? `${page.protocol}//${page.host}${given}` : given,
+  );
   const scheme = SCHEMES[url?.protocol ?? ''];
   if (url === undefined || scheme === undefined || url.host === '') {
     throw new InvalidInputError(
       `"${given}" is not the address of a world. Write it as wss://play.example.com or ws://127.0.0.1:7408`,
     );
   }
-  return `${scheme}//${url.host}${url.pathname === '/' ? PATH : url.pathname}${url.search}`;
+  return { origin: `${scheme}//${url.host}`, path: url.pathname, query: url.search };
 }
 
 /** Returns how a device's store names a gateway. It leaves the query out, which may hold a secret. */
@@ -50,8 +78,8 @@ export function worldAddresses(
   environment: Readonly<Record<string, string | undefined>>,
 ): readonly string[] {
   const named = environment[VARIABLE];
-  if (named !== undefined && named !== '') return named.split(',').map((each) => gatewayAddress(each.trim()));
+  if (named !== undefined && named !== '') return named.split(',').flatMap((each) => gatewayAddresses(each.trim()));
   if (page === undefined) return LOCAL_GATEWAYS;
-  const own = page.host === '' ? [] : [gatewayAddress(`${page.protocol}//${page.host}`)];
+  const own = page.host === '' ? [] : gatewayAddresses(`${page.protocol}//${page.host}`);
   return LOOPBACK_NAMES.includes(page.hostname) ? [...LOCAL_GATEWAYS, ...own] : own;
 }

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { gatewayAddress, worldAddresses } from '../../src/client/world-addresses.ts';
+import { browserLogIn } from '../../src/client/browser-log-in.ts';
+import { usableGateways } from '../../src/client/named-gateways.ts';
+import { gatewayAddresses, worldAddresses } from '../../src/client/world-addresses.ts';
 import { playersAddress } from '../../src/crowd/gateways.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 
-const local = seedTopology({ world: 'w' }).nodes.filter(({ kind }) => kind === 'region').map(playersAddress);
+const local = seedTopology({ world: 'w' })
+  .nodes.filter(({ kind }) => kind === 'region')
+  .map(playersAddress);
 
 test('without an address a program finds the gateways that `bluemarble up` starts', () => {
   assert.deepEqual(worldAddresses(undefined, {}), local);
@@ -27,7 +31,37 @@ test('BLUEMARBLE_URL names another world, at one gateway or several', () => {
 });
 
 test('an address may leave out the path of players, or name one of its own', () => {
-  assert.equal(gatewayAddress('wss://play.example.com'), 'wss://play.example.com/v1/ws');
-  assert.equal(gatewayAddress('https://play.example.com/'), 'wss://play.example.com/v1/ws');
-  assert.equal(gatewayAddress('wss://play.example.com/game/v1/ws?v=2'), 'wss://play.example.com/game/v1/ws?v=2');
+  assert.deepEqual(gatewayAddresses('wss://play.example.com'), ['wss://play.example.com/v1/ws']);
+  assert.deepEqual(gatewayAddresses('https://play.example.com/'), ['wss://play.example.com/v1/ws']);
+  assert.deepEqual(gatewayAddresses('wss://play.example.com/game/v1/ws?v=2'), [
+    'wss://play.example.com/game/v1/ws?v=2',
+  ]);
+});
+
+test('an address that ends in a slash is a prefix, and is still tried as a whole path', () => {
+  const both = ['wss://example.com/a/game/v1/ws?v=2', 'wss://example.com/a/game/?v=2'];
+  assert.deepEqual(gatewayAddresses('https://example.com/a/game/?v=2'), both);
+  assert.deepEqual(worldAddresses(undefined, { BLUEMARBLE_URL: 'https://example.com/a/game/?v=2' }), both);
+  assert.deepEqual(gatewayAddresses('wss://example.com/socket'), ['wss://example.com/socket']);
+});
+
+test('a world may name gateways below a path', () => {
+  const list = { here: '', others: ['wss://example.com/eu/', 'wss://example.com/us/v1/ws', 'wss://['], isFull: false };
+  assert.deepEqual(usableGateways(list, 'wss://example.com/game/v1/ws'), [
+    'wss://example.com/eu/v1/ws',
+    'wss://example.com/eu/',
+    'wss://example.com/us/v1/ws',
+  ]);
+});
+
+test("a log-in through a browser begins below the gateway's prefix", async () => {
+  for (const [gateway, root] of [
+    ['wss://example.com/game/', 'https://example.com/game'],
+    ['wss://example.com/game/v1/ws?v=2', 'https://example.com/game'],
+    ['ws://127.0.0.1:7406', 'http://127.0.0.1:7406'],
+    ['wss://example.com/socket', 'https://example.com'],
+  ] as const) {
+    const { address } = await browserLogIn(gateway, 'google', 'https://example.com/');
+    assert.equal(address.split('?')[0], `${root}/v1/log-in/google`);
+  }
 });

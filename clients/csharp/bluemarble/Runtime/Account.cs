@@ -39,7 +39,7 @@ namespace BlueMarble
             string digest;
             using (HashAlgorithm hash = Platform.Sha256()) digest = Base64Url(hash.ComputeHash(Encoding.UTF8.GetBytes(Nonce)));
             Uri socket = Gateways.Parse(gateway);
-            Address = (socket.Scheme == "wss" ? "https://" : "http://") + socket.Authority + "/v1/log-in/" + Uri.EscapeDataString(service) +
+            Address = (socket.Scheme == "wss" ? "https://" : "http://") + socket.Authority + Gateways.PrefixOf(socket) + "/v1/log-in/" + Uri.EscapeDataString(service) +
                 "?nonce=" + digest + "&to=" + Uri.EscapeDataString(returnTo);
         }
 

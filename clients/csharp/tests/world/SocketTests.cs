@@ -50,6 +50,9 @@ namespace BlueMarble.Tests
                     Contains("Write it as wss://play.example.com", thrown);
                 }
                 Equal("wss://play.example.com/v1/ws", Gateways.Parse("https://play.example.com").ToString());
+                Equal("wss://example.com/game/v1/ws?v=2 wss://example.com/game/?v=2", string.Join(" ", Gateways.Of(new[] { "https://example.com/game/?v=2" })));
+                Equal("https://example.com/game/v1/log-in/google", new BrowserLogIn("wss://example.com/game/v1/ws", "google", "mygame:/").Address.Split('?')[0]);
+                Equal("https://example.com/v1/log-in/google", new BrowserLogIn("wss://example.com/own", "google", "mygame:/").Address.Split('?')[0]);
                 Equal("ws://[::1]:7406/own?key=1", Gateways.Parse(" ws://[::1]:7406/own?key=1").ToString());
                 return Task.CompletedTask;
             });

@@ -22,7 +22,23 @@ namespace BlueMarble
                 string named = Environment.GetEnvironmentVariable("BLUEMARBLE_URL");
                 addresses = string.IsNullOrEmpty(named) ? Local : named.Split(',');
             }
-            return Array.ConvertAll(addresses, Parse);
+            return addresses.SelectMany(ToDial).ToList();
+        }
+
+        /// <summary>A path that ends in a slash is a prefix. Releases before 0.4.0 dialled it as it is, so that comes second.</summary>
+        public static Uri[] ToDial(string address)
+        {
+            Uri whole = Parse(address);
+            if (!whole.AbsolutePath.EndsWith("/", StringComparison.Ordinal)) return new[] { whole };
+            return new[] { new Uri(whole.Scheme + "://" + whole.Authority + PrefixOf(whole) + Path + whole.Query), whole };
+        }
+
+        /// <summary>The path below which a gateway's own paths begin, without a slash at its end.</summary>
+        public static string PrefixOf(Uri gateway)
+        {
+            string path = gateway.AbsolutePath;
+            string end = new[] { "/", Path }.FirstOrDefault(each => path.EndsWith(each, StringComparison.Ordinal)) ?? path;
+            return path.Substring(0, path.Length - end.Length);
         }
 
         /// <summary>How a device's store names a gateway. It leaves the query out, which may hold a secret.</summary>

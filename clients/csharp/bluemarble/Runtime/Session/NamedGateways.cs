@@ -21,7 +21,7 @@ namespace BlueMarble
             {
                 Uri gateway = Read(other.AsString);
                 if (gateway == null || (dialled.Scheme == "wss" && gateway.Scheme != "wss")) continue;
-                if (isDirect || !gateway.IsLoopback) usable.Add(gateway);
+                if (isDirect || !gateway.IsLoopback) usable.AddRange(Gateways.ToDial(other.AsString));
             }
             return usable;
         }

@@ -1,0 +1,61 @@
+// A bundled game in real browsers: in an iframe without storage, with its gateway below a path.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { rolldown } from 'rolldown';
+import { WebSocketServer } from 'ws';
+import { openBrowser, openFirefox, openWindow, withoutBrowser, withoutFirefox } from '../support/browser.ts';
+import { untilNight } from '../support/nightly.ts';
+import { studioFolder } from '../support/studio-folder.ts';
+import { socketTo } from '../support/tiny-socket.ts';
+import { TinyWorld } from '../support/tiny-world.ts';
+
+const GAME = `
+import { connect } from 'bluemarble/client';
+
+delete URL.canParse;
+const storage = await (async () => localStorage && 'open')().catch(() => 'blocked');
+const me = await connect('/game/').enter();
+parent.postMessage(storage + ' ' + (await me.holdings.mine().orThrow()).gold, '*');
+`;
+const PORTAL = `<!doctype html><link rel="icon" href="data:,">
+<script>onmessage = ({ data }) => (document.title = data);</script>
+<iframe sandbox="allow-scripts" src="/frame"></iframe>`;
+
+/** Returns the portal's address. */
+async function servePortal(t: TestContext): Promise<string> {
+  const input = join(studioFolder(t), 'game.js');
+  writeFileSync(input, GAME);
+  const bundle = await rolldown({ input, platform: 'browser', resolve: { conditionNames: ['bm-source', 'import'] } });
+  const [{ code }] = (await bundle.generate({ format: 'esm' })).output;
+  await bundle.close();
+  const server = createServer(({ url }, response) => {
+    response.setHeader('content-type', 'text/html; charset=utf-8');
+    response.end(url === '/frame' ? `<!doctype html><script type="module">${code}</script>` : PORTAL);
+  });
+  const Gateway = socketTo(new TinyWorld());
+  new WebSocketServer({ server, path: '/game/v1/ws' }).on('connection', (browser) => {
+    const gateway = new Gateway('ws://127.0.0.1/v1/ws');
+    gateway.addEventListener('message', ({ data }) => browser.send(String(data)));
+    browser.on('message', (data) => gateway.send(String(data)));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+}
+
+for (const [name, open, missing] of [
+  ['Chromium', openBrowser, withoutBrowser],
+  ['Firefox', openFirefox, withoutFirefox],
+] as const) {
+  test(`in ${name}, a guest plays in a sandboxed iframe, below a path`, { skip: untilNight || missing }, async (t) => {
+    const address = await servePortal(t);
+    const { page, errors } = await openWindow(await open(t), address);
+    await page.waitForFunction('document.title !== ""');
+    assert.deepEqual([await page.title(), errors], ['blocked 1000', []]);
+  });
+}
