@@ -96,6 +96,8 @@ export const FIRST_LEVELS = {
   nearby: 4,
   /** Features may have `t.decimal`. */
   decimals: 4,
+  /** Arguments of the right types that break a limit give the outcome `rejected`, and the client doesn't throw. */
+  'limit-outcomes': 4,
   /** Features may have tile layers. */
   layers: 3,
   /** A feature can't release the locks of another feature. */

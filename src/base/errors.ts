@@ -21,6 +21,8 @@ export type Outcome<Value, Refusal extends string = string> =
       readonly kind: 'rejected';
       readonly reason: Refusal;
       readonly detail?: string;
+      /** With `bad-arguments`: the argument that breaks a limit, such as `name`. It's empty for all of them together. */
+      readonly field?: string;
       readonly order?: number;
       readonly epoch?: number;
     }

@@ -11,6 +11,10 @@ export class CallError extends Error {
   readonly call: string;
   /** The call's own refusal, a gateway's refusal such as `bad-arguments`, `unavailable` or `uncertain`. */
   readonly reason: string = 'uncertain';
+  /** The argument that breaks a limit, if that is why the call was rejected. */
+  declare readonly field?: string;
+  /** Says which limit `field` breaks. */
+  declare readonly detail?: string;
 
   /** Creates an error whose stack trace starts at the line that called `caller`. */
   constructor(call: string, caller: (...given: never[]) => unknown) {
@@ -29,7 +33,8 @@ export class CallError extends Error {
     const { call } = this;
     switch (outcome.kind) {
       case 'rejected': {
-        const { reason, detail } = outcome;
+        const { reason, detail, field } = outcome;
+        if (field !== undefined) Object.assign(this, { field, detail });
         return this.because(reason, `${call} was rejected: ${reason}${detail === undefined ? '' : ` (${detail})`}`);
       }
       case 'unavailable':

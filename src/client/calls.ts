@@ -8,6 +8,7 @@
 // B4. After a break, calls for the player's region wait until the player has entered again. Other calls pass them.
 import { backoffMs } from './dialer.ts';
 import { Outbox } from './outbox.ts';
+import { type ArgsRefusal, mistakeIn, refusalOfArgs } from './unsendable-args.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { GroupRefusal } from '../wire/calls/command.ts';
 import type { AckLevel } from '../wire/calls/levels.ts';
@@ -16,7 +17,6 @@ import {
   type CommonRefusal,
   formatCommandId,
   formatPlayerFrame,
-  PLAYER_FRAME_BYTES_MAX,
   type StatedBound,
   routingOf,
 } from '../wire/clients/player.ts';
@@ -32,9 +32,6 @@ const UNSEEN: readonly string[] = ['unknown-call', 'not-allowed', 'bad-arguments
 const ENTRIES_AND_EXITS: readonly string[] = ['position.enter', 'position.appear', 'position.leave'];
 /** How far numbers may run ahead of the oldest unanswered one: what a group remembers is bounded. */
 const NUMBERS_AHEAD_MAX = 256;
-
-/** Leaves room in a frame for its id, command id and call. */
-const ARGS_BYTES_MAX: number = PLAYER_FRAME_BYTES_MAX - 512;
 
 export interface BookLimits {
   /** A call that is undecided for so long is settled as it stands. */
@@ -390,19 +387,12 @@ function unavailable(): Outcome<unknown> {
 }
 
 /** Why this call can't be asked: a gateway would close the link for its frame, and for each repeat of it. */
-export function faultIn({ args, options }: Request): string | undefined {
-  let json: string | undefined;
+export function faultIn({ args, options }: Request): ArgsRefusal | undefined {
   try {
     const hasRouting = (options?.region ?? options?.ack ?? options?.bound) !== undefined;
     if (hasRouting) routingOf({ region: options?.region, ack: options?.ack, bound: options?.bound });
-    json = JSON.stringify(args);
   } catch (cause) {
-    // The call has an invalid option, a BigInt or a circular reference.
-    return cause instanceof Error ? cause.message : String(cause);
+    return mistakeIn(cause);
   }
-  if (json === undefined) return 'the arguments are not JSON';
-  // No UTF-16 unit takes more than three bytes.
-  const mayFit = json.length <= ARGS_BYTES_MAX;
-  const fits = mayFit && (json.length * 3 <= ARGS_BYTES_MAX || new TextEncoder().encode(json).length <= ARGS_BYTES_MAX);
-  return fits ? undefined : 'the arguments do not fit in a frame';
+  return refusalOfArgs(args);
 }

@@ -5,6 +5,7 @@
 import { CallError } from './call-error.ts';
 import { type CallOptions, NO_OPTIONS } from './calls.ts';
 import type { Guesses, MadeCall } from './guesses.ts';
+import { refusalOfArgs } from './unsendable-args.ts';
 import type { Shown } from './watches.ts';
 import type { Pending, Stop, WorldCalls } from './world-calls.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
@@ -31,6 +32,8 @@ export interface Carrier {
   readonly guesses?: Guesses;
   /** Makes the error that a caller is thrown, if the carrier has more to say. Each call then records its stack. */
   failed?(error: CallError): Error;
+  /** Whether arguments that only break a limit give an outcome. Otherwise they are a mistake, too. */
+  hasLimitOutcomes?(): boolean;
 }
 
 type Reserved = CommonRefusal | GroupRefusal | WatchRefusal;
@@ -151,20 +154,24 @@ function watching(carrier: Carrier, name: string): (...words: readonly unknown[]
     const [args, listener, failed] = typeof words[0] === 'function' ? [{}, ...words] : words;
     const error = new CallError(name, watch);
     let hasWorked = false;
-    return carrier.watch(name, args ?? {}, (shown) => {
+    const show = (shown: Shown): void => {
       if (shown.kind === 'done') {
         hasWorked = true;
         return (listener as Listener)(shown.value);
       }
-      const isThrown = shown.kind === 'rejected' && mistakes.has(shown.reason);
-      explain(shown, error);
+      const isThrown = isMistake(carrier, shown);
+      explain(carrier, shown, error);
       const thrown = carrier.failed?.(error) ?? error;
       if (failed !== undefined) (failed as Failed)(thrown);
       // An updated world ends no program that has worked. Browsers still show why in their console.
       else if (isThrown && hasWorked) (globalThis as Reporting).reportError?.(thrown);
       // Nobody awaits a watch: like this a program, or a browser's console, still shows what to mend.
       else if (isThrown) void Promise.reject(thrown);
-    });
+    };
+    let refusal = refusalOfArgs(args ?? {});
+    if (refusal === undefined) return carrier.watch(name, args ?? {}, show);
+    queueMicrotask(() => refusal && show(refusal));
+    return () => (refusal = undefined);
   };
   return watch;
 }
@@ -180,9 +187,9 @@ function endingsOf(carrier: Carrier, name: string, recorded: CallError | undefin
   const outcomeOf = (answer: Outcome<unknown>): Outcome<unknown> => {
     if (answer.kind !== 'rejected') return answer;
     if (answer.reason === BUSY) return { kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS };
-    if (!mistakes.has(answer.reason)) return answer;
+    if (!isMistake(carrier, answer)) return answer;
     const error = recorded ?? new CallError(name, outcomeOf);
-    explain(answer, error);
+    explain(carrier, answer, error);
     throw carrier.failed?.(error) ?? error;
   };
   const valueOf = (outcome: Outcome<unknown>): unknown => {
@@ -193,9 +200,18 @@ function endingsOf(carrier: Carrier, name: string, recorded: CallError | undefin
   return { outcomeOf, valueOf };
 }
 
+function isMistake(carrier: Carrier, outcome: Outcome<unknown>): boolean {
+  if (outcome.kind !== 'rejected' || !mistakes.has(outcome.reason)) return false;
+  return outcome.field === undefined || carrier.hasLimitOutcomes?.() !== true;
+}
+
 /** Says in `error` what happened. For a developer's mistake, it also says how to fix it. */
-function explain(outcome: Exclude<Outcome<unknown>, { readonly kind: 'done' }>, error: CallError): void {
-  if (outcome.kind !== 'rejected' || !mistakes.has(outcome.reason)) return void error.becauseOf(outcome);
+function explain(
+  carrier: Carrier,
+  outcome: Exclude<Outcome<unknown>, { readonly kind: 'done' }>,
+  error: CallError,
+): void {
+  if (outcome.kind !== 'rejected' || !isMistake(carrier, outcome)) return void error.becauseOf(outcome);
   const { reason, detail } = outcome;
   error.because(reason, `${error.call}: ${mistakes.get(reason)}${detail === undefined ? '' : `. ${detail}`}`);
 }

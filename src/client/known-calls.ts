@@ -64,6 +64,8 @@ export class HeardCalls implements KnownCalls {
   /** The rows of these tables move with their players. */
   playerTables: readonly string[] = [];
   #version = '';
+  /** Whether the world wants a broken limit to be an outcome. */
+  hasLimitOutcomes = false;
   /** The first gateways of 0.1.0 describe nothing, and have the stock world's calls. */
   #calls: ReadonlyMap<string, PlayedCall> = knownCalls({});
 
@@ -74,8 +76,9 @@ export class HeardCalls implements KnownCalls {
 
   /** Throws `InvalidInputError` for what no gateway sends. */
   heard(value: unknown): void {
-    const { version, calls, playerTables } = readCalls(value);
+    const { version, calls, playerTables, hasLimitOutcomes } = readCalls(value);
     this.playerTables = playerTables;
+    this.hasLimitOutcomes = hasLimitOutcomes;
     this.#version = version;
     this.#calls = calls;
   }

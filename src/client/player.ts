@@ -173,6 +173,7 @@ export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<
     guesses: watches.guesses,
     ask: (call, args, options) => askWorld(asker, call, args, options),
     on: (push, listener) => client.on(push, listener),
+    hasLimitOutcomes: () => calls.hasLimitOutcomes,
     watch(call, args, listener) {
       let stop: Stop | undefined;
       let isOver = false;

@@ -170,7 +170,7 @@ export class ClientSession {
     if (this.#state === 'closed') return this.#refuse(ticket, unavailable());
     if (!this.#wanted()) return this.#refuse(ticket, notLoggedIn());
     const fault = faultIn(request);
-    if (fault !== undefined) return this.#refuse(ticket, rejected<CommonRefusal>('bad-arguments', fault));
+    if (fault !== undefined) return this.#refuse(ticket, fault);
     this.#book.add(request, nowMs);
     return this.#advance(nowMs);
   }

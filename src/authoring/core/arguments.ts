@@ -1,5 +1,6 @@
 // What a call takes and answers, as the log and the gateway know it.
 import { type Decision, done, InvalidInputError } from '../../base/errors.ts';
+import { LimitError } from '../../wire/broken-limits.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { saidSchema } from '../../wire/columns.ts';
 import { parcelsIn } from '../../wire/calls/parcel-arguments.ts';
@@ -56,8 +57,22 @@ export function isStandard(args: Taken): args is StandardSchema {
 
 interface Checked {
   readonly value?: unknown;
-  readonly issues?: readonly { readonly message: string; readonly path?: readonly unknown[] }[];
+  readonly issues?: readonly Issue[];
 }
+
+interface Issue {
+  readonly message: string;
+  readonly path?: readonly unknown[];
+  readonly code?: unknown;
+  readonly kind?: unknown;
+}
+
+/** The standard doesn't say which issues are about types. Zod and ArkType have these codes, and Valibot has this kind. */
+const TYPE_ISSUES: readonly unknown[] = [
+  ...['invalid_type', 'invalid_value', 'invalid_literal', 'invalid_enum_value', 'invalid_union', 'unrecognized_keys'],
+  ...['domain', 'required', 'unit', 'proto'],
+  'schema',
+];
 
 function checkedBy(schema: StandardSchema, input: unknown, path: string): unknown {
   const result = unawaited(schema['~standard'].validate(input)) as Checked | PromiseLike<unknown>;
@@ -71,7 +86,10 @@ function checkedBy(schema: StandardSchema, input: unknown, path: string): unknow
     const place = (issue.path ?? []).map((step) =>
       typeof step === 'object' && step !== null && 'key' in step ? step.key : step,
     );
-    throw new InvalidInputError(`${[path, ...place].map(String).join('.')}: ${issue.message}`);
+    const hasWrongType = result.issues?.some(({ code, kind }) => TYPE_ISSUES.includes(code ?? kind));
+    throw new (hasWrongType ? InvalidInputError : LimitError)(
+      `${[path, ...place].map(String).join('.')}: ${issue.message}`,
+    );
   }
   return plain(result.value);
 }

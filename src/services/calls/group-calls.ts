@@ -2,6 +2,7 @@
 //
 // The gateway and the log-in ask through it. Built once out of the topology and the world's features,
 // so that no service knows a feature by name.
+import { authoredWith } from '../../base/api-level.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { type Decision, done, InvalidInputError, invariant, type Outcome, rejected } from '../../base/errors.ts';
 import type { Logger } from '../../runtime/ports.ts';
@@ -80,7 +81,7 @@ function formerCalls(features: readonly Feature[]): readonly NamedCall[] {
 }
 
 /** Those that players may make, as clients have to know them. */
-export function describedCalls(calls: ReadonlyMap<string, GroupCall>): DescribedCalls {
+export function describedCalls(calls: ReadonlyMap<string, GroupCall>, hasLimitOutcomes = false): DescribedCalls {
   const played = [...calls].filter(([, call]) => refusedToPlayers(call) === undefined);
   const features = describedFeatures(
     new Map(
@@ -89,7 +90,8 @@ export function describedCalls(calls: ReadonlyMap<string, GroupCall>): Described
   );
   const playerTables = [...new Set([...calls.values()].flatMap(({ feature }) => feature.playerTables ?? []))];
   const version = crc32c(new TextEncoder().encode(JSON.stringify(features) + playerTables.join())).toString(16);
-  return { version, features, ...(playerTables.length > 0 && { playerTables }) };
+  const described = { version, features, ...(playerTables.length > 0 && { playerTables }) };
+  return hasLimitOutcomes ? { ...described, version: `${version}l`, limitOutcomes: true } : described;
 }
 
 /** Why players may not make a call; `undefined` where they may. What our own services ask of each other they don't hear of. */
@@ -165,6 +167,7 @@ export interface CallAsk<Value> {
 export class GroupCalls {
   readonly #o: GroupCallsOptions;
   #calls: ReadonlyMap<string, GroupCall>;
+  #features: readonly Feature[];
   #described: DescribedCalls | undefined;
   /** By name. */
   #held: ReadonlySet<string> = new Set();
@@ -176,6 +179,7 @@ export class GroupCalls {
   constructor(options: GroupCallsOptions) {
     this.#o = options;
     this.#calls = groupCalls(options.topology, options.features);
+    this.#features = options.features;
   }
 
   /**
@@ -196,6 +200,7 @@ export class GroupCalls {
     this.#held = new Set();
     this.#answered();
     this.#calls = groupCalls(topology, features);
+    this.#features = features;
     this.#described = undefined;
   }
 
@@ -213,9 +218,14 @@ export class GroupCalls {
     return this.#o.releases?.isMisread(name, call.group) !== true;
   }
 
+  /** Whether players get a broken limit as an outcome. */
+  get hasLimitOutcomes(): boolean {
+    return authoredWith(this.#features, 'limit-outcomes');
+  }
+
   /** What players may call. */
   get described(): DescribedCalls {
-    this.#described ??= describedCalls(this.#calls);
+    this.#described ??= describedCalls(this.#calls, this.hasLimitOutcomes);
     return this.#described;
   }
 

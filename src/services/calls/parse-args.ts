@@ -1,9 +1,10 @@
 // Checks a caller's arguments at a gateway.
 //
 // A schema from another library runs a studio's functions. A mistake in one must cost only that call.
-import { InvalidInputError } from '../../base/errors.ts';
+import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import { duringCall, SkippedRuleError } from '../../base/running-rule.ts';
 import { withinBudget } from '../../base/step-budget.ts';
+import { LimitError, parseCallerArgs } from '../../wire/broken-limits.ts';
 import type { Schema } from '../../wire/schema.ts';
 
 class SkippedCallError extends InvalidInputError {}
@@ -13,10 +14,19 @@ export function argsRefusal(cause: InvalidInputError): 'bad-arguments' | 'faulty
   return cause instanceof SkippedCallError ? 'faulty-call' : 'bad-arguments';
 }
 
+/** Returns a player's answer for an error of `parseArgs`. It names a broken limit only if the world has opted in. */
+export function playerArgsRefusal(
+  cause: InvalidInputError,
+  { hasLimitOutcomes }: { readonly hasLimitOutcomes: boolean },
+): Extract<Outcome<never>, { readonly kind: 'rejected' }> {
+  if (!hasLimitOutcomes || !(cause instanceof LimitError)) return rejected(argsRefusal(cause), cause.message);
+  return { ...rejected(argsRefusal(cause), cause.detail), field: cause.field };
+}
+
 /** Throws only `InvalidInputError`. The watchdog names `call` and `player` if the schema hangs. */
 export function parseArgs<Args>(schema: Schema<Args>, given: unknown, call: string, player: number): Args {
   try {
-    return duringCall(call, player, () => withinBudget('a schema', () => schema.parse(given, 'args')));
+    return duringCall(call, player, () => withinBudget('a schema', () => parseCallerArgs(schema, given)));
   } catch (cause) {
     if (cause instanceof InvalidInputError) throw cause;
     if (cause instanceof SkippedRuleError) throw new SkippedCallError(cause.message);

@@ -126,7 +126,7 @@ export class LiveQueries {
     const read = this.#requests.read(watcher.player, wanted);
     // A watch that has worked before a break goes on: the next published file may take its arguments again.
     const goesOn = !('refused' in read) || (state !== null && read.refused.reason === BAD_ARGUMENTS);
-    if (!goesOn) return settle(rejected(read.refused.reason, read.refused.detail ?? undefined));
+    if (!goesOn) return settle(read.outcome ?? rejected(read.refused.reason, read.refused.detail ?? undefined));
     const former = this.#watches.get(watcher)?.get(as);
     if (former !== undefined && (former.read.key !== read.key || former.wanted.region !== wanted.region))
       return settle(refused('already-watched', `this link watches another query as ${as}: use another number`));

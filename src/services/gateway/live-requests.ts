@@ -4,14 +4,14 @@
 // gets another shard, when a sanction begins or ends, and when the studio publishes. A watch gets the refusal that the
 // same call would get.
 import { octetText } from '../../base/bytes.ts';
-import { InvalidInputError } from '../../base/errors.ts';
+import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
 import { NEWS, RUN } from '../../wire/clients/live-news.ts';
 import type { WatchRefusal } from '../../wire/clients/live-queries.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { type GroupCall, type GroupCalls, refusedToPlayers } from '../calls/group-calls.ts';
-import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
+import { parseArgs, playerArgsRefusal } from '../calls/parse-args.ts';
 import { LiveSource, sourceKey } from './live-source.ts';
 import type { Survey } from './survey.ts';
 import type { QueryPlace } from '../calls/home-queries.ts';
@@ -50,6 +50,8 @@ export interface AskedRequest extends ParsedRequest {
 
 /** The gateway answers it without asking a log. */
 export interface RefusedRequest {
+  /** The answer to a new watch, if it says more than `refused`. */
+  readonly outcome?: Outcome<never>;
   readonly refused: { readonly reason: string; readonly detail: string | null };
   readonly key: string;
 }
@@ -72,7 +74,7 @@ export interface Detour {
 }
 
 export interface LiveRequestsOptions {
-  readonly calls: Pick<GroupCalls, 'find'>;
+  readonly calls: Pick<GroupCalls, 'find' | 'hasLimitOutcomes'>;
   /** The region of that name, or the one that the player is in; `undefined` if there is none. */
   regionFor(player: PlayerId, name: string | null): number | undefined;
   /** Returns the log that a query goes to first, if the region has zones and the query's feature is zoned. */
@@ -106,7 +108,8 @@ export class LiveRequests {
       args = encodeWith(call.args, parseArgs(call.args, given, call.name, player));
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
-      return refusedRequest(argsRefusal(cause), cause.message);
+      const outcome = playerArgsRefusal(cause, calls);
+      return { ...refusedRequest(outcome.reason, outcome.detail ?? null), outcome };
     }
     const find = (query: string): GroupCall | undefined => calls.find(`${call.feature.name}.${query}`);
     const [run, news] = [find(RUN), find(NEWS)];

@@ -2,6 +2,7 @@
 //
 // Player sessions call it. A call that changes what a session may do returns a new session, which the client resumes.
 import { type Outcome, rejected } from '../../base/errors.ts';
+import { parseCallerArgs } from '../../wire/broken-limits.ts';
 import type { Pace } from '../../base/pace.ts';
 import type { Cache, Secrets } from '../../runtime/ports.ts';
 import { type OpenedSession, ownAccountCalls, type Ticket } from '../../wire/calls/calls.ts';
@@ -182,7 +183,7 @@ function owned<Args>(
   run: (args: Args, owner: Owner) => Promise<Outcome<unknown>>,
 ): OwnCall {
   return (given, owner) => {
-    const asked = args.parse(given, 'args');
+    const asked = parseCallerArgs(args, given);
     if (!log.hasProofs) return Promise.resolve(log.withoutProofs);
     if (!characters.isOffered) return run(asked, owner).then(forPlayers);
     return characters

@@ -32,7 +32,7 @@ import {
 } from '../../wire/clients/player.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import { CATCH_UP, UNWATCH, WATCH } from '../../wire/clients/live-queries.ts';
-import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
+import { parseArgs, playerArgsRefusal } from '../calls/parse-args.ts';
 import type { Entrant } from './accounts.ts';
 import { Arrival } from './arrival.ts';
 import type { GatewayParts } from './gateway-parts.ts';
@@ -464,7 +464,7 @@ export class PlayerSession implements Viewer {
       return begin({ nonce, device, address: this.#link.address, caller: { isThere: () => !this.#isEnded, slip } });
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
-      this.#refuse(frame.id, 'bad-arguments', cause.message);
+      this.#answer(frame.id, playerArgsRefusal(cause, this.#gateway.parts.calls));
       return undefined;
     }
   }
@@ -525,7 +525,7 @@ export class PlayerSession implements Viewer {
       return { value: parseArgs(schema, survey === undefined ? args : survey(args, schema), call, this.player) };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
-      this.#answer(id, rejected(argsRefusal(cause), cause.message));
+      this.#answer(id, playerArgsRefusal(cause, this.#gateway.parts.calls));
       return undefined;
     }
   }

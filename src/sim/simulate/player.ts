@@ -227,6 +227,10 @@ export class TestPlayer implements Carrier {
     return this.#ask(call, args, options, this.#o.story.calls(this.name, call, args));
   }
 
+  get hasLimitOutcomes(): boolean {
+    return this.#heardCalls?.hasLimitOutcomes === true;
+  }
+
   on(push: string, listener: Listener): Stop {
     const listeners = this.#listeners.get(push) ?? new Set();
     this.#listeners.set(push, listeners);

@@ -24,6 +24,8 @@ export interface DescribedCalls {
   readonly features: Readonly<Record<string, DescribedFeature>>;
   /** Lists the seen tables whose rows move with their players. It's absent if there are none. */
   readonly playerTables?: readonly string[];
+  /** The world wants a broken limit to reach the game as an outcome. Its refusals then have `field`. */
+  readonly limitOutcomes?: true;
 }
 
 /** By name, `feature.call`. */
@@ -31,6 +33,7 @@ export interface ReadCalls {
   readonly version: string;
   readonly calls: ReadonlyMap<string, PlayedCall>;
   readonly playerTables: readonly string[];
+  readonly hasLimitOutcomes: boolean;
 }
 export interface PlayedCall extends CallFacts {
   readonly kind: 'command' | 'query';
@@ -53,14 +56,15 @@ export function describedFeatures(calls: ReadonlyMap<string, PlayedCall>): Descr
  * releases.
  */
 export function readCalls(value: unknown): ReadCalls {
-  const { version, features, playerTables } = fieldsOf(value);
+  const { version, features, playerTables, limitOutcomes } = fieldsOf(value);
   if (typeof version !== 'string' || version === '' || version.length > VERSION_MAX) {
     throw new InvalidInputError('calls without a version');
   }
   const described = Object.entries(fieldsOf(features));
   if (described.length > FEATURES_MAX) throw new InvalidInputError(`calls of more than ${FEATURES_MAX} features`);
   const calls = new Map(described.flatMap(([name, feature]) => callsOf(name, fieldsOf(feature))));
-  return { version, calls, playerTables: Array.isArray(playerTables) ? playerTables.map(String) : [] };
+  const tables = Array.isArray(playerTables) ? playerTables.map(String) : [];
+  return { version, calls, playerTables: tables, hasLimitOutcomes: limitOutcomes === true };
 }
 
 function callsOf(feature: string, { guarantee, commands, queries }: Fields): [string, PlayedCall][] {

@@ -347,13 +347,14 @@ function placeOf(given: unknown, outcome: Outcome<unknown>): PlaceAtOne {
 
 function outcomeOf(given: unknown): Outcome<unknown> {
   if (!isObject(given)) throw new InvalidInputError('an answer without an outcome');
-  const { kind, value = null, reason, detail, retryAfterMs, place: inLine, slip } = given;
+  const { kind, value = null, reason, detail, retryAfterMs, place: inLine, slip, field } = given;
   switch (kind) {
     case 'done':
       return placed({ kind, value }, given);
     case 'rejected': {
       if (typeof reason !== 'string') throw new InvalidInputError('a refusal without a reason');
-      return placed({ kind, reason: reason.slice(0, REASON_MAX), ...detailIn(detail) }, given);
+      const named = typeof field === 'string' ? { field: field.slice(0, DETAIL_MAX) } : {};
+      return placed({ kind, reason: reason.slice(0, REASON_MAX), ...detailIn(detail), ...named }, given);
     }
     case 'unavailable': {
       const wait = isCount(retryAfterMs) ? retryAfterMs : 0;

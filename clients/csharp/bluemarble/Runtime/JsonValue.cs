@@ -4,6 +4,7 @@
 // keeps running against a newer or older world. Nothing here uses reflection, so code stripping removes nothing needed.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 
 namespace BlueMarble
 {
@@ -19,6 +20,9 @@ namespace BlueMarble
 
         /// <summary>JSON's <c>null</c>, which also stands for a missing field.</summary>
         public static readonly JsonValue Null = new JsonValue(JsonKind.Null, 0, null);
+
+        // It reads as null, but a call refuses it: an optional argument would silently be absent.
+        private static readonly JsonValue NotFinite = new JsonValue(JsonKind.Null, 0, null);
 
         private readonly double _number;
         private readonly object _content;
@@ -62,6 +66,9 @@ namespace BlueMarble
 
         internal bool IsWhole => Kind == JsonKind.Number && Math.Abs(_number) <= WholeMax && Math.Floor(_number) == _number;
 
+        internal bool HasNotFinite =>
+            ReferenceEquals(this, NotFinite) || Items.Any(item => item.HasNotFinite) || Fields.Values.Any(field => field.HasNotFinite);
+
         internal bool IsCount => IsWhole && _number >= 0;
 
         /// <summary>Reads JSON text. Throws a <see cref="FormatException"/> if it is none.</summary>
@@ -104,7 +111,7 @@ namespace BlueMarble
         }
 
         /// <summary>Sets a field of this object unless the value is null, and returns the object.</summary>
-        public JsonValue WithOptional(string name, JsonValue value) => value == null || value.IsNull ? this : With(name, value);
+        public JsonValue WithOptional(string name, JsonValue value) => value == null || (value.IsNull && !value.HasNotFinite) ? this : With(name, value);
 
         /// <summary>Reads each item of a list.</summary>
         public List<T> ToList<T>(Func<JsonValue, T> read)
@@ -128,9 +135,9 @@ namespace BlueMarble
         /// <summary>A JSON number.</summary>
         public static implicit operator JsonValue(long number) => new JsonValue(JsonKind.Number, number, null);
 
-        /// <summary>A JSON number. As in JavaScript, NaN and infinity become <c>null</c>.</summary>
+        /// <summary>A JSON number. As in JavaScript, NaN and infinity become <c>null</c>. A call refuses them as <c>bad-arguments</c>.</summary>
         public static implicit operator JsonValue(double number) =>
-            double.IsNaN(number) || double.IsInfinity(number) ? Null : new JsonValue(JsonKind.Number, number, null);
+            double.IsNaN(number) || double.IsInfinity(number) ? NotFinite : new JsonValue(JsonKind.Number, number, null);
 
         /// <summary>JSON's <c>true</c> or <c>false</c>.</summary>
         public static implicit operator JsonValue(bool flag) => new JsonValue(JsonKind.Bool, flag ? 1 : 0, null);

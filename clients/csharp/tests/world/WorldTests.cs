@@ -122,6 +122,8 @@ namespace BlueMarble.Tests
             var changed = await ann.CallAsync("trade.give", Gift(2, 1).With("note", "hi"));
             Equal("bad-arguments", changed.Reason);
             Contains("note", changed.Detail);
+            Equal("a number must not be NaN or infinite", (await ann.CallAsync("holdings.mine", JsonValue.Object().WithOptional("gold", double.NaN))).Detail);
+            Equal("a number must not be NaN or infinite", (await ann.CallAsync("holdings.mine", JsonValue.List(1L, double.NegativeInfinity))).Detail);
             Equal("bad-arguments", (await ann.CallAsync("auction.open", JsonValue.Object().With("title", new string('a', 20000)))).Reason);
             Equal("bad-arguments", (await ann.CallAsync("auction.open", JsonValue.Object().With("title", "half \ud83d"))).Reason);
             var reasons = new List<string>();

@@ -82,6 +82,7 @@ namespace BlueMarble
         {
             string text = (args ?? JsonValue.Null).ToString();
             if (Encoding.UTF8.GetByteCount(text) > ArgsBytesMax) throw new FormatException("the arguments do not fit in a frame");
+            if (args != null && text.Contains("null") && args.HasNotFinite) throw new FormatException("a number must not be NaN or infinite");
             return JsonValue.Parse(text);
         }
 
