@@ -8,11 +8,13 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { rolldown } from 'rolldown';
 import { WebSocketServer } from 'ws';
-import { openBrowser, openFirefox, openWindow, withoutBrowser, withoutFirefox } from '../support/browser.ts';
+import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
+import { openInFirefox, withoutFirefox } from '../support/firefox.ts';
 import { untilNight } from '../support/nightly.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { TinyWorld } from '../support/tiny-world.ts';
+import { waitUntil } from '../support/wait-until.ts';
 
 const GAME = `
 import { connect } from 'bluemarble/client';
@@ -48,14 +50,14 @@ async function servePortal(t: TestContext): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 }
 
-for (const [name, open, missing] of [
-  ['Chromium', openBrowser, withoutBrowser],
-  ['Firefox', openFirefox, withoutFirefox],
-] as const) {
-  test(`in ${name}, a guest plays in a sandboxed iframe, below a path`, { skip: untilNight || missing }, async (t) => {
-    const address = await servePortal(t);
-    const { page, errors } = await openWindow(await open(t), address);
-    await page.waitForFunction('document.title !== ""');
-    assert.deepEqual([await page.title(), errors], ['blocked 1000', []]);
-  });
-}
+test('in Chromium, a guest plays in a sandboxed iframe', { skip: untilNight || withoutBrowser }, async (t) => {
+  const { page, errors } = await openWindow(await openBrowser(t), await servePortal(t));
+  await page.waitForFunction('document.title !== ""');
+  assert.deepEqual([await page.title(), errors], ['blocked 1000', []]);
+});
+
+test('in Firefox, a guest plays in a sandboxed iframe', { skip: untilNight || withoutFirefox }, async (t) => {
+  const page = await openInFirefox(t, await servePortal(t));
+  const title = await waitUntil('the game reports', async () => (await page.evaluate('document.title')) || undefined);
+  assert.deepEqual([title, page.errors], ['blocked 1000', []]);
+});

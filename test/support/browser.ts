@@ -1,7 +1,7 @@
-// A real browser for the tests of the page: Chromium or Firefox, where the machine has one.
+// A real browser for the tests of the page: Chromium, where the machine has one.
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { type Browser, chromium, firefox, type Page } from 'playwright-core';
+import { type Browser, chromium, type Page } from 'playwright-core';
 import type { Ending } from './players.ts';
 import { PATIENCE_MS } from './wait-until.ts';
 
@@ -34,18 +34,6 @@ export async function openBrowser(t: Ending): Promise<Browser> {
   return browser;
 }
 
-const foundFirefox: string | undefined = onPath('firefox-esr', 'firefox');
-
-/** For `skip` of a test, like `withoutBrowser`. */
-export const withoutFirefox: string | false = foundFirefox === undefined && 'there is no Firefox on the PATH';
-
-/** Like `openBrowser`. This channel drives an ordinary Firefox by WebDriver BiDi, so Playwright needs no build of its own. */
-export async function openFirefox(t: Ending): Promise<Browser> {
-  const browser = await firefox.launch({ channel: 'moz-firefox', executablePath: foundFirefox ?? '' });
-  t.after(() => void browser.close());
-  return browser;
-}
-
 export interface Window {
   readonly page: Page;
   /** What the page complained of so far. */
@@ -57,14 +45,9 @@ export interface Window {
  * `isPlain` the browser can't show a globe at all.
  */
 export async function openWindow(browser: Browser, url: string, { isPlain = false } = {}): Promise<Window> {
-  // Firefox can't emulate media features.
-  const motion = browser.browserType().name() === 'firefox' ? {} : ({ reducedMotion: 'reduce' } as const);
-  const context = await browser.newContext({ viewport: { width: 900, height: 400 }, ...motion });
+  const context = await browser.newContext({ viewport: { width: 900, height: 400 }, reducedMotion: 'reduce' });
   const page = await context.newPage();
-  if (isPlain)
-    await page.addInitScript(
-      'HTMLCanvasElement.prototype.getContext = ((known) => function (kind) { return kind === "webgl2" ? null : known.call(this, kind); })(HTMLCanvasElement.prototype.getContext)',
-    );
+  if (isPlain) await page.addInitScript('HTMLCanvasElement.prototype.getContext = ((known) => function (kind) { return kind === "webgl2" ? null : known.call(this, kind); })(HTMLCanvasElement.prototype.getContext)');
   page.setDefaultTimeout(PATIENCE_MS);
   const errors: string[] = [];
   page.on('console', (message) => {
