@@ -118,6 +118,8 @@ export const FIRST_LEVELS = {
   'bag-heirs': 4,
   /** A difference in the twin test refuses `shard add`, `region zone split` and `publish`. */
   'binding-twin': 3,
+  /** `publish` runs the project's `test` script, whichever runner it names. */
+  'own-test-script': 4,
   /** A saga's idempotency keys have its start, so they differ from those of a lost saga with its number. */
   'unique-saga-keys': 3,
   /** `up --shards` adds no shards while a machine can't be reached. */

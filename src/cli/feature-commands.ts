@@ -211,8 +211,8 @@ export function publishCommand(program: Command): void {
     .addHelpText(
       'after',
       `
-The change is first tried on a copy of the world's state. Then your project's tests run, if \`npm test\` there runs
-\`bluemarble test\`. Last, simulated players use the change while simulated servers fail. If anything fails, nothing is
+The change is first tried on a copy of the world's state. Then your project's \`npm test\` runs. Below API level 4, only
+\`bluemarble test\` does. Last, simulated players use the change while simulated servers fail. If anything fails, nothing is
 published. Players stay connected.
 To take a change back, publish the former file. If the command is cut off, run it again.
 Nodes that restart load what was published. On one machine, the next \`bluemarble up\` reads the published file again. On

@@ -8,6 +8,7 @@ import { studioSourceLocation } from '../adapters/node/code/module-file.ts';
 import { testProject } from '../adapters/node/code/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { workInThread } from '../adapters/node/processes/thread.ts';
+import { authoredWith } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { type ChangeToTry, featuresToTry, tryInThread } from '../host/publish/change-trial.ts';
 import { spanOf } from '../host/core/duration.ts';
@@ -63,11 +64,13 @@ export async function rehearseChange(
   const { hasTests, hasSimulation, limitMs, note } = options;
   const file = change.own?.file ?? '';
   const lines: string[] = [];
-  const tests = hasTests ? await testProject(file, () => note("Running your project's tests …")) : undefined;
+  const runsOwnScript = authoredWith(read?.features ?? [], 'own-test-script');
+  const begins = (): void => note("Running your project's tests …");
+  const tests = hasTests ? await testProject(file, { runsOwnScript, begins }) : undefined;
   if (tests?.kind === 'failed')
     throw notPublished(`the tests of your project fail.\n${tests.text}`, file, '--no-tests');
-  if (tests?.kind === 'passed')
-    lines.push(tests.count === 0 ? 'Your project has no tests.' : `Your project's tests pass: ${tests.count}`);
+  if (tests?.kind === 'none') lines.push(`No tests ran, because ${tests.why}.`);
+  if (tests?.kind === 'passed') lines.push(passedLine(tests.count));
   if (hasSimulation) {
     note('Simulating the change …');
     const compared = read !== undefined && mayDiffer(read) ? await compareProcesses(file) : undefined;
@@ -85,6 +88,11 @@ export async function rehearseChange(
   }
   note(TRIED);
   return lines;
+}
+
+function passedLine(tests: number | undefined): string {
+  if (tests === undefined) return "Your project's tests pass: `npm test`";
+  return tests === 0 ? 'Your project has no tests.' : `Your project's tests pass: ${tests}`;
 }
 
 function notPublished(why: string, file: string, option: string): StartError {

@@ -6,6 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { dirname, extname, join, parse, relative } from 'node:path';
 import { tmpdir } from 'node:os';
 import { isKeptSource } from './kept-contents.ts';
+import { isWatching, runTestScript } from './test-script.ts';
 
 const NAME = 'question.mts';
 const OUTPUT = 'out';
@@ -13,6 +14,9 @@ const OUTPUT = 'out';
 const COMPILED_MS_MAX = 120_000;
 const MANIFEST = 'package.json';
 const OURS = 'bluemarble test';
+const ONLY_OURS = /^(?:tsc && )?bluemarble test$/;
+/** `npm init` writes a script that fails with these words. */
+const NPM_PLACEHOLDER = 'no test specified';
 /** Where Node's reporter sums up what failed. */
 const FAILURES = 'failing tests:';
 const SHOWN_CHARS = 6_000;
@@ -78,34 +82,54 @@ export function findUpwards(folder: string, name: string): string | undefined {
   return dirname(folder) === folder ? undefined : findUpwards(dirname(folder), name);
 }
 
-// The tests of the project, run as `npm test` of a project that `bluemarble new` made does. A project whose `test` script
-// does something else has none.
+// The tests of the project: by `bluemarble test`, as in a project that `bluemarble new` made, or by its own script.
 
 type TestsOfProject =
-  | { readonly kind: 'none' }
-  | { readonly kind: 'passed'; readonly count: number }
+  /** `why` says what kept them from running, and what helps. */
+  | { readonly kind: 'none'; readonly why: string }
+  /** A project's own script gives no `count`. */
+  | { readonly kind: 'passed'; readonly count?: number }
   /** `text`: each failure with its file and place. */
   | { readonly kind: 'failed'; readonly text: string };
 
-/** Of the project in which the file lies: first its types, then its tests. Calls `begins` only if it has a test script. */
-export async function testProject(file: string, begins?: () => void): Promise<TestsOfProject> {
+interface TestOptions {
+  /** Whether a script that runs another test runner may run. */
+  readonly runsOwnScript: boolean;
+  /** Called only if tests will run. */
+  begins?(): void;
+}
+
+/** Of the project in which the file lies: first its types, then its tests. */
+export async function testProject(file: string, { runsOwnScript, begins }: TestOptions): Promise<TestsOfProject> {
   const manifest = findUpwards(dirname(file), MANIFEST);
-  if (manifest === undefined || !isTestedByUs(manifest)) return { kind: 'none' };
+  const script = manifest && testScriptIn(manifest);
+  if (manifest === undefined || script === undefined)
+    return { kind: 'none', why: 'your package.json has no `test` script' };
+  const isOwn = !ONLY_OURS.test(script);
+  const mayRunOwn = runsOwnScript && isOwn && !isWatching(script);
+  if (!mayRunOwn && !script.includes(OURS)) {
+    const why = isWatching(script)
+      ? 'watches files and would never end. Make it run once'
+      : 'only runs from API level 4. Run `npm test` yourself';
+    return { kind: 'none', why: `your \`test\` script ${why}` };
+  }
   begins?.();
   const errors = await checkTypes(file).errors;
   if (errors.length > 0) return { kind: 'failed', text: errors.join('\n') };
-  return runTests(dirname(manifest));
+  if (!mayRunOwn) return runTests(dirname(manifest));
+  const text = await runTestScript(dirname(manifest), RUN_MS_MAX);
+  return text === undefined ? { kind: 'passed' } : { kind: 'failed', text };
 }
 
-function isTestedByUs(manifest: string): boolean {
+function testScriptIn(manifest: string): string | undefined {
   try {
     const { scripts } = JSON.parse(readFileSync(manifest, 'utf8')) as {
       readonly scripts?: { readonly test?: unknown };
     };
-    return typeof scripts?.test === 'string' && scripts.test.includes(OURS);
+    return typeof scripts?.test === 'string' && !scripts.test.includes(NPM_PLACEHOLDER) ? scripts.test : undefined;
   } catch {
     // npm says what is wrong with it, and no command of ours needs it.
-    return false;
+    return undefined;
   }
 }
 
