@@ -29,6 +29,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   verify: ['base'],
   crowd: PARTS,
   codegen: ['base', 'wire'],
+  vite: [],
   host: [...PARTS, 'crowd', 'codegen'],
   sim: [...PARTS.filter((room) => room !== 'adapters'), 'authoring'],
   chaos: [...PARTS, 'host', 'crowd'],
@@ -230,7 +231,7 @@ function restrictImports(
   if (room === 'adapters') {
     patterns.push({ group: ['**/runtime/*', '!**/ports.ts'], message: 'Adapters know the ports alone.' });
   }
-  if (room !== 'adapters' && room !== 'cli') {
+  if (room !== 'adapters' && room !== 'cli' && room !== 'vite') {
     const outside = room === 'dashboard' || room === 'react' ? '^node:' : '^[^.]';
     patterns.push({ regex: outside, message: 'Only adapters and cli reach outside: ask through a port.' });
   }

@@ -13,7 +13,10 @@ const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 const NPM_LOOK_MS = 500;
 /** As they are when this process begins: a clone is set up for minutes before it starts anything. */
 const STARTER = process.ppid;
-const NPM = process.env.npm_lifecycle_event === undefined ? undefined : parentOfShell(STARTER) || STARTER;
+/** A program such as Vite names itself here, and is then watched like npm. The command's own children don't inherit it. */
+const OWNER = Number(process.env.BLUEMARBLE_OWNER);
+delete process.env.BLUEMARBLE_OWNER;
+const NPM = OWNER || (process.env.npm_lifecycle_event === undefined ? undefined : parentOfShell(STARTER) || STARTER);
 
 /**
  * This process then ends as the one that it starts ends, by code or by signal. That one ends in order when

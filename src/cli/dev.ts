@@ -123,7 +123,7 @@ async function run(file: string, options: DevOptions): Promise<void> {
     ping: pingOf(pingMs, jitterMs),
     notify(news) {
       if (news.kind === 'ready') ({ address } = news);
-      terminal.print(`${isJson ? JSON.stringify(news) : sentenceOf(news)}\n`);
+      terminal.print(`${isJson ? JSON.stringify({ ...news, sentence: sentenceOf(news) }) : sentenceOf(news)}\n`);
     },
     fail(cause) {
       terminal.note(`${cause instanceof Error ? String(cause.stack) : String(cause)}\n`);

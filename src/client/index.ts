@@ -183,12 +183,16 @@ function sessionOptions(
 /** What a browser or Node.js tells a program about its place. Neither is there in the other. */
 interface Surroundings {
   readonly location?: PageLocation;
+  /** `bluemarble/vite` sets it. */
+  readonly BLUEMARBLE_URL?: string;
   readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> };
 }
 
 function localAddresses(): readonly string[] {
   const { location, process } = globalThis as Surroundings;
-  return worldAddresses(location, process?.env ?? {});
+  // A build of Vite replaces this very expression, so it can't be destructured.
+  const BLUEMARBLE_URL = (globalThis as Surroundings).BLUEMARBLE_URL ?? process?.env?.['BLUEMARBLE_URL'];
+  return worldAddresses(location, { BLUEMARBLE_URL });
 }
 
 function globalSocket(): SocketConstructor {

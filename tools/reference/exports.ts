@@ -29,6 +29,7 @@ const ENTRIES: readonly Entry[] = [
     file: 'src/feature.ts',
     use: '[features that write their own bytes](feature-interface.md), sagas and convergent features',
   },
+  { name: 'bluemarble/vite', file: 'src/vite/index.ts', use: '[Vite and Vitest](../build/vite.md)' },
   { name: 'bluemarble/crdt', file: 'src/protocols/crdt/index.ts', use: '[convergent data types](crdt.md)' },
   {
     name: 'bluemarble/raft',

@@ -21,10 +21,12 @@ export function onceIdle(run: () => void): void {
 }
 
 /**
- * Runs when the test that runs now has ended, with what it threw, before its runner reports that. Only Node's own runner
- * says which test that is; elsewhere nothing happens.
+ * Runs when the test that runs now has ended, with what it threw, before its runner reports that. Node's own runner
+ * says which test that is, and `bluemarble/vite` does for Vitest. Elsewhere nothing happens.
  */
 export function atTestEnd(run: (thrown: unknown) => unknown): void {
+  const ofVitest: typeof atTestEnd | undefined = Reflect.get(globalThis, Symbol.for('bluemarble.at-test-end'));
+  if (ofVitest !== undefined) return ofVitest(run);
   const test = process.getBuiltinModule?.('node:test')?.getTestContext?.();
   if (test === undefined || !('after' in test)) return;
   test.after(() => run(test.error?.cause ?? test.error ?? undefined));
