@@ -39,6 +39,7 @@ class Log {
   }
 
   readonly calls = {
+    hasLimitOutcomes: false,
     find: (name: string): GroupCall => {
       const feature = { name: 'notes', promise: 'linearizable' as const };
       return {
