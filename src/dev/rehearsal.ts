@@ -69,7 +69,6 @@ export async function rehearseChange(
   const tests = hasTests ? await testProject(file, { runsOwnScript, begins }) : undefined;
   if (tests?.kind === 'failed')
     throw notPublished(`the tests of your project fail.\n${tests.text}`, file, '--no-tests');
-  if (tests?.kind === 'none') lines.push(`No tests ran, because ${tests.why}.`);
   if (tests?.kind === 'passed') lines.push(passedLine(tests.count));
   if (hasSimulation) {
     note('Simulating the change …');
@@ -86,6 +85,7 @@ export async function rehearseChange(
     if (verdict?.isRefused === true) throw new StartError(`Nothing was published. ${verdict.text}`);
     if (verdict !== undefined) lines.push(verdict.text);
   }
+  if (tests?.kind === 'none') lines.push(`No tests ran, because ${tests.why}.`);
   note(TRIED);
   return lines;
 }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { testProject } from '../../src/adapters/node/code/studio-project.ts';
 import { runTestScript } from '../../src/adapters/node/code/test-script.ts';
 import { rehearseChange } from '../../src/dev/rehearsal.ts';
 import type { WorldFile } from '../../src/host/core/world-file.ts';
@@ -45,6 +46,11 @@ test('a publish without tests says why none ran', async (t) => {
   ] as const) {
     assert.match(await published(t, level, script), new RegExp(`^No tests ran, because .*${why.source}`));
   }
+});
+
+test("publishing an example of this clone doesn't run the clone's own tests", async () => {
+  const example = join(import.meta.dirname, '../../examples/auction.ts');
+  assert.equal((await testProject(example, { runsOwnScript: true, begins: assert.fail })).kind, 'none');
 });
 
 test('a script that never ends is stopped', async (t) => {

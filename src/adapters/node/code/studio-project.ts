@@ -94,17 +94,17 @@ type TestsOfProject =
 
 interface TestOptions {
   /** Whether a script that runs another test runner may run. */
-  readonly runsOwnScript: boolean;
+  readonly runsOwnScript?: boolean;
   /** Called only if tests will run. */
   begins?(): void;
 }
 
 /** Of the project in which the file lies: first its types, then its tests. */
-export async function testProject(file: string, { runsOwnScript, begins }: TestOptions): Promise<TestsOfProject> {
+export async function testProject(file: string, { runsOwnScript = false, begins }: TestOptions = {}): Promise<TestsOfProject> {
   const manifest = findUpwards(dirname(file), MANIFEST);
   const script = manifest && testScriptIn(manifest);
   if (manifest === undefined || script === undefined)
-    return { kind: 'none', why: 'your package.json has no `test` script' };
+    return { kind: 'none', why: 'your project has no `test` script' };
   const isOwn = !ONLY_OURS.test(script);
   const mayRunOwn = runsOwnScript && isOwn && !isWatching(script);
   if (!mayRunOwn && !script.includes(OURS)) {
@@ -123,9 +123,12 @@ export async function testProject(file: string, { runsOwnScript, begins }: TestO
 
 function testScriptIn(manifest: string): string | undefined {
   try {
-    const { scripts } = JSON.parse(readFileSync(manifest, 'utf8')) as {
+    const { name, scripts } = JSON.parse(readFileSync(manifest, 'utf8')) as {
+      readonly name?: unknown;
       readonly scripts?: { readonly test?: unknown };
     };
+    // An example in a clone has no project of its own. The clone's script would test the whole engine.
+    if (name === 'bluemarble') return undefined;
     return typeof scripts?.test === 'string' && !scripts.test.includes(NPM_PLACEHOLDER) ? scripts.test : undefined;
   } catch {
     // npm says what is wrong with it, and no command of ours needs it.
