@@ -28,7 +28,7 @@ async function playerAt(address: string | string[], WebSocket: SocketConstructor
   return session.player;
 }
 
-for (const [how, storage] of Object.entries({
+for (const [how, storage] of Object.entries<() => unknown>({
   'is blocked': () => fail('SecurityError'),
   'is damaged': () => assert.fail('NS_ERROR_FILE_CORRUPTED'),
   'is null': () => null,

@@ -379,7 +379,7 @@ export class SimulatedGame implements Growth {
       ask: (...words: Parameters<TestPlayer['ask']>) => this.#ask(player, words),
       on: (...words: Parameters<TestPlayer['on']>) => player.on(...words),
       watch: (...words: Parameters<TestPlayer['watch']>) => player.watch(...words),
-      hasLimitOutcomes: () => player.hasLimitOutcomes,
+      hasLimitOutcomes: () => player.hasLimitOutcomes(),
       failed: (error: Error) => this.#story.addTo(error),
     };
     return facing(carrier, {

@@ -227,7 +227,7 @@ export class TestPlayer implements Carrier {
     return this.#ask(call, args, options, this.#o.story.calls(this.name, call, args));
   }
 
-  get hasLimitOutcomes(): boolean {
+  hasLimitOutcomes(): boolean {
     return this.#heardCalls?.hasLimitOutcomes === true;
   }
 

@@ -100,11 +100,13 @@ interface TestOptions {
 }
 
 /** Of the project in which the file lies: first its types, then its tests. */
-export async function testProject(file: string, { runsOwnScript = false, begins }: TestOptions = {}): Promise<TestsOfProject> {
+export async function testProject(
+  file: string,
+  { runsOwnScript = false, begins }: TestOptions = {},
+): Promise<TestsOfProject> {
   const manifest = findUpwards(dirname(file), MANIFEST);
   const script = manifest && testScriptIn(manifest);
-  if (manifest === undefined || script === undefined)
-    return { kind: 'none', why: 'your project has no `test` script' };
+  if (manifest === undefined || script === undefined) return { kind: 'none', why: 'your project has no `test` script' };
   const isOwn = !ONLY_OURS.test(script);
   const mayRunOwn = runsOwnScript && isOwn && !isWatching(script);
   if (!mayRunOwn && !script.includes(OURS)) {
