@@ -35,16 +35,24 @@ export function memoryStore(): DeviceStore {
   return { getItem: (name) => texts.get(name) ?? null, setItem: (name, text) => void texts.set(name, text) };
 }
 
-/** `undefined` outside of browsers, and in one that keeps nothing for this page. */
+/** It fails like a full store, so a game learns that its guest won't be remembered. */
+const BLOCKED: DeviceStore = {
+  getItem: () => null,
+  setItem() {
+    throw new Error("this page's storage is blocked");
+  },
+};
+
+/** Returns `undefined` outside of browsers. */
 function browserStore(): DeviceStore | undefined {
   const here = globalThis as Surroundings;
   // Node.js has a `localStorage`, too, and complains where it is read without a file.
   if (here.location === undefined) return undefined;
   try {
-    return here.localStorage;
+    return here.localStorage ?? { ...BLOCKED };
   } catch {
     // Most browsers throw a SecurityError for blocked storage. Firefox has errors of its own for damaged storage.
-    return undefined;
+    return { ...BLOCKED };
   }
 }
 

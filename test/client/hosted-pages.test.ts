@@ -32,6 +32,8 @@ for (const [how, storage] of Object.entries<() => unknown>({
   'is blocked': () => fail('SecurityError'),
   'is damaged': () => assert.fail('NS_ERROR_FILE_CORRUPTED'),
   'is null': () => null,
+  'is full': () => ({ getItem: () => null, setItem: () => fail('QuotaExceededError') }),
+  "can't be read": () => ({ getItem: () => fail('SecurityError'), setItem() {} }),
 })) {
   test(`a guest plays on a page whose storage ${how}`, async (t) => {
     onPage(t, storage);
