@@ -3,6 +3,7 @@
 // `world()` adds it to a world with maps, before the regional features. Its state is `world/maps/plots.ts`.
 // 1. A feature gets `opened` once for each edition of each map and instance.
 // 2. If its rule throws or rejects, nothing changes, and it runs again a minute later.
+import { supports } from '../../base/api-level.ts';
 import { done } from '../../base/errors.ts';
 import { noteCall } from '../../base/rule-call.ts';
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
@@ -52,6 +53,8 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     instances.review(stays.of(player).map.id, context.nowMs);
     return done(null);
   });
+  // Released code has no impulses, and its logs must replay alike.
+  const impulses = supports(maps, 'action') && { [IMPULSES]: { areDeleted: true as const } };
   return vouched<PlotsFeature<Plots>>({
     ...savedPlots((needed) => new Plots(maps, needed.get(REGION_VISITS) as Visitors, new ZonedRules(PLOTS))),
     name: PLOTS,
@@ -61,7 +64,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     version: 1,
     needs: [REGION_VISITS],
     zoning: new PlotZoning(),
-    stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true }, [IMPULSES]: { areDeleted: true } } } },
+    stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true }, ...impulses } } },
     commands: {
       save: command('service', saveStays, ({ stays }: Plots, saved, context) => {
         for (const each of saved.filter(({ player }) => player > 0)) {

@@ -1,7 +1,7 @@
 // Dashes, shoves and boosts show at once, and the server bounds them.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DASH, FRAME_MS, openArena, RIGHT } from './arena.ts';
+import { arenaWorld, DASH, FRAME_MS, openArena, RIGHT } from './arena.ts';
 
 function assertNear(value: number, expected: number, by: number = 0.1): void {
   assert.ok(Math.abs(value - expected) <= by, `${value} is not within ${by} of ${expected}`);
@@ -142,5 +142,18 @@ test('a boost goes with its player into another zone, where dashes work too', as
   await frames(60, () => position.walk(RIGHT, FRAME_MS));
   await game.pass('4 s');
   assert.deepEqual([position.map?.speed, (await arena.where().orThrow()).x, corrections], [6, x(), ['moved']]);
+  game.check();
+});
+
+test('a boost outlasts a publish and a split, and still ends on time', async () => {
+  const { game, join } = await openArena();
+  const { position, arena } = await join('ann');
+  await arena.haste({ forMs: 40_000 }).orThrow();
+  await game.publish(arenaWorld);
+  await game.split('eu', { map: 'pit' });
+  await game.pass('2 s');
+  assert.equal(position.map?.speed, 9);
+  await game.pass('40 s');
+  assert.equal(position.map?.speed, 6);
   game.check();
 });
