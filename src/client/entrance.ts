@@ -33,7 +33,7 @@ import {
 } from './proofs.ts';
 import type { StoredSession } from './session.ts';
 import type { Outcome } from '../base/errors.ts';
-import type { CodeWish, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
+import type { CodeRequest, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
 import type { LoggedIn, LogIn } from '../wire/calls/calls.ts';
 
 /**
@@ -164,10 +164,10 @@ export class Entrance<World> {
    * account or not, and doesn't say that the mail has arrived.
    */
   async sendCode(
-    wish: CodeWish,
+    request: CodeRequest,
   ): Promise<Outcome<null, 'no-email' | 'bad-email' | 'too-many-mails' | 'bad-arguments'>> {
     const { client } = this.#make();
-    const outcome = await knowingEmail<unknown>(client.prove(askingForCode(wish)));
+    const outcome = await knowingEmail<unknown>(client.prove(askingForCode(request)));
     client.close();
     return outcome as Outcome<null, never>;
   }

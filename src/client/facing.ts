@@ -60,8 +60,9 @@ const mistakes: ReadonlyMap<string, string> = new Map<Reserved, string>([
   ['too-many-watches', 'this player watches too many queries at once. Stop those that nobody looks at'],
 ]);
 
-export function isMistake(reason: string): boolean {
-  return mistakes.has(reason);
+/** Returns whether a watch was refused for a developer's mistake. A broken limit is the player's. */
+export function isMistakenWatch({ reason, field }: CallError): boolean {
+  return mistakes.has(reason) && field === undefined;
 }
 
 /** The call has not happened, and may be made again once its log has room for more events. */

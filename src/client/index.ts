@@ -22,7 +22,7 @@ export type { ArgsOf, Client, LogInOptions, PlayCall, Stop, ValueOf } from './cl
 export type { Motion } from './connection.ts';
 export type { Socket, SocketConstructor } from './gateway-socket.ts';
 export type { Account, ByService, EmailRefusal, LinkRefusal, ShownTicket } from './account.ts';
-export type { CodeWish, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
+export type { CodeRequest, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
 export type { CharacterRefusal, Characters } from './characters.ts';
 export type { Character, CharacterList } from '../wire/accounts/character-calls.ts';
 export type { DeviceStore } from './device-store.ts';

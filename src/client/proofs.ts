@@ -3,7 +3,7 @@
 // `login.ts` sends them, as often as it takes. A proof says what to try after a refusal, and what logs in when the session is over.
 import { type DeviceKeys, random } from './device-keys.ts';
 import type { Remembered } from './remembered-players.ts';
-import type { CodeWish, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
+import type { CodeRequest, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
 import type { LoggedIn, LogIn, NewDevice, Ticket } from '../wire/calls/calls.ts';
 
 /** Two windows that log in at once need a few. A gateway closes a link after five. */
@@ -71,7 +71,7 @@ export function byMailedCode(
   };
 }
 
-export function askingForCode({ email, purpose }: CodeWish): Proof {
+export function askingForCode({ email, purpose }: CodeRequest): Proof {
   return { call: 'account.sendCode', opensNoSession: true, args: () => ({ email, purpose }) };
 }
 

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { openEffectHost } from '../../src/adapters/node/processes/effect-host.ts';
 import type { Outcome } from '../../src/base/errors.ts';
 import { memoryStore } from '../../src/client/device-store.ts';
-import { type CodeWish, connect, type Player } from '../../src/client/index.ts';
+import { type CodeRequest, connect, type Player } from '../../src/client/index.ts';
 import { type Mail, type Mailer, world } from '../../src/index.ts';
 import { quickSecrets } from '../../src/sim/machine/quick-secrets.ts';
 import { GUESSES_MAX, MAILS_FROM_NETWORK, MAILS_TO_ADDRESS } from '../../src/system/emails.ts';
@@ -43,13 +43,13 @@ class MailingWorld {
     return connect<unknown>('ws://127.0.0.1:7408', { WebSocket: socketTo(this.tiny, lost), device });
   }
 
-  async ask(purpose: CodeWish['purpose'], to = email): Promise<string> {
+  async ask(purpose: CodeRequest['purpose'], to = email): Promise<string> {
     const outcome = await this.at().sendCode({ email: to, purpose });
     await this.tiny.clock.live(5);
     return outcome.kind === 'rejected' ? outcome.reason : outcome.kind;
   }
 
-  async code(purpose: CodeWish['purpose'], to = email): Promise<string> {
+  async code(purpose: CodeRequest['purpose'], to = email): Promise<string> {
     assert.equal(await this.ask(purpose, to), 'done');
     return this.mails.at(-1)?.code ?? assert.fail('no code came');
   }

@@ -85,7 +85,8 @@ test('a command that was cut, lengthened, or is of another version is refused', 
     'the others are missing',
   );
   assert.throws(() => decodeCommand(Uint8Array.of(4, ...bytes.subarray(1))), InvalidInputError);
-  assert.throws(() => decodeCommandHead(Uint8Array.of(4, ...bytes.subarray(1))), InvalidInputError);
+  assert.throws(() => decodeCommand(Uint8Array.of(5, ...bytes.subarray(1))), InvalidInputError);
+  assert.throws(() => decodeCommandHead(Uint8Array.of(5, ...bytes.subarray(1))), InvalidInputError);
 });
 
 test('a query is read as it was written', () => {

@@ -1,7 +1,7 @@
 // A live query as a store. All stores of one query with equal arguments share one watch and one value.
 import { argsKey } from '../args-key.ts';
 import type { CallError } from '../call-error.ts';
-import { isMistake } from '../facing.ts';
+import { isMistakenWatch } from '../facing.ts';
 import type { Stop, WatchedCall } from '../world-calls.ts';
 import { SharedValue, type Store } from './store.ts';
 
@@ -33,7 +33,7 @@ export function liveStore(query: { readonly watch: unknown } | undefined, args?:
     const shared: SharedValue<Live<unknown>> = new SharedValue<Live<unknown>>(LOADING, () => {
       const failed = (error: CallError): void => {
         // A component that only reads `value` would hide the mistake.
-        if (isMistake(error.reason)) (globalThis as { reportError?(error: Error): void }).reportError?.(error);
+        if (isMistakenWatch(error)) (globalThis as { reportError?(error: Error): void }).reportError?.(error);
         shared.set({ state: 'refused', error });
       };
       const stop = (query.watch as Watch)(JSON.parse(key), (value) => shared.set({ state: 'ready', value }), failed);

@@ -17,7 +17,7 @@ import {
 } from '../../system/emails.ts';
 import { readAccount } from '../../system/proofs.ts';
 import { CODE_BYTES, formatDigits, readDigits } from '../../wire/accounts/access-code.ts';
-import { type CodeWish, type EmailCode, type EmailLogIn, EMAILS, readAddress } from '../../wire/accounts/email.ts';
+import { type CodeRequest, type EmailCode, type EmailLogIn, EMAILS, readAddress } from '../../wire/accounts/email.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import type { LoggedIn, LogIn, NewDevice, OpenedSession } from '../../wire/calls/calls.ts';
 import type { AccountLog, Credential, Opened } from './account-log.ts';
@@ -34,7 +34,7 @@ const BAD_EMAIL = rejected('bad-email');
 const WRONG_CODE = rejected('wrong-code');
 const NOT_NOW: Outcome<never> = { kind: 'unavailable', retryAfterMs: 1_000 };
 
-type Purpose = CodeWish['purpose'];
+type Purpose = CodeRequest['purpose'];
 type Entering = Promise<Outcome<LoggedIn>>;
 
 /** Who asks to be let in. */
@@ -71,7 +71,7 @@ export class EmailLogIns {
     this.#o = options;
   }
 
-  sendCode({ email, purpose }: CodeWish, from: string | undefined): Promise<Outcome<null>> {
+  sendCode({ email, purpose }: CodeRequest, from: string | undefined): Promise<Outcome<null>> {
     return this.#withAddress(email, async (to) => {
       const { mailing, cache } = this.#o;
       if (mailing === undefined || mailing.sender.isBusy) return NOT_NOW;

@@ -6,14 +6,14 @@ import type { EmailRefusal } from '../../client/account.ts';
 import { type Carrier, partOf } from '../../client/facing.ts';
 import { askingForCode, byMailedCode, byPassword, type Proof } from '../../client/proofs.ts';
 import type { Pending } from '../../client/world-calls.ts';
-import type { CodeWish, EmailCode, EmailLogIn, Mail } from '../../wire/accounts/email.ts';
+import type { CodeRequest, EmailCode, EmailLogIn, Mail } from '../../wire/accounts/email.ts';
 
 /** The type of `game.email`, in a world with the option `email`. Its calls are those of the client's entrance. */
 export interface TestEmail<Played> {
   /** The mails that the world has sent so far, oldest first. */
   readonly mails: readonly Mail[];
   /** Asks for a code. Its mail is in `mails` once the call is done. */
-  sendCode(wish: CodeWish): Pending<null, 'no-email' | 'bad-email' | 'too-many-mails'>;
+  sendCode(request: CodeRequest): Pending<null, 'no-email' | 'bad-email' | 'too-many-mails'>;
   /** Creates a player with a mailed code. */
   signUp(by: EmailCode): Pending<Played, EmailRefusal>;
   /** Logs a player in by their address. */

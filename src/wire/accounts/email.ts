@@ -24,9 +24,9 @@ export function readAddress(typed: string): string | undefined {
 
 /** Both take whatever a player types, so that a mistake gets its own refusal. */
 const typed = { email: text(0, 1_000), code: text(0, 1_000) };
-const wish = object({ email: typed.email, purpose: oneOf(['verify', 'reset']) });
+const request = object({ email: typed.email, purpose: oneOf(['verify', 'reset']) });
 /** Asks for a code. With `verify`, a player signs up or links the address. With `reset`, they set a new password. */
-export type CodeWish = Infer<typeof wish>;
+export type CodeRequest = Infer<typeof request>;
 const logIn = object({ email: typed.email, password });
 /** A player's verified address and their password. */
 export type EmailLogIn = Infer<typeof logIn>;
@@ -39,7 +39,7 @@ const verifying = [...always, 'wrong-code', 'email-taken', 'identity-banned'] as
 const { value: loggedIn } = logInCall;
 
 export const emailCalls = {
-  sendCode: shape(wish, nothing, [...always, 'too-many-mails']),
+  sendCode: shape(request, nothing, [...always, 'too-many-mails']),
   registerByEmail: shape(coded, loggedIn, [...verifying, 'world-full']),
   logInByEmail: shape(logIn, loggedIn, [...always, 'wrong-credentials']),
   resetPassword: shape(coded, loggedIn, [...always, 'wrong-code']),
