@@ -57,6 +57,7 @@ test('a browser loads the client and nothing of the server, in as many bytes as 
 
   const size = Math.round(gzipSync(code).length / 1_000);
   t.diagnostic(`${code.length} bytes minified, ${gzipSync(code).length} gzipped`);
+  assert.ok(size < 40, 'Move what few games need into an export that bundlers can drop.');
   const manual = readFileSync(join(ROOT, 'docs/reference/protocol.md'), 'utf8');
   assert.match(manual, new RegExp(`\\(${size} kB minified and gzipped\\)`));
 });
