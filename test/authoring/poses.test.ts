@@ -95,7 +95,7 @@ test('a flood of poses is refused, a wrong pose is reported once, and neither ta
   assert.equal(aimOf(eve, bob), 7);
   assert.match(
     errors.mock.calls.map((call) => String(call.arguments[0])).join('\n'),
-    /^[^\n]*Nobody sees this pose: args\.aim[^\n]*$/,
+    /^[^\n]*Nobody sees this pose: aim must be[^\n]*$/,
   );
   const after = await bob.chat.say({ channel: 'region', text: 'after' }).orThrow();
   assert.ok(after.number - before.number < 5, `${after.number - before.number} entries`);
