@@ -143,7 +143,7 @@ function applySay(
   if (isNear)
     tellRegion(
       NEAR_PUSH,
-      nearPushOf({ around: player, metres: NEAR_METRES, by: player, push: 'chat', value: message }),
+      nearPushOf({ around: player, metres: NEAR_METRES, by: [player], push: 'chat', value: message }),
     );
   else tellRegion('chat', message);
   return done({ region: message.region, number, timeMs });

@@ -48,9 +48,12 @@ for (const [who, start] of [
     assert.equal(await hearers(eve.plaza.shout({ word: 'HEY', metres: 200 })), 'ann bob eve far');
     assert.equal(await hearers(bob.plaza.throw(thrown(85))), 'far');
     assert.equal(await hearers(ann.chat.say({ channel: 'near', text: 'hello' })), 'ann bob eve');
+    assert.equal(await hearers(ann.plaza.poke({ other: bob.session.player })), 'ann bob eve');
     assert.equal(await hearers(ann.plaza.side({ side: 'red', isCloaked: true })), '');
     assert.equal(await hearers(ann.plaza.shout({ word: 'hey', metres: 12 })), 'ann bob');
     assert.equal(await hearers(ann.plaza.throw(thrown(-2))), 'ann bob');
+    assert.equal(await hearers(ann.plaza.poke({ other: bob.session.player })), 'ann bob');
+    assert.equal(await hearers(eve.plaza.poke({ other: ann.session.player })), 'ann bob');
     assert.equal(await hearers(ann.plaza.throw(thrown(-2, true))), 'ann bob eve');
     assert.equal(await hearers(ann.chat.say({ channel: 'near', text: 'hello' })), 'ann bob');
     assert.equal(await hearers(eve.chat.say({ channel: 'near', text: 'anybody?' })), 'ann bob eve');

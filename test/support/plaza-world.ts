@@ -22,6 +22,7 @@ const plaza = feature('regional', {
     shout: takes({ word: t.text(32), metres: t.int }, ({ tellNear, player }, { word, metres }) =>
       tellNear(player, metres, 'heard', { word }),
     ),
+    poke: takes({ other: t.player }, ({ tellNear }, { other }) => tellNear(other, 12, 'heard', { word: 'ouch' })),
     throw: takes(
       { word: t.text(32), place: t.place, evenIfHidden: t.flag },
       ({ tellNear }, { word, place, evenIfHidden }) => tellNear(place, 12, 'heard', { word }, { evenIfHidden }),

@@ -36,7 +36,7 @@ export function checkedNearPush(
   if (typeof given === 'number' && !(Number.isSafeInteger(given) && given > 0))
     throw new InvalidInputError(`tellNear needs a place or a player, and no player is ${given}`);
   const around = typeof given === 'number' ? given : placeAt(spot.parse(given, 'the place of tellNear'), nowMs);
-  const by = options?.evenIfHidden === true ? 0 : typeof around === 'number' ? around : player;
+  const by = options?.evenIfHidden === true ? [] : [player, typeof around === 'number' ? around : 0].filter(Boolean);
   const near = nearPushOf({ around, metres, by, push, value });
   if (near.value.length <= NEAR_VALUE_LENGTH_MAX) return near;
   throw new InvalidInputError(

@@ -67,14 +67,14 @@ export class NearPushes {
 
   /** Returns the notices that name a push's listeners to the region's gateways. */
   find(log: number, given: NearPush): readonly Notice[] {
-    const { push, value, by, shownTo, around, place, mm } = this.#withAudience(log, given);
+    const { push, value, by, around, place, mm } = this.#withAudience(log, given);
     const [here, region] = [this.#o.spaceOf(log)?.region, this.#o.territory.regionOf(log)?.number];
     if (here === undefined || region === undefined) return NONE;
     const metres = Math.min(mm / 1_000, here.described.sightMetres);
     const players = here.audiences.playersAround(place ?? playerId(around), metres, this.#o.nowMs());
     return Array.from({ length: Math.ceil(players.length / LISTENERS_MAX) }, (_, part) => {
       const some = players.slice(part * LISTENERS_MAX, (part + 1) * LISTENERS_MAX);
-      const found: FoundPush = { push, value, by, shownTo, players: some };
+      const found: FoundPush = { push, value, by, players: some };
       return { player: 0, region, push: FOUND_PUSH, value: found };
     });
   }
@@ -82,18 +82,23 @@ export class NearPushes {
   /** Reads a `FOUND_PUSH`, and leaves out the players of this gateway who may not get it. */
   read(value: string): Pick<FoundPush, 'push' | 'value' | 'players'> {
     const found = foundPush.parse(parsedJson(value, FOUND_PUSH), FOUND_PUSH);
-    const { by, shownTo, players } = found;
-    if (shownTo === null) return found;
+    const { by, players } = found;
+    if (by.length === 0) return found;
     const sees = (player: number): boolean => {
       const { groups, isConfirmed } = this.#o.membershipOf(playerId(player));
-      return player === by || (isConfirmed && isAmong(shownTo, player, groups));
+      return by.every((each) => player === each.player || (isConfirmed && isAmong(each.shownTo ?? [], player, groups)));
     };
     return { ...found, players: players.filter(sees) };
   }
 
   #withAudience(log: number, push: NearPush): NearPush {
-    const space = push.isKnown ? undefined : this.#o.spaceOf(log);
-    const audience = space === undefined ? 'unknown' : space.audienceOf(playerId(push.by));
-    return audience === 'unknown' ? push : { ...push, shownTo: audience ?? null, isKnown: true };
+    const space = this.#o.spaceOf(log);
+    const by = push.by.flatMap((each) => {
+      const shownTo =
+        each.shownTo === null && space !== undefined ? space.audienceOf(playerId(each.player)) : 'unknown';
+      if (shownTo === undefined) return [];
+      return shownTo === 'unknown' ? each : { player: each.player, shownTo };
+    });
+    return { ...push, by };
   }
 }

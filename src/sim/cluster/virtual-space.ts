@@ -196,7 +196,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     if (middle === undefined) return [];
     return [...this.#places]
       .filter(([, at]) => isInRegion(at) && this.#isNear(middle, at, mm / 1_000))
-      .filter(([player]) => by === 0 || player === by || this.#shownTo(player)({ place: by }))
+      .filter(([player]) => by.every((each) => player === each.player || this.#shownTo(player)({ place: each.player })))
       .map(([player]) => ({ player, push, value: JSON.parse(value) as unknown }));
   }
 

@@ -4,7 +4,7 @@
 // the region's gateways a `FOUND_PUSH`. No client gets either.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import type { Place } from '../calls/calls.ts';
-import { boolean, type Infer, integer, list, nullable, object, text } from '../schema.ts';
+import { type Infer, integer, list, nullable, object, text } from '../schema.ts';
 import { GROUP_BYTES_MAX, SHOWN_TO_MAX } from './audiences.ts';
 import { POSE_LENGTH_MAX } from './poses.ts';
 
@@ -28,16 +28,15 @@ const said = {
   push: text(1, 256),
   /** As JSON. */
   value: text(0, NEAR_VALUE_LENGTH_MAX),
-  /** Only players who see this one get the push. It's 0 if anybody may. */
-  by: count,
-  /** These groups see `by`. It's `null` if everybody does, and empty while no log has said. */
-  shownTo: nullable(list(text(0, GROUP_BYTES_MAX), SHOWN_TO_MAX)),
+  /**
+   * Only players who see all of these get the push: its caller, and the player in the middle. The groups in `shownTo` see
+   * such a player, and it's `null` while no log has said. A player whom everybody sees leaves the list.
+   */
+  by: list(object({ player: count, shownTo: nullable(list(text(0, GROUP_BYTES_MAX), SHOWN_TO_MAX)) }), 2),
 };
 
 export const nearPush = object({
   ...said,
-  /** Whether `shownTo` is final. */
-  isKnown: boolean(),
   /** The middle of the circle is this player, or else `place`. */
   around: count,
   place: nullable(object({ lat: integer(-LAT_MAX, LAT_MAX), lon: integer(-LON_HALF_TURN, LON_HALF_TURN) })),
@@ -51,7 +50,7 @@ export type FoundPush = Infer<typeof foundPush>;
 export interface NearWords {
   readonly around: Place | number;
   readonly metres: number;
-  readonly by: number;
+  readonly by: readonly number[];
   readonly push: string;
   readonly value: unknown;
 }
@@ -59,6 +58,6 @@ export interface NearWords {
 /** Returns the value of a `NEAR_PUSH`. */
 export function nearPushOf({ around, metres, by, push, value }: NearWords): NearPush {
   const middle = typeof around === 'number' ? { around, place: null } : { around: 0, place: around };
-  const audience = by === 0 ? { shownTo: null, isKnown: true } : { shownTo: [], isKnown: false };
-  return { push, value: JSON.stringify(value), by, ...audience, ...middle, mm: Math.round(metres * 1_000) };
+  const unknown = [...new Set(by)].map((player) => ({ player, shownTo: null }));
+  return { push, value: JSON.stringify(value), by: unknown, ...middle, mm: Math.round(metres * 1_000) };
 }
