@@ -10,6 +10,9 @@ import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import { type OtherPlayers, PAST_THINGS_MAX, REWIND_MS_MAX, type SeenPast } from '../../wire/space/turns.ts';
 import type { WantedPlayers } from '../../world/hooks/looking.ts';
 
+/** The keys of an entry's things have this many characters at most. Other copies refuse an entry above 256 kB. */
+const KEYS_LENGTH_MAX = 16_384;
+
 /** `of` is the thing's table, as `feature.table`. */
 export interface PastThing {
   readonly of: string;
@@ -44,7 +47,9 @@ export function seenPastOf(
     .thingsNear(at, metres)
     .filter(({ of, place }) => of.startsWith(feature) && distanceMm(at, place) <= metres * 1_000)
     .sort((a, b) => distanceMm(at, a.place) - distanceMm(at, b.place));
-  const things = firstWithin(nearestFirst, PAST_THINGS_MAX, 'listed-rows', call);
+  let keysLength = 0;
+  const fitting = nearestFirst.filter(({ key }) => (keysLength += key.length) <= KEYS_LENGTH_MAX).length;
+  const things = firstWithin(nearestFirst, Math.min(PAST_THINGS_MAX, fitting), 'listed-rows', call);
   return {
     agoMs,
     players,
