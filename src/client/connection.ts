@@ -150,7 +150,7 @@ export class Connection {
 
   get surroundings(): Surroundings {
     const { map, isOnMap } = this.stay;
-    const place = isOnMap && map === undefined ? undefined : this.#lane.place;
+    const place = isOnMap && map === undefined ? undefined : this.stay.glide(this.#nowMs);
     const { others, things } = this;
     const [poses, pose] = [this.#things.poses, this.ownPose.pose];
     return { nowMs: this.#nowMs, player: this.#player, place, map, others, things, poses, pose };

@@ -100,6 +100,21 @@ test('a shove glides on the screen, stops at a wall, and no leap undoes it', asy
   assertNear((await bob.arena.where().orThrow()).y, 3);
 });
 
+test('the own figure glides through a shove and a dash', async () => {
+  const { game, join, frames } = await openArena();
+  const [ann, bob] = [await join('ann'), await join('bob')];
+  await game.pass('2 s');
+  const xs: number[] = [];
+  const draw = () => xs.push(bob.position.figures.find(({ isMe }) => isMe)?.x ?? NaN);
+  void ann.arena.bash({ foe: bob.me.session.player, isUp: false });
+  await frames(30, draw);
+  bob.position.dash(RIGHT, DASH);
+  void bob.arena.dash();
+  await frames(15, draw);
+  const strides = xs.slice(1).map((x, at) => x - (xs[at] ?? 0));
+  assert.ok(Math.max(...strides) < 0.5 && Math.min(...strides.slice(-15)) > 0.2, `${strides}`);
+});
+
 test('a boost shows at once, ends on time, and causes no correction', async () => {
   const { join, frames } = await openArena();
   const { position, arena, corrections, x } = await join('ann');
