@@ -17,7 +17,7 @@ import { type ShownRow, SHOWN_PUSH } from '../../world/hooks/shown-rows.ts';
 import { nearestFirst, type SceneFrames } from '../../world/space/nearest-frames.ts';
 import type { PlayerAudience, SightCheck } from '../../wire/space/audiences.ts';
 import { Scenes } from '../../world/space/scenes.ts';
-import { ShownPast } from '../../world/space/shown-past.ts';
+import { ShownPast, type View } from '../../world/space/shown-past.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import type { Territory } from '../../world/space/territory.ts';
 import { Things, isPublic } from '../../world/space/things.ts';
@@ -234,12 +234,11 @@ export class Sights {
     return this.#own.get(region)?.things.around(place) ?? [];
   }
 
-  /** Returns where screens showed the things around a place so long ago. It lists only those that have turned of late. */
-  shownAgo(region: number, around: Place, metres: number, agoMs: number): readonly PastThing[] {
+  /** Returns where a screen showed the things around a place, by the log's time. It lists only those that have just turned. */
+  shownIn(region: number, around: Place, metres: number, view: View): readonly PastThing[] {
     const own = this.#own.get(region);
-    const viewMs = this.timeIn(region) - agoMs;
     return (own?.things.within(around, metres) ?? []).flatMap((thing) => {
-      const place = own?.past.shownAt(thingId(thing), viewMs, sentAtMs);
+      const place = own?.past.shownAt(thingId(thing), view, sentAtMs);
       return place === undefined ? [] : { of: thing.of, key: thing.key, place };
     });
   }

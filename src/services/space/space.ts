@@ -147,11 +147,6 @@ export class Space {
     return seen ?? crossing ?? (openMs < UNNAMED_MS_MAX ? { inMs: RETURN_MS } : undefined);
   }
 
-  /** Returns where the viewer's screen showed a player, so long ago. */
-  shownTo(viewer: PlayerId, player: PlayerId, agoMs: number): Place | undefined {
-    return this.region?.screens.shownTo(viewer, player, this.#nowMs - agoMs);
-  }
-
   /** Returns where a player stands who is here, or nearby in another log of this region. */
   placeOf(player: PlayerId): Place | undefined {
     return (this.#edges ?? this.region)?.placeOf(player);

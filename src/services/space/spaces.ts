@@ -318,9 +318,11 @@ export class Spaces {
 
   /** Says where a player's screen showed others, so long ago. */
   screenOf(log: number, viewer: PlayerId, agoMs: number): PastScreen {
+    const region = this.#spaces.get(log)?.region;
+    const viewBefore = (nowMs: number) => ({ atMs: nowMs - agoMs, metresPerSecond: region?.speedOf(viewer) ?? 0 });
     return {
-      placeOf: (player) => this.#spaces.get(log)?.shownTo(viewer, player, agoMs),
-      thingsNear: (place, metres) => this.sights.shownAgo(log, place, metres, agoMs),
+      placeOf: (player) => region?.screens.shownTo(viewer, player, viewBefore(this.#options.clock.monotonicMs())),
+      thingsNear: (place, metres) => this.sights.shownIn(log, place, metres, viewBefore(this.sights.timeIn(log))),
     };
   }
 

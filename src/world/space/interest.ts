@@ -28,6 +28,7 @@ import { Cells } from './cells.ts';
 import { framesOf, HiddenAvatars, type TickFrame } from './hidden-avatars.ts';
 import { NewsAllowance } from './news-allowance.ts';
 import { PlayersPast } from './players-past.ts';
+import type { View } from './shown-past.ts';
 
 /** A tick is turned in so many steps. */
 export const PHASES = 10;
@@ -217,9 +218,9 @@ export class Interest {
   }
 
   /** Returns where the viewer's screen showed a player at that time, or `undefined` if that is unknown. */
-  shownTo(viewer: PlayerId, player: PlayerId, viewMs: number): Place | undefined {
+  shownTo(viewer: PlayerId, player: PlayerId, view: View): Place | undefined {
     const [cell, avatar] = [this.#tracked.get(viewer)?.cell, this.#tracked.get(player)];
-    return cell && avatar && this.#past?.shownAt(avatar, cell.phase, viewMs);
+    return cell && avatar && this.#past?.shownAt(avatar, cell.phase, view);
   }
 
   audienceOf(player: PlayerId): PlayerAudience {

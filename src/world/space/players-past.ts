@@ -6,7 +6,7 @@ import type { Track } from '../../base/dead-reckoning.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
-import { ShownPast } from './shown-past.ts';
+import { ShownPast, type View } from './shown-past.ts';
 
 /** Twelve ticks cover the longest rewind, and the errors that still fade then. */
 const ROUNDS_KEPT = 120;
@@ -36,10 +36,10 @@ export class PlayersPast {
     this.#past.forget(player);
   }
 
-  shownAt(avatar: Avatar, viewerPhase: number, viewMs: number): Place {
+  shownAt(avatar: Avatar, viewerPhase: number, view: View): Place {
     const turns = this.#turns.filter(({ phase }) => phase === viewerPhase);
     const sentAtMs = (changedIn: number): number => turns.find(({ round }) => round > changedIn)?.nowMs ?? Infinity;
-    return this.#past.shownAt(avatar.player, viewMs, sentAtMs) ?? placeAt(spotOf(avatar), viewMs);
+    return this.#past.shownAt(avatar.player, view, sentAtMs) ?? placeAt(spotOf(avatar), view.atMs);
   }
 }
 

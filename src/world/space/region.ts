@@ -181,6 +181,11 @@ export class Region {
     return this.#interest;
   }
 
+  /** Returns a player's top speed in metres per second, which is the same for all. */
+  speedOf(_player: PlayerId): number {
+    return SPEED_METRES_PER_SECOND;
+  }
+
   get players(): number {
     return this.#movers.size;
   }

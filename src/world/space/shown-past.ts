@@ -8,8 +8,6 @@ import { groundSpeed, placeAt, type Spot } from '../../wire/spot.ts';
 
 /** A figure's error shrinks to a third in this time. */
 const FADE_MS = 120;
-/** A figure jumps at once if it's farther off than a second of its speed, or of the default speed on maps. */
-const JUMP_MM_MIN = 5_000;
 /** One figure keeps at most this many changes. Older ones have faded. */
 const CHANGES_MAX = 64;
 
@@ -17,6 +15,13 @@ const CHANGES_MAX = 64;
 interface Change {
   readonly spot: Spot;
   readonly at: number;
+}
+
+/** One viewer's screen at one moment. */
+export interface View {
+  readonly atMs: number;
+  /** A figure jumps at once if it's farther off than a second of its own speed, or of this one. */
+  readonly metresPerSecond: number;
 }
 
 export class ShownPast<Id> {
@@ -45,7 +50,7 @@ export class ShownPast<Id> {
   }
 
   /** Returns `undefined` for a figure without recent changes. `sentAtMs` says when the viewer was sent a change. */
-  shownAt(id: Id, viewMs: number, sentAtMs: (at: number) => number): Place | undefined {
+  shownAt(id: Id, { atMs: viewMs, metresPerSecond }: View, sentAtMs: (at: number) => number): Place | undefined {
     const [first, ...later] = this.#changes.get(id) ?? [];
     if (first === undefined) return undefined;
     let [shown, north, east] = [first.spot, 0, 0];
@@ -53,7 +58,7 @@ export class ShownPast<Id> {
       const atMs = sentAtMs(at);
       if (atMs > viewMs) break;
       const [before, after] = [placeAt(shown, atMs), placeAt(spot, atMs)];
-      const isJump = distanceMm(before, after) > Math.max(JUMP_MM_MIN, mmPerSecond(shown), mmPerSecond(spot));
+      const isJump = distanceMm(before, after) > Math.max(metresPerSecond, speedOf(shown), speedOf(spot)) * 1_000;
       const left = leftAfter(viewMs - atMs);
       north = isJump ? 0 : north + (before.lat - after.lat) * left;
       east = isJump ? 0 : east + normalLon(before.lon - after.lon) * left;
@@ -71,8 +76,8 @@ function leftAfter(ms: number): number {
   return left;
 }
 
-function mmPerSecond({ way, lat }: Spot): number {
-  return way ? groundSpeed(way, lat) * 1_000 : 0;
+function speedOf({ way, lat }: Spot): number {
+  return way ? groundSpeed(way, lat) : 0;
 }
 
 function clampedLat(lat: number): number {

@@ -22,8 +22,9 @@ const arena = feature('regional', {
     where: ({ maps, standsAt }) => (standsAt ? maps.at(standsAt).pointOf(standsAt) : reject('nowhere')),
     reach: takes({ to: t.place }, ({ isNear }, { to }) => (isNear(to, 0.05) ? 'near' : reject('too-far'))),
     bash: takes(
-      { foe: t.player, isUp: t.flag },
-      ({ maps }, { foe, isUp }) => maps.shove(foe, isUp ? { x: 0, y: -1 } : RIGHT, { metres: 5 })?.isBlocked,
+      { foe: t.player, isUp: t.flag, mm: t.int.optional },
+      ({ maps }, { foe, isUp, mm }) =>
+        maps.shove(foe, isUp ? { x: 0, y: -1 } : RIGHT, { metres: (mm ?? 5_000) / 1_000 })?.isBlocked,
       { locates: (_, { foe }) => [foe] },
     ),
     summon: ({ bats, standsAt, now }) => standsAt && bats.insert({ place: standsAt, turnsAt: now }).id,

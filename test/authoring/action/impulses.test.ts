@@ -115,6 +115,27 @@ test('the own figure glides through a shove and a dash', async () => {
   assert.ok(Math.max(...strides) < 0.5 && Math.min(...strides.slice(-15)) > 0.2, `${strides}`);
 });
 
+test('a rule sees a shoved player fade or jump as the figure does', async () => {
+  const { game, join, frames } = await openArena({ jitterMs: 0 });
+  const [ann, bob] = [await join('ann'), await join('bob')];
+  const foe = bob.me.session.player;
+  for (const mm of [5_800, 6_500]) {
+    await game.pass('2 s');
+    const errors: Promise<number>[] = [];
+    void ann.arena.bash({ foe, isUp: false, mm });
+    await frames(36, (frame) => {
+      const figure = ann.position.figures.find(({ isMe }) => !isMe);
+      if (frame % 3 > 0 || figure === undefined) return;
+      const shot = ann.arena.shoot({ to: figure.place, seenAt: ann.position.seenAt, foe }).orThrow();
+      errors.push(shot.then(({ x }) => Math.abs((x ?? NaN) - figure.x)));
+    });
+    await game.pass('1 s');
+    const all = await Promise.all(errors);
+    // The frame in which the news arrives may differ.
+    assert.ok(all.length === 12 && all.filter((error) => !(error < 1)).length <= (mm > 6_000 ? 1 : 0), `${all}`);
+  }
+});
+
 test('a boost shows at once, ends on time, and causes no correction', async () => {
   const { join, frames } = await openArena();
   const { position, arena, corrections, x } = await join('ann');

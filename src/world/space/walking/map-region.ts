@@ -96,6 +96,11 @@ export class MapRegion {
     return this.#interest;
   }
 
+  /** Returns a player's top speed in metres per second, or 0 if they aren't here. */
+  speedOf(player: PlayerId): number {
+    return this.#players.get(player)?.stay.speed ?? 0;
+  }
+
   get players(): number {
     return this.#players.size;
   }
