@@ -396,6 +396,7 @@ function openAccounts(
     rewind: () => setting.topology.rewind,
     room: setting.playerRoom,
     knowsLogOuts: () => isWorldRevised(setting, 'log-outs'),
+    refusesOvertaken: () => isWorldRevised(setting, 'overtaken-log-ins'),
     shortensSessions: () =>
       isWorldRevised(setting, 'joint-sessions') && authoredWith(featuresNow(setting), 'joint-sessions'),
     // Clients send regional calls there until their player has entered. A publish may bring maps.

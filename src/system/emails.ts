@@ -24,7 +24,6 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import { isEqual } from '../base/bytes.ts';
 import { invariant } from '../base/errors.ts';
 import { earlyMs, type Pace, paidAfter } from '../base/pace.ts';
 import { EMAIL_ISSUER, EMAILS, MAILED_CODE_MS } from '../wire/accounts/email.ts';
@@ -64,7 +63,6 @@ const issued = { ...coded, owner: t.int(0), address: digest, network: digest.opt
 /** `attempt` is the same when a client repeats its call. */
 const used = { ...email, ...coded, attempt: digest, credential, ...withDevice };
 const linked = { ...used, player: t.player, session: session.session };
-const checked = { player: t.player, credential, ...withDevice };
 const known = { player: t.player, credential };
 /** It has no session after a wrong guess. A rejection would roll the count back. */
 const maybe = { session: t.object(session).optional };
@@ -82,7 +80,6 @@ export const linkAddress = shape(schemaOf(linked), schemaOf(maybe), [
   'no-such-account',
   'too-many-identities',
 ]);
-export const openByPassword = shape(schemaOf(checked), schemaOf(session), ['wrong-credentials']);
 
 interface LentProofs {
   /** Returns the tables of `proofs`, which this entry may then change. */
@@ -191,12 +188,6 @@ const calls = desk
       const services = proofs.identities.by('player', player).filter(({ issuer }) => issuer !== EMAIL_ISSUER);
       removeIdentities(proofs, player, services);
       return setPassword(state, player, asked);
-    }),
-    /** Opens a session, unless a reset has replaced the password while the gateway checked it. */
-    open: call({ takes: checked, returns: session, refuses: openByPassword.refusals }, (state, asked) => {
-      const account = state.accounts.of(asked.player);
-      if (account === undefined || !isEqual(account.credential, asked.credential)) return reject('wrong-credentials');
-      return opened(state.proofs.desk(), asked.player, asked.device);
     }),
   })
   .queriesBy('service', {

@@ -107,8 +107,6 @@ function isIdle(state: Seen, player: number, days: number): boolean {
   return known?.every(({ keyNumber, seenAtMs }) => keyNumber === 1 && seenAtMs <= now - days * DAY_MS) === true;
 }
 
-export const idleGuests: StockFeature<typeof calls> = onceRevised(
-  stockFeature('idle-guests', calls),
-  'bringBack',
-  'returning-guests',
-);
+export const idleGuests: StockFeature<typeof calls> = onceRevised(stockFeature('idle-guests', calls), {
+  bringBack: 'returning-guests',
+});

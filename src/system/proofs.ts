@@ -14,6 +14,7 @@
 // 4. An ended session changes nothing here, even if its gateway doesn't know yet that it ended.
 // 5. An identity that leaves a banned player stays banned (`identity-bans.ts`). A reset code removes all identities,
 //    because one may be a thief's.
+import { isEqual } from '../base/bytes.ts';
 import { firstWithin, noteLimit } from '../base/reached-limits.ts';
 import {
   call,
@@ -145,6 +146,9 @@ export const unlinkIdentity = shape(schemaOf({ ...inSession, issuer: identity.is
   'last-proof',
 ]);
 export const openWithDevice = shape(schemaOf({ ...player, ...withDevice }), schemaOf(session), ['no-such-account']);
+const byPassword = { ...player, credential, ...withDevice };
+export const openByPassword = shape(schemaOf(byPassword), schemaOf(session), ['wrong-credentials']);
+export const openInSession = shape(schemaOf({ ...inSession, ...withDevice }), schemaOf(session), ['session-ended']);
 export const enterAsGuest = shape(schemaOf(newDevice), schemaOf(session), ['world-full', 'device-known']);
 const optionalSession = { session: t.object(session).optional };
 const keys = { device: digest, key: digest, keyNumber: t.int(1), next: digest };
@@ -224,10 +228,24 @@ const calls = desk
     forgetIdentities: call({ takes: player }, (state, { player }) =>
       removeIdentities(state, player, state.identities.by('player', player)),
     ),
-    /** Opens a session for a player whose password the gateway has checked. */
+    /** Opens a session without a check. Gateways call it until the log knows the next two calls. */
     open: call(
       { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals },
       (state, { player, device }) => refusalUnlessAccount(state, player) ?? opened(state, player, device),
+    ),
+    /** Opens a session, unless the password has changed while the gateway checked it. */
+    openByPassword: call({ takes: byPassword, returns: session, refuses: openByPassword.refusals }, (state, asked) => {
+      const account = state.accounts.of(asked.player);
+      const isRight = account !== undefined && hasPassword(account) && isEqual(account.credential, asked.credential);
+      return isRight ? opened(state, asked.player, asked.device) : reject('wrong-credentials');
+    }),
+    /** Opens the session that follows a link or a registration, unless theirs has ended since. */
+    openInSession: call(
+      { takes: { ...inSession, ...withDevice }, returns: session, refuses: openInSession.refusals },
+      (state, { player, session, device }) =>
+        state.sessions.hasEnded(player, session) || refusalUnlessAccount(state, player) !== undefined
+          ? reject('session-ended')
+          : opened(state, player, device),
     ),
     /** Creates a player whose only proof is this device. A retry with the same key finds the same player. */
     enterAsGuest: call({ takes: newDevice, returns: session, refuses: enterAsGuest.refusals }, (state, device) => {
@@ -389,8 +407,18 @@ const calls = desk
   .at('cautions.endsAtMs', ({ cautions }, { player }) => void cautions.delete(player))
   .at('barred.checkAtMs', checkBar);
 
+const REVISED = {
+  logOut: 'log-outs',
+  openByPassword: 'overtaken-log-ins',
+  openInSession: 'overtaken-log-ins',
+} as const;
 /** The first version lacks these parts and calls. */
-const ADDED: readonly string[] = [...Object.keys(barParts), 'forgetIdentities', 'removeIdentity', 'logOut'];
+const ADDED: readonly string[] = [
+  ...Object.keys(barParts),
+  'forgetIdentities',
+  'removeIdentity',
+  ...Object.keys(REVISED),
+];
 
 /** The first version replays the entries of its time, so each later rule asks this first. */
 function isFirstVersion({ barred }: Bars): boolean {
@@ -540,7 +568,7 @@ function withSecretsHidden(made: StockFeature<typeof calls>): StockFeature<typeo
 }
 
 export const proofs: StockFeature<typeof calls> = withSecretsHidden(
-  onceRevised(stockFeature('proofs', stored), 'logOut', 'log-outs'),
+  onceRevised(stockFeature('proofs', stored), REVISED),
 );
 /** In the first version, an identity is free once it leaves a player. It replays the entries of its time. */
 export const proofs1: StockFeature<typeof calls> = withSecretsHidden(stockFeature('proofs', without(stored, ADDED)));

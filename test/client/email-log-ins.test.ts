@@ -10,9 +10,6 @@ import { type Mail, type Mailer, world } from '../../src/index.ts';
 import { quickSecrets } from '../../src/sim/machine/quick-secrets.ts';
 import { GUESSES_MAX, MAILS_FROM_NETWORK, MAILS_TO_ADDRESS } from '../../src/system/emails.ts';
 import { MAILED_CODE_MS } from '../../src/wire/accounts/email.ts';
-import { proofs } from '../../src/system/proofs.ts';
-import { encodeCommand, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
-import { encodeWith } from '../../src/wire/schema.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { TinyWorld } from '../support/tiny-world.ts';
 import { TinyGateway } from './tiny-gateway.ts';
@@ -138,28 +135,6 @@ test('a log-in with the old password fails if a reset overtakes it', async () =>
   checked.resolve();
   await w.tiny.clock.live(20);
   assert.deepEqual([slow.outcome(id)?.['kind'], slow.outcome(id)?.['reason']], ['rejected', 'wrong-credentials']);
-});
-
-test('a link gives no new session if a sign-out overtakes it', async () => {
-  const w = new MailingWorld();
-  const thief = await w.signUp();
-  const { token } = thief.session.stored ?? assert.fail();
-  thief.session.close();
-  const [link, auth] = [w.tiny.link(), w.tiny.group('auth')];
-  const propose = auth.propose.bind(auth);
-  let release: (() => void) | undefined;
-  auth.propose = (command, answer) => {
-    if (Buffer.from(command).includes('proofs.open')) release = () => propose(command, answer);
-    else propose(command, answer);
-  };
-  await link.call('account.resume', { token });
-  const id = link.send({ call: 'account.link', args: { service: 'steam', ticket: 'of the thief' } });
-  await w.tiny.clock.live(20);
-  const args = encodeWith(proofs.commands['signOut']?.args ?? assert.fail(), { player: 1, by: 'mara' });
-  propose(encodeCommand({ ...OF_A_SERVICE, call: 'proofs.signOut', args }), () => undefined);
-  (release ?? assert.fail('no session was asked for'))();
-  await w.tiny.clock.live(20);
-  assert.equal(link.outcome(id)?.['kind'], 'rejected');
 });
 
 test('a session alone adds no address, and a new address ends the codes of the old one', async () => {

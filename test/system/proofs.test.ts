@@ -407,6 +407,17 @@ test("a log-out ends its own session and device, and never another player's devi
   assert.equal(desk.proofsOf(bob.player).devices.length, 1);
 });
 
+test('a session opens only by the present password, or after a session that goes on', () => {
+  const desk = new Desk();
+  const { player, session } = desk.session('identify', { ...steam, device: null });
+  const byPassword = (hash: Uint8Array) => desk.reason('openByPassword', { player, credential: hash, device: null });
+  assert.equal(byPassword(new Uint8Array(0)), 'wrong-credentials');
+  assert.equal(desk.reason('openInSession', { player, session, device: null }), 'done');
+  desk.session('setPassword', { player, session, name: 'ada', credential, device: null });
+  assert.deepEqual([byPassword(Uint8Array.of(9)), byPassword(credential)], ['wrong-credentials', 'done']);
+  assert.equal(desk.reason('openInSession', { player, session, device: null }), 'session-ended');
+});
+
 test('each refusal that is declared was answered above, and no other', () => {
   for (const caller of ['service', 'operator'] as const) {
     for (const [call, answers] of answersOf(proofs, caller)) {
@@ -416,10 +427,11 @@ test('each refusal that is declared was answered above, and no other', () => {
   }
 });
 
-test('a log that copies of 0.3.0 may follow knows no log-out', () => {
+test('a log that copies of 0.3.0 may follow knows none of the later commands', () => {
   const desk = new Desk(unrevisedMachine);
   const { player, session } = desk.session('identify', { ...steam, device: device('phone') });
-  assert.equal(desk.reason('logOut', { player, session, device: null }), 'unknown-call');
+  for (const call of ['logOut', 'openByPassword', 'openInSession'])
+    assert.equal(desk.reason(call, { player, session, credential, device: null }), 'unknown-call');
   assert.equal(desk.proofsOf(player).devices.length, 1);
 });
 

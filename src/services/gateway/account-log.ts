@@ -10,8 +10,7 @@ import { type GroupRefusal, isBoundSession } from '../../wire/calls/command.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { NOTE_SESSION, noteSession } from '../../wire/economy/restriction-calls.ts';
 import { openSession } from '../../system/accounts.ts';
-import { openByPassword } from '../../system/emails.ts';
-import { openWithDevice } from '../../system/proofs.ts';
+import { openByPassword, openInSession, openWithDevice } from '../../system/proofs.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
 import { issueToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
@@ -27,6 +26,8 @@ export interface AccountLogOptions extends RewindGuardOptions {
   readonly shards?: Pick<KnownShards, 'calls'> | undefined;
   /** API level 3 opts into this. Gateways of 0.2.0 can't read the token of a shortened session. */
   shortensSessions?(): boolean;
+  /** Nodes of 0.3.0 would drop the commands that refuse an overtaken log-in. */
+  refusesOvertaken?(): boolean;
 }
 
 /** Finds out who a player is at another service, such as Google or Steam. */
@@ -72,36 +73,43 @@ export class AccountLog {
 
   /** Whether the world has the option `email`. */
   get hasEmails(): boolean {
-    return this.#o.calls.find(`${EMAILS}.open`) !== undefined;
+    return this.#o.calls.find(`${EMAILS}.issue`) !== undefined;
   }
 
   ask<Args, Value>(name: string, shape: Shape<Args, Value>, args: Args): Promise<Outcome<Value>> {
     return new Promise((settle) => this.guard.serve(name, shape, args, settle));
   }
 
-  /** Logs a player in whom the gateway has checked. */
-  async open(player: number, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
-    const opened = this.hasProofs
-      ? await this.ask('proofs.open', openWithDevice, { player, device: this.hashed(device) })
-      : rejected(UNKNOWN);
-    // The log gets its new rules some moments after the last node.
-    const isUnknown = opened.kind === 'rejected' && opened.reason === UNKNOWN;
-    return isUnknown
-      ? this.withToken(await this.ask('accounts.openSession', openSession, { player }))
-      : this.withToken(opened, device !== null);
+  /** Logs a player in whose password fits this hash. Rejects as `wrong-credentials` if the hash has changed since. */
+  openByPassword({ player, credential }: Credential, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
+    return this.#open(player, device, () =>
+      this.ask('proofs.openByPassword', openByPassword, { player, credential, device: this.hashed(device) }),
+    );
   }
 
-  /** Logs a player in whose password fits this hash. With `email`, the log refuses if a reset has come in between. */
-  async openByPassword({ player, credential }: Credential, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
-    if (!this.hasEmails) return this.open(player, device);
-    const opened = await this.ask(`${EMAILS}.open`, openByPassword, {
-      player,
-      credential,
-      device: this.hashed(device),
-    });
-    // The log gets a published option some moments after this gateway.
-    const isUnknown = opened.kind === 'rejected' && opened.reason === UNKNOWN;
-    return isUnknown ? this.open(player, device) : this.withToken(opened, device !== null);
+  /** Gives a player their next session. Rejects as `session-ended` if this one has ended. */
+  openInSession(
+    { player, session }: Pick<OpenedSession, 'player' | 'session'>,
+    device: NewDevice | null,
+  ): Promise<Outcome<LoggedIn>> {
+    return this.#open(player, device, () =>
+      this.ask('proofs.openInSession', openInSession, { player, session, device: this.hashed(device) }),
+    );
+  }
+
+  /** Makes the newest call that the log knows. It gets its new rules some moments after the last node. */
+  async #open(
+    player: number,
+    device: NewDevice | null,
+    checked: () => Promise<Outcome<Opened>>,
+  ): Promise<Outcome<LoggedIn>> {
+    const unchecked = () => this.ask('proofs.open', openWithDevice, { player, device: this.hashed(device) });
+    const known = this.#o.refusesOvertaken?.() === false ? [unchecked] : [checked, unchecked];
+    for (const open of this.hasProofs ? known : []) {
+      const opened = await open();
+      if (opened.kind !== 'rejected' || opened.reason !== UNKNOWN) return this.withToken(opened, device !== null);
+    }
+    return this.withToken(await this.ask('accounts.openSession', openSession, { player }));
   }
 
   /** The session ends at `latestEndMs`, if that comes before its usual end. */

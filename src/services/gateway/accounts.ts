@@ -193,9 +193,10 @@ export class Accounts {
           ? known.value.credential
           : (turn.credential ??= await this.#o.secrets.hashPassword(password));
       const made = await this.#log.ask('accounts.register', registerAccount, { name, nonce, credential });
-      return made.kind === 'done' && device !== null && this.#log.hasProofs
-        ? this.#log.open(made.value.player, device)
-        : this.#log.withToken(made);
+      if (made.kind !== 'done' || device === null || !this.#log.hasProofs) return this.#log.withToken(made);
+      const opened = await this.#log.openInSession(made.value, device);
+      // A repeat of the registration gets the same answer after a new password.
+      return opened.kind === 'rejected' && opened.reason === 'session-ended' ? rejected('name-taken') : opened;
     });
   }
 

@@ -44,9 +44,10 @@ const NEWS = new Set<LinkNews['kind']>([
 const OWN_COMMANDS: ReadonlySet<string> = new Set([
   ...['register', 'openSession'].map((call) => `accounts.${call}`),
   ...['open', 'enterAsGuest', 'logInByDevice', 'identify', 'useCode'].map((call) => `proofs.${call}`),
+  ...['openByPassword', 'openInSession'].map((call) => `proofs.${call}`),
   ...['link', 'unlink', 'endDevice', 'logOut', 'setPassword'].map((call) => `proofs.${call}`),
   ...['create', 'delete', 'play'].map((call) => `${CHARACTERS}.${call}`),
-  ...['issue', 'register', 'link', 'reset', 'open'].map((call) => `${EMAILS}.${call}`),
+  ...['issue', 'register', 'link', 'reset'].map((call) => `${EMAILS}.${call}`),
   'shards.settle',
   GATHER.name,
   JUMP_NUMBERS,

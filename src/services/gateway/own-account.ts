@@ -114,13 +114,8 @@ export class OwnAccount {
     if (early !== undefined) return early;
     return this.#o.tickets.use<unknown>(ticket, { ...caller, marks: ['link', player] }, async (identity) => {
       const { log } = this.#o;
-      const link = () => log.ask('proofs.link', linkIdentity, { player, session, ...identity });
-      const linked = await link();
-      if (linked.kind !== 'done') return linked;
-      const opened = await log.open(player, null);
-      // A reset may have come between both entries. The log then refuses the repeat, and the thief gets no token.
-      const again = log.hasEmails && opened.kind === 'done' ? await link() : linked;
-      return again.kind === 'done' ? log.tellEconomy(opened) : again;
+      const linked = await log.ask('proofs.link', linkIdentity, { player, session, ...identity });
+      return linked.kind === 'done' ? log.tellEconomy(await log.openInSession({ player, session }, null)) : linked;
     });
   }
 

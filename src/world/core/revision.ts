@@ -108,6 +108,8 @@ export const FIRST_REVISIONS = {
   'whole-sign-outs': 1,
   /** A player can end their own session and device in one entry. */
   'log-outs': 2,
+  /** A log-in, a registration or a link gets no session if a new password has overtaken it. */
+  'overtaken-log-ins': 2,
   /** Only the world's key adds and renews callers. */
   'guarded-callers': 1,
   /** The outcome of a staff call names the rewinds before it. */

@@ -28,7 +28,7 @@ test('a player logs in by password while the log still has the rules of an earli
   await world.link().call('account.register', CREDENTIALS, NONCE);
   const reply = encodeReply({ kind: 'rejected', order: 2, reason: 'unknown-call' });
   world.group('auth').conduct = (command) =>
-    decodeCommand(command).call === 'proofs.open' ? { kind: 'answered', reply } : 'apply';
+    decodeCommand(command).call.startsWith('proofs.open') ? { kind: 'answered', reply } : 'apply';
   const loggedIn = await world.link().call('account.logIn', CREDENTIALS);
   assert.equal(loggedIn['kind'], 'done');
 });
