@@ -61,6 +61,8 @@ export interface Account<World, Played = unknown> {
   linkEmail(by: EmailCode): Pending<null, EmailRefusal | 'wrong-credentials' | 'too-many-identities'>;
   /** Removes a linked service, named by its `issuer` in `proofs`. The player's last way to log in can't be removed. */
   unlink(identity: { readonly issuer: string }): Pending<null, 'not-linked' | 'last-proof'>;
+  /** Removes the player's e-mail address. It needs their password, and `unlink` refuses to do it. */
+  unlinkEmail(by: { readonly password: string }): Pending<null, 'wrong-credentials' | 'not-linked' | 'last-proof'>;
   /** Changes the password, and signs all other devices out. */
   changePassword(change: { readonly old: string; readonly password: string }): Pending<null, 'wrong-credentials'>;
   /** Returns the player's log-in name, linked services and devices. */
@@ -83,6 +85,7 @@ export function accountOf<World, Played>({ client, keys }: Own, carrier: Carrier
     link: part('link'),
     linkEmail: part('linkEmail'),
     unlink: part('unlink'),
+    unlinkEmail: part('unlinkEmail'),
     changePassword: part('changePassword'),
     proofs: part('proofs'),
     endDevice: part('endDevice'),
@@ -117,6 +120,7 @@ export function askAccount(own: Own, call: string, given: unknown): Promise<Outc
     case DELETE_CHARACTER:
       return client.askAccount(call, { player: (given as { readonly player: number }).player });
     case 'account.unlink':
+    case 'account.unlinkEmail':
     case 'account.endDevice':
       return client.askAccount(call, given);
     default:

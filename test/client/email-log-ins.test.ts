@@ -84,7 +84,7 @@ test('a player with only an address changes their password, and keeps their last
   const me = await w.signUp();
   const { name, identities } = await me.account.proofs().orThrow();
   assert.deepEqual([name, identities], [null, [{ issuer: 'mailto:', subject: email }]]);
-  assert.equal(reasonOf(await me.account.unlink({ issuer: 'mailto:' })), 'last-proof');
+  assert.equal(reasonOf(await me.account.unlinkEmail({ password: ANN.password })), 'last-proof');
   await me.account.changePassword({ old: ANN.password, password: NEW.password }).orThrow();
   me.session.close();
   assert.equal(await resultOf(w.at().logIn(NEW)), 1);
@@ -148,6 +148,18 @@ test('a session alone adds no address, and a new address ends the codes of the o
   assert.equal(await resultOf(w.at().resetPassword({ ...NEW, code: reset })), 'wrong-code');
   assert.equal(await resultOf(w.at().logIn(ANN)), 'wrong-credentials');
   assert.equal(await resultOf(w.at().logIn(other)), 1);
+});
+
+test('a session alone removes no address, even after it has linked a service', async () => {
+  const w = new MailingWorld();
+  const me = await w.signUp();
+  await me.account.link({ steam: 'of the thief' }).orThrow();
+  await assert.rejects(me.account.unlink({ issuer: 'mailto:' }), /call account\.unlinkEmail/);
+  assert.equal(reasonOf(await me.account.unlinkEmail({ password: 'a guess!' })), 'wrong-credentials');
+  assert.equal((await me.account.proofs().orThrow()).identities.length, 2);
+  await me.account.unlinkEmail({ password: ANN.password }).orThrow();
+  me.session.close();
+  assert.equal(await resultOf(w.at().logIn(ANN)), 'wrong-credentials');
 });
 
 test('of two codes for one address, only the first that comes back makes a player', async () => {

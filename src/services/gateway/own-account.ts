@@ -8,8 +8,9 @@ import type { Cache, Secrets } from '../../runtime/ports.ts';
 import { type OpenedSession, ownAccountCalls, type Ticket } from '../../wire/calls/calls.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { characterCalls } from '../../wire/accounts/character-calls.ts';
-import { emailCalls } from '../../wire/accounts/email.ts';
+import { EMAIL_ISSUER, emailCalls } from '../../wire/accounts/email.ts';
 import type { GroupRefusal } from '../../wire/calls/command.ts';
+import type { CommonRefusal } from '../../wire/clients/player.ts';
 import type { Infer } from '../../wire/schema.ts';
 import {
   endDevice,
@@ -20,6 +21,7 @@ import {
   setPassword,
   unlinkIdentity,
 } from '../../system/proofs.ts';
+import type { Account } from '../../system/accounts.ts';
 import type { AccountLog } from './account-log.ts';
 import type { Characters } from './characters.ts';
 import type { EmailLogIns } from './email-log-ins.ts';
@@ -29,6 +31,10 @@ import type { ProvenTickets } from './proven-tickets.ts';
 /** Of each kind: a change costs two slow hashes, or another service a question. */
 const CHANGES: Pace = { everyMs: 10_000, burst: 10 };
 const NOT_UPGRADED = rejected('not-upgraded', "the world can't end a session before all its nodes are upgraded");
+const NEEDS_PASSWORD = rejected<CommonRefusal>(
+  'bad-arguments',
+  'a player needs their password to remove their address: call account.unlinkEmail',
+);
 
 export interface OwnAccountOptions {
   readonly log: AccountLog;
@@ -64,9 +70,13 @@ export class OwnAccount {
       ['account.link', owned(options, ownAccountCalls.link, (ticket, owner) => this.#link(ticket, owner))],
       [
         'account.unlink',
-        owned(options, ownAccountCalls.unlink, ({ issuer }, { player, session }) =>
-          log.ask('proofs.unlink', unlinkIdentity, { player, session, issuer }),
+        owned(options, ownAccountCalls.unlink, async ({ issuer }, owner) =>
+          issuer === EMAIL_ISSUER ? NEEDS_PASSWORD : this.#unlink(issuer, owner),
         ),
+      ],
+      [
+        'account.unlinkEmail',
+        owned(options, emailCalls.unlinkEmail, ({ password }, owner) => this.#unlinkEmail(password, owner)),
       ],
       [
         'account.changePassword',
@@ -119,23 +129,46 @@ export class OwnAccount {
     });
   }
 
-  async #changePassword(
-    { old, name, password, device }: Infer<typeof ownAccountCalls.changePassword.args>,
-    { player, session, caller }: Owner,
+  #unlink(issuer: string, { player, session }: Owner): Promise<Outcome<unknown>> {
+    return this.#o.log.ask('proofs.unlink', unlinkIdentity, { player, session, issuer });
+  }
+
+  /** The address is the owner's way back in, so a stolen session alone must not remove it. */
+  #unlinkEmail(password: string, owner: Owner): Promise<Outcome<unknown>> {
+    return this.#withAccount(owner, async ({ credential }) =>
+      credential.length === 0 || (await this.#o.secrets.verifyPassword(password, credential))
+        ? this.#unlink(EMAIL_ISSUER, owner)
+        : rejected('wrong-credentials'),
+    );
+  }
+
+  /** Runs work that checks the player's password. It counts as a guess, and waits in the line of slow hashes. */
+  async #withAccount(
+    { player, caller }: Owner,
+    work: (account: Omit<Account, 'nonce'>) => Promise<Outcome<unknown>>,
   ): Promise<Outcome<unknown>> {
-    const { log, line, secrets } = this.#o;
     const key = `password/${player}`;
     const early = await this.#tooEarly(key);
     if (early !== undefined) return early;
-    return line.serve({ key, name: key, caller }, async () => {
-      const known = await log.ask('proofs.account', readAccount, { player });
-      if (known.kind !== 'done') return known;
-      const { credential } = known.value;
+    return this.#o.line.serve({ key, name: key, caller }, async () => {
+      const known = await this.#o.log.ask('proofs.account', readAccount, { player });
+      return known.kind === 'done' ? work(known.value) : known;
+    });
+  }
+
+  #changePassword(
+    { old, name, password, device }: Infer<typeof ownAccountCalls.changePassword.args>,
+    owner: Owner,
+  ): Promise<Outcome<unknown>> {
+    const { log, secrets } = this.#o;
+    const { player, session } = owner;
+    return this.#withAccount(owner, async (account) => {
+      const { credential } = account;
       const isRight = credential.length === 0 || (old !== null && (await secrets.verifyPassword(old, credential)));
       // Else the answer to the first attempt may have been lost.
       if (!isRight)
         return (await secrets.verifyPassword(password, credential))
-          ? log.openByPassword(known.value, device)
+          ? log.openByPassword(account, device)
           : rejected('wrong-credentials');
       const asked = {
         player,

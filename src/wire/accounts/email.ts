@@ -49,6 +49,7 @@ export const emailCalls = {
     'wrong-credentials',
     'too-many-identities',
   ]),
+  unlinkEmail: shape(object({ password }), nothing, ['wrong-credentials', 'not-linked', 'last-proof']),
 } as const;
 
 /** A mail to a player. */
