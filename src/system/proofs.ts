@@ -462,7 +462,7 @@ function hasPassword(account: Pick<Account, 'credential'> | undefined): boolean 
 }
 
 /** A name that players can type always comes with a password. */
-function hasName(account: Pick<Account, 'name'> | undefined): boolean {
+export function hasName(account: Pick<Account, 'name'> | undefined): boolean {
   return account?.name.startsWith('#') === false;
 }
 

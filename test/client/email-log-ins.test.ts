@@ -90,6 +90,15 @@ test('a player with only an address changes their password, and keeps their last
   assert.equal(await resultOf(w.at().logIn(NEW)), 1);
 });
 
+test('a player with only an address adds a name with their password, and logs in by it', async () => {
+  const w = new MailingWorld();
+  const me = await w.signUp();
+  assert.equal(reasonOf(await me.account.link({ name: 'ann', password: NEW.password })), 'wrong-credentials');
+  await me.account.link({ name: 'ann', password: ANN.password }).orThrow();
+  me.session.close();
+  assert.equal(await resultOf(w.at().logIn({ name: 'ann', password: ANN.password })), 1);
+});
+
 test('a guest who signs up by e-mail is the same player', async () => {
   const [w, device] = [new MailingWorld(), memoryStore()];
   await resultOf(w.at().enter());

@@ -14,6 +14,7 @@ import type { CommonRefusal } from '../../wire/clients/player.ts';
 import type { Infer } from '../../wire/schema.ts';
 import {
   endDevice,
+  hasName,
   linkIdentity,
   logOut,
   proofsOf,
@@ -165,11 +166,11 @@ export class OwnAccount {
     return this.#withAccount(owner, async (account) => {
       const { credential } = account;
       const isRight = credential.length === 0 || (old !== null && (await secrets.verifyPassword(old, credential)));
-      // Else the answer to the first attempt may have been lost.
-      if (!isRight)
-        return (await secrets.verifyPassword(password, credential))
-          ? log.openByPassword(account, device)
-          : rejected('wrong-credentials');
+      if (!isRight) {
+        if (!(await secrets.verifyPassword(password, credential))) return rejected('wrong-credentials');
+        // The answer to the first attempt was lost, unless a player who signed up by e-mail adds a name.
+        if (name === null || hasName(account)) return log.openByPassword(account, device);
+      }
       const asked = {
         player,
         session,
@@ -199,7 +200,7 @@ export class OwnAccount {
     const shown = devices.map(({ device, ...rest }) => ({ ...rest, isThis: device === known }));
     return {
       ...found,
-      value: { name: hasPassword && !name.startsWith('#') ? name : null, identities, devices: shown },
+      value: { name: hasPassword && hasName({ name }) ? name : null, identities, devices: shown },
     };
   }
 }
