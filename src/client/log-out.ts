@@ -17,8 +17,9 @@ export interface LogOutOptions {
  * - `last-proof`: the player is a guest, and would lose their account. Nothing has changed.
  * - `not-upgraded`: the world still has nodes of 0.3.0, which can't end the token.
  * - `not-logged-in`: the session had ended already, or another window has taken it over.
+ * - `not-the-account`: `resume` has opened this session of a later character, and it can only play.
  */
-export type LogOutRefusal = 'last-proof' | 'not-upgraded' | 'not-logged-in';
+export type LogOutRefusal = 'last-proof' | 'not-upgraded' | 'not-logged-in' | 'not-the-account';
 
 /** `player` is the account's number. A client that is logged out doesn't know it any more. */
 export async function logOut(

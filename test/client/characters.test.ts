@@ -61,8 +61,26 @@ test("a character's stored session reaches neither the account nor its other cha
     await resumed.account.changePassword({ old: ANN.password, password: 'long enough' }),
     await resumed.account.proofs(),
     await resumed.account.endDevice({ number: 1 }),
+    await resumed.session.logOut(),
   ];
   assert.deepEqual(new Set(refused.map(reasonOf)), new Set(['not-the-account']));
+});
+
+test("a later character's logOut ends the sessions of all characters, and the device forgets the account", async (t) => {
+  const entrance = entranceTo(new TinyWorld(plainSecrets(), FILE));
+  const account = await entrance.signUp(ANN, { remember: true });
+  const { characters } = account.account;
+  const [second, third] = [await characters.create().orThrow(), await characters.create().orThrow()];
+  const all = [account, await characters.play(second).orThrow(), await characters.play(third).orThrow()] as const;
+  t.after(() => all.forEach(({ session }) => session.close()));
+  const tokens = all.map(({ session }) => session.stored ?? assert.fail());
+  await all[1].session.logOut().orThrow();
+  assert.deepEqual([account.session.state, all[1].session.state], ['closed', 'closed']);
+  assert.equal((await all[2].holdings.mine()).kind, 'rejected');
+  for (const stored of tokens) assert.equal(reasonOf(await entrance.resume(stored).outcome()), 'session-over');
+  const next = await entrance.enter();
+  next.session.close();
+  assert.notEqual(next.session.player, account.session.player);
 });
 
 test("a new password ends a character's stored session at once, and the account's own client plays on", async (t) => {

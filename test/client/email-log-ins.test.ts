@@ -7,6 +7,7 @@ import type { Outcome } from '../../src/base/errors.ts';
 import { memoryStore } from '../../src/client/device-store.ts';
 import { type CodeRequest, connect, type Player } from '../../src/client/index.ts';
 import { type Mail, type Mailer, world } from '../../src/index.ts';
+import { rewindToBackup } from '../../src/services/topology/rewind.ts';
 import { quickSecrets } from '../../src/sim/machine/quick-secrets.ts';
 import { GUESSES_MAX, MAILS_FROM_NETWORK, MAILS_TO_ADDRESS } from '../../src/system/emails.ts';
 import { MAILED_CODE_MS } from '../../src/wire/accounts/email.ts';
@@ -213,6 +214,19 @@ test('a code ends after five wrong guesses, and after an hour', async () => {
   assert.equal(await resultOf(w.at().signUp({ ...ANN, code: guessed })), 'wrong-code');
   w.tiny.clock.advance(MAILED_CODE_MS);
   assert.equal(await resultOf(w.at().signUp({ ...ANN, code: late })), 'wrong-code');
+});
+
+test('a restore ends the codes that its backup has, and new codes work', async () => {
+  const w = new MailingWorld();
+  (await w.signUp()).session.close();
+  const bob = { ...ANN, email: 'bob@example.com' };
+  const [reset, verify] = [await w.code('reset'), await w.code('verify', bob.email)];
+  const nowMs = w.tiny.clock.wallMs();
+  Object.assign(w.tiny.topology, { rewind: rewindToBackup(nowMs, nowMs) });
+  assert.equal(await resultOf(w.at().resetPassword({ ...NEW, code: reset })), 'wrong-code');
+  assert.equal(await resultOf(w.at().signUp({ ...bob, code: verify })), 'wrong-code');
+  assert.equal(await resultOf(w.at().logIn(ANN)), 1);
+  assert.equal(await resultOf(w.at().resetPassword({ ...NEW, code: await w.code('reset') })), 1);
 });
 
 test('one connection and one network get only so many mails', async () => {

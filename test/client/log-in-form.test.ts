@@ -54,6 +54,12 @@ test('a guest who signs up while playing keeps their connection, even if the nam
   guest.session.close();
 });
 
+test('a guest who has disconnected signs up by the same entrance', async () => {
+  const entrance = entranceTo(new TinyWorld());
+  assert.equal(await resultOf(entrance.enter()), 1);
+  assert.equal(await resultOf(entrance.signUp(ANN)), 1);
+});
+
 test('signUp leaves no guest behind whom the world refuses, unless the game says so', async () => {
   const [world, device, copy] = [new TinyWorld(), memoryStore(), memoryStore()];
   const guest = await entranceTo(world, device).enter();
