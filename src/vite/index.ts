@@ -41,6 +41,8 @@ export function bluemarble({
 }: ViteOptions = {}): VitePlugin[] {
   const { port, ping, jitter, args = [], address = process.env['BLUEMARBLE_URL'] || undefined } = options;
   if (process.env['VITEST'] !== undefined) return [testPlugin(world)];
+  if (args.some((word) => /^--data(?:=|$)/.test(word)))
+    throw new Error("Vite can't hide a folder that `args` names, and it has your world's keys. Use the option `data`.");
   const numbers = Object.entries({ port, ping, jitter }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, String(value)],
   );

@@ -2,15 +2,13 @@
 //
 // `index.ts` makes it. The client reads the address from `globalThis.BLUEMARBLE_URL`.
 import { resolve } from 'node:path';
-import { asGlob } from './as-glob.ts';
 import type { DevLogger, DevStart } from './dev-process.ts';
+import { checkHidden, hidingOptions, type ResolvedConfig } from './hidden-folders.ts';
 import { SharedDev } from './shared-dev.ts';
 
 const ADDRESS = 'globalThis.BLUEMARBLE_URL';
 /** With `vite --host`, other devices reach the players' path through Vite. The world itself listens only on loopback. */
 const PREFIX = '/bluemarble/';
-/** Vite's own list, which any other list replaces. */
-const DENIED_BY_VITE = ['.env', '.env.*', '*.{crt,pem,key,p12,pfx,cer,der}', '.npmrc', '.yarnrc.yml', '**/.git/**'];
 
 interface PageOptions {
   /** The words after `bluemarble dev`. */
@@ -41,12 +39,7 @@ export function pagePlugin({ words, data, address }: PageOptions): { readonly na
   const plugin = {
     name: 'bluemarble',
     config({ root = '.', server }: UserConfig): object {
-      const folders = ['**/.bluemarble*/**', `${asGlob(resolve(root, data))}/**`];
-      // A world's folder has its keys, and changes all the time.
-      const hidden = {
-        fs: { deny: [...(server?.fs?.deny ? [] : DENIED_BY_VITE), ...folders] },
-        watch: { ignored: folders },
-      };
+      const hidden = hidingOptions(root, data, server?.fs?.deny !== undefined);
       if (address !== undefined) return { server: hidden, define: { [ADDRESS]: JSON.stringify(address) } };
       if (!server?.host) return { server: hidden };
       const toWorld = {
@@ -58,6 +51,7 @@ export function pagePlugin({ words, data, address }: PageOptions): { readonly na
       };
       return { server: { ...hidden, proxy: { [`^${PREFIX}v1/ws(?:\\?|$)`]: toWorld } } };
     },
+    configResolved: (config: ResolvedConfig): void => checkHidden(config, data),
     configureServer(server: DevServer): void {
       if (address !== undefined) return;
       world = new ServedWorld(server, words, data, (target) => proxy && Object.assign(proxy, { target }));
