@@ -33,7 +33,7 @@ export type LinkRefusal =
 /**
  * The reasons for which a call with an e-mail address is rejected.
  *
- * - `no-email`: the world lacks the option `email`, or runs an earlier release.
+ * - `no-email`: the world lacks the option `email`, or the gateway runs 0.3.0.
  * - `bad-email`: the text is no e-mail address.
  * - `wrong-code`: the code is mistyped, already used, or older than an hour.
  * - `email-taken`: another player has verified this address since the code was sent.

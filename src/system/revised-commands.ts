@@ -1,6 +1,6 @@
 // Adds commands to a released stock feature without a new version.
 //
-// Copies of earlier releases lack a new command, so all copies give their answer until the log is revised.
+// Copies that run 0.3.0 or 0.2.0 lack such a command, so all copies give their answer until the log is revised.
 import { rejected } from '../base/errors.ts';
 import type { Command, Feature } from '../world/core/feature.ts';
 import { isRevised, type RevisedBehaviour } from '../world/core/revision.ts';
