@@ -27,9 +27,8 @@ const wholeFields = object({
 /** Throws `InvalidInputError` for what no gateway sends. */
 export function readMapNews(value: unknown): MapNews {
   const fields = knownFields(wholeFields, value, MAP_PUSH);
-  const { metresPerTile, speed, doors, isBlank, hasLayers, edgesHash, hasDashes, glideMs } = value as Readonly<
-    Record<string, unknown>
-  >;
+  const { metresPerTile, speed, baseSpeed, doors, isBlank, hasLayers, edgesHash, hasDashes, glideMs } =
+    value as Readonly<Record<string, unknown>>;
   const areNumbers = typeof metresPerTile === 'number' && typeof speed === 'number';
   if (!areNumbers || metresPerTile <= 0 || speed < 0 || !Array.isArray(doors)) {
     throw new InvalidInputError(`${MAP_PUSH} lacks the side of a tile, the speed or the doors`);
@@ -42,6 +41,7 @@ export function readMapNews(value: unknown): MapNews {
     ...fields,
     ...edges,
     ...(hasDashes === true && { hasDashes }),
+    ...(typeof baseSpeed === 'number' && { baseSpeed }),
     ...(typeof glideMs === 'number' && { glideMs: Math.min(glideMs, GLIDE_MS_MAX) }),
     metresPerTile,
     speed,

@@ -135,7 +135,8 @@ export class MapStay {
 
   boost(times: number, nowMs: number): void {
     if (!(times >= 0)) throw new InvalidInputError(`a boost needs a factor such as 1.5, but got ${times}`);
-    const speed = Math.min(PREDICTED_METRES_PER_SECOND_MAX, (this.map?.news.speed ?? 0) * times);
+    const news = this.map?.news;
+    const speed = Math.min(PREDICTED_METRES_PER_SECOND_MAX, (news?.baseSpeed ?? news?.speed ?? 0) * times);
     this.#boost = this.map && { speed, untilMs: nowMs + BOOST_WAIT_MS };
   }
 

@@ -73,6 +73,8 @@ export interface MapNews {
   readonly doors: readonly DoorColumn[];
   /** The player's top speed, in metres per second. */
   readonly speed: number;
+  /** While a boost lasts, this is the speed without it. */
+  readonly baseSpeed?: number;
   /** Rules may allow dashes, and each step must fit into the time since the last one. */
   readonly hasDashes?: boolean;
   /** A rule has shoved the player to `place`. The client shows that over this time. */

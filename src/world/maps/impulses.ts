@@ -31,6 +31,7 @@ const columns = {
   boostUntilMs: count,
   /** Adds up all dashes since `dashSinceMs`, so that a primary can't miss one. */
   dashMm: count,
+  lastDashMm: count,
   dashSinceMs: count,
   dashUntilMs: count,
   /** The stay's `moves` after the shove. */
@@ -52,7 +53,7 @@ export const impulsesPlan: Plan<typeof columns, 'player'> = {
 };
 
 const NO_BOOST = { boostPermille: 0, boostUntilMs: 0 };
-const NO_DASH = { dashMm: 0, dashSinceMs: 0, dashUntilMs: 0 };
+const NO_DASH = { dashMm: 0, lastDashMm: 0, dashSinceMs: 0, dashUntilMs: 0 };
 const NO_SHOVE = { shoveMoves: 0, shoveMs: 0, shoveUntilMs: 0 };
 
 export class Impulses {
@@ -85,7 +86,8 @@ export class Impulses {
 
   allowDash(player: number, metres: number, nowMs: number): void {
     const { dashMm, dashSinceMs } = this.rows.get(player) ?? NO_DASH;
-    const dash = { dashMm: dashMm + Math.round(metres * 1_000), dashSinceMs: dashSinceMs || nowMs };
+    const lastDashMm = Math.round(metres * 1_000);
+    const dash = { dashMm: dashMm + lastDashMm, lastDashMm, dashSinceMs: dashSinceMs || nowMs };
     this.#write(player, { ...dash, dashUntilMs: endAfter(nowMs) });
   }
 
@@ -102,7 +104,8 @@ export class Impulses {
     return {
       ...stay,
       speed: row.boostUntilMs > 0 ? boosted : stay.speed,
-      dashes: row.dashUntilMs > 0 ? { sinceMs: row.dashSinceMs, mm: row.dashMm } : undefined,
+      baseSpeed: row.boostUntilMs > 0 ? stay.speed : undefined,
+      dashes: row.dashUntilMs > 0 ? { sinceMs: row.dashSinceMs, mm: row.dashMm, lastMm: row.lastDashMm } : undefined,
       glideMs: row.shoveMoves === stay.moves ? row.shoveMs : undefined,
     };
   }

@@ -74,8 +74,10 @@ export interface Stay {
   readonly moves: number;
   /** A publish has walled up the saved place, so `place` is the spawn point. The primary then saves a new one. */
   readonly isWalledUp?: boolean;
-  /** Rules have allowed dashes of so many millimetres since that time. It's absent once the last one is over. */
-  readonly dashes?: { readonly sinceMs: number; readonly mm: number } | undefined;
+  /** Rules have allowed dashes of `mm` since that time, and the last had `lastMm`. It's absent once that one is over. */
+  readonly dashes?: { readonly sinceMs: number; readonly mm: number; readonly lastMm: number } | undefined;
+  /** The speed without the player's boost. It's absent without a boost. */
+  readonly baseSpeed?: number | undefined;
   /** The last move was a shove, which the client shows over this time. */
   readonly glideMs?: number | undefined;
 }

@@ -136,6 +136,29 @@ test('a rule sees a shoved player fade or jump as the figure does', async () => 
   }
 });
 
+test('used dashes do not count again in another zone', async () => {
+  const { game, join, frames } = await openArena({ zones: [{ map: 'moor' }] });
+  const { position, arena } = await join('eve');
+  for (let count = 0; count < 8; count++) await arena.dash().orThrow();
+  await arena.travel().orThrow();
+  while (position.map?.name !== 'moor') await game.pass('50 ms');
+  position.moveTo({ x: 22.5, y: 6.5 });
+  await frames(120);
+  assertNear((await arena.where().orThrow()).x, 2.5);
+});
+
+test('a boost that renews the last one keeps its speed on the screen', async () => {
+  const { game, join, frames } = await openArena();
+  const { position, arena, corrections, x } = await join('ann');
+  await arena.haste({ forMs: 5_000 }).orThrow();
+  await game.pass('1 s');
+  position.boost(1.5);
+  void arena.haste({ forMs: 5_000 });
+  await frames(125, () => position.walk(RIGHT, FRAME_MS));
+  assertNear(x(), 2.5 + 2 * 9, 0.3);
+  assert.deepEqual(corrections, []);
+});
+
 test('a boost shows at once, ends on time, and causes no correction', async () => {
   const { join, frames } = await openArena();
   const { position, arena, corrections, x } = await join('ann');

@@ -40,9 +40,23 @@ test('a runner who keeps their stamps late has no dash in store', () => {
 test('a dash counts once, and unused ones neither pile up nor outlast their time', () => {
   const strides = new Strides(100, 0);
   const step = runner(strides);
-  for (let count = 1; count <= 5; count++) strides.follow({ sinceMs: 1, mm: 4_000 * count });
+  for (let count = 1; count <= 5; count++) strides.follow({ sinceMs: 1, mm: 4_000 * count, lastMm: 4_000 });
   assert.deepEqual([step(9_000, 0, 0), step(8_000, 0, 0), step(1_000, 0, 0)], [false, true, false]);
-  strides.follow({ sinceMs: 2, mm: 4_000 });
+  strides.follow({ sinceMs: 2, mm: 4_000, lastMm: 4_000 });
   strides.follow(undefined);
   assert.equal(step(1_000, 0, 0), false);
 });
+
+for (const goesOn of [false, true]) {
+  test(`a runner gains no ground by ${goesOn ? 'being brought back' : 'entering'} again and again`, () => {
+    const strides = new Strides(100, 0);
+    const step = runner(strides);
+    let mm = 0;
+    for (let ms = 0; ms < 12_000; ms += 120) {
+      strides.restart(goesOn, ms);
+      step(0, ms, ms + 120);
+      mm += [1_400, 700].find((tried) => step(tried, ms + 120, ms + 120)) ?? 0;
+    }
+    assert.ok(mm > 60_000 && mm <= 12_000 * SPEED * 1.05, `${mm} mm`);
+  });
+}

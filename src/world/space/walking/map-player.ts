@@ -91,8 +91,7 @@ export class MapPlayer {
 
   /** A publish may add or remove the option `dashes` while the player runs. */
   checkStrides(hasDashes: boolean, tickMs: number, nowMs: number): void {
-    this.strides = hasDashes ? new Strides(tickMs, nowMs) : undefined;
-    this.strides?.restart(true, nowMs);
+    this.strides = hasDashes ? new Strides(tickMs, nowMs, true) : undefined;
     this.waiting = undefined;
   }
 

@@ -459,13 +459,15 @@ function isOnGround({ map: { tiles } }: Stay, place: Place): boolean {
   return drawnAt(tiles.grid, tiles.tileAt(place)) === GROUND;
 }
 
-function newsOf({ map, speed, glideMs }: Stay, { doorColumns: doors, hasDashes }: Terrain): Omit<MapNews, 'place'> {
+function newsOf(stay: Stay, { doorColumns: doors, hasDashes }: Terrain): Omit<MapNews, 'place'> {
+  const { map, speed, baseSpeed, glideMs } = stay;
   const { id, name, isInstance, hash, metresPerTile } = map;
   const { width, height } = map.tiles.grid;
   const { origin, unitsPerTile } = map.tiles.plot;
   const traits = {
     ...(isBlank(map.tiles.grid) && { isBlank: true }),
     ...(hasDashes === true && { hasDashes }),
+    ...(baseSpeed !== undefined && { baseSpeed }),
     ...(glideMs !== undefined && { glideMs }),
     ...(map.layers && { hasLayers: true }),
     ...(map.tiles.grid.edges && { edgesHash: hash + EDGES_ENDING }),

@@ -22,10 +22,11 @@ const REPORT_TICKS = 1.5;
 export class Strides {
   readonly #reportMs: number;
   /** Accepted steps have used the primary's time up to here. */
-  #usedUntilMs = 0;
+  #usedUntilMs = -Infinity;
   #spareMm = 0;
   #dashMm = 0;
   #dashes: Stay['dashes'];
+  #hasFollowed = false;
   /** These describe the last accepted step. */
   #lastStampMs: number | undefined;
   #announced = 0;
@@ -38,14 +39,14 @@ export class Strides {
   #heardAtMs = 0;
   #silence = { ms: 0, untilMs: 0 };
 
-  constructor(tickMs: number, nowMs: number) {
+  constructor(tickMs: number, nowMs: number, goesOn: boolean = false) {
     this.#reportMs = REPORT_TICKS * tickMs + STRIDE_MS_MAX;
-    this.restart(false, nowMs);
+    this.restart(goesOn, nowMs);
   }
 
-  /** The player was put somewhere. With `goesOn`, another primary had them, and they may be in full run. */
+  /** The player was put somewhere. With `goesOn`, their gateway brings them back, perhaps in full run. Used time stays used. */
   restart(goesOn: boolean, nowMs: number): void {
-    this.#usedUntilMs = goesOn ? nowMs - HEARTBEAT_MS - LATE_MS_MAX : nowMs;
+    this.#usedUntilMs = goesOn ? Math.max(this.#usedUntilMs, nowMs - HEARTBEAT_MS - LATE_MS_MAX) : nowMs;
     this.#heardAtMs = goesOn ? nowMs - LATE_MS_MAX : nowMs;
     this.#lastStampMs = undefined;
     this.#firstTryMs = undefined;
@@ -55,7 +56,9 @@ export class Strides {
   /** Takes over the dashes that rules have allowed. Unused ones don't pile up. */
   follow(dashes: Stay['dashes']): void {
     const known = this.#dashes?.sinceMs === dashes?.sinceMs ? (this.#dashes?.mm ?? 0) : 0;
-    const addedMm = (dashes?.mm ?? 0) - known;
+    // Another primary has seen the earlier dashes, and the player may have used them there.
+    const addedMm = this.#hasFollowed ? (dashes?.mm ?? 0) - known : (dashes?.lastMm ?? 0);
+    this.#hasFollowed = true;
     this.#dashes = dashes;
     if (dashes === undefined) this.#dashMm = 0;
     else if (addedMm > 0) this.#dashMm = Math.min(this.#dashMm, addedMm) + addedMm;
@@ -84,10 +87,13 @@ export class Strides {
   /** Accepts the step that `allowedMm` has just measured. Returns the part of it that was a dash. */
   charge(mm: number, announced: number, nowMs: number): number {
     const dashedMm = Math.max(0, mm - this.#walkMm);
-    const tookMs = this.#sinceMs(this.#lastStampMs) ?? (mm - dashedMm) / (this.#speed * TOLERANCE || 1);
+    const spareMm = Math.min(this.#walkMm + dashedMm - mm, this.#speed * SPARE_MS);
+    // The first step after entering has no former stamp. It pays for what it puts aside too, since a client may enter at will.
+    const takenMm = Math.max(0, mm - dashedMm + spareMm - this.#spareMm);
+    const tookMs = this.#sinceMs(this.#lastStampMs) ?? takenMm / (this.#speed * TOLERANCE || 1);
     const lateMs = Math.min(LATE_MS_MAX, Math.max(JITTER_MS, this.#silence.ms));
     this.#usedUntilMs = Math.min(nowMs, Math.max(this.#usedUntilMs + tookMs, nowMs - lateMs));
-    this.#spareMm = Math.min(this.#walkMm + dashedMm - mm, this.#speed * SPARE_MS);
+    this.#spareMm = spareMm;
     this.#dashMm -= dashedMm;
     this.#lastStampMs = this.#stampMs;
     this.#firstTryMs = undefined;
