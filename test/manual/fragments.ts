@@ -61,7 +61,7 @@ function seeThings(me: { readonly position: Position }): void {
 
 declare function onFrame(run: (elapsedMs: number) => void): void;
 declare function drawTiles(map: PlayerMap): void;
-declare function drawFigures(points: readonly Point[]): void;
+declare function drawFigures(figures: Iterable<Point>): void;
 
 export async function walkOnMap(position: Position, keys: Point, clicked: Point | undefined): Promise<void> {
   position.on((motion) => motion.kind === 'map' && drawTiles(motion.map));
@@ -69,8 +69,7 @@ export async function walkOnMap(position: Position, keys: Point, clicked: Point 
   onFrame((elapsedMs) => {
     if (clicked === undefined) position.walk(keys, elapsedMs); // { x: 1, y: 0 } leads right
     else if (position.walkTo(clicked, elapsedMs) !== 'walking') clicked = undefined;
-    const { map, point } = position;
-    if (map && point) drawFigures([point, ...map.others.values(), ...map.things.values()]);
+    drawFigures(position.figures);
   });
 }
 

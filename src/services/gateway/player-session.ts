@@ -64,7 +64,7 @@ const UNREAD_BYTES_MAX: number = 512 * 1024;
 
 const RESUME = 'account.resume';
 /** It's for one link. The log also counts for each address and each network. */
-const CODE_WISHES = { everyMs: 60_000, burst: 5 };
+const CODE_REQUESTS = { everyMs: 60_000, burst: 5 };
 
 export type { GatewayParts };
 
@@ -448,7 +448,7 @@ export class PlayerSession implements Viewer {
   #sendCode(frame: PlayerFrame): void {
     const { accounts, clock } = this.#gateway.parts;
     this.#paces ??= new CallPaces();
-    if (this.#paces.tooFast(frame.call, CODE_WISHES, clock.monotonicMs()) !== undefined)
+    if (this.#paces.tooFast(frame.call, CODE_REQUESTS, clock.monotonicMs()) !== undefined)
       return this.#answer(frame.id, rejected('too-many-mails'));
     const work = this.#begun(frame, (entrant) => accounts.sendCode(frame.args, entrant));
     if (work !== undefined) void this.#outcomeOf(frame, work).then((outcome) => this.#answer(frame.id, outcome));
