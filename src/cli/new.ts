@@ -36,7 +36,10 @@ export function newCommand(program: Command): void {
     .argument('<folder>', 'a new folder, or an empty one', absolute)
     .option('--from <package>', 'install BlueMarble from this archive or git URL')
     .addOption(
-      new Option('--template <name>', 'waves is one small feature, quest a role-playing game, and homestead a sandbox')
+      new Option(
+        '--template <name>',
+        'waves is one small feature, quest a role-playing game, homestead a sandbox, and phaser an action game',
+      )
         .choices(TEMPLATES)
         .default('waves'),
     )
@@ -143,7 +146,7 @@ function writeProject(folder: string, { name, template, dependency, archive }: P
     const bluemarble = dependency ?? `file:${basename(archive?.path ?? '')}`;
     writeFileSync(
       join(folder, 'package.json'),
-      `${JSON.stringify({ name, ...manifest, dependencies: { bluemarble } }, null, 2)}\n`,
+      `${JSON.stringify({ name, ...manifest, dependencies: { bluemarble, ...manifest.dependencies } }, null, 2)}\n`,
     );
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause)) throw cause;

@@ -5,7 +5,7 @@ import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const TEMPLATES = ['waves', 'quest', 'homestead'] as const;
+export const TEMPLATES = ['waves', 'quest', 'homestead', 'phaser'] as const;
 export type Template = (typeof TEMPLATES)[number];
 
 const ROOT: string = fileURLToPath(new URL('../../', import.meta.url));
@@ -14,7 +14,28 @@ const SETTINGS = ['.dockerignore', 'gitignore', 'tsconfig.json'];
 
 interface Manifest {
   readonly scripts: { readonly start: string };
+  readonly dependencies: Readonly<Record<string, string>>;
+  readonly devDependencies: Readonly<Record<string, string>>;
 }
+
+/** A `package.json` in `examples/phaser` would hide this package from that folder's imports. */
+const PHASER = {
+  scripts: {
+    start: 'vite',
+    dev: 'vite',
+    build: 'vite build',
+    world: 'bluemarble up --world ./world.ts',
+    test: 'tsc && vitest run',
+  },
+  dependencies: { nodemailer: '^11.4.1', phaser: '^4.2.1', react: '^19.3.1', 'react-dom': '^19.3.1' },
+  devDependencies: {
+    '@types/react': '^19.3.4',
+    '@types/react-dom': '^19.3.0',
+    '@vitejs/plugin-react': '^6.3.1',
+    vite: '^8.4.6',
+    vitest: '^5.1.2',
+  },
+};
 
 /** Copies the template's files into a folder. Returns the project's `package.json`, which the caller completes. */
 export function copyTemplate(template: Template, folder: string): Manifest {
@@ -27,7 +48,22 @@ export function copyTemplate(template: Template, folder: string): Manifest {
   const manifest = JSON.parse(readFileSync(join(WAVES, 'package.json'), 'utf8')) as Manifest;
   if (template === 'waves') return manifest;
   // The example runs on the standard topology, and a project starts small.
-  const worldFile = join(folder, 'world.ts');
-  writeFileSync(worldFile, readFileSync(worldFile, 'utf8').replace('stock: [', "topology: 'small', stock: ["));
+  insertBefore(join(folder, 'world.ts'), 'stock: [', "topology: 'small', ");
+  if (template === 'phaser') return withVite(manifest, folder);
   return { ...manifest, scripts: { ...manifest.scripts, start: `${manifest.scripts.start} --bots ./bots/main.ts` } };
+}
+
+function withVite(manifest: Manifest, folder: string): Manifest {
+  insertBefore(join(folder, 'tsconfig.json'), '"strict"', '"jsx": "react-jsx",\n    ');
+  insertBefore(join(folder, '.gitignore'), '.bluemarble/', 'dist/\n');
+  return {
+    ...manifest,
+    scripts: { ...manifest.scripts, ...PHASER.scripts },
+    dependencies: PHASER.dependencies,
+    devDependencies: { ...manifest.devDependencies, ...PHASER.devDependencies },
+  };
+}
+
+function insertBefore(file: string, mark: string, text: string): void {
+  writeFileSync(file, readFileSync(file, 'utf8').replace(mark, text + mark));
 }

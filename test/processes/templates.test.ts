@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, type TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { type Template, TEMPLATES } from '../../src/cli/project-files.ts';
+import { TEMPLATES } from '../../src/cli/project-files.ts';
 import { packInto } from '../../tools/pack.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -29,7 +29,7 @@ function run(cwd: string, program: string, ...words: string[]): string {
   return stdout;
 }
 
-async function runProject(t: TestContext, template: Template, from: string): Promise<void> {
+async function runProject(t: TestContext, template: keyof typeof TESTS, from: string): Promise<void> {
   const game = join(mkdtempSync(join(user, 'a')), 'game');
   run(user, process.execPath, ...PROGRAM, 'new', game, '--template', template, '--from', from);
   assert.match(run(game, 'npm', 'test'), new RegExp(`pass ${TESTS[template]}\\b`));
@@ -46,7 +46,8 @@ async function runProject(t: TestContext, template: Template, from: string): Pro
   assert.match(await world.out, /No problems found/);
 }
 
-for (const template of TEMPLATES) {
+// `phaser-template.test.ts` runs the template that needs Vite.
+for (const template of TEMPLATES.filter((each) => each !== 'phaser')) {
   test(`a project from the archive runs the template ${template}`, { skip: untilNight }, async (t) =>
     runProject(t, template, await (archive ??= packInto(user))),
   );
