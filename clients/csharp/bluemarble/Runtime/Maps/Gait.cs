@@ -10,6 +10,8 @@ namespace BlueMarble
     {
         // A longer frame counts as this long, so that a player doesn't leap when a paused game wakes up.
         private const double FrameMsMax = 500;
+        // The server checks steps more strictly on a map with dashes.
+        private const double StrideMsMax = 100;
 
         private double _spareMs = FrameMsMax;
         private double _spareAtMs;
@@ -42,7 +44,7 @@ namespace BlueMarble
         // Returns how many units the player may walk in this frame.
         private double Take(PlayerMap map, double elapsedMs, double nowMs)
         {
-            double spareMs = Math.Min(FrameMsMax, _spareMs + nowMs - _spareAtMs);
+            double spareMs = Math.Min(map.HasDashes ? StrideMsMax : FrameMsMax, _spareMs + nowMs - _spareAtMs);
             double ms = Math.Max(0, Math.Min(elapsedMs, spareMs));
             _spareMs = spareMs - ms;
             _spareAtMs = nowMs;

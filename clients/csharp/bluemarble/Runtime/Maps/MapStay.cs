@@ -34,6 +34,9 @@ namespace BlueMarble
         private Correction? _untoldMove;
         // A correction has reported this move before its push.
         private Place? _toldMove;
+        private Glide? _glide;
+        // The time of the last pump, so that the player has one place during a frame.
+        private double _glidedAtMs;
 
         public MapStay(Session session, MotionLane lane, InSight<Thing> things, Action<PlayerMap> shown, Action<Correction> corrected)
         {
@@ -50,6 +53,19 @@ namespace BlueMarble
         /// <summary>The same map once it has all its tiles.</summary>
         public PlayerMap Map => Current != null && Current.Lines.Grid.IsComplete && (!Current.HasLayers || Current.Chunks?.WasComplete == true) ? Current : null;
 
+        /// <summary>The game's own steps wait meanwhile.</summary>
+        public bool IsGliding => _glide != null;
+
+        /// <summary>Where the screen has the player. After a shove, the world has them at its end already.</summary>
+        public Place? Shown => _glide?.At(_glidedAtMs) ?? _lane.Place;
+
+        /// <summary>Brings a glide up to this time.</summary>
+        public void GlideOn(double nowMs)
+        {
+            _glidedAtMs = nowMs;
+            if (_glide?.IsOver(nowMs) == true) _glide = null;
+        }
+
         /// <summary>Takes the value of the push `position.map`. While the player appears, its place is no move.</summary>
         public void Heard(JsonValue news, bool isAppearing)
         {
@@ -63,7 +79,11 @@ namespace BlueMarble
             if (!news["place"].IsNull)
             {
                 Place place = Place.FromJson(news["place"]);
-                _untoldMove = isAppearing || _toldMove == place ? (Correction?)null : new Correction { Place = place, Reason = CorrectionReason.Moved };
+                bool isShove = isSameMap && !isAppearing && Shown != null && news["glideMs"].Kind == JsonKind.Number;
+                _glidedAtMs = _session.NowMs;
+                _glide = !isShove ? (Glide?)null :
+                    new Glide { From = Shown.Value, To = place, SinceMs = _glidedAtMs, OverMs = Math.Min(news["glideMs"].AsDouble, Glide.MsMax) };
+                _untoldMove = isAppearing || isShove || _toldMove == place ? (Correction?)null : new Correction { Place = place, Reason = CorrectionReason.Moved };
                 _toldMove = null;
                 _lane.Put(place, _session.NowMs);
             }
@@ -109,6 +129,7 @@ namespace BlueMarble
         public void Forget()
         {
             Current = null;
+            _glide = null;
             _chunks.Forget();
             _untoldMove = null;
             _toldMove = null;
@@ -122,6 +143,7 @@ namespace BlueMarble
         public void Corrected(Correction correction)
         {
             if (_lane.IsOutdated(correction.Sequence) || !Current.Holds(correction.Place)) return;
+            _glide = null;
             _lane.Put(correction.Place, _session.NowMs);
             if (Map == null) return;
             if (correction.Reason == CorrectionReason.Moved) _toldMove = correction.Place;

@@ -93,6 +93,8 @@ namespace BlueMarble
 
         internal double MetresPerSecond { get; private set; }
 
+        internal bool HasDashes { get; private set; }
+
         // The numbers of the tiles that doors close now.
         private HashSet<int> Closed
         {
@@ -138,6 +140,7 @@ namespace BlueMarble
         {
             MetresPerTile = news["metresPerTile"].AsDouble;
             MetresPerSecond = news["speed"].AsDouble;
+            HasDashes = news["hasDashes"].AsBool;
             _doors = news["doors"].Items;
             _knowsDoors = false;
         }

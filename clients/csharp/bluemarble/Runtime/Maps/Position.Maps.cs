@@ -26,10 +26,10 @@ namespace BlueMarble
             get { lock (_main.Gate) return _stay.Map; }
         }
 
-        /// <summary>The player's own position on <see cref="Map"/>, in tiles. Corrections and portals change it too.</summary>
+        /// <summary>The player's own position on <see cref="Map"/>, in tiles. Corrections, portals and shoves change it too.</summary>
         public TilePoint? Point
         {
-            get { lock (_main.Gate) return _lane.Place == null ? null : _stay.Map?.PointOf(_lane.Place.Value); }
+            get { lock (_main.Gate) return _lane.Place == null ? null : _stay.Map?.PointOf(_stay.Shown.Value); }
         }
 
         /// <summary>Returns a layer by its feature and name, such as "building.land".</summary>
@@ -85,7 +85,7 @@ namespace BlueMarble
         {
             if (_lane.Place == null) return null;
             if (_stay.Current == null) throw new InvalidOperationException("Tiles need a map: enter with EnterMapAsync, or pass a Place.");
-            return _stay.Map;
+            return _stay.IsGliding ? null : _stay.Map;
         }
 
         // Released gateways refuse any argument of `position.appear`. So the client names layers only if the world asks.

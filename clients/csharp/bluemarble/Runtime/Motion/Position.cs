@@ -139,7 +139,7 @@ namespace BlueMarble
         /// <summary>The player's own place: the last move or correction. Null outside of the world.</summary>
         public Place? Place
         {
-            get { lock (_main.Gate) return _lane.Place; }
+            get { lock (_main.Gate) return _lane.Place == null ? null : _stay.Shown; }
         }
 
         /// <summary>The other players in sight.</summary>
@@ -188,6 +188,7 @@ namespace BlueMarble
         {
             lock (_main.Gate)
             {
+                if (_stay.IsGliding) return;
                 _lane.MoveTo(place, _stay.Map, _session.NowMs);
                 SendUpdate(_session.NowMs);
             }
@@ -199,6 +200,7 @@ namespace BlueMarble
             _things.All.Map = _stay.Current;
             _others.Pump(_stay, nowMs);
             if (_isOut) _things.Forget();
+            _stay.GlideOn(nowMs);
             _stay.LimitWait(nowMs);
             if (_session.State != ClientState.Ready) return;
             _stay.Pump(nowMs);

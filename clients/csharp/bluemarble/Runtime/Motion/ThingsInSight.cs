@@ -59,6 +59,8 @@ namespace BlueMarble
 
         internal string Id { get; }
 
+        internal bool IsPose => Of == ThingsInSight.PoseTable;
+
         private bool IsOnItsWay => _all.NowMs < Way.Track.AtMs + Way.LastsMs;
 
         // Each region gives its rows keys of its own.
@@ -67,6 +69,10 @@ namespace BlueMarble
 
     internal sealed class ThingsInSight
     {
+        /// <summary>Poses travel as things of this table, but a game never gets them as things.</summary>
+        public const string PoseTable = "$pose";
+
+        private readonly InSight<Thing> _poses = new InSight<Thing>();
         private readonly Action<Thing> _came;
         private readonly Action<Thing> _changed;
         private readonly Action<Thing> _went;
@@ -104,7 +110,7 @@ namespace BlueMarble
         /// <summary>The player has left the world.</summary>
         public void Forget()
         {
-            if (All.Count == 0 && _coming == null) return;
+            if (_numbers.Count == 0 && _coming == null) return;
             _coming = new List<Arrival>();
             Replace();
         }
@@ -120,7 +126,9 @@ namespace BlueMarble
         private void Replace()
         {
             var former = new Dictionary<string, Thing>();
-            foreach (Thing thing in All) former[thing.Id] = thing;
+            var before = new List<Thing>(All);
+            before.AddRange(_poses);
+            foreach (Thing thing in before) former[thing.Id] = thing;
             var stay = new Dictionary<long, Thing>();
             _numbers.Clear();
             foreach (Arrival arrival in _coming)
@@ -128,11 +136,9 @@ namespace BlueMarble
                 string id = Thing.IdOf(arrival.Described);
                 if (former.TryGetValue(id, out Thing known) && former.Remove(id)) stay[known.Number] = _numbers[arrival.Number] = known;
             }
-            foreach (Thing thing in new List<Thing>(All))
+            foreach (Thing thing in before)
             {
-                if (stay.ContainsKey(thing.Number)) continue;
-                All.Remove(thing.Number);
-                _went(thing);
+                if (!stay.ContainsKey(thing.Number)) Drop(thing);
             }
             foreach (Arrival arrival in _coming) Put(arrival);
             _coming = null;
@@ -145,7 +151,7 @@ namespace BlueMarble
             if (!isKnown)
             {
                 _numbers[arrival.Number] = thing = new Thing(++_last, arrival.Described, All);
-                All.Add(thing.Number, thing);
+                ListOf(thing).Add(thing.Number, thing);
             }
             Way was = thing.Way;
             Way now = thing.Way = arrival.Way;
@@ -155,6 +161,7 @@ namespace BlueMarble
                 isChanged = isChanged || !isKnown || thing.Row.ToString() != arrival.Described["row"].ToString();
                 thing.Row = arrival.Described["row"];
             }
+            if (thing.IsPose) return;
             if (!isKnown) _came(thing);
             else if (isChanged) _changed(thing);
         }
@@ -163,9 +170,16 @@ namespace BlueMarble
         {
             if (!_numbers.TryGetValue(number, out Thing thing)) return;
             _numbers.Remove(number);
-            All.Remove(thing.Number);
-            _went(thing);
+            Drop(thing);
         }
+
+        private void Drop(Thing thing)
+        {
+            ListOf(thing).Remove(thing.Number);
+            if (!thing.IsPose) _went(thing);
+        }
+
+        private InSight<Thing> ListOf(Thing thing) => thing.IsPose ? _poses : All;
 
         private struct Arrival
         {
