@@ -285,6 +285,8 @@ class Game {
         return client.walk(command, command.ms);
       case 'read':
         return this.#events.push(describedTile(client, command));
+      case 'time':
+        return this.#events.push({ time: true, seenAt: this.#player().position.seenAt });
       case 'leave':
         return settles(client.leave());
       case 'move':

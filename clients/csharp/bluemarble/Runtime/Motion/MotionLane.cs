@@ -15,6 +15,8 @@ namespace BlueMarble
         // The part of a tick in which updates leave: late enough to be fresh, and early enough for the region's next frame.
         private const double SendFrom = 0.5;
         private const double SendUntil = 0.65;
+        // Commands may send one extra update in each tick, after a burst of this many. Gateways drop more than that.
+        private const int ExtraBurst = 10;
         private const double Never = double.PositiveInfinity;
 
         // The last place that the game reported, and two earlier ones, each about a tick older. The way since is the velocity.
@@ -37,6 +39,8 @@ namespace BlueMarble
         private double _tickAtMs = double.NegativeInfinity;
         private double _sentAtMs = double.NegativeInfinity;
         private uint _sequence;
+        // Each update for a command moves this time on by a tick.
+        private double _extraAtMs = double.NegativeInfinity;
         // The last update that left before the world put the player somewhere on a map.
         private uint? _outdated;
 
@@ -47,6 +51,8 @@ namespace BlueMarble
 
         /// <summary>Where to enter again once a connection is proven, or null.</summary>
         public Place? Reentry => _tickMs > 0 ? null : Place;
+
+        private bool IsPlaceSent => _sent != null && _sent.Value.Place == Place;
 
         public void Entered(Place place, double tickMs, double nowMs)
         {
@@ -141,7 +147,24 @@ namespace BlueMarble
         public bool TryTake(double nowMs, byte[] frame)
         {
             if (_tickMs == 0 || _step == null || DueAtMs(_step.Value) > nowMs) return false;
-            Track step = _step.Value;
+            Write(_step.Value, nowMs, frame);
+            return true;
+        }
+
+        /// <summary>Writes an extra update before a command, if the player has moved since the last one.</summary>
+        public bool TryFlush(double nowMs, byte[] frame)
+        {
+            if (_tickMs == 0 || _step == null || IsPlaceSent || _extraAtMs > nowMs) return false;
+            _extraAtMs = Math.Max(_extraAtMs, nowMs - ExtraBurst * _tickMs) + _tickMs;
+            Write(_step.Value, nowMs, frame);
+            return true;
+        }
+
+        /// <summary>The number of a recent update that has the player's place. Null if the region's prediction must do.</summary>
+        public uint? StepAt(double nowMs) => IsInRegion && IsPlaceSent && nowMs - _sentAtMs < HeartbeatMs ? _sequence : (uint?)null;
+
+        private void Write(Track step, double nowMs, byte[] frame)
+        {
             Track track = _olderAnchor == null || nowMs >= RestsAtMs(step) ? step : Track.Between(_olderAnchor.Value, step);
             _repeatsStop = _sent == null || _sent.Value.IsMoving;
             // A player who stands has been there until now.
@@ -149,7 +172,6 @@ namespace BlueMarble
             _sent = track;
             _sentAtMs = nowMs;
             MotionFrames.WriteUpdate(frame, unchecked(++_sequence), track);
-            return true;
         }
 
         private double DueAtMs(Track step)

@@ -90,6 +90,8 @@ namespace BlueMarble
             _others = new OtherPlayers(Posting<OtherPlayer>(() => PlayerCame), Posting<OtherPlayer>(() => PlayerWent));
             _things = new ThingsInSight(PostingThing(() => _thingCame), PostingThing(() => _thingChanged), PostingThing(() => _thingWent));
             _stay = new MapStay(session, _lane, _things.All, Posting<PlayerMap>(() => MapChanged), Report);
+            Clock = new WorldClock(session);
+            session.FlushSteps = FlushSteps;
             session.MotionReceived += Received;
             session.StateChanged += StateChanged;
             session.Pushed += (push, value) =>
@@ -155,6 +157,19 @@ namespace BlueMarble
             }
         }
 
+        /// <summary>
+        /// The world's time that the screen shows, for a command with <c>rewinds</c>. Read it once when the game starts, because the
+        /// first read starts the measuring.
+        /// </summary>
+        public long SeenAt
+        {
+            get { lock (_main.Gate) return BlueMarble.Place.Round(Clock.Now - Clock.PingMs / 2.0); }
+        }
+
+        internal WorldClock Clock { get; }
+
+        private bool CanSend => _session.ProvenSocket?.BufferedBytes <= BufferedBytesMax;
+
         /// <summary>Appears there. From then on the client crosses between regions by itself.</summary>
         public Task<Outcome<Entered, PositionRefusal>> EnterAsync(Place place, CancellationToken cancel = default(CancellationToken))
         {
@@ -204,6 +219,7 @@ namespace BlueMarble
             _stay.LimitWait(nowMs);
             if (_session.State != ClientState.Ready) return;
             _stay.Pump(nowMs);
+            Clock.Pump(nowMs);
             if (_askAtMs <= nowMs && !_isAskingForThings) AskForThings();
             if (_lane.Reentry != null && _entering == 0 && _enterAtMs <= nowMs) EnterAgain(_lane.Reentry.Value);
             // A failed entry ends the wait too, because a player may stand in a line for minutes.
@@ -229,8 +245,15 @@ namespace BlueMarble
 
         private void SendUpdate(double nowMs)
         {
-            IGameSocket socket = _session.ProvenSocket;
-            if (socket != null && socket.BufferedBytes <= BufferedBytesMax && _lane.TryTake(nowMs, _update)) _session.SendMotion(_update);
+            if (CanSend && _lane.TryTake(nowMs, _update)) _session.SendMotion(_update);
+        }
+
+        // A rule must see its caller where the game has them now.
+        private uint? FlushSteps()
+        {
+            if (!CanSend) return null;
+            if (_lane.TryFlush(_session.NowMs, _update)) _session.SendMotion(_update);
+            return _lane.StepAt(_session.NowMs);
         }
 
         private void StateChanged(ClientState state)

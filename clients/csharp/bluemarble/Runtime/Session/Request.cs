@@ -49,6 +49,8 @@ namespace BlueMarble
         // The frame whose answer is awaited, or 0.
         public long Frame;
         public string Region;
+        // The update that has the player's place at the call.
+        public uint? Step;
         // An attempt may have been applied although no decision came back.
         public bool MayHaveHappened;
         public int Doubts;
@@ -94,6 +96,7 @@ namespace BlueMarble
                 frame.With("commandId", session.ToString(CultureInfo.InvariantCulture) + "." + Number.ToString(CultureInfo.InvariantCulture));
                 frame.With("answeredBelow", answeredBelow);
             }
+            if (Step != null) frame.With("step", Step.Value);
             return frame.WithOptional("region", Region).WithOptional("ack", _ack).WithOptional("bound", _bound);
         }
 

@@ -73,6 +73,9 @@ namespace BlueMarble
 
         public KnownCalls Calls { get; } = new KnownCalls();
 
+        /// <summary>Sends the unsent steps before a regional command, and returns the update that has the player's place.</summary>
+        public Func<uint?> FlushSteps { get; set; }
+
         public double NowMs => _clock();
 
         /// <summary>The connection on which calls flow, or null.</summary>
@@ -117,6 +120,7 @@ namespace BlueMarble
             {
                 return Refuse(settle, Outcome.Rejected("bad-arguments", error.Message));
             }
+            if (facts.IsRegional && facts.HasCommandId) request.Step = FlushSteps?.Invoke();
             _book.Add(request, NowMs);
             Advance();
             return () =>
