@@ -41,6 +41,8 @@ interface Command extends MotionUpdate {
   readonly ms: number;
   readonly x: number;
   readonly y: number;
+  readonly metres: number;
+  readonly factor: number;
   readonly code: number;
   readonly as: string;
   readonly call: string;
@@ -285,6 +287,10 @@ class Game {
         return client.walk(command, command.ms);
       case 'read':
         return this.#events.push(describedTile(client, command));
+      case 'dash':
+        return this.#events.push({ dashed: client.dash(command, { metres: command.metres, overMs: command.ms }) });
+      case 'boost':
+        return client.boost(command.factor);
       case 'time':
         return this.#events.push({ time: true, seenAt: this.#player().position.seenAt });
       case 'leave':

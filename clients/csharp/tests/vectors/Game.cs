@@ -105,6 +105,8 @@ namespace BlueMarble.Vectors
                 case "appear": Await(action, _client.Position.EnterMapAsync()); break;
                 case "stride": _client.Position.Walk(command["x"].AsDouble, command["y"].AsDouble, command["ms"].AsDouble); break;
                 case "read": Read(name, new TilePoint(command["x"].AsDouble, command["y"].AsDouble)); break;
+                case "dash": Report("dashed", _client.Position.Dash(command["x"].AsDouble, command["y"].AsDouble, command["metres"].AsDouble, command["ms"].AsDouble)); break;
+                case "boost": _client.Position.Boost(command["factor"].AsDouble); break;
                 case "time": Report("time", true).With("seenAt", _client.Position.SeenAt); break;
                 case "leave": Await(action, _client.Position.LeaveAsync()); break;
                 case "move": _client.Position.MoveTo(Driver.PlaceIn(command)); break;

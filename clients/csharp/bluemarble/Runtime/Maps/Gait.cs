@@ -22,7 +22,7 @@ namespace BlueMarble
         /// <summary>Returns where the frame ends. A direction that is shorter than 1 walks more slowly.</summary>
         public Place Walk(PlayerMap map, Place from, TilePoint direction, double elapsedMs, double nowMs)
         {
-            double units = Take(map, elapsedMs, nowMs) / Math.Max(1, Math.Sqrt(direction.X * direction.X + direction.Y * direction.Y));
+            double units = Take(map, elapsedMs, nowMs) / Math.Max(1, direction.Length);
             double x = direction.X * units;
             double y = direction.Y * units;
             // A long frame slides in parts of half a tile, so that it ends where short frames would.
@@ -48,9 +48,7 @@ namespace BlueMarble
             double ms = Math.Max(0, Math.Min(elapsedMs, spareMs));
             _spareMs = spareMs - ms;
             _spareAtMs = nowMs;
-            // A tile's side is rounded to whole units. The player keeps to the speed both in tiles and in metres.
-            double unitsPerMetre = Math.Min(map.Lines.UnitsPerTile / map.MetresPerTile, 1 / Place.MetresPerUnit);
-            return map.MetresPerSecond * unitsPerMetre * ms / 1000;
+            return map.MetresPerSecondAt(nowMs) * map.UnitsPerMetre * ms / 1000;
         }
     }
 }

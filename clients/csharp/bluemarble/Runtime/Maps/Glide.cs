@@ -11,6 +11,8 @@ namespace BlueMarble
         public Place To;
         public double SinceMs;
         public double OverMs;
+        // A dash makes steps. After a shove the world has the player at `To` already, and only the screen follows.
+        public bool IsDash;
 
         public bool IsOver(double nowMs) => nowMs >= SinceMs + OverMs;
 

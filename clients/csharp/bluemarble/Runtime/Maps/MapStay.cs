@@ -57,13 +57,32 @@ namespace BlueMarble
         public bool IsGliding => _glide != null;
 
         /// <summary>Where the screen has the player. After a shove, the world has them at its end already.</summary>
-        public Place? Shown => _glide?.At(_glidedAtMs) ?? _lane.Place;
+        public Place? Shown => _glide?.IsDash == false ? _glide.Value.At(_glidedAtMs) : _lane.Place;
 
         /// <summary>Brings a glide up to this time.</summary>
         public void GlideOn(double nowMs)
         {
             _glidedAtMs = nowMs;
-            if (_glide?.IsOver(nowMs) == true) _glide = null;
+            if (_glide == null) return;
+            Glide glide = _glide.Value;
+            // A player without a connection stands still.
+            bool isStopped = glide.IsDash && (Map == null || !_lane.IsInRegion);
+            if (isStopped || glide.IsOver(nowMs)) _glide = null;
+            if (isStopped || !glide.IsDash || _lane.Place == glide.At(nowMs)) return;
+            // A door may have closed meanwhile.
+            _lane.MoveTo(Map.Reach(_lane.Place.Value, glide.At(nowMs)), Map, nowMs);
+        }
+
+        /// <summary>The player must be free to move, and the direction must have a length.</summary>
+        public void Dash(TilePoint direction, double metres, double overMs)
+        {
+            Place from = _lane.Place.Value;
+            double units = metres * Map.UnitsPerMetre;
+            double length = direction.Length;
+            Place to = Map.Reach(from, Place.Wrapped(from.Lat - (long)(direction.Y / length * units), from.Lon + (long)(direction.X / length * units)));
+            // An obstacle shortens the time too.
+            double share = units == 0 ? 0 : new TilePoint((long)to.Lon - from.Lon, (long)to.Lat - from.Lat).Length / units;
+            _glide = new Glide { From = from, To = to, SinceMs = _session.NowMs, OverMs = overMs * share, IsDash = true };
         }
 
         /// <summary>Takes the value of the push `position.map`. While the player appears, its place is no move.</summary>

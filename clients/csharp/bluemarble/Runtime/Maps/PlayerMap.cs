@@ -29,6 +29,8 @@ namespace BlueMarble
         /// <summary>The distance from the top edge.</summary>
         public double Y { get; }
 
+        internal double Length => Math.Sqrt(X * X + Y * Y);
+
         /// <summary>Both numbers, for a log.</summary>
         public override string ToString() => string.Format(CultureInfo.InvariantCulture, "{0:F2}, {1:F2}", X, Y);
 
@@ -44,11 +46,17 @@ namespace BlueMarble
     {
         internal readonly TileLines Lines;
 
+        // The world confirms a boost within this time, or it has refused it.
+        private const int BoostWaitMs = 1000;
+
         private readonly InSight<Thing> _things;
         private readonly HashSet<int> _closed = new HashSet<int>();
         private readonly KnownChunks _chunks;
         private IReadOnlyList<JsonValue> _doors;
         private bool _knowsDoors;
+        // The game expects this speed, until the world names another or the time is over.
+        private double _boostedSpeed;
+        private double _boostedUntilMs = double.NegativeInfinity;
 
         internal PlayerMap(JsonValue news, TileLines lines, InSight<Thing> things, KnownChunks chunks)
         {
@@ -95,6 +103,9 @@ namespace BlueMarble
 
         internal bool HasDashes { get; private set; }
 
+        /// <summary>A tile's side is rounded to whole units. The player keeps to the speed both in tiles and in metres.</summary>
+        internal double UnitsPerMetre => Math.Min(Lines.UnitsPerTile / MetresPerTile, 1 / Place.MetresPerUnit);
+
         // The numbers of the tiles that doors close now.
         private HashSet<int> Closed
         {
@@ -139,11 +150,20 @@ namespace BlueMarble
         internal void Heard(JsonValue news)
         {
             MetresPerTile = news["metresPerTile"].AsDouble;
+            if (MetresPerSecond != news["speed"].AsDouble) _boostedUntilMs = double.NegativeInfinity;
             MetresPerSecond = news["speed"].AsDouble;
             HasDashes = news["hasDashes"].AsBool;
             _doors = news["doors"].Items;
             _knowsDoors = false;
         }
+
+        internal void Boost(double times, double nowMs)
+        {
+            _boostedSpeed = MetresPerSecond == 0 ? 0 : Math.Min(Track.MetresPerSecondMax, MetresPerSecond * times);
+            _boostedUntilMs = nowMs + BoostWaitMs;
+        }
+
+        internal double MetresPerSecondAt(double nowMs) => nowMs < _boostedUntilMs ? _boostedSpeed : MetresPerSecond;
 
         /// <summary>A thing came, changed or went.</summary>
         internal void Saw(Thing thing)

@@ -7,6 +7,8 @@ namespace BlueMarble
 {
     public sealed partial class Position
     {
+        private const double DashMetresMax = 20;
+
         private static readonly Call<Entered, PositionRefusal> Appear = Described("position.appear", value => new Entered(value));
 
         private readonly MapStay _stay;
@@ -78,6 +80,34 @@ namespace BlueMarble
                 PlayerMap map = MapToMoveOn();
                 if (map != null) MoveTo(map.PlaceOf(new TilePoint(x, y)));
             }
+        }
+
+        /// <summary>
+        /// Dashes in a straight line, up to the first obstacle. <see cref="Walk"/> waits meanwhile. If it returns true, make the call
+        /// whose rule has <c>maps.allowDash</c>. It returns false during another dash or a shove, and without a connection.
+        /// </summary>
+        public bool Dash(double x, double y, double metres, double overMs)
+        {
+            TilePoint direction = new TilePoint(x, y).Checked();
+            if (!(metres >= 0 && metres <= DashMetresMax)) throw new ArgumentOutOfRangeException(nameof(metres), "A dash has 0 to " + DashMetresMax + " metres.");
+            if (!(overMs >= 0 && overMs <= Glide.MsMax)) throw new ArgumentOutOfRangeException(nameof(overMs), "A dash takes 0 to " + Glide.MsMax + " ms.");
+            lock (_main.Gate)
+            {
+                if (_stay.Map?.HasDashes == false) throw new InvalidOperationException("This world has no dashes: write dashes: true in the options of tilemaps().");
+                if (MapToMoveOn() == null || !_lane.IsInRegion || direction.Length == 0) return false;
+                _stay.Dash(direction, metres, overMs);
+                return true;
+            }
+        }
+
+        /// <summary>
+        /// Shows a boost before its rule has run: <see cref="Walk"/> goes so many times as fast. The world's speed applies again when
+        /// it changes, or after a second.
+        /// </summary>
+        public void Boost(double times)
+        {
+            if (!(times >= 0)) throw new ArgumentOutOfRangeException(nameof(times), "A boost needs a factor such as 1.5.");
+            lock (_main.Gate) _stay.Map?.Boost(times, _session.NowMs);
         }
 
         // Returns null while the player can't move.

@@ -9,7 +9,7 @@ namespace BlueMarble
     internal struct Track
     {
         // A region predicts a faster player to stand.
-        private const double MetresPerSecondMax = 15;
+        public const double MetresPerSecondMax = 15;
 
         public Place Place;
         public short North;
