@@ -40,6 +40,7 @@ export interface Step {
   readonly state?: string;
   readonly others?: readonly Fields[];
   readonly things?: readonly Fields[];
+  readonly figures?: readonly Fields[];
   readonly point?: Fields | null;
 }
 

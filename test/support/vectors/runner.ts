@@ -44,6 +44,7 @@ export interface Report {
   readonly state: string;
   readonly others: readonly Fields[];
   readonly things: readonly Fields[];
+  readonly figures?: readonly Fields[];
   readonly point?: Fields | undefined;
 }
 
@@ -274,7 +275,7 @@ class Judge {
     return { send: frame.call, ...(given as Fields) };
   }
 
-  #check({ then = [], state, others, things, point }: Step, report: Report): void {
+  #check({ then = [], state, others, things, figures, point }: Step, report: Report): void {
     assert.ok(this.#matchesInAnyOrder(then, report.events), `the client did ${JSON.stringify(report.events)}`);
     assert.ok(state === undefined || state === report.state, `the client is ${report.state}`);
     assert.ok(
@@ -288,6 +289,10 @@ class Judge {
     assert.ok(
       things === undefined || this.#matchesInAnyOrder(things, report.things),
       `the client sees ${JSON.stringify(report.things)}`,
+    );
+    assert.ok(
+      figures === undefined || this.#matchesInAnyOrder(figures, report.figures),
+      `the client draws ${JSON.stringify(report.figures)}`,
     );
   }
 

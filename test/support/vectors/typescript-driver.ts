@@ -168,6 +168,12 @@ function describedTile(client: Client, { name, x, y }: Command): Fields {
   return { read: name, tile, isFree, isSeen, isClear };
 }
 
+function describedFigures(client: Client, table: string): readonly Fields[] {
+  return client
+    .figures()
+    .map((each) => ({ ...each, ...each.place, row: each.player === undefined ? each.row : each.rows[table] }));
+}
+
 interface Timer {
   readonly atMs: number;
   readonly run: () => void;
@@ -188,6 +194,7 @@ class Game {
   #me: ReturnType<typeof playerOf> | undefined;
   #stored: StoredSession | undefined;
   #sees = false;
+  #drawn: string | undefined;
 
   constructor(urls: readonly string[]) {
     this.#urls = urls;
@@ -219,6 +226,7 @@ class Game {
       point: client.point && { ...client.point },
       others: Array.from(client.others, ([player, { lat, lon }]) => ({ player, lat, lon })),
       things: this.#sees ? Array.from(client.things.values(), (thing) => ({ ...thing, ...thing.place })) : [],
+      figures: this.#drawn === undefined ? [] : describedFigures(client, this.#drawn),
     };
   }
 
@@ -292,13 +300,21 @@ class Game {
       case 'boost':
         return client.boost(command.factor);
       case 'time':
-        return this.#events.push({ time: true, seenAt: this.#player().position.seenAt });
+        return this.#events.push({
+          time: true,
+          seenAt: this.#player().position.seenAt,
+          now: client.now,
+          pingMs: client.pingMs,
+        });
       case 'leave':
         return settles(client.leave());
       case 'move':
         return client.moveTo(command);
       case 'see':
         return (this.#sees = client.things.size >= 0);
+      case 'draw':
+        this.#drawn = command.name ?? '';
+        return client.figures();
       case 'close':
         return client.close();
       default:

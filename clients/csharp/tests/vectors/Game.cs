@@ -25,6 +25,7 @@ namespace BlueMarble.Vectors
         private string _stored;
         private long _nowMs;
         private bool _sees;
+        private string _drawn;
 
         public Game(string[] gateways)
         {
@@ -42,6 +43,7 @@ namespace BlueMarble.Vectors
             return JsonValue.Object().With("events", events).With("passedMs", _nowMs - fromMs).With("state", Driver.Word(_client.State))
                 .With("others", JsonValue.List(_client.Position.Others, other => other.Place.ToJson().With("player", other.Player)))
                 .With("things", _sees ? JsonValue.List(_client.Position.Things, Described) : JsonValue.List())
+                .With("figures", _drawn == null ? JsonValue.List() : JsonValue.List(_client.Position.Figures, Drawn))
                 .With("point", _client.Position.Point == null ? JsonValue.Null : WithPoint(JsonValue.Object(), _client.Position.Point.Value));
         }
 
@@ -62,6 +64,10 @@ namespace BlueMarble.Vectors
             Ack = command["ack"].IsNull ? (Ack?)null : (Ack)Enum.Parse(typeof(Ack), command["ack"].AsString, true),
             MsOld = command["msOld"].IsNull ? (int?)null : (int)command["msOld"].AsLong,
         };
+
+        private JsonValue Drawn(Figure figure) => WithPoint(figure.Place.ToJson(), figure.Point)
+            .With("key", figure.Thing?.Key ?? figure.Player).With("of", figure.Thing?.Of ?? "players").With("isMe", figure.IsMe).With("isMoving", figure.IsMoving)
+            .With("facing", WithPoint(JsonValue.Object(), figure.Facing)).With("row", (figure.Thing ?? figure.RowOf(_drawn))?.Row ?? JsonValue.Null);
 
         private void Start()
         {
@@ -107,10 +113,11 @@ namespace BlueMarble.Vectors
                 case "read": Read(name, new TilePoint(command["x"].AsDouble, command["y"].AsDouble)); break;
                 case "dash": Report("dashed", _client.Position.Dash(command["x"].AsDouble, command["y"].AsDouble, command["metres"].AsDouble, command["ms"].AsDouble)); break;
                 case "boost": _client.Position.Boost(command["factor"].AsDouble); break;
-                case "time": Report("time", true).With("seenAt", _client.Position.SeenAt); break;
+                case "time": Report("time", true).With("seenAt", _client.Position.SeenAt).With("now", _client.Now).With("pingMs", _client.PingMs); break;
                 case "leave": Await(action, _client.Position.LeaveAsync()); break;
                 case "move": _client.Position.MoveTo(Driver.PlaceIn(command)); break;
                 case "see": _sees = _client.Position.Things != null; break;
+                case "draw": _drawn = command["name"].AsString ?? ""; _sees = _client.Position.Figures != null; break;
                 case "close": _client.Dispose(); break;
                 case "restart":
                     _client.Dispose();

@@ -90,6 +90,7 @@ namespace BlueMarble
             _others = new OtherPlayers(Posting<OtherPlayer>(() => PlayerCame), Posting<OtherPlayer>(() => PlayerWent));
             _things = new ThingsInSight(PostingThing(() => _thingCame), PostingThing(() => _thingChanged), PostingThing(() => _thingWent));
             _stay = new MapStay(session, _lane, _things.All, Posting<PlayerMap>(() => MapChanged), Report);
+            _figures = new Figures(_others.All, _things, Posting<Figure>(() => _figureCame), Posting<Figure>(() => _figureWent));
             Clock = new WorldClock(session);
             session.FlushSteps = FlushSteps;
             session.MotionReceived += Received;
@@ -205,6 +206,7 @@ namespace BlueMarble
             {
                 if (_stay.IsGliding) return;
                 _lane.MoveTo(place, _stay.Map, _session.NowMs);
+                _figures.Step(place);
                 SendUpdate(_session.NowMs);
             }
         }
@@ -216,6 +218,7 @@ namespace BlueMarble
             _others.Pump(_stay, nowMs);
             if (_isOut) _things.Forget();
             _stay.GlideOn(nowMs);
+            UpdateFigures(nowMs);
             _stay.LimitWait(nowMs);
             if (_session.State != ClientState.Ready) return;
             _stay.Pump(nowMs);

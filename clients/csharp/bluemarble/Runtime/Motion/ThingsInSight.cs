@@ -78,6 +78,8 @@ namespace BlueMarble
         private readonly Action<Thing> _went;
         // By the numbers of the gateway.
         private readonly Dictionary<long, Thing> _numbers = new Dictionary<long, Thing>();
+        // By table and player. It's filled when a game asks, after things have come or gone.
+        private readonly Dictionary<string, Dictionary<long, Thing>> _byPlayer = new Dictionary<string, Dictionary<long, Thing>>();
         // Everything in sight, of which only a part has come.
         private List<Arrival> _coming;
         private long _last;
@@ -107,6 +109,13 @@ namespace BlueMarble
             if (_coming != null && !frame.IsMore) Replace();
         }
 
+        /// <summary>The thing whose key is this player, or null. If two regions show one, the later one counts.</summary>
+        public Thing OfPlayer(string table, long player)
+        {
+            if (!_byPlayer.TryGetValue(table, out Dictionary<long, Thing> things)) _byPlayer[table] = things = Index(table);
+            return things.TryGetValue(player, out Thing thing) ? thing : null;
+        }
+
         /// <summary>The player has left the world.</summary>
         public void Forget()
         {
@@ -121,6 +130,17 @@ namespace BlueMarble
             var rows = new Dictionary<long, JsonValue>();
             foreach (JsonValue row in frame.Described["rows"].Items) rows[row["thing"].AsLong] = row;
             return rows;
+        }
+
+        private Dictionary<long, Thing> Index(string table)
+        {
+            var things = new Dictionary<long, Thing>();
+            foreach (Thing thing in table == PoseTable ? _poses : All)
+            {
+                if (thing.Of != table) continue;
+                if (!things.TryGetValue(thing.Key.AsLong, out Thing other) || other.Number < thing.Number) things[thing.Key.AsLong] = thing;
+            }
+            return things;
         }
 
         private void Replace()
@@ -152,6 +172,7 @@ namespace BlueMarble
             {
                 _numbers[arrival.Number] = thing = new Thing(++_last, arrival.Described, All);
                 ListOf(thing).Add(thing.Number, thing);
+                _byPlayer.Remove(thing.Of ?? "");
             }
             Way was = thing.Way;
             Way now = thing.Way = arrival.Way;
@@ -176,6 +197,7 @@ namespace BlueMarble
         private void Drop(Thing thing)
         {
             ListOf(thing).Remove(thing.Number);
+            _byPlayer.Remove(thing.Of ?? "");
             if (!thing.IsPose) _went(thing);
         }
 

@@ -24,6 +24,9 @@ namespace BlueMarble
         /// <summary>Empty before the first description. Gateways of the first releases send none.</summary>
         public string Version { get; private set; } = "";
 
+        /// <summary>The rows of these tables move with their players.</summary>
+        public HashSet<string> PlayerTables { get; private set; } = new HashSet<string>();
+
         public bool IsDescribed => Version != "";
 
         public static Outcome Missing(string call) => Outcome.Rejected(Unknown, "the world has no call " + call + ": update the game, or generate its types again");
@@ -53,6 +56,7 @@ namespace BlueMarble
             }
             Version = version;
             _calls = calls;
+            PlayerTables = new HashSet<string>(described["playerTables"].ToList(table => table.AsString));
         }
     }
 }
