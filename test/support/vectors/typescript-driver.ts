@@ -65,10 +65,11 @@ interface Watchable {
 export function typescriptDriver(t: TestContext): Driver {
   let game: Game | undefined;
   let hasEnded = false;
-  const real = { setTimeout, clearTimeout, queueMicrotask };
+  const real = { setTimeout, clearTimeout, queueMicrotask, reportError: Reflect.get(globalThis, 'reportError') };
   const [realNow, realRandom] = [performance.now, Math.random];
   Object.assign(globalThis, {
     setTimeout: (run: () => void, ms: number) => game?.after(ms, run),
+    reportError: ({ message }: Error) => game?.reported(message),
     clearTimeout: (timer: Timer) => game?.timers.delete(timer),
   });
   // An exception in there would end the test, and not say which vector caused it.
@@ -208,6 +209,10 @@ class Game {
     return timer;
   }
 
+  reported(mistake: string): void {
+    this.#events.push({ mistake });
+  }
+
   threw(error: unknown): void {
     this.#events.push({ thrown: String(error) });
   }
@@ -299,6 +304,8 @@ class Game {
         return this.#events.push({ dashed: client.dash(command, { metres: command.metres, overMs: command.ms }) });
       case 'boost':
         return client.boost(command.factor);
+      case 'pose':
+        return client.setPose(args as Fields);
       case 'time':
         return this.#events.push({
           time: true,

@@ -67,7 +67,7 @@ namespace BlueMarble.Vectors
 
         private JsonValue Drawn(Figure figure) => WithPoint(figure.Place.ToJson(), figure.Point)
             .With("key", figure.Thing?.Key ?? figure.Player).With("of", figure.Thing?.Of ?? "players").With("isMe", figure.IsMe).With("isMoving", figure.IsMoving)
-            .With("facing", WithPoint(JsonValue.Object(), figure.Facing)).With("row", (figure.Thing ?? figure.RowOf(_drawn))?.Row ?? JsonValue.Null);
+            .With("facing", WithPoint(JsonValue.Object(), figure.Facing)).With("pose", figure.Pose ?? JsonValue.Null).With("row", (figure.Thing ?? figure.RowOf(_drawn))?.Row ?? JsonValue.Null);
 
         private void Start()
         {
@@ -80,6 +80,7 @@ namespace BlueMarble.Vectors
             _client.Position.MapChanged += map => Report("map", map.Name).With("id", map.Id).With("isInstance", map.IsInstance).With("speed", map.Speed).With("rows", RowsOf(map)).With("areas", Listed(map.Areas));
             _client.Position.TilesChanged += change => Report("tiles", true).With("loaded", Listed(change.Loaded)).With("forgotten", Listed(change.Forgotten))
                 .With("changed", JsonValue.List(change.Changed, point => WithPoint(JsonValue.Object(), point)));
+            _client.Position.PoseRefused += mistake => Report("mistake", mistake);
             _client.Position.Out += reason => Report("out", reason);
         }
 
@@ -113,6 +114,7 @@ namespace BlueMarble.Vectors
                 case "read": Read(name, new TilePoint(command["x"].AsDouble, command["y"].AsDouble)); break;
                 case "dash": Report("dashed", _client.Position.Dash(command["x"].AsDouble, command["y"].AsDouble, command["metres"].AsDouble, command["ms"].AsDouble)); break;
                 case "boost": _client.Position.Boost(command["factor"].AsDouble); break;
+                case "pose": _client.Position.SetPose(command["args"]); break;
                 case "time": Report("time", true).With("seenAt", _client.Position.SeenAt).With("now", _client.Now).With("pingMs", _client.PingMs); break;
                 case "leave": Await(action, _client.Position.LeaveAsync()); break;
                 case "move": _client.Position.MoveTo(Driver.PlaceIn(command)); break;

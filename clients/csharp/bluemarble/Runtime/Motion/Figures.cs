@@ -44,6 +44,9 @@ namespace BlueMarble
         /// <summary>Whether it's walking now.</summary>
         public bool IsMoving => Smoothing.IsMoving;
 
+        /// <summary>A player's last pose. It's null for a thing, and for a player who has set none.</summary>
+        public JsonValue Pose => IsMe ? _all.OwnPose.Pose : RowOf(ThingsInSight.PoseTable)?.Row;
+
         /// <summary>Yours, for the figure's object in the scene.</summary>
         public object Tag { get; set; }
 
@@ -68,10 +71,11 @@ namespace BlueMarble
         private Figure _me;
         private long _round;
 
-        public Figures(InSight<OtherPlayer> others, ThingsInSight things, Action<Figure> came, Action<Figure> went)
+        public Figures(InSight<OtherPlayer> others, ThingsInSight things, OwnPose ownPose, Action<Figure> came, Action<Figure> went)
         {
             _others = others;
             Things = things;
+            OwnPose = ownPose;
             _came = came;
             _went = went;
         }
@@ -79,6 +83,8 @@ namespace BlueMarble
         public InSight<Figure> All { get; } = new InSight<Figure>();
 
         public ThingsInSight Things { get; }
+
+        public OwnPose OwnPose { get; }
 
         /// <summary>`own` is null while the player isn't in the world, and while a map loads. Rows of `playerTables` are no figures.</summary>
         public void Update(long player, Place? own, PlayerMap map, HashSet<string> playerTables, double nowMs)

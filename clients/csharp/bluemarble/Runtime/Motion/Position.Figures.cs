@@ -1,4 +1,4 @@
-// The part of `Position` for drawing: all players and things in one list, with smooth positions.
+// The part of `Position` for drawing: all players and things in one list, with smooth positions and poses.
 using System;
 
 namespace BlueMarble
@@ -6,6 +6,7 @@ namespace BlueMarble
     public sealed partial class Position
     {
         private readonly Figures _figures;
+        private readonly OwnPose _pose;
         private Action<Figure> _figureCame, _figureWent;
         private bool _wantsFigures;
 
@@ -23,6 +24,9 @@ namespace BlueMarble
             remove { _figureWent -= value; }
         }
 
+        /// <summary>The world has refused a pose because of a mistake in the game. It fires once, with a sentence for your log.</summary>
+        public event Action<string> PoseRefused;
+
         /// <summary>
         /// All players and things in sight, the own player too, with smooth positions for drawing. <c>Find</c> takes a player's
         /// number. The next pump fills the list once you have used this property or one of its events.
@@ -34,6 +38,13 @@ namespace BlueMarble
                 WantFigures();
                 return _figures.All;
             }
+        }
+
+        /// <summary>Shows others the player's pose, such as their aim. The next pump sends it if it has changed, up to ten times a second.</summary>
+        public void SetPose(JsonValue pose)
+        {
+            if (pose?.Kind != JsonKind.Object) throw new ArgumentException("A pose is an object, such as JsonValue.Object().With(\"aim\", 90).", nameof(pose));
+            lock (_main.Gate) _pose.Set(pose);
         }
 
         private void WantFigures()

@@ -90,7 +90,8 @@ namespace BlueMarble
             _others = new OtherPlayers(Posting<OtherPlayer>(() => PlayerCame), Posting<OtherPlayer>(() => PlayerWent));
             _things = new ThingsInSight(PostingThing(() => _thingCame), PostingThing(() => _thingChanged), PostingThing(() => _thingWent));
             _stay = new MapStay(session, _lane, _things.All, Posting<PlayerMap>(() => MapChanged), Report);
-            _figures = new Figures(_others.All, _things, Posting<Figure>(() => _figureCame), Posting<Figure>(() => _figureWent));
+            _pose = new OwnPose(session, mistake => _main.Post(() => PoseRefused?.Invoke(mistake)));
+            _figures = new Figures(_others.All, _things, _pose, Posting<Figure>(() => _figureCame), Posting<Figure>(() => _figureWent));
             Clock = new WorldClock(session);
             session.FlushSteps = FlushSteps;
             session.MotionReceived += Received;
@@ -223,6 +224,7 @@ namespace BlueMarble
             if (_session.State != ClientState.Ready) return;
             _stay.Pump(nowMs);
             Clock.Pump(nowMs);
+            if (_lane.IsInRegion) _pose.SendDue(nowMs);
             if (_askAtMs <= nowMs && !_isAskingForThings) AskForThings();
             if (_lane.Reentry != null && _entering == 0 && _enterAtMs <= nowMs) EnterAgain(_lane.Reentry.Value);
             // A failed entry ends the wait too, because a player may stand in a line for minutes.
@@ -270,6 +272,7 @@ namespace BlueMarble
                 _lane.Left();
                 _things.Forget();
                 _stay.Forget();
+                if (_player != 0) _pose.Set(null);
             }
             _player = _session.LoggedIn.Player;
             _enterAtMs = 0;
@@ -293,6 +296,7 @@ namespace BlueMarble
                 {
                     _grantedWish = wish;
                     taken(entered);
+                    _pose.Repeat();
                     InRegion(entered);
                 }
                 settle(outcome);
