@@ -33,7 +33,7 @@ namespace BlueMarble.Tests
             client.Position.ThingChanged += thing => changes++;
             (await client.EnterAsync("ann", Password)).OrThrow();
             (await (how == "map" ? client.Position.EnterMapAsync() : client.Position.EnterAsync(default(Place)))).OrThrow();
-            await Until("everything is in sight", () => client.Position.Others.Count > 0 && client.Position.Things.Count > 0);
+            await Until("everything is in sight", () => client.Position.Figures.Count > 0 && client.Position.Others.Count > 0 && client.Position.Things.Count > 0);
             await Task.Yield();
             bool litters = how == "littering";
             Play(client, litters);
@@ -68,6 +68,7 @@ namespace BlueMarble.Tests
                 else client.Position.MoveTo(default(Place).Offset(5 * Math.Sin(Clock.Elapsed.TotalSeconds), 0));
                 client.Pump();
                 foreach (OtherPlayer other in client.Position.Others) _sum += default(Place).MetresTo(other.Place).East + other.Velocity.North;
+                foreach (Figure figure in client.Position.Figures) _sum += figure.Pose == null ? (float)(figure.Point.X + figure.Facing.Y) : 0;
                 foreach (Thing thing in client.Position.Things) _sum += default(Place).MetresTo(thing.Place).East;
                 for (; seen < counter.Place.Lat; seen++) _litter = litters ? new byte[32] : _litter;
                 Thread.Sleep(1);
