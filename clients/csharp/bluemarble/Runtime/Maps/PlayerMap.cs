@@ -57,6 +57,8 @@ namespace BlueMarble
         // The game expects this speed, until the world names another or the time is over.
         private double _boostedSpeed;
         private double _boostedUntilMs = double.NegativeInfinity;
+        // The speed without the world's boost.
+        private double _baseSpeed;
 
         internal PlayerMap(JsonValue news, TileLines lines, InSight<Thing> things, KnownChunks chunks)
         {
@@ -152,6 +154,7 @@ namespace BlueMarble
             MetresPerTile = news["metresPerTile"].AsDouble;
             if (MetresPerSecond != news["speed"].AsDouble) _boostedUntilMs = double.NegativeInfinity;
             MetresPerSecond = news["speed"].AsDouble;
+            _baseSpeed = news["baseSpeed"].Kind == JsonKind.Number ? news["baseSpeed"].AsDouble : MetresPerSecond;
             HasDashes = news["hasDashes"].AsBool;
             _doors = news["doors"].Items;
             _knowsDoors = false;
@@ -159,7 +162,7 @@ namespace BlueMarble
 
         internal void Boost(double times, double nowMs)
         {
-            _boostedSpeed = MetresPerSecond == 0 ? 0 : Math.Min(Track.MetresPerSecondMax, MetresPerSecond * times);
+            _boostedSpeed = _baseSpeed == 0 ? 0 : Math.Min(Track.MetresPerSecondMax, _baseSpeed * times);
             _boostedUntilMs = nowMs + BoostWaitMs;
         }
 
