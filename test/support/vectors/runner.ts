@@ -7,6 +7,7 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import { normalLon } from '../../../src/base/earth.ts';
+import { emailCalls } from '../../../src/wire/accounts/email.ts';
 import { accountCalls, newDevice } from '../../../src/wire/calls/calls.ts';
 import { unwatchArgs, watchArgs } from '../../../src/wire/clients/live-queries.ts';
 import { appear, tiles } from '../../../src/wire/space/map-calls.ts';
@@ -60,6 +61,7 @@ const WALK_STEP_MS = 50;
 /** The gateway's own readers of arguments. */
 const readers = new Map<string, { parse(input: unknown, path: string): unknown }>([
   ...Object.entries(accountCalls.account).map(([name, { args }]) => [`account.${name}`, args] as const),
+  ...Object.entries(emailCalls).map(([name, { args }]) => [`account.${name}`, args] as const),
   ...Object.entries(positionCalls.position).map(([name, { args }]) => [`position.${name}`, args] as const),
   ['position.appear', appear.args],
   ['position.tiles', tiles.args],
@@ -263,7 +265,7 @@ class Judge {
     const frame = playerFrameOf(given);
     readers.get(frame.call)?.parse(frame.args, 'args');
     if (frame.device !== undefined) newDevice.parse(frame.device, 'device');
-    if (frame.call === 'account.register') assert.match(frame.commandId ?? '', /^.{16,64}$/);
+    if (/^account\.(?:register|resetPassword)/.test(frame.call)) assert.match(frame.commandId ?? '', /^.{16,64}$/);
     else
       assert.ok(
         frame.answeredBelow <= Number(frame.commandId?.split('.')[1] ?? 0),

@@ -11,6 +11,7 @@ import { Client } from '../../../src/client/client.ts';
 import type { Socket } from '../../../src/client/connection.ts';
 import { DeviceKeys } from '../../../src/client/device-keys.ts';
 import { memoryStore } from '../../../src/client/device-store.ts';
+import { Entrance } from '../../../src/client/entrance.ts';
 import { type CallError, connect, type PlayerMap, type StoredSession } from '../../../src/client/index.ts';
 import { HeardCalls } from '../../../src/client/known-calls.ts';
 import { playerOf } from '../../../src/client/player.ts';
@@ -53,6 +54,9 @@ interface Command extends MotionUpdate {
   readonly name: string;
   readonly password: string;
   readonly old: string;
+  readonly email: string;
+  readonly purpose: 'verify' | 'reset';
+  readonly abandonGuest?: true;
   readonly remember?: true;
   readonly inLine?: true;
   readonly replaceLostGuest?: true;
@@ -260,6 +264,7 @@ class Game {
   #act(command: Command): unknown {
     const client = this.#client;
     const { as, call, args, region, ack, msOld, old, password } = command;
+    const mailed = { email: command.email, code: String(command.code), password };
     const inLine = command.inLine ? { inLine: (place: number) => this.#events.push({ inLine: place }) } : {};
     const settles = (outcome: Promise<Outcome<unknown>>, name = command.do): unknown =>
       outcome.then((ended) => this.#events.push({ settle: name, ...ended }));
@@ -282,6 +287,22 @@ class Game {
         return settles(client.prove(byDevice(this.#keys, { isReplaced: command.replaceLostGuest })));
       case 'changePassword':
         return settles(this.#player().account.changePassword({ old, password }));
+      case 'signUp':
+        return settles(
+          this.#entered(
+            this.#entrance().signUp(command.name === undefined ? mailed : { name: command.name, password }, command),
+          ),
+        );
+      case 'logInByEmail':
+        return settles(this.#entered(this.#entrance().logIn(mailed, command)));
+      case 'resetPassword':
+        return settles(this.#entered(this.#entrance().resetPassword(mailed, command)));
+      case 'sendCode':
+        return settles(this.#entrance().sendCode(command));
+      case 'linkEmail':
+        return settles(this.#player().account.linkEmail(mailed));
+      case 'logOut':
+        return settles(this.#player().session.logOut(command));
       case 'store':
         return (this.#stored = JSON.parse(JSON.stringify(client.session)));
       case 'resume':
@@ -327,6 +348,23 @@ class Game {
       default:
         throw new Error(`there is no command ${command.do}`);
     }
+  }
+
+  /** The game goes on with the client that the entrance makes. */
+  #entrance(): Entrance<unknown> {
+    const make = () => {
+      [this.#calls, this.#me] = [new HeardCalls(), undefined];
+      this.#client = this.#newClient();
+      return { client: this.#client, calls: this.#calls };
+    };
+    return new Entrance(this.#urls, make, () => this.#store);
+  }
+
+  async #entered(entering: ReturnType<Entrance<unknown>['signUp']>): Promise<Outcome<unknown>> {
+    const outcome = await entering.outcome();
+    if (outcome.kind !== 'done') return outcome;
+    this.#me = outcome.value;
+    return { kind: 'done', value: { player: outcome.value.session.player } };
   }
 
   #player(): ReturnType<typeof playerOf> {

@@ -99,6 +99,8 @@ namespace BlueMarble
     /// <summary>How the player logs in.</summary>
     public sealed class Account
     {
+        private const string ChangePassword = "account.changePassword";
+
         private readonly Session _session;
         private readonly MainThread _main;
         private readonly DeviceKeys _keys;
@@ -119,11 +121,18 @@ namespace BlueMarble
 
         /// <summary>Gives a guest a name and a password, to play from any device.</summary>
         public Task<Outcome<Nothing, AccountRefusal>> LinkAsync(string name, string password, CancellationToken cancel = default(CancellationToken)) =>
-            SetPassword(null, name, password, cancel);
+            _main.Run(Command(ChangePassword), cancel, settle => SetPassword(null, name, password, WithoutValue(settle)));
 
         /// <summary>Links an identity of another service. If another player has it, nothing is merged.</summary>
         public Task<Outcome<Nothing, AccountRefusal>> LinkAsync(Ticket ticket, CancellationToken cancel = default(CancellationToken)) =>
             Change("account.link", () => ticket.ToJson(), cancel, next => _session.Renew(next, null));
+
+        /// <summary>
+        /// Adds an e-mail address with its code from <see cref="Client.SendCodeAsync"/>, in place of an earlier address. A player who
+        /// has a password must pass it, and any other player sets it. All other devices are signed out.
+        /// </summary>
+        public Task<Outcome<Nothing, EmailRefusal>> LinkEmailAsync(string email, string code, string password, CancellationToken cancel = default(CancellationToken)) =>
+            _main.Run(Email.Link, cancel, settle => LinkEmail(email, code, password, WithoutValue(settle)));
 
         /// <summary>Removes a service, by its name in <see cref="Proofs.Issuers"/>. The last way to log in stays.</summary>
         public Task<Outcome<Nothing, AccountRefusal>> UnlinkAsync(string issuer, CancellationToken cancel = default(CancellationToken)) =>
@@ -131,7 +140,7 @@ namespace BlueMarble
 
         /// <summary>Changes the password and signs all other devices out.</summary>
         public Task<Outcome<Nothing, AccountRefusal>> ChangePasswordAsync(string oldPassword, string newPassword, CancellationToken cancel = default(CancellationToken)) =>
-            SetPassword(oldPassword, null, newPassword, cancel);
+            _main.Run(Command(ChangePassword), cancel, settle => SetPassword(oldPassword, null, newPassword, WithoutValue(settle)));
 
         /// <summary>Signs one device out.</summary>
         public Task<Outcome<Nothing, AccountRefusal>> EndDeviceAsync(long number, CancellationToken cancel = default(CancellationToken)) =>
@@ -144,34 +153,50 @@ namespace BlueMarble
             return _main.Run(call, cancel, settle => _session.Call(call.Name, CallFacts.Read, JsonValue.Object().With("device", ThisDevice()), null, settle));
         }
 
+        /// <summary>Settles with the new session, as does `LinkEmail`.</summary>
+        internal Action SetPassword(string old, string name, string password, Action<Outcome> settle)
+        {
+            JsonValue args = JsonValue.Object().With("old", old).With("name", name).With("password", password);
+            return ReplaceProofs(ChangePassword, args, former => former.WithPassword(password), settle);
+        }
+
+        internal Action LinkEmail(string email, string code, string password, Action<Outcome> settle)
+        {
+            JsonValue args = JsonValue.Object().With("email", email).With("code", code).With("password", password);
+            return ReplaceProofs(Email.Link.Name, args, former => Proof.ByEmail(email, password, null), outcome => settle(Email.Known(outcome)));
+        }
+
+        private static Action<Outcome> WithoutValue(Action<Outcome> settle) => outcome => settle(new Outcome(outcome) { Json = JsonValue.Null });
+
+        private static Call<Nothing, AccountRefusal> Command(string name) =>
+            new Call<Nothing, AccountRefusal>(name, CallKind.Command, Guarantee.Linearizable, value => new Nothing(), RefusalOf);
+
         private string ThisDevice() => _keys.IdFor(_session.LoggedIn?.Player ?? 0);
 
-        // A new password ends all device keys, so this device hands in another one.
-        private Task<Outcome<Nothing, AccountRefusal>> SetPassword(string old, string name, string password, CancellationToken cancel)
+        // The call ends all device keys, so this device hands in another one.
+        private Action ReplaceProofs(string name, JsonValue args, Func<Proof, Proof> changed, Action<Outcome> settle)
         {
-            JsonValue device = null;
-            Func<JsonValue> args = () =>
-            {
-                if (ThisDevice() != null) device = DeviceKeys.NewDevice();
-                return JsonValue.Object().With("old", old).With("name", name).With("password", password).With("device", device);
-            };
-            return Change("account.changePassword", args, cancel, next =>
+            JsonValue device = ThisDevice() == null ? null : DeviceKeys.NewDevice();
+            return Ask(name, args.With("device", device), settle, next =>
             {
                 if (device != null) _keys.Adopt(device, next);
-                _session.Renew(next, password);
+                _session.Renew(next, changed);
             });
         }
 
-        private Task<Outcome<Nothing, AccountRefusal>> Change(string name, Func<JsonValue> args, CancellationToken cancel, Action<LoggedIn> renew)
+        private Task<Outcome<Nothing, AccountRefusal>> Change(string name, Func<JsonValue> args, CancellationToken cancel, Action<LoggedIn> renew) =>
+            _main.Run(Command(name), cancel, settle => Ask(name, args(), WithoutValue(settle), renew));
+
+        private Action Ask(string name, JsonValue args, Action<Outcome> settle, Action<LoggedIn> renew)
         {
-            var call = new Call<Nothing, AccountRefusal>(name, CallKind.Command, Guarantee.Linearizable, value => new Nothing(), RefusalOf);
-            return _main.Run(call, cancel, settle => _session.Call(name, CallFacts.Account, args(), null, outcome =>
+            return _session.Call(name, CallFacts.Account, args, null, outcome =>
             {
                 var next = new LoggedIn(outcome.Json);
                 if (next.IsComplete) renew?.Invoke(next);
-                // The value has the new token, which belongs in no log of the game.
-                settle(new Outcome(outcome) { Json = JsonValue.Null });
-            }));
+                // The new token belongs in no log of the game.
+                if (next.Token != null) outcome.Json.With("token", null);
+                settle(outcome);
+            });
         }
 
         private static AccountRefusal RefusalOf(string reason)

@@ -96,11 +96,16 @@ namespace BlueMarble
         {
             if (account == null) throw new ArgumentNullException(nameof(account));
             if (account == this) throw new ArgumentException("A character needs a client of its own. Make a new Client, and pass it the account's.", nameof(account));
-            return _main.Run(Play, cancel, settle => _session.LogIn(Proof.ByAccount(account.Account.Characters, player), null, entered =>
+            return _main.Run(Play, cancel, settle =>
             {
-                if (entered.IsDone) OpenHoldings(() => settle(entered));
-                else settle(entered);
-            }));
+                _owner = account;
+                _ownedLogIn = _session.LogIns + 1;
+                return _session.LogIn(Proof.ByAccount(account.Account.Characters, player), null, entered =>
+                {
+                    if (entered.IsDone) OpenHoldings(() => settle(entered));
+                    else settle(entered);
+                });
+            });
         }
     }
 }

@@ -45,6 +45,12 @@ namespace BlueMarble
         DeviceStoreFailed,
         /// <summary>This account of another service belonged to a player who is still banned.</summary>
         IdentityBanned,
+        /// <summary>The world lacks the option <c>email</c>, or runs an earlier release.</summary>
+        NoEmail,
+        /// <summary>The text is no e-mail address.</summary>
+        BadEmail,
+        /// <summary>Another player has verified this address since the code was sent.</summary>
+        EmailTaken,
     }
 
     /// <summary>A player who has entered.</summary>
@@ -93,9 +99,9 @@ namespace BlueMarble
         /// <summary>Enters as the player whom this device remembers, or as a new guest.</summary>
         public Task<Outcome<LoggedIn, EnterRefusal>> EnterAsync(EnterOptions options = null, CancellationToken cancel = default(CancellationToken))
         {
-            string lost = null;
-            Proof proof = Proof.ByDevice(_keys, options != null && options.ReplaceLostGuest, player => lost = "guest " + player);
-            return EnterBy(proof, options, cancel, () => lost);
+            long lost = 0;
+            Proof proof = Proof.ByDevice(_keys, options != null && options.ReplaceLostGuest, player => lost = player);
+            return EnterBy(proof, options, cancel, refused => NamingGuest(refused, lost));
         }
 
         /// <summary>Logs in by name and password. If nobody has that name, it makes the account first.</summary>
@@ -108,7 +114,7 @@ namespace BlueMarble
             string name, string password, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
             EnterBy(Proof.ByPassword(name, password, KeysFor(options)), options, cancel);
 
-        /// <summary>Makes an account and logs in.</summary>
+        /// <summary>Makes a new player and logs in. To keep this device's guest, use <see cref="SignUpAsync"/>.</summary>
         public Task<Outcome<LoggedIn, EnterRefusal>> RegisterAsync(
             string name, string password, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
             EnterBy(Proof.ByRegistering(name, password, KeysFor(options)), options, cancel);
@@ -124,6 +130,23 @@ namespace BlueMarble
             JsonValue args = JsonValue.Object().With("code", code).With("password", newPassword).WithOptional("name", name);
             return EnterBy(Proof.Once("account.logInByCode", args, KeysFor(options)), options, cancel);
         }
+
+        /// <summary>Logs in by a verified e-mail address and the password.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> LogInByEmailAsync(
+            string email, string password, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
+            EnterBy(Proof.ByEmail(email, password, KeysFor(options)), options, cancel, Email.Known);
+
+        /// <summary>Sets a new password with a mailed code, and logs in. It ends all other sessions and devices, and unlinks all services.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> ResetPasswordAsync(
+            string email, string code, string newPassword, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
+            EnterBy(Proof.ByMailedCode("account.resetPassword", email, code, newPassword, KeysFor(options)), options, cancel, Email.Known);
+
+        /// <summary>
+        /// Mails a code. The outcome is the same whether the address has an account or not, and doesn't say that the mail has
+        /// arrived. It needs no log-in, and changes none.
+        /// </summary>
+        public Task<Outcome<Nothing, EmailRefusal>> SendCodeAsync(string email, CodePurpose purpose, CancellationToken cancel = default(CancellationToken)) =>
+            _main.Run(Email.SendCode, cancel, settle => _email.AskForCode(email, purpose, settle));
 
         /// <summary>Continues a <see cref="StoredSession"/> without a password, also in another process.</summary>
         public Task<Outcome<LoggedIn, EnterRefusal>> ResumeAsync(string storedSession, CancellationToken cancel = default(CancellationToken)) =>
@@ -142,14 +165,16 @@ namespace BlueMarble
             return place => _main.Post(() => inLine(place));
         }
 
-        private Task<Outcome<LoggedIn, EnterRefusal>> EnterBy(Proof proof, EnterOptions options, CancellationToken cancel, Func<string> detail = null)
+        private Task<Outcome<LoggedIn, EnterRefusal>> EnterBy(Proof proof, EnterOptions options, CancellationToken cancel, Func<Outcome, Outcome> explain = null)
         {
             return _main.Run(Enter, cancel, settle => _session.LogIn(proof, InLineOf(options), entered =>
             {
                 if (entered.IsDone) OpenHoldings(() => settle(entered));
-                else settle(detail?.Invoke() == null ? entered : entered.WithDetail(detail()));
+                else settle(explain?.Invoke(entered) ?? entered);
             }));
         }
+
+        private static Outcome NamingGuest(Outcome refused, long guest) => guest == 0 ? refused : refused.WithDetail("guest " + guest);
 
         // If the economy can't answer now, the next entry opens them.
         private void OpenHoldings(Action then)
@@ -179,6 +204,9 @@ namespace BlueMarble
                 case "name-missing": return EnterRefusal.NameMissing;
                 case "token-invalid": return EnterRefusal.TokenInvalid;
                 case "token-expired": return EnterRefusal.TokenExpired;
+                case Email.Missing: return EnterRefusal.NoEmail;
+                case "bad-email": return EnterRefusal.BadEmail;
+                case "email-taken": return EnterRefusal.EmailTaken;
                 case DeviceStoreException.Reason: return EnterRefusal.DeviceStoreFailed;
                 default: return EnterRefusal.Other;
             }

@@ -31,6 +31,7 @@ namespace BlueMarble
         private readonly MainThread _main = new MainThread();
         private readonly Watches _watches;
         private readonly DeviceKeys _keys;
+        private readonly Email _email;
         private readonly Dictionary<string, Action<JsonValue>> _listeners = new Dictionary<string, Action<JsonValue>>();
 
         /// <summary>Connects once a player enters.</summary>
@@ -46,6 +47,7 @@ namespace BlueMarble
             IReadOnlyList<Uri> addresses = Gateways.Of(gateways);
             _session = new Session(addresses, options);
             _keys = new DeviceKeys(options.Device ?? Platform.DeviceStore(), addresses);
+            _email = new Email(() => new Session(addresses, options));
             _watches = new Watches(_session, _main);
             Position = new Position(_session, _main);
             Account = new Account(_session, _main, _keys);
@@ -90,6 +92,7 @@ namespace BlueMarble
                     _session.Pump();
                     Position.Pump();
                     _watches.Pump();
+                    _email.Pump();
                 }
                 _main.Deliver();
             }
@@ -157,12 +160,13 @@ namespace BlueMarble
         /// </summary>
         public static void Run(Func<Task> program, params Client[] clients) => FrameLoop.Run(program, clients);
 
-        /// <summary>Logs out for good. Calls under way end as uncertain or unavailable, and later ones as unavailable.</summary>
+        /// <summary>Disconnects for good. The device still remembers the player. Calls under way end as uncertain or unavailable, and later ones as unavailable.</summary>
         public void Dispose()
         {
             lock (_main.Gate)
             {
                 _session.Close();
+                _email.Close();
                 _main.IsClosed = true;
             }
             _main.Deliver();

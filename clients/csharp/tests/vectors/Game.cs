@@ -89,7 +89,9 @@ namespace BlueMarble.Vectors
             string label = command["as"].AsString;
             string name = command["name"].AsString;
             string password = command["password"].AsString;
-            var entering = new EnterOptions();
+            string email = command["email"].AsString;
+            string code = command["code"].AsString;
+            var entering = new EnterOptions { Remember = command["remember"].AsBool, ReplaceLostGuest = command["replaceLostGuest"].AsBool };
             if (command["inLine"].AsBool) entering.InLine = place => Report("inLine", place);
             switch (action)
             {
@@ -103,6 +105,12 @@ namespace BlueMarble.Vectors
                 case "register": Await(action, _client.ProveAsync(Proof.ByRegistering(name, password, null))); break;
                 case "guest": Await(action, _client.ProveAsync(Proof.ByDevice(new DeviceKeys(_device, Gateways.Of(_gateways)), command["replaceLostGuest"].AsBool))); break;
                 case "changePassword": Await(action, _client.Account.ChangePasswordAsync(command["old"].AsString, password)); break;
+                case "signUp": Await(action, email == null ? _client.SignUpAsync(name, password, entering) : _client.SignUpByEmailAsync(email, code, password, entering)); break;
+                case "logInByEmail": Await(action, _client.LogInByEmailAsync(email, password, entering)); break;
+                case "resetPassword": Await(action, _client.ResetPasswordAsync(email, code, password, entering)); break;
+                case "sendCode": Await(action, _client.SendCodeAsync(email, (CodePurpose)Enum.Parse(typeof(CodePurpose), command["purpose"].AsString, true))); break;
+                case "linkEmail": Await(action, _client.Account.LinkEmailAsync(email, code, password)); break;
+                case "logOut": Await(action, _client.LogOutAsync(command["abandonGuest"].AsBool)); break;
                 case "store": _stored = _client.StoredSession; break;
                 case "resume": _client.ResumeAsync(_stored); break;
                 case "call": Await(label, _client.CallAsync(command["call"].AsString, command["args"], OptionsIn(command))); break;

@@ -68,10 +68,13 @@ namespace BlueMarble
         public bool IsOfHere(Remembered known) => known.Addresses.Exists(_addresses.Contains);
 
         /// <summary>The ID of this device if it remembers this player, else null.</summary>
-        public string IdFor(long player)
+        public string IdFor(long player) => FindIfReadable(player)?.Device;
+
+        /// <summary>Null if the device doesn't remember this player, or its store fails.</summary>
+        public Remembered FindIfReadable(long player)
         {
             Remembered known = null;
-            return Try(() => (known = Find(player)) != null) ? known.Device : null;
+            return Try(() => (known = Find(player)) != null) ? known : null;
         }
 
         /// <summary>Remembers the player in place of this world's former one. A guest stays behind them. Null if the store fails.</summary>

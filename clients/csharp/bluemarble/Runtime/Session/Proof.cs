@@ -3,6 +3,7 @@
 // `Login` sends it as often as it takes. A proof says what to try after a refusal, and what logs in when the session is over.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading.Tasks;
 
 namespace BlueMarble
@@ -42,6 +43,9 @@ namespace BlueMarble
         /// <summary>The same proof after the player has changed the password.</summary>
         public Func<string, Proof> WithPassword { get; private set; }
 
+        /// <summary>The call needs no log-in, and makes none.</summary>
+        public bool OpensNoSession { get; private set; }
+
         public bool HasPassword => WithPassword != null;
 
         public bool IsResumption => Call == Resume;
@@ -56,6 +60,24 @@ namespace BlueMarble
             proof.WithPassword = changed => ByPassword(name, changed, keys);
             return proof;
         }
+
+        public static Proof ByEmail(string email, string password, DeviceKeys keys)
+        {
+            Proof proof = new Proof("account.logInByEmail", () => JsonValue.Object().With("email", email).With("password", password));
+            proof.WithPassword = changed => ByEmail(email, changed, keys);
+            return proof.Remembering(keys, () => ByEmail(email, password, keys));
+        }
+
+        /// <summary>Signs up, or resets the password.</summary>
+        public static Proof ByMailedCode(string call, string email, string code, string password, DeviceKeys keys)
+        {
+            var proof = new Proof(call, () => JsonValue.Object().With("email", email).With("code", code).With("password", password));
+            proof.Nonce = DeviceKeys.RandomHex(16);
+            return proof.Remembering(keys, () => ByEmail(email, password, keys));
+        }
+
+        public static Proof AskingForCode(string email, string purpose) =>
+            new Proof("account.sendCode", () => JsonValue.Object().With("email", email).With("purpose", purpose)) { OpensNoSession = true };
 
         public static Proof ByRegistering(string name, string password, DeviceKeys keys)
         {
@@ -120,23 +142,48 @@ namespace BlueMarble
             return proof = ByKey(keys, () => keys.Players().Find(each => !tried.Contains(each.Device)), (known, isUnknown) =>
             {
                 tried.Add(known.Device);
-                bool mayBeOfAnotherWorld = isUnknown && (!keys.IsOfHere(known) || (known.IsGuest && keys.IsLocal));
-                if (mayBeOfAnotherWorld)
-                {
-                    Remembered guest = replacesLostGuest ? null : LostAmong(keys, tried);
-                    if (guest == null) return proof;
-                    lost?.Invoke(guest.Player);
-                    return null;
-                }
-                if (known.IsGuest && !replacesLostGuest)
-                {
-                    lost?.Invoke(known.Player);
-                    return null;
-                }
-                if (isUnknown) keys.SetAside(known.Device);
-                else keys.Forget(known);
-                return known.IsGuest ? proof : null;
+                if (!GoesOn(keys, known, isUnknown, replacesLostGuest, lost)) return null;
+                Remembered guest = replacesLostGuest ? null : LostAmong(keys, tried);
+                if (guest == null) return proof;
+                lost?.Invoke(guest.Player);
+                return null;
             });
+        }
+
+        /// <summary>
+        /// By the key of this device's guest, which calls `found`. Without a guest of this world, it's `otherwise`.
+        /// Throws a `DeviceStoreException`.
+        /// </summary>
+        public static Proof ByGuestOr(Proof otherwise, DeviceKeys keys, bool replacesLostGuest, Action<long> lost, Action found)
+        {
+            Proof first = otherwise;
+            foreach (Remembered guest in keys.Players().TakeWhile(each => each.IsGuest).Reverse())
+            {
+                Proof next = first;
+                first = ByKey(keys, () => keys.Find(guest.Device) ?? guest, (known, isUnknown) => GoesOn(keys, known, isUnknown, replacesLostGuest, lost) ? next : null);
+                Func<LoggedIn, Proof> accepted = first.Accepted;
+                first.Accepted = session =>
+                {
+                    found();
+                    return accepted(session);
+                };
+            }
+            return first;
+        }
+
+        // Deals with a key that the world has refused. Returns whether the log-in goes on without that key.
+        private static bool GoesOn(DeviceKeys keys, Remembered known, bool isUnknown, bool replacesLostGuest, Action<long> lost)
+        {
+            bool mayBeOfAnotherWorld = isUnknown && (!keys.IsOfHere(known) || (known.IsGuest && keys.IsLocal));
+            if (mayBeOfAnotherWorld) return true;
+            if (known.IsGuest && !replacesLostGuest)
+            {
+                lost?.Invoke(known.Player);
+                return false;
+            }
+            if (isUnknown) keys.SetAside(known.Device);
+            else keys.Forget(known);
+            return known.IsGuest;
         }
 
         // Returns the latest guest of this address, once the world has refused all keys. A restore looks like a new world.

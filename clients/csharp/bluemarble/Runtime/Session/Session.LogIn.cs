@@ -23,6 +23,12 @@ namespace BlueMarble
 
         public LoggedIn LoggedIn { get; private set; }
 
+        /// <summary>The player who was let in last. It stays after their session has ended.</summary>
+        public long LastPlayer { get; private set; }
+
+        /// <summary>Counts the log-ins that the game has begun.</summary>
+        public long LogIns { get; private set; }
+
         public long? PlaceInLine => _login == null ? null : _placeInLine;
 
         public StoredSession Stored => LoggedIn == null ? null : new StoredSession(LoggedIn.Token, _atOne, _book.NextNumber);
@@ -46,15 +52,25 @@ namespace BlueMarble
             return Begin(Proof.ByToken(stored.Token, _atOne), new Asker { AtMs = NowMs, Settle = settle });
         }
 
-        /// <summary>The account has changed: the player goes on as `next` once all answers under way have come.</summary>
-        public void Renew(LoggedIn next, string newPassword)
+        /// <summary>The account has changed: the player goes on as `next` once all answers under way have come. `changed` replaces a password in memory.</summary>
+        public void Renew(LoggedIn next, Func<Proof, Proof> changed)
         {
             if (LoggedIn == null) return;
             _renewed = next;
-            if (newPassword != null && _again != null && _again.HasPassword) _again = _again.WithPassword(newPassword);
+            if (changed != null && _again != null && _again.HasPassword) _again = changed(_again);
             _isOver = true;
             // The gateway may have closed the connection right after its answer.
             if (_link == null) TakeRenewed();
+        }
+
+        /// <summary>Drops the player and the connection, unless the game has begun another log-in since `LogIns` had this value.</summary>
+        public void Disconnect(long logIns)
+        {
+            if (logIns != LogIns || State == ClientState.Closed) return;
+            ForgetPlayer(Outcome.Unavailable(RetryAfterMs, "the player has logged out"));
+            DropLink();
+            State = ClientState.LoggedOut;
+            RunCallbacks();
         }
 
         private void Leave()
@@ -67,6 +83,7 @@ namespace BlueMarble
 
         private Action Begin(Proof proof, Asker asker)
         {
+            LogIns++;
             _login = new Login(proof, _limits, asker);
             _placeInLine = null;
             _dialer.Hurry(NowMs);
@@ -100,7 +117,7 @@ namespace BlueMarble
         {
             Login login = _login;
             if (login == null) return;
-            LoggedIn loggedIn = frame.Outcome.IsDone ? new LoggedIn(frame.Outcome.Json) : null;
+            LoggedIn loggedIn = frame.Outcome.IsDone && !login.Proof.OpensNoSession ? new LoggedIn(frame.Outcome.Json) : null;
             if (loggedIn != null && !loggedIn.IsComplete) throw new FormatException("A gateway sent a log-in without its session.");
             if (frame.Outcome.PlaceInLine != null)
             {
@@ -116,6 +133,7 @@ namespace BlueMarble
         private void Admitted(Proof proof, LoggedIn loggedIn, Outcome outcome)
         {
             LoggedIn = loggedIn;
+            LastPlayer = loggedIn.Player;
             _book.Home = loggedIn.Region;
             _book.BeginSession(loggedIn.Session, proof.IsResumption ? _firstNumber : 1);
             // A gateway that is cut off may still resume a session that was signed out.

@@ -357,6 +357,12 @@ namespace BlueMarble
             return null;
         }
 
+        private void ReportState()
+        {
+            _reportedState = State;
+            StateChanged?.Invoke(State);
+        }
+
         private void Settle(Action<Outcome> settle, Outcome outcome) => _callbacks.Enqueue(() => settle(outcome));
 
         // A new state is reported before the outcomes that came with it.
@@ -369,7 +375,7 @@ namespace BlueMarble
                 while (State != _reportedState || _callbacks.Count > 0)
                 {
                     if (State == _reportedState) _callbacks.Dequeue()();
-                    else StateChanged?.Invoke(_reportedState = State);
+                    else ReportState();
                 }
             }
             finally
