@@ -9,7 +9,7 @@ import type { TestContext } from 'node:test';
 import { normalLon } from '../../../src/base/earth.ts';
 import { emailCalls } from '../../../src/wire/accounts/email.ts';
 import { accountCalls, newDevice } from '../../../src/wire/calls/calls.ts';
-import { unwatchArgs, watchArgs } from '../../../src/wire/clients/live-queries.ts';
+import { catchUpArgs, unwatchArgs, watchArgs } from '../../../src/wire/clients/live-queries.ts';
 import { appear, tiles } from '../../../src/wire/space/map-calls.ts';
 import { decodeUpdate } from '../../../src/wire/space/motion.ts';
 import {
@@ -67,6 +67,7 @@ const readers = new Map<string, { parse(input: unknown, path: string): unknown }
   ['position.tiles', tiles.args],
   ['watch', watchArgs],
   ['unwatch', unwatchArgs],
+  ['catchUp', catchUpArgs],
 ]);
 
 /** A program that answers each line with one line of JSON. */

@@ -62,7 +62,9 @@ interface Command extends MotionUpdate {
   readonly replaceLostGuest?: true;
 }
 
-interface Watchable {
+/** A call of the typed player. */
+interface Part {
+  (args: unknown, options: object): { synced(): Promise<boolean> };
   watch(args: unknown, listener: (value: unknown) => void, failed: (error: CallError) => void): () => void;
 }
 
@@ -309,6 +311,10 @@ class Game {
         return (this.#client = this.#resumed());
       case 'call':
         return settles(client.ask(call, args, { region, ack, bound: msOld === undefined ? undefined : { msOld } }), as);
+      case 'sync':
+        return this.#part(call)(args, { region })
+          .synced()
+          .then((is) => this.#events.push({ synced: as, is }));
       case 'watch':
         return this.#stops.set(as, this.#watch(command));
       case 'unwatch':
@@ -374,11 +380,13 @@ class Game {
     }));
   }
 
-  #watch({ as, call, args }: Command): () => void {
+  #part(call: string): Part {
     const [feature = '', name = ''] = call.split('.');
-    const query = (this.#player() as unknown as Record<string, Record<string, Watchable>>)[feature]?.[
-      name
-    ] as Watchable;
+    return (this.#player() as unknown as Record<string, Record<string, Part>>)[feature]?.[name] as Part;
+  }
+
+  #watch({ as, call, args }: Command): () => void {
+    const query = this.#part(call);
     const hears = (value: unknown): void => {
       this.#events.push({ result: as, kind: 'done', value: structuredClone(value) });
       spoil(value);

@@ -155,6 +155,18 @@ namespace BlueMarble
         public IDisposable Watch(string query, JsonValue args, Action<Outcome<JsonValue, string>> listener) => Watch(Untyped(query), args, listener);
 
         /// <summary>
+        /// Waits until the listeners of all watches have a result that includes a command. It's false if the command isn't done,
+        /// if the world can't confirm it in six tries, or if you cancel.
+        /// </summary>
+        /// <param name="command">The outcome of the command.</param>
+        /// <param name="cancel">Stops the wait.</param>
+        public Task<bool> SyncedAsync(Outcome command, CancellationToken cancel = default(CancellationToken))
+        {
+            if (command == null) throw new ArgumentNullException(nameof(command));
+            return _main.RunAs(outcome => outcome.IsDone, cancel, settle => _watches.CatchUps.Synced(command, settle));
+        }
+
+        /// <summary>
         /// Runs a program that has no frames of its own, such as a test bot. It pumps these clients on the calling thread until
         /// <paramref name="program"/> ends, and each <c>await</c> in it continues on that thread.
         /// </summary>

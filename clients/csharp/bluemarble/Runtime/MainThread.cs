@@ -31,21 +31,25 @@ namespace BlueMarble
         }
 
         /// <summary>`begin` starts a call, which settles once. It returns what gives the call up.</summary>
-        public Task<Outcome<TValue, TRefusal>> Run<TValue, TRefusal>(Call<TValue, TRefusal> call, CancellationToken cancel, Func<Action<Outcome>, Action> begin)
+        public Task<Outcome<TValue, TRefusal>> Run<TValue, TRefusal>(Call<TValue, TRefusal> call, CancellationToken cancel, Func<Action<Outcome>, Action> begin) =>
+            RunAs(outcome => new Outcome<TValue, TRefusal>(outcome, call), cancel, begin);
+
+        /// <summary>The same for any result. `read` makes it of the outcome.</summary>
+        public Task<TResult> RunAs<TResult>(Func<Outcome, TResult> read, CancellationToken cancel, Func<Action<Outcome>, Action> begin)
         {
             // Continuations run inside `Pump`: WebGL has no thread pool to run them.
-            var task = new TaskCompletionSource<Outcome<TValue, TRefusal>>();
+            var task = new TaskCompletionSource<TResult>();
             var registration = default(CancellationTokenRegistration);
             Action<Outcome> settle = outcome => Post(() =>
             {
                 CancellationTokenRegistration ended;
                 lock (Gate) ended = registration;
                 ended.Dispose();
-                task.SetResult(new Outcome<TValue, TRefusal>(outcome, call));
+                task.SetResult(read(outcome));
             });
             lock (Gate)
             {
-                if (IsClosed) return Task.FromResult(new Outcome<TValue, TRefusal>(Session.ClosedOutcome, call));
+                if (IsClosed) return Task.FromResult(read(Session.ClosedOutcome));
                 if (cancel.IsCancellationRequested)
                 {
                     settle(Outcome.Unavailable(0, Session.CanceledDetail));

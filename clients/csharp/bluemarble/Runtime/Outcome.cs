@@ -36,6 +36,8 @@ namespace BlueMarble
             Json = other.Json;
             Reason = other.Reason;
             Detail = other.Detail;
+            Field = other.Field;
+            Cause = other.Cause;
             RetryAfterMs = other.RetryAfterMs;
             Order = other.Order;
             Epoch = other.Epoch;
@@ -57,6 +59,9 @@ namespace BlueMarble
         /// <summary>A sentence for developers, or null.</summary>
         public string Detail { get; internal set; }
 
+        /// <summary>With <c>bad-arguments</c>: the argument that breaks a limit, such as <c>name</c>. It's empty for all of them together, and otherwise null.</summary>
+        public string Field { get; internal set; }
+
         /// <summary>How long to wait before you repeat an unavailable call.</summary>
         public int RetryAfterMs { get; internal set; }
 
@@ -68,6 +73,9 @@ namespace BlueMarble
 
         /// <summary>The place of an unavailable log-in in the line. 1 is next.</summary>
         public long? PlaceInLine { get; internal set; }
+
+        /// <summary>The call that is done, if the outcome came from one.</summary>
+        internal Cause? Cause { get; set; }
 
         /// <summary>A sentence for your log.</summary>
         public override string ToString()
@@ -88,7 +96,10 @@ namespace BlueMarble
 
         internal static Outcome Done(JsonValue value) => new Outcome(OutcomeKind.Done) { Json = value };
 
-        internal static Outcome Rejected(string reason, string detail = null) => new Outcome(OutcomeKind.Rejected) { Reason = reason, Detail = detail };
+        internal static Outcome Rejected(string reason, string detail = null, string field = null) =>
+            new Outcome(OutcomeKind.Rejected) { Reason = reason, Detail = detail, Field = field };
+
+        internal static Outcome BadArguments(FormatException error) => Rejected("bad-arguments", error.Message, (error as LimitException)?.Field);
 
         internal static Outcome Unavailable(int retryAfterMs, string detail = null) =>
             new Outcome(OutcomeKind.Unavailable) { RetryAfterMs = retryAfterMs, Detail = detail };

@@ -24,6 +24,10 @@ namespace BlueMarble
         {
             _session = session;
             _main = main;
+            CatchUps = new CatchUps(session, _queries, query =>
+            {
+                if (!query.IsRefused) ShowResult(query);
+            });
             session.Pushed += (push, value) =>
             {
                 if (push == "watched") Received(value);
@@ -34,8 +38,11 @@ namespace BlueMarble
                 _numbers.Clear();
                 // The next pump asks, after the player has entered again. Otherwise the gateway would show its own region first.
                 if (state == ClientState.Ready) _queries.ForEach(query => query.AskAtMs = double.NegativeInfinity);
+                CatchUps.StateChanged();
             };
         }
+
+        public CatchUps CatchUps { get; }
 
         public IDisposable Watch(string call, JsonValue args, Action<Outcome> notify)
         {
@@ -57,6 +64,7 @@ namespace BlueMarble
                 if (query.Listeners.Count > 0) return;
                 _queries.Remove(query);
                 Unwatch(query.As);
+                CatchUps.Release(query);
             });
         }
 
@@ -66,6 +74,7 @@ namespace BlueMarble
             {
                 if (_queries[at].AskAtMs <= _session.NowMs) Ask(_queries[at]);
             }
+            CatchUps.Pump();
         }
 
         private void Ask(Query query, bool wantsEdits = true)
@@ -137,7 +146,12 @@ namespace BlueMarble
             else if (frame.Fields.ContainsKey("value")) query.Result = Outcome.Done(frame["value"]);
             else if (!frame["edits"].IsNull && query.Result?.IsDone == true) query.Result = Outcome.Done(Edits.Edited(before, frame["edits"]));
             else if (!frame["gone"].IsNull && !frame["put"].IsNull && before.Kind == JsonKind.List) query.Result = Outcome.Done(Edits.Patched(before, frame["gone"], frame["put"]));
-            if (query.Result == null || query.Result == query.Shown) return;
+            ShowResult(query);
+        }
+
+        private void ShowResult(Query query)
+        {
+            if (query.IsHeld || query.Result == null || query.Result == query.Shown) return;
             // The listeners of a query that the world lacks have heard that already.
             if (_session.Calls.MayHave(query.Call)) Show(query, query.Result);
         }
@@ -164,7 +178,7 @@ namespace BlueMarble
             });
         }
 
-        private sealed class Query
+        internal sealed class Query
         {
             public readonly List<Action<Outcome>> Listeners = new List<Action<Outcome>>();
             public long As;
@@ -181,6 +195,10 @@ namespace BlueMarble
             public bool IsUnderWay;
             // The gateway has refused the watch itself, so it sends nothing.
             public bool IsRefused;
+            // The game has waited for it to include a command.
+            public bool HasCaughtUp;
+            // A new gateway may start with an older result, so listeners get none until it has caught up.
+            public bool IsHeld;
             public double AskAtMs = double.PositiveInfinity;
         }
     }

@@ -24,7 +24,7 @@ namespace BlueMarble.Vectors
         public static string Word(Enum value) => string.Concat(value.ToString().Select(letter => (char.IsUpper(letter) ? "-" : "") + char.ToLowerInvariant(letter))).Substring(1);
 
         public static JsonValue Json(Outcome outcome) =>
-            JsonValue.Object().With("kind", Word(outcome.Kind)).With("value", outcome.Json).With("reason", outcome.Reason).With("detail", outcome.Detail)
+            JsonValue.Object().With("kind", Word(outcome.Kind)).With("value", outcome.Json).With("reason", outcome.Reason).With("detail", outcome.Detail).With("field", outcome.Field)
                 .With("order", Json(outcome.Order)).With("epoch", Json(outcome.Epoch)).With("place", Json(outcome.PlaceInLine))
                 .With("retryAfterMs", Json(outcome.Kind == OutcomeKind.Unavailable ? outcome.RetryAfterMs : (long?)null));
 

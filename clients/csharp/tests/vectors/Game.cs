@@ -114,6 +114,7 @@ namespace BlueMarble.Vectors
                 case "store": _stored = _client.StoredSession; break;
                 case "resume": _client.ResumeAsync(_stored); break;
                 case "call": Await(label, _client.CallAsync(command["call"].AsString, command["args"], OptionsIn(command))); break;
+                case "sync": Sync(label, command); break;
                 case "watch": _watches[label] = _client.Watch(command["call"].AsString, command["args"], shown => Heard(label, shown)); break;
                 case "unwatch": _watches[label].Dispose(); break;
                 case "enter": Await(action, _client.Position.EnterAsync(Driver.PlaceIn(command))); break;
@@ -137,6 +138,13 @@ namespace BlueMarble.Vectors
                     break;
                 default: throw new ArgumentException("There is no command " + action + ".");
             }
+        }
+
+        private void Sync(string label, JsonValue command)
+        {
+            const TaskContinuationOptions atOnce = TaskContinuationOptions.ExecuteSynchronously;
+            _client.CallAsync(command["call"].AsString, command["args"], OptionsIn(command)).ContinueWith(
+                called => _client.SyncedAsync(called.Result).ContinueWith(synced => Report("synced", label).With("is", synced.Result), atOnce), atOnce);
         }
 
         private void Read(string layer, TilePoint point)

@@ -31,6 +31,17 @@ namespace BlueMarble
         public bool NeedsLog { get; }
     }
 
+    /// <summary>Arguments that a player's input can have caused, and that can't be sent.</summary>
+    internal sealed class LimitException : FormatException
+    {
+        public LimitException(string message, string field) : base(message)
+        {
+            Field = field;
+        }
+
+        public string Field { get; }
+    }
+
     internal sealed class Request
     {
         // Leaves room in a frame of 16 KiB for the other fields.
@@ -65,7 +76,11 @@ namespace BlueMarble
         public Request(string name, CallFacts facts, JsonValue args, CallOptions options, Action<Outcome> settle)
         {
             Facts = facts;
-            Settle = settle;
+            Settle = outcome =>
+            {
+                if (outcome.IsDone) outcome.Cause = new Cause { Call = name, Region = facts.IsRegional ? Region : null };
+                settle(outcome);
+            };
             Region = options?.Region;
             if (!IsName(name) || (Region != null && !IsName(Region))) throw new FormatException("names of calls and regions have 1 to " + NameMax + " characters");
             _name = name;
@@ -83,8 +98,8 @@ namespace BlueMarble
         public static JsonValue Checked(JsonValue args)
         {
             string text = (args ?? JsonValue.Null).ToString();
-            if (Encoding.UTF8.GetByteCount(text) > ArgsBytesMax) throw new FormatException("the arguments do not fit in a frame");
-            if (args != null && text.Contains("null") && args.HasNotFinite) throw new FormatException("a number must not be NaN or infinite");
+            if (Encoding.UTF8.GetByteCount(text) > ArgsBytesMax) throw new LimitException("the arguments do not fit in a frame", "");
+            if (args != null && text.Contains("null") && args.HasNotFinite) throw new LimitException("a number must not be NaN or infinite", NotFiniteField(args, ""));
             return JsonValue.Parse(text);
         }
 
@@ -98,6 +113,20 @@ namespace BlueMarble
             }
             if (Step != null) frame.With("step", Step.Value);
             return frame.WithOptional("region", Region).WithOptional("ack", _ack).WithOptional("bound", _bound);
+        }
+
+        // Returns the path of the first NaN or infinity, such as `lines[2].gold`.
+        private static string NotFiniteField(JsonValue value, string path)
+        {
+            for (int at = 0; at < value.Items.Count; at++)
+            {
+                if (value.Items[at].HasNotFinite) return NotFiniteField(value.Items[at], path + "[" + at.ToString(CultureInfo.InvariantCulture) + "]");
+            }
+            foreach (KeyValuePair<string, JsonValue> field in value.Fields)
+            {
+                if (field.Value.HasNotFinite) return NotFiniteField(field.Value, path == "" ? field.Key : path + "." + field.Key);
+            }
+            return path;
         }
 
         private static bool IsName(string text) => text.Length > 0 && text.Length <= NameMax;

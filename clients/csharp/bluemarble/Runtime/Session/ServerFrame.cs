@@ -61,7 +61,7 @@ namespace BlueMarble
                     return Positioned(Outcome.Done(given["value"]), given);
                 case "rejected":
                     if (given["reason"].AsString == null) throw new FormatException("A gateway sent a refusal without a reason.");
-                    return Positioned(Outcome.Rejected(given["reason"].AsString, given["detail"].AsString), given);
+                    return Positioned(Outcome.Rejected(given["reason"].AsString, given["detail"].AsString, given["field"].AsString), given);
                 case "unavailable":
                     Outcome later = Outcome.Unavailable((int)Math.Min(CountIn(given["retryAfterMs"]) ?? 0, RetryAfterMsMax), given["detail"].AsString);
                     later.PlaceInLine = CountIn(given["place"]);

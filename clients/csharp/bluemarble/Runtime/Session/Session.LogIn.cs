@@ -109,7 +109,7 @@ namespace BlueMarble
             }
             catch (FormatException error)
             {
-                FailLogin(Outcome.Rejected("bad-arguments", error.Message));
+                FailLogin(Outcome.BadArguments(error));
             }
         }
 

@@ -118,7 +118,7 @@ namespace BlueMarble
             }
             catch (FormatException error)
             {
-                return Refuse(settle, Outcome.Rejected("bad-arguments", error.Message));
+                return Refuse(settle, Outcome.BadArguments(error));
             }
             if (facts.IsRegional && facts.HasCommandId) request.Step = FlushSteps?.Invoke();
             _book.Add(request, NowMs);
