@@ -267,6 +267,7 @@ class Game {
     const client = this.#client;
     const { as, call, args, region, ack, msOld, old, password } = command;
     const mailed = { email: command.email, code: String(command.code), password };
+    const entering = { remember: command.remember === true, replaceLostGuest: command.replaceLostGuest === true };
     const inLine = command.inLine ? { inLine: (place: number) => this.#events.push({ inLine: place }) } : {};
     const settles = (outcome: Promise<Outcome<unknown>>, name = command.do): unknown =>
       outcome.then((ended) => this.#events.push({ settle: name, ...ended }));
@@ -292,13 +293,13 @@ class Game {
       case 'signUp':
         return settles(
           this.#entered(
-            this.#entrance().signUp(command.name === undefined ? mailed : { name: command.name, password }, command),
+            this.#entrance().signUp(command.name === undefined ? mailed : { name: command.name, password }, entering),
           ),
         );
       case 'logInByEmail':
-        return settles(this.#entered(this.#entrance().logIn(mailed, command)));
+        return settles(this.#entered(this.#entrance().logIn(mailed, entering)));
       case 'resetPassword':
-        return settles(this.#entered(this.#entrance().resetPassword(mailed, command)));
+        return settles(this.#entered(this.#entrance().resetPassword(mailed, entering)));
       case 'sendCode':
         return settles(this.#entrance().sendCode(command));
       case 'linkEmail':
