@@ -1,10 +1,11 @@
-// Generates the C# class of one feature, with methods and types for its calls, watched queries and pushes.
+// Generates the C# class of one feature, with methods and types for its calls, watched queries, pushes and layers.
 //
 // `world-source.ts` calls it for each feature.
 import type { ShownCall, ShownFeature, ShownForm } from '../wire/calls/world-description.ts';
 import { FeatureTypes, type Field, statement } from './feature-types.ts';
 import { JSON_VALUE, LIBRARY } from './held-value.ts';
 import { joinedForm } from './joined-form.ts';
+import { layerMembers } from './layer-members.ts';
 import { block, camelCase, docLine, indented, INHERITED, literal, pascalCase, Scope } from './spelling.ts';
 
 const CANCEL = 'global::System.Threading.CancellationToken';
@@ -51,14 +52,21 @@ export function featureClass(named: NamedFeature, namespace: string): readonly s
     ),
   ];
   for (const [table, shown] of Object.entries(feature.tables ?? {})) types.declareThing(name, table, shown);
+  // Layers come last, so that they take no name which a released program uses.
+  const layers = Object.entries(feature.layers ?? {}).map(([layer, shown]) => layerMembers(open, layer, shown));
   const usesClient = calls.length + pushes.length > 0;
   return block(
     [docLine(`The feature ${name}. Its guarantee is ${feature.guarantee}.`), `public sealed partial class ${type}`],
     [
       usesClient ? [`private readonly ${LIBRARY}.Client _client;`] : [],
-      block([`internal ${type}(${LIBRARY}.Client client)`], [usesClient ? ['_client = client;'] : []]),
+      layers.map(({ field }) => field),
+      block(
+        [`internal ${type}(${LIBRARY}.Client client)`],
+        [[...(usesClient ? ['_client = client;'] : []), ...layers.map(({ made }) => made)]],
+      ),
       ...calls,
       ...pushes,
+      ...layers.flatMap(({ members }) => members),
       ...types.declarations,
     ],
   );

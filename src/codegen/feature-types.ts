@@ -196,6 +196,7 @@ export class FeatureTypes {
       isValueType: true,
       jsonKind: 'String',
       read: (json) => `${reader}(${json}.AsString)`,
+      readWord: (word) => `${reader}(${word})`,
       write: (value) => `_Write${type}(${value})`,
       constant: (json) =>
         typeof json === 'string' && members.has(json) ? `${this.#path}.${type}.${members.get(json)}` : undefined,

@@ -20,6 +20,8 @@ export interface CSharpType {
   /** The initial value of a property of this type, if it differs from C#'s default. */
   readonly empty?: string | undefined;
   read(json: string): string;
+  /** Only an enum has it. It reads a C# string, which may be null. */
+  readWord?(word: string): string;
   write(value: string): string;
   /** Returns the JSON value as a C# constant, or `undefined` if C# has no such constant. */
   constant?(json: unknown): string | undefined;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { readDescription } from '../../src/codegen/read-description.ts';
 import { worldSource } from '../../src/codegen/world-source.ts';
-import { compileCSharp, librarySources, withoutMono } from '../support/mono.ts';
+import { compileCSharp, librarySources, runMono, withoutMono } from '../support/mono.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 const nothing = { kind: 'nothing' };
@@ -60,6 +60,37 @@ test("a thing's class has its key and its seen columns, and compiles", { skip: w
   writeFileSync(file, source + game);
   await compileCSharp(t, 'game.dll', [...librarySources(), file]);
 });
+
+test(
+  "a layer's tile has its seen columns, and reads as empty if the world lacks them",
+  { skip: withoutMono },
+  async (t) => {
+    const columns = {
+      kind: { kind: 'word', words: ['grass', 'wall'] },
+      isLit: { kind: 'flag' },
+      depth: { kind: 'integer', min: -5, max: 10 },
+      landTile: { kind: 'flag' },
+      later: { kind: 'colour' },
+    };
+    const layers = { land: { columns }, bare: { columns: {} } };
+    const source = sourceOf({ isle: { guarantee: 'regional', calls: {}, layers } });
+    const game = `class Play {
+    static void Print(string columns, uint code) {
+      var tile = new Game.Isle.LandTile(new BlueMarble.LayerTile(BlueMarble.JsonValue.Parse(columns.Replace('\\'', '"')), code));
+      System.Console.Write(tile.Kind + " " + tile.IsLit + " " + tile.Depth + "; ");
+    }
+    static void Main() {
+      Print("{'columns':[{'name':'kind','kind':'word','words':['grass','wall']},{'name':'isLit','kind':'flag'},{'name':'depth','kind':'integer','min':-5,'max':10}]}", 31);
+      Print("{'columns':[{'name':'kind','kind':'word','words':['lava']},{'name':'depth','kind':'flag'}]}", 1);
+      System.Console.Write(new Game.World(new BlueMarble.Client()).Isle.LandAt(new BlueMarble.TilePoint(1, 1)) == null);
+    }
+  }`;
+    const file = join(studioFolder(t), 'World.cs');
+    writeFileSync(file, source + game);
+    const program = await compileCSharp(t, 'game.exe', [...librarySources(), file]);
+    assert.equal(await runMono(program), 'Wall True 2; Other False 0; True');
+  },
+);
 
 test("a result with `lat` and `lon` isn't a Place if its feature declares them as decimals", () => {
   const pairOf = (form: object) => ({ kind: 'object', fields: { lat: form, lon: form } });

@@ -4,6 +4,7 @@
 // `wire/calls/world-description.ts` has its fields. `wire/calls/described-calls.ts` has the few facts of it that a
 // client of this package needs at each log-in.
 import { crc32c } from '../../base/crc32c.ts';
+import type { LayerDescription } from '../../base/tile-layers.ts';
 import { accountCalls } from '../../wire/calls/calls.ts';
 import type { PromiseKind } from '../../wire/calls/feature-calls.ts';
 import { RUN } from '../../wire/clients/live-news.ts';
@@ -23,6 +24,7 @@ import type {
 import { namedCalls } from '../../world/core/named-calls.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import type { Caller, Feature } from '../../world/core/feature.ts';
+import { layersIn } from '../../world/maps/plots.ts';
 import type { Topology } from '../topology/topology.ts';
 import { groupCalls, refusedToPlayers } from './group-calls.ts';
 
@@ -90,17 +92,30 @@ function featuresOf(
             acting.filter((each) => each.pushesUnder === name),
           )
         : { pushes: undefined };
-    if (calls.length > 0) return [[name, { guarantee, tables, calls: Object.fromEntries(calls), ...pushes }]];
-    // Players call nothing of it, but may get its pushes or see its things. Its other tables stay private.
+    const layers = layersOf(name, layersIn(features));
+    if (calls.length > 0)
+      return [[name, { guarantee, tables, calls: Object.fromEntries(calls), ...pushes, ...layers }]];
+    // Players call nothing of it, but may get its pushes or see its things and tiles. Its other tables stay private.
     const seen = Object.entries(tables ?? {}).filter(([, table]) => table.seen !== undefined);
-    const reachesPlayers = placed.has(name) && seen.length + Object.keys(pushes.pushes ?? {}).length > 0;
+    const reachesPlayers =
+      placed.has(name) && seen.length + Object.keys({ ...pushes.pushes, ...layers.layers }).length > 0;
     return reachesPlayers
-      ? [[name, { guarantee, tables: tables && Object.fromEntries(seen), calls: {}, ...pushes }]]
+      ? [[name, { guarantee, tables: tables && Object.fromEntries(seen), calls: {}, ...pushes, ...layers }]]
       : [];
   });
   const account = ofGateway('account', accountCalls.promise, accountCalls.account);
   const position = ofGateway('position', positionCalls.promise, positionCalls.position);
   return { account, position, ...Object.fromEntries(shown) };
+}
+
+function layersOf(feature: string, all: readonly LayerDescription[]): Pick<ShownFeature, 'layers'> {
+  const own = all
+    .filter(({ name, columns }) => name.startsWith(`${feature}.`) && columns.length > 0)
+    .map(({ name: full, columns }) => {
+      const forms = Object.fromEntries(columns.map(({ name, ...form }) => [name, form]));
+      return [full.slice(feature.length + 1), { columns: forms }] as const;
+    });
+  return own.length === 0 ? {} : { layers: Object.fromEntries(own) };
 }
 
 /** Calls that gateways answer themselves. */

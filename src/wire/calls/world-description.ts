@@ -51,6 +51,12 @@ export interface ShownTable {
   readonly seen?: readonly string[];
 }
 
+/** A layer of tiles, as players see it. */
+export interface ShownLayer {
+  /** Only the `seen` columns. Each is a `word`, a `flag` or an `integer`. */
+  readonly columns: Readonly<Record<string, ShownForm>>;
+}
+
 export interface ShownCall {
   readonly kind: 'account' | 'position' | 'command' | 'query';
   readonly args: ShownForm;
@@ -76,6 +82,8 @@ export interface ShownFeature {
   readonly pushes: Readonly<Record<string, ShownForm>> | undefined;
   /** Apart from `pushes`, because an older generator would listen to `FEATURE.PUSH` in vain. */
   readonly renamedPushes?: Readonly<Record<string, RenamedPush>>;
+  /** It's absent if the feature has no layer with `seen` columns. */
+  readonly layers?: Readonly<Record<string, ShownLayer>>;
 }
 
 export interface WorldDescription {

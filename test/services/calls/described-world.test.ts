@@ -4,7 +4,7 @@ import test from 'node:test';
 import { describedWorld } from '../../../src/services/calls/described-world.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { feature, push, reject, t, table, takes, world } from '../../../src/index.ts';
+import { feature, layer, push, reject, t, table, takes, tilemaps, world } from '../../../src/index.ts';
 import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 
@@ -155,4 +155,18 @@ test('a world whose calls alone would be too long to describe has no description
     Object.entries(trade.commands).map(([name, call]) => [name, { ...call, refusals: words }]),
   );
   assert.equal(described([{ ...trade, commands }]), undefined);
+});
+
+test('a layer is described with only its seen columns, also in a feature without calls', () => {
+  const maps = tilemaps(
+    { isle: { width: 64, height: 64, objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] } },
+    { start: 'isle' },
+  );
+  const columns = { kind: t.word('grass', 'wall').seen, depth: t.int(-5, 10).seen, ore: t.flag };
+  const land = layer(columns, { generate: () => ({ kind: 'grass', depth: 0, ore: false }) });
+  const secret = layer({ ore: t.flag }, { generate: () => ({ ore: false }) });
+  const isle = feature('regional', { maps, land, secret });
+  const features = featuresOfWorld(world({ isle }, { apiLevel: 4, stock: [] }));
+  const seen = { kind: { kind: 'word', words: ['grass', 'wall'] }, depth: { kind: 'integer', min: -5, max: 10 } };
+  assert.deepEqual(features.isle.layers, { land: { columns: seen } });
 });

@@ -140,8 +140,8 @@ internal sealed class FortPlayer : IDisposable
 
     private string TileAt(TilePoint point)
     {
-        LayerTile? tile = Position.Layer("fort.land").Get(point);
-        return tile?.Word("kind") + " " + tile?.Integer("hp");
+        Fort.LandTile? tile = _world.Fort.LandAt(point);
+        return tile?.Kind.ToString().ToLowerInvariant() + " " + tile?.Hp;
     }
 
     private async Task<Holdings.MineValue> Mine() => (await _world.Holdings.MineAsync()).OrThrow();

@@ -50,7 +50,7 @@ namespace BlueMarble
         public IReadOnlyList<TileArea> Forgotten { get; }
     }
 
-    /// <summary>The seen columns of one tile. A read throws ArgumentException if the layer has no such column of that kind.</summary>
+    /// <summary>The seen columns of one tile. A read without <c>otherwise</c> throws ArgumentException if the layer has no such column of that kind.</summary>
     public struct LayerTile
     {
         private readonly JsonValue _layer;
@@ -63,17 +63,30 @@ namespace BlueMarble
         }
 
         /// <summary>Reads a column of <c>t.word</c>.</summary>
-        public string Word(string column) => Find(column, "word", out long index)["words"][(int)index].AsString;
+        public string Word(string column) => Word(Required(column, "word"), null);
+
+        /// <summary>The same, but it never throws. Generated code uses it.</summary>
+        public string Word(string column, string otherwise)
+        {
+            JsonValue found = Find(column, "word", out long index);
+            return found == null ? otherwise : found["words"][(int)index].AsString;
+        }
 
         /// <summary>Reads a column of <c>t.int</c>.</summary>
-        public long Integer(string column) => Find(column, "integer", out long index)["min"].AsLong + index;
+        public long Integer(string column) => Integer(Required(column, "integer"), 0);
+
+        /// <summary>The same, but it never throws. Generated code uses it.</summary>
+        public long Integer(string column, long otherwise)
+        {
+            JsonValue found = Find(column, "integer", out long index);
+            return found == null ? otherwise : found["min"].AsLong + index;
+        }
 
         /// <summary>Reads a column of <c>t.flag</c>.</summary>
-        public bool Flag(string column)
-        {
-            Find(column, "flag", out long index);
-            return index == 1;
-        }
+        public bool Flag(string column) => Flag(Required(column, "flag"), false);
+
+        /// <summary>The same, but it never throws. Generated code uses it.</summary>
+        public bool Flag(string column, bool otherwise) => Find(column, "flag", out long index) == null ? otherwise : index == 1;
 
         private static int BitsOf(JsonValue column)
         {
@@ -84,10 +97,16 @@ namespace BlueMarble
             return bits;
         }
 
-        // The first column has the lowest bits of the code.
+        private string Required(string name, string kind)
+        {
+            if (Find(name, kind, out long index) != null) return name;
+            throw new ArgumentException("The layer " + _layer?["name"].AsString + " has no seen " + kind + " column \"" + name + "\".");
+        }
+
+        // The first column has the lowest bits of the code. Returns null if there's no such column.
         private JsonValue Find(string name, string kind, out long index)
         {
-            IReadOnlyList<JsonValue> columns = _layer["columns"].Items;
+            IReadOnlyList<JsonValue> columns = (_layer ?? JsonValue.Null)["columns"].Items;
             long rest = _code;
             for (int at = 0; at < columns.Count; at++)
             {
@@ -96,7 +115,8 @@ namespace BlueMarble
                 if (columns[at]["name"].AsString == name && columns[at]["kind"].AsString == kind) return columns[at];
                 rest >>= bits;
             }
-            throw new ArgumentException("The layer " + _layer["name"].AsString + " has no seen " + kind + " column \"" + name + "\".");
+            index = 0;
+            return null;
         }
     }
 
