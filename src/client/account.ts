@@ -129,8 +129,8 @@ export function askAccount(own: Own, call: string, given: unknown): Promise<Outc
 }
 
 /** Gives a player their first password. */
-export function linkPassword(own: Own, who: LogIn): Promise<Outcome<unknown>> {
-  return changePassword(own, { old: null, ...who });
+export function linkPassword(own: Own, { name, password }: LogIn): Promise<Outcome<unknown>> {
+  return changePassword(own, { old: null, name, password });
 }
 
 export function linkEmail(own: Own, { email, code, password }: EmailCode): Promise<Outcome<unknown>> {
