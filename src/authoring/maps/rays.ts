@@ -43,11 +43,16 @@ export function castRay(ground: RayGround, start: Place, direction: Point, optio
     isBlocked: end !== wanted,
     hits(target, radius) {
       if (!target) return undefined;
-      const offset = offsetOf(placeAt(target, nowMs));
+      const place = placeAt(target, nowMs);
+      const offset = offsetOf(place);
       const along = offset.x * x + offset.y * y;
-      // A round cap at either end would reach through a thin wall.
-      const isBeside = reached > 0 && along >= 0 && along <= reached;
-      return isBeside && Math.abs(offset.x * y - offset.y * x) <= radius ? along : undefined;
+      if (reached === 0 || along < 0) return undefined;
+      if (along <= reached) return Math.abs(offset.x * y - offset.y * x) <= radius ? along : undefined;
+      // An obstacle can end the ray inside a body, before its middle. The body may also stand behind a thin wall.
+      const beyond = lengthOf({ x: offset.x - x * reached, y: offset.y - y * reached });
+      if (end === wanted || !(beyond <= radius)) return undefined;
+      addSteps(STEPS_OF.read * Math.ceil(beyond / metresPerTile));
+      return tiles.reach(end, place, closed, stops) === place ? reached : undefined;
     },
   } satisfies Ray);
 }

@@ -30,6 +30,12 @@ function rangeWorld(apiLevel: 3 | 4) {
         return [Math.round(ray?.metres ?? -1), ray?.isBlocked, ...hits].join();
       },
     ),
+    graze: takes({ row: t.int, hundredths: t.int }, ({ maps }, { row, hundredths }) => {
+      const { placeOf } = maps.get('range');
+      // The ray meets the line x = 4 at a steep angle, a fifth of a tile above the body.
+      const ray = maps.ray(placeOf({ x: 3.9, y: row + 0.1 }), { x: 1, y: 3 }, { metres: 12 });
+      return ray?.hits(placeOf({ x: hundredths / 100, y: row + 0.6 }), 1) !== undefined;
+    }),
     flood({ maps }) {
       for (let count = 0; count < 100_000; count++) maps.ray(maps.get('range').spawn, { x: 1, y: 0 }, { metres: 500 });
     },
@@ -47,6 +53,15 @@ test('a ray stops at each kind of obstacle, and passes water unless it stops wit
   assert.deepEqual([await cast(1), await cast(1, 'steps'), await cast(5)], [free, blocked, free]);
   assert.equal(await cast(5, 'sight', 0), '1,true,true,false,false');
   assert.equal(await cast(5, 'sight', 1), '0,false,false,false,false');
+});
+
+test('a ray that ends at an obstacle hits a body that leans against it, and none behind it', async () => {
+  const { archery } = await (await simulate(rangeWorld(4))).player('ann');
+  await archery.build().orThrow();
+  for (const row of [0, 2, 3, 4]) {
+    const graze = (hundredths: number) => archery.graze({ row, hundredths }).orThrow();
+    assert.deepEqual([await graze(398), await graze(402), await graze(340)], [true, false, false], `row ${row}`);
+  }
 });
 
 test('rays count as steps, have a longest length, and need API level 4', async () => {
