@@ -22,7 +22,7 @@ export async function guess(me: Player<typeof world>, lot: number): Promise<void
 
 export function useScreen(name: string, password: string): unknown {
   const { me, state, error, enter } = useSession(() => connect<typeof world>().enter());
-  const logIn = () => enter(() => connect<typeof world>().enter({ name, password }));
+  const logIn = () => enter(() => connect<typeof world>().logIn({ name, password }));
 
   const gold = useLive(me?.holdings.mine)?.gold;
   const lots = useLiveState(me?.auction.lots);
