@@ -21,7 +21,6 @@ import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
 
 const [GATEWAY, VITE, PROXY] = [6, 95, 96];
 const PING_MS = 150;
-const TILE_PX = 40;
 const EMAIL = 'ann@example.com';
 /** Gives the test the page's player. It also turns WebGL off, because a canvas costs less without a graphics card. */
 const PROBE = `<script>WebGLRenderingContext = undefined</script><script type="module">
@@ -108,7 +107,9 @@ async function hit({ page, middle, own, other }: Player, by: 'click' | 'tap'): P
   await waitUntil('a shot hits', async () => {
     const [from, to] = [await own(), await other()];
     if (to.row.health !== health) return true;
-    const [x, y] = [middle.x + Math.sign(to.x - from.x) * TILE_PX, middle.y];
+    // On a slow machine, the players may have run out of range.
+    if (Math.abs(to.x - from.x) > 10) await page.keyboard.press(to.x > from.x ? 'KeyD' : 'KeyA', { delay: 100 });
+    const [x, y] = [middle.x + Math.sign(to.x - from.x) * 50, middle.y];
     await (by === 'tap' ? page.touchscreen.tap(x, y) : page.mouse.click(x, y));
     return false;
   });
@@ -139,7 +140,7 @@ async function fight(ann: Player, bob: Player): Promise<void> {
   await bob.photograph('phone');
   await hit(ann, 'click');
   await ann.photograph('keyboard');
-  const standing = await bob.own(({ isMoving, row }) => !isMoving && row.health < 5);
+  const standing = await bob.own(({ isMoving }) => !isMoving);
   await bob.page.getByRole('button', { name: 'Dash' }).tap();
   await ann.other(({ x }) => Math.abs(x - standing.x) > 2);
 }
@@ -213,6 +214,7 @@ test(
       await fight(ann, bob);
       assert.ok((await ann.page.evaluate<number>('me().session.pingMs')) >= PING_MS - 30);
       await then(ann, bob);
+      assert.equal(await bob.page.locator('canvas').count(), 1);
       assert.deepEqual([...ann.errors, ...bob.errors], []);
       for (const { page } of [ann, bob]) await page.close();
     };
@@ -237,6 +239,7 @@ test(
       await order(world, { kind: 'kill', nodes: [primary] });
       await until(world, (view) => view.regions.some((each) => each.primary !== primary && !each.isSought));
       assert.equal(await buyMedkit(ann), 10);
+      await bob.other(({ row }) => row.health === 5);
       await hit(bob, 'tap');
       await ann.photograph('failover');
     });

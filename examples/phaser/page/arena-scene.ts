@@ -6,6 +6,9 @@ import { listen } from './controls.ts';
 import { dash, type Me, shoot } from './net.ts';
 import { drawMap, droneView, fighterView, showHit, showShot, TILE_PX } from './shapes.ts';
 
+/** The screen's shorter side shows this many tiles. */
+const TILES_SHOWN = 16;
+
 export class ArenaScene extends Phaser.Scene {
   readonly #me: Me;
   #trackers: Tracker[] = [];
@@ -50,6 +53,7 @@ export class ArenaScene extends Phaser.Scene {
       this.#drawn = { map, tiles: drawMap(this, map) };
     }
     const camera = this.cameras.main.centerOn(point.x * TILE_PX, point.y * TILE_PX);
+    camera.setZoom(Math.min(camera.width, camera.height) / (TILES_SHOWN * TILE_PX));
     const { x, y } = this.input.activePointer;
     const degrees = Phaser.Math.RadToDeg(Math.atan2(y - camera.centerY, x - camera.centerX));
     position.setPose({ aim: (Math.round(degrees) + 360) % 360 });
@@ -60,7 +64,8 @@ export class ArenaScene extends Phaser.Scene {
     const own = this.#me.position.figuresOf('players').find(({ isMe }) => isMe);
     if (!own || performance.now() < this.#dashesAt) return;
     this.#dashesAt = performance.now() + DASH_REST_MS;
-    dash(this.#me, own.facing);
+    const held = this.#direction();
+    dash(this.#me, held.x === 0 && held.y === 0 ? own.facing : held);
   }
 
   // The own beam shows at once, up to the first wall. The world decides what it hits.

@@ -6,7 +6,7 @@ import type world from '../world.ts';
 
 export const TILE_PX = 40;
 const TILE_COLORS = { ground: 0x1d2438, water: 0x1f5687, wall: 0x56628c };
-const LABEL = { fontFamily: 'system-ui, sans-serif', fontSize: 14, align: 'center', wordWrap: { width: 200 } };
+const LABEL = { fontFamily: 'system-ui, sans-serif', fontSize: 14, resolution: 2 };
 
 type Fighter = FigureOf<typeof world, 'arena.fighters'>;
 
