@@ -41,6 +41,12 @@ test('a guest who signs up in a later visit is the same player, and the next sig
   assert.equal(await resultOf(entranceTo(world, device).signUp({ ...ANN, name: 'bob' })), 2);
 });
 
+test("a guest's sign-up ignores a form's further fields, as a new player's does", async () => {
+  const [world, device, form] = [new TinyWorld(), memoryStore(), { ...ANN, confirm: ANN.password }];
+  assert.equal(await resultOf(entranceTo(world, device).enter()), 1);
+  assert.equal(await resultOf(entranceTo(world, device).signUp(form)), 1);
+});
+
 test('a guest who signs up while playing keeps their connection, even if the name is taken', async () => {
   const world = new TinyWorld();
   await resultOf(entranceTo(world).signUp(ANN));
