@@ -2,7 +2,18 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -170,7 +181,11 @@ for (const name of ['bluemarble', 'bluemarble/client', 'bluemarble/raft', 'bluem
   });
 }
 
-test('a studio’s files and the program share one copy of every exported class', () => {
+test('a studio’s files and the program share one copy of every exported class', (t) => {
+  // The hooks need this optional package.
+  const react = join(user, 'node_modules/react');
+  symlinkSync(join(import.meta.dirname, '../../node_modules/react'), react);
+  t.after(() => unlinkSync(react));
   const { exports } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as {
     readonly exports: Readonly<Record<string, unknown>>;
   };

@@ -12,7 +12,7 @@ export const inStays: readonly PlantedFault[] = [
   {
     name: 'stays-are-not-saved',
     what: 'a checkpoint lacks the stays, so a failover loses confirmed moves',
-    changes: [{ file: 'world/maps/plots.ts', from: `, this.stays.rows,`, to: `,` }],
+    changes: [{ file: 'world/maps/plots.ts', from: ` this.stays.rows,\n`, to: `\n` }],
   },
   {
     name: 'player-keeps-their-instance',

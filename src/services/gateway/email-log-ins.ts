@@ -37,7 +37,7 @@ const NOT_NOW: Outcome<never> = { kind: 'unavailable', retryAfterMs: 1_000 };
 type Purpose = CodeRequest['purpose'];
 type Entering = Promise<Outcome<LoggedIn>>;
 
-/** Who asks to be let in. */
+/** The caller who wants to log in. */
 export interface Asker {
   readonly caller: Caller;
   readonly nonce: string;

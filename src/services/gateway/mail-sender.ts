@@ -57,7 +57,7 @@ export class MailSender {
     clock.wakeAt(clock.monotonicMs() + 1, () => this.#try(mail));
   }
 
-  /** What an operator should know; `undefined` while mails go out. */
+  /** Returns a warning for operators, or `undefined` while mails go out. */
   trouble(): string | undefined {
     const { clock, effects, showMail } = this.#o;
     if (showMail !== undefined || effects === undefined) return undefined;

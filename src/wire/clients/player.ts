@@ -140,7 +140,7 @@ export interface PlayerFrame {
   readonly ack?: AckLevel | undefined;
   /** Of a regional query: how old the answer may be, or what it must have seen. */
   readonly bound?: StatedBound | undefined;
-  /** Of a regional command: the sequence of the motion update that has the player's place at the call. */
+  /** A regional command names the motion update that has the player's place at the call. */
   readonly step?: number | undefined;
   /** Of a log-in or registration: what an earlier answer gave out with a place in the line. */
   readonly slip?: string | undefined;

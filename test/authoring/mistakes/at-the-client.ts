@@ -21,7 +21,7 @@ const bid = await me.auction.bid({ lot: 1, gold: 5 });
 // The value is used before anybody has looked how the call ended.
 console.log(bid.value);
 //! Property 'value' does not exist on type 'Outcome<Readonly<{ lot: number; title: string; seller: number; gold: number; bidder: number | null; endsAt: number; }>, "no-such-lot" | "not-enough-gold" | "not-open" | "too-low" | "your-own">'.
-//!   Property 'value' does not exist on type '{ readonly kind: "rejected"; readonly reason: "no-such-lot" | "not-enough-gold" | "not-open" | "too-low" | "your-own"; readonly detail?: string; readonly order?: number; readonly epoch?: number; }'.
+//!   Property 'value' does not exist on type '{ readonly kind: "rejected"; readonly reason: "no-such-lot" | "not-enough-gold" | "not-open" | "too-low" | "your-own"; readonly detail?: string; readonly field?: string; readonly order?: number; readonly epoch?: number; }'.
 
 // The call never refuses for this reason.
 if (bid.kind === 'rejected' && bid.reason === 'to-low') console.log('too low');

@@ -99,7 +99,7 @@ interface TestOptions {
   begins?(): void;
 }
 
-/** Of the project in which the file lies: first its types, then its tests. */
+/** Checks the types of the project that has this file, and then runs its tests. */
 export async function testProject(
   file: string,
   { runsOwnScript = false, begins }: TestOptions = {},
