@@ -2,7 +2,6 @@
 //
 // React needs a global window, so this file has a process of its own.
 import assert from 'node:assert/strict';
-import { createRequire } from 'node:module';
 import test, { type TestContext } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import { feature, t, table, takes, world } from 'bluemarble';
@@ -10,10 +9,10 @@ import { type CallError, connect, type Player } from 'bluemarble/client';
 import { type SessionHook, useLive, useLiveState, usePush, usePushes, useSession } from 'bluemarble/react';
 import { liveStore, sessionStore } from 'bluemarble/stores';
 import { simulate } from 'bluemarble/test';
-import { Window } from 'happy-dom';
 import { act, createElement, type FunctionComponent, StrictMode } from 'react';
 import type { OfferedWorld } from '../client/offered-world.ts';
 import { TinyGateway } from '../client/tiny-gateway.ts';
+import { fetchedPackages } from '../support/fetched-packages.ts';
 
 interface Refresh {
   injectIntoGlobalHook(global: object): void;
@@ -23,12 +22,13 @@ interface Refresh {
 }
 type Me = Player<OfferedWorld>;
 
-const window = new Window();
+const load = fetchedPackages(['happy-dom@21.0.4', 'react-dom@19.3.1', 'react-refresh@0.19.0'], ['react']);
+const window = new (load('happy-dom').Window)();
 Object.assign(globalThis, { window, document: window.document, IS_REACT_ACT_ENVIRONMENT: true });
-const refresh = createRequire(import.meta.url)('react-refresh/runtime') as Refresh;
+const refresh = load('react-refresh/runtime') as Refresh;
 refresh.injectIntoGlobalHook(globalThis);
 // It looks for the window and for Fast Refresh when it loads.
-const { createRoot } = await import('react-dom/client');
+const { createRoot } = load('react-dom/client');
 
 const ANN = { name: 'ann', password: 'a long password' };
 const CALLS = {
@@ -44,7 +44,7 @@ const change = (run: () => unknown): Promise<void> =>
 
 async function mount(context: TestContext, App: FunctionComponent) {
   const element = window.document.createElement('div');
-  const root = createRoot(element as never);
+  const root = createRoot(element);
   const render = (): Promise<void> => change(() => root.render(createElement(StrictMode, null, createElement(App))));
   const unmount = (): Promise<void> => change(() => root.unmount());
   context.after(unmount);

@@ -1,11 +1,23 @@
 // A real SMTP server on loopback, which demands a log-in and keeps the mails that it gets.
 import { once } from 'node:events';
+import type { Server } from 'node:net';
+import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { SMTPServer } from 'smtp-server';
+import { fetchedPackages } from './fetched-packages.ts';
 import { freeBasePort } from './free-base-port.ts';
 import type { Ending } from './players.ts';
 
 export const SMTP_PASSWORD = 'the p@ssword of the mail server';
+
+/** The parts of `smtp-server` that this file uses. */
+interface ServerOptions {
+  readonly secure: boolean;
+  readonly allowInsecureAuth: boolean;
+  readonly disableReverseLookup: boolean;
+  onAuth(logIn: { username: string; password: string }, session: unknown, answer: Answer): void;
+  onData(stream: Readable, session: { envelope: { rcptTo: { address: string }[] } }, answer: Answer): void;
+}
+type Answer = (error: Error | null, result?: object) => void;
 
 export interface ReceivedMail {
   readonly to: readonly string[];
@@ -13,10 +25,13 @@ export interface ReceivedMail {
   readonly text: string;
 }
 
+let load: NodeJS.Require | undefined;
+
 /** With `secure`, it has a certificate that nobody trusts. */
 export async function startSmtpServer(t: Ending, secure = false): Promise<{ url: string; mails: ReceivedMail[] }> {
   const mails: ReceivedMail[] = [];
-  const server = new SMTPServer({
+  load ??= fetchedPackages(['smtp-server@3.21.7']);
+  const server = new (load('smtp-server').SMTPServer as new (options: ServerOptions) => Server)({
     secure,
     allowInsecureAuth: true,
     disableReverseLookup: true,
