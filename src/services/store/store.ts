@@ -318,6 +318,7 @@ function openFolder(
     secret,
     sanctions,
     unlisted: (call) => targets.unlisted(call),
+    takesDecimals: (call) => targets.takesDecimals(call),
   });
   studio?.live?.watch(opening.whileOpen(() => states.become(storeFeatures(featuresNow(setting)))));
   tuning.watched?.(states);

@@ -2,6 +2,8 @@
 //
 // `store.ts` makes one for each copy. A publish can list or retire a stock feature while the node runs. The node's
 // topology doesn't show that.
+import { hasDecimals } from '../../wire/decimals.ts';
+import { formOf } from '../../wire/schema.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
 import { listedWith, unlistedIn } from '../../world/core/world-setup.ts';
@@ -32,6 +34,12 @@ export class TaskTargets {
   unlisted(call: string): string | undefined {
     const [features, name] = [this.#o.features(), featureOf(call)];
     return features.some((each) => each.name === name) ? undefined : listedWith(name, unlistedIn(features))?.name;
+  }
+
+  takesDecimals(call: string): boolean {
+    const name = featureOf(call);
+    const command = this.#o.features().find((each) => each.name === name)?.commands[call.slice(name.length + 1)];
+    return command?.args !== undefined && hasDecimals(formOf(command.args));
   }
 
   /** Whether a stock feature has this command. If its log doesn't know the command, a change of rules is under way. */

@@ -70,8 +70,16 @@ export const errands: ConvergentFeature<OutboxTasks> = convergentFeature({
 /** There is no room for one more: the command that wants it is not done, and may be repeated. */
 export class TooManyTasks extends Error {}
 
-/** A command has an errand for a stock feature that the world doesn't list, so the command is refused. */
-export class UnlistedTarget extends Error {
+/** The target can't take an errand, so the command that has it is refused. The caller gets the message. */
+export class UnfitTarget extends Error {}
+
+export class DecimalTarget extends UnfitTarget {
+  constructor(call: string) {
+    super(`${call} takes a t.decimal, and an errand has none: count its smallest unit in a t.int, as 15 for 0.15`);
+  }
+}
+
+export class UnlistedTarget extends UnfitTarget {
   constructor(feature: string) {
     super(`this call needs the stock feature "${feature}": add \`${feature}\` to \`stock\` in the world file`);
   }

@@ -42,7 +42,7 @@ import type { Command, Surroundings } from '../core/feature.ts';
 import { argsOf, mayAsk, mayCommand, readable, refusal, replyOf, sendable, valueReply } from '../core/replies.ts';
 import { type Attempt, barredBy, mutedBy, type SanctionList } from '../core/sanctions.ts';
 import { LocalLimits } from '../core/step-limits.ts';
-import { TaskOutbox, ERRANDS, TooManyTasks, UnlistedTarget } from './outbox-tasks.ts';
+import { DecimalTarget, ERRANDS, TaskOutbox, TooManyTasks, UnfitTarget, UnlistedTarget } from './outbox-tasks.ts';
 import type { ConvergentFeature, UpdateContext, UpdateEventContext } from './feature.ts';
 import { type Holding, Holdings } from './holdings.ts';
 import { featureAsked, isAboutPlayers, mergedReply } from './personal-rows.ts';
@@ -70,6 +70,8 @@ export interface ConvergentStatesOptions {
   readonly tasksMax?: number;
   /** Returns the stock feature that the world must list for an errand with this call, if it lacks one. */
   readonly unlisted?: (call: string) => string | undefined;
+  /** Whether this command has a decimal among its arguments. It would read an errand's 15 as 0.15. */
+  readonly takesDecimals?: (call: string) => boolean;
   /** Returns the code that features of this name have had, the newest first. Exports and erasures need it for removed ones. */
   readonly formerCode?: (name: string) => Iterable<ConvergentFeature>;
   /** Out of which commands draw chance. Each copy has its own: only one decides a command, and tells the others what changed. */
@@ -362,7 +364,7 @@ export class ConvergentStates implements StateMachine {
       }
       this.#faults.callFailed(command, timeMs);
       this.#o.failed({ log: this.#o.here.name, at: command.call, cause });
-      return refused('faulty-call', index, cause instanceof UnlistedTarget ? cause.message : undefined);
+      return refused('faulty-call', index, cause instanceof UnfitTarget ? cause.message : undefined);
     }
   }
 
@@ -485,6 +487,7 @@ export class ConvergentStates implements StateMachine {
         // An event can't be refused, so its errand waits for the feature.
         const unlisted = mustFit ? undefined : this.#o.unlisted?.(call.name);
         if (unlisted !== undefined) throw new UnlistedTarget(unlisted);
+        if (this.#o.takesDecimals?.(call.name)) throw new DecimalTarget(call.name);
         const all = this.#errands.view as Parameters<TaskOutbox['add']>[0];
         this.#taskOutbox.add(all, call, { args, number: number++, context: by, mustFit });
       },

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { rewardOnce } from '../../../src/feature.ts';
 import { waitingErrands } from '../../../src/host/status/waiting-errands.ts';
-import { crdt, eventTo, feature, t, table, world } from '../../../src/index.ts';
+import { crdt, eventTo, feature, t, table, takes, world } from '../../../src/index.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { rewards } from '../../../src/presets/stock.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
@@ -23,7 +23,7 @@ import {
   serviceQuery,
   serviceValue,
 } from '../../../src/wire/calls/command.ts';
-import { object } from '../../../src/wire/schema.ts';
+import { integer, object } from '../../../src/wire/schema.ts';
 import { pendingTasks } from '../../../src/world/convergent/outbox-tasks.ts';
 import { ConvergentStates } from '../../../src/world/convergent/states.ts';
 import { refusal } from '../../../src/world/core/replies.ts';
@@ -66,19 +66,44 @@ function sending(targets: TaskTargets) {
   return { stores, asks, outbox };
 }
 
-test('a call that asks for a reward is refused until the world lists rewards', () => {
-  const { live, targets } = nodeOf(LACKING);
+function copyOf(own: typeof LISTING) {
+  const { live, targets } = nodeOf(own);
   const states = new ConvergentStates({
-    features: storeFeatures(LACKING),
+    features: storeFeatures(own),
     here: { number: 1_001, name: 'store', otherRegions: [], homeOf: () => undefined },
     failed: () => {},
     unlisted: (call) => targets.unlisted(call),
+    takesDecimals: (call) => targets.takesDecimals(call),
   });
   states.did({ kind: 'life', replica: 7 });
   const win = (index: number) =>
     decodeReply(states.decide(commandOf('raids.win', index), { index, timeMs: 1_000 }).reply);
   const pending = { name: 'errands.pending', shape: pendingTasks };
   const count = () => serviceValue(pending, states.query(serviceQuery(pending, { after: '' }), 0, 1_000))?.count;
+  return { live, win, count };
+}
+
+test('an errand to a command with a decimal is refused, since it would read 15 as 0.15', () => {
+  const pay = { name: 'bank.pay', args: object({ price: integer(0, 99) }) };
+  const paying = feature('convergent', { wins: crdt<ORSet<string>>(ORSet) }).commands({
+    win: ({ errand }) => errand(pay, { price: 15 }),
+  });
+  const outcomes = [t.int, t.decimal(2), t.decimal(2).optional, t.list(t.decimal(1), 4)].map((price) => {
+    const bank = feature('linearizable', {}).commandsBy('service', { pay: takes({ price }, () => null) });
+    const { win, count } = copyOf(world({ raids: paying, bank }, { apiLevel: 4, stock: [] }) as never);
+    const reply = win(1);
+    return [reply.kind === 'rejected' && reply.detail?.startsWith('bank.pay takes a t.decimal'), count()];
+  });
+  assert.deepEqual(outcomes, [
+    [false, 1],
+    [true, 0],
+    [true, 0],
+    [true, 0],
+  ]);
+});
+
+test('a call that asks for a reward is refused until the world lists rewards', () => {
+  const { live, win, count } = copyOf(LACKING);
   const refused = win(1);
   assert.match(refused.kind === 'rejected' ? (refused.detail ?? '') : 'done', /add `rewards` to `stock`/);
   assert.equal(count(), 0);
