@@ -37,14 +37,18 @@ function counterOf(bytesOf: (value: unknown) => number): Counter {
   };
 }
 
-/** An iterator has no size, so the spread gets a list of its values. `quote` names the value in V8's own error. */
+/**
+ * An iterator has no size, so the spread gets a list of its values. `quote` is V8's own error for a value that isn't
+ * iterable. With `%` for the value, V8 has that error only for `undefined` and `null`.
+ */
 function countSpread<Value>(value: Value, quote?: string): Value {
-  if (quote !== undefined && (value === undefined || value === null)) {
-    const error = new TypeError(`${quote} is not iterable (cannot read property ${String(value)})`);
+  const isIterable = Symbol.iterator in Object(value);
+  if (quote !== undefined && (quote.includes('%') ? value === undefined || value === null : !isIterable)) {
+    const error = new TypeError(quote.replace('%', String(value)));
     stackFrom(error, countSpread);
     throw error;
   }
-  if (!isSealed() || !(Symbol.iterator in Object(value))) return value;
+  if (!isSealed() || !isIterable) return value;
   const list = Array.isArray(value) ? value : [...(value as Iterable<unknown>)];
   countKeptBytes(bytesOfListing(list), countSpread);
   return list as Value;

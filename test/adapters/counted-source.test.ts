@@ -277,11 +277,15 @@ test('large values cost steps only from API level 4, and change no result or err
   const noLists =
     `none; (none); list.missing; list.length; list[list.length]; list['no such']; list.slice(1)[20]; this.#own
     list.slice(9).pop(); list.at(0); 'a'.match(/b/); JSON.parse('null'); none?.slice(); none ? list : none
-    list ? list.at(9) : 0; none ?? none; none && [1]; list.length ?? []; none.deep; list.missing()`.split(/[;\n]/);
+    list ? list.at(9) : 0; none ?? none; none && [1]; list.length ?? []; none.deep; list.missing()
+    clans.map(); clans.filter(1).slice(); Object.keys(none); none ?? clans.map(); none || []; list?.[9]; list?.missing; none?.a.b
+    clans.join(); (0, none); \`a\`.length; -1; null; undefined; ({}); new Date(0); !list; list[0 + 9]; list[-1]; (none = none)
+    list ? clans.map() : 0; list ? none ?? none : 0; (() => {})(); (() => {}); new.target; list[list]; Array.from(none)
+    clans.concat(); clans.with()`.split(/[;\n]/);
   const additions = noLists.flatMap((each) =>
     [`...${each}`, `1, ...${each}`, `...${each}, 1`, `...list, ...${each}`].map((all) => `(none) => [].push(${all})`),
   );
-  const source = `const list = [3, 1, 2], clans = { join: () => 9e15, from: (at) => at, repeat: (ms) => ms }
+  const source = `const list = [3, 1, 2], clans = { join: () => 9e15, from: (at) => at, repeat: (ms) => ms, map() {}, concat: () => null, with: () => 5, filter: () => ({ slice() {} }) }
       const cells = Array(1_000).fill(0), grid = { values: () => cells }, pet = { move: () => 0 }
       export function copy() { const seen = grid.values(); return [...new Array(1_000).fill(0)].length + [].concat(list).length }
       export function minified(e){if(e)return 1;else(e||pet).move(1)||(e=2);do(pet).move()||e++;while(0);return[...list,e]}

@@ -26,13 +26,20 @@ export function addedElementsOf(
   const isLast = spread[0] === given.at(-1)?.argument;
   return spread.map(withoutWrappers).flatMap((node): readonly AddedElements[] => {
     const quote = quoteOf(node);
-    if (quote !== undefined && isLast) return [{ node, quote }];
+    if (quote !== undefined && isLast) return [{ node, quote: notIterable(quote, '%') }];
     // V8 quotes no branch. In other spreads, it quotes only calls.
     if (node.consequent && node.alternate) return [{ node: node.consequent }, { node: node.alternate }];
     if (quote !== undefined && node.type !== 'CallExpression') return [{ node }];
     const value = node.operator === '??' || node.operator === '||' ? node.right : node;
-    return value?.type === 'ArrayExpression' || isMade(node) ? [{ node }] : [];
+    if (value?.type === 'ArrayExpression') return [{ node }];
+    // A studio's own `map` or `slice` may return nothing.
+    const called = isMade(node) ? quoteOf(node.callee) : undefined;
+    return called === undefined ? [] : [{ node, quote: notIterable(called, 'Symbol(Symbol.iterator)') }];
   });
+}
+
+function notIterable(quote: string, property: string): string {
+  return `${quote} is not iterable (cannot read property ${property})`;
 }
 
 /** Writes a chain of names, indexes and calls as V8 does. Returns `undefined` for other expressions. */
