@@ -7,6 +7,7 @@
 // 4. A session that is refused again and again gets a place in a reserve. Without it, the players of the nearest gateway
 //    would take each place that comes free.
 // Invariants: a refused command is in no log. A repeat of a waiting command is never refused.
+import { renewedMap } from '../base/renewed-map.ts';
 import { type Sender, sessionOfCommand } from '../wire/calls/senders.ts';
 import type { AckLevel } from '../wire/calls/levels.ts';
 import { type GroupAnswer, overloaded } from '../wire/peers/peer.ts';
@@ -27,6 +28,8 @@ const RESERVE_STEP_MS = 250;
 const RESERVE_MAX = 32;
 /** Callers of one command. A gateway makes at most twelve attempts, so the oldest caller has given up by then. */
 const CALLERS_MAX = 16;
+/** After this many commands, `renewedMap` copies the map of callers. */
+const RENEW_EVERY = 2_048;
 const RETRY_AFTER_MS_MIN = 20;
 const RETRY_AFTER_MS_MAX = 1_000;
 
@@ -63,7 +66,8 @@ export class Admission {
   readonly #reserved: Record<Sender, number> = { player: 0, service: 0, world: 0 };
   readonly #refused = new RefusedSessions();
   /** By session, number and level. */
-  readonly #callers = new Map<string, Answer[]>();
+  #callers = new Map<string, Answer[]>();
+  #entered = 0;
   /** One command at a time is timed. */
   #timed: { readonly command: AdmittedCommand; readonly sinceMs: number } | undefined;
 
@@ -137,6 +141,7 @@ export class Admission {
     };
     this.#admitted[sender] += 1;
     if (isReserved) this.#reserved[sender] += 1;
+    if (++this.#entered % RENEW_EVERY === 0) this.#callers = renewedMap(this.#callers);
     if (key !== undefined) this.#callers.set(key, callers);
     this.#timed ??= { command, sinceMs: this.#o.clock.monotonicMs() };
     return command;

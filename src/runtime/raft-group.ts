@@ -4,6 +4,7 @@
 // turn is there; here is what one group does when its turn comes. Its state is `applied-state.ts`.
 // Invariants: a caller is answered once; `answered` only after the entry is committed, hence durable on a
 // majority, and applied.
+import { renewedMap } from '../base/renewed-map.ts';
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entry, Snapshot } from '../protocols/raft/messages.ts';
@@ -59,7 +60,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   readonly #admission: Admission;
   readonly #nextRound: NextRound;
   readonly #confirmedReads: ConfirmedReads;
-  readonly #proposals: Map<number, Proposal> = new Map();
+  #proposals: Map<number, Proposal> = new Map();
   readonly #bursts: ApplyBursts;
   readonly #reads: Map<number, { readonly request: Uint8Array; readonly answer: Answer }> = new Map();
   /** Confirmed reads, by the index that must be applied first, in rising order. */
@@ -205,6 +206,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
 
   /** Time passed: the leader enters it into the log where the state has waited for it. */
   tick(nowMs: number): void {
+    this.#proposals = renewedMap(this.#proposals);
     this.node.tick(nowMs);
     if (!this.isLeader) return;
     this.changeRules();

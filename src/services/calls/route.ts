@@ -14,6 +14,7 @@
 // 7. If a member names a leader that this node has no link to, that member forwards the ask (`forwarding.ts`).
 // Invariant: `unavailable` means that the receiver of every attempt has refused it. An attempt without an answer may have
 // happened, and then the ask ends as `uncertain`.
+import { renewedMap } from '../../base/renewed-map.ts';
 import { ByteReader } from '../../base/bytes.ts';
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -132,7 +133,7 @@ export class Route {
   /** Stands for every log that the node doesn't know. */
   readonly #unknown: LogMembers;
   readonly #windows = new Map<number, AskWindow<Ask>>();
-  readonly #open = new Map<number, OpenAsk>();
+  #open = new Map<number, OpenAsk>();
   readonly #hanging: HangingQueries;
   #nextNumber: number;
   #nextSweep: { readonly atMs: number; readonly cancel: () => void } | undefined;
@@ -436,6 +437,7 @@ export class Route {
 
   #sweep(nowMs: number): void {
     this.#nextSweep = undefined;
+    this.#open = renewedMap(this.#open);
     this.#open.forEach((open) => {
       if (nowMs >= open.endsAtMs || isHopeless(open, nowMs)) return this.#expire(open);
       if (nowMs >= open.againAtMs) this.#again(open, nowMs);
