@@ -14,7 +14,7 @@ interface PageOptions {
   /** The words after `bluemarble dev`. */
   readonly words: readonly string[];
   readonly data: string;
-  /** Of a world that runs elsewhere. */
+  /** Set it if the world runs elsewhere. */
   readonly address: string | undefined;
 }
 

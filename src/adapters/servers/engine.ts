@@ -1,4 +1,4 @@
-// What is known of each kind of server that `bluemarble world engines up` can start.
+// Describes each kind of server that `bluemarble world engines up` can start.
 
 import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -90,7 +90,7 @@ export class RunningFeatures {
     return new RunningFeatures(this.all, disabled, this.#isFounded);
   }
 
-  /** What the log has emitted and taken. */
+  /** It holds the events that the log has emitted and taken. */
   get events(): EventState {
     invariant(this.#events !== undefined, 'a feature that emits events says so');
     return this.#events.state as EventState;
