@@ -15,7 +15,7 @@ export function showLadder(game: Game): void {
     return element('div', player === session.player ? 'row own' : 'row', ...cells, `${points} XP`);
   };
   const draw = () => {
-    const days = Math.ceil(((best.value?.endsAt ?? 0) - Date.now()) / DAY_MS);
+    const days = Math.ceil(((best.value?.endsAt ?? 0) - session.now) / DAY_MS);
     const end = days > 1 ? `in ${days} days` : 'within a day';
     part('season').textContent = `The season ends ${end}. Its best three win gold.`;
     fill(part('best'), ...(best.value?.rows ?? []).map(rowOf));

@@ -1,14 +1,14 @@
 // The hero's blows, flasks and loot. The page only asks for them: the server checks and decides each one.
-import { distance } from '../art/land.ts';
+import { distance, type Point } from '../art/land.ts';
 import { GOLD, LIME } from '../art/palette.ts';
 import type { Actor, Drop } from '../view/scene.ts';
 import type { Game } from './game.ts';
 import { showBlow } from './sight.ts';
 
-/** The reaches are shorter than in `rules/combat.ts`, because the server sees each step a moment later. */
+/** The reaches are shorter than in `rules/combat.ts`, because a monster walks on while the call travels. */
 export const SKILLS = { strike: { tiles: 1.5, cooldownMs: 850 }, bolt: { tiles: 7, cooldownMs: 3_050 } };
 export type Skill = keyof typeof SKILLS;
-const PICK_TILES = { walking: 1.2, standing: 1.9 };
+const PICK_TILES = 1.9;
 /** Loot lies there for this long before the hero picks it up, so that the player sees it fall. */
 const ADMIRE_MS = 900;
 const RETRY_MS = 250;
@@ -24,8 +24,12 @@ export class Fighter {
   }
 
   canReach(foe: Actor, skill: Skill): boolean {
+    return this.#reaches(foe, SKILLS[skill].tiles);
+  }
+
+  #reaches(point: Point, tiles: number): boolean {
     const { me, scene } = this.#game;
-    return distance(scene.self, foe) <= SKILLS[skill].tiles && me.position.map?.canSee(scene.self, foe) === true;
+    return distance(scene.self, point) <= tiles && me.position.map?.canSee(scene.self, point) === true;
   }
 
   isReady(skill: Skill): boolean {
@@ -50,12 +54,11 @@ export class Fighter {
 
   /** Tries each of the hero's own drops once, when they come near it. */
   gather(): void {
-    const { drops, self } = this.#game.scene;
+    const { drops } = this.#game.scene;
     for (const id of this.#tried) if (!drops.has(id)) this.#tried.delete(id);
-    const reach = PICK_TILES[performance.now() - self.movedMs < RETRY_MS ? 'walking' : 'standing'];
     for (const drop of drops.values()) {
       const isDue = drop.isMine && !this.#tried.has(drop.id) && performance.now() - drop.fellMs > ADMIRE_MS;
-      if (isDue && distance(self, drop) < reach) void this.pick(drop);
+      if (isDue && this.#reaches(drop, PICK_TILES)) void this.pick(drop);
     }
   }
 

@@ -18,7 +18,7 @@ export function heightOf({ kind }: Actor): number {
 }
 
 export function drawActor(pen: CanvasRenderingContext2D, actor: Actor, nowMs: number): void {
-  const isWalking = nowMs - actor.movedMs < 120;
+  const { isWalking } = actor;
   const strike = (nowMs - actor.struckMs) / STRIKE_MS;
   const lunge = strike < 1 ? Math.round(Math.sin(strike * Math.PI) * (actor.kind === 'hero' ? 3 : 7)) : 0;
   const frame = Math.floor(nowMs / (isWalking ? 120 : 240) + actor.id) % 4;

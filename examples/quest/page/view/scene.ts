@@ -1,4 +1,5 @@
 // Everything that the stage draws. `play/sight.ts` keeps it in step with the server.
+import type { Figure } from 'bluemarble/client';
 import type { Land, Point } from '../art/land.ts';
 import { Effects } from './effects.ts';
 
@@ -12,6 +13,8 @@ export class Actor {
   readonly kind: string;
   x: number;
   y: number;
+  /** `elbow-room.ts` has added this many tiles to `x`. */
+  aside = 0;
   name = '';
   level = 0;
   hp = 0;
@@ -24,7 +27,7 @@ export class Actor {
   struckAt: number | undefined;
   facesLeft = false;
   facesAway = false;
-  movedMs = NEVER;
+  isWalking = false;
   struckMs = NEVER;
   woundedMs = NEVER;
   /** When the boss began to wind up. */
@@ -42,17 +45,12 @@ export class Actor {
     return this.hp === 0 && this.maxHp > 0;
   }
 
-  /** Goes `share` of the way to a point. A long way is a jump. */
-  approach({ x, y }: Point, share: number): void {
-    const [dx, dy] = [x - this.x, y - this.y];
-    const way = Math.hypot(dx, dy);
-    if (way > 0.02) {
-      this.movedMs = performance.now();
-      this.facesAway = dy < -Math.abs(dx) * 1.2;
-      if (Math.abs(dx) > way / 4) this.facesLeft = dx < 0;
-    }
-    this.x += dx * (way > 4 ? 1 : share);
-    this.y += dy * (way > 4 ? 1 : share);
+  /** An actor who stands keeps facing their last foe. */
+  follow({ x, y, facing, isMoving }: Pick<Figure, 'x' | 'y' | 'facing' | 'isMoving'>): void {
+    Object.assign(this, { x, y, isWalking: isMoving });
+    if (!isMoving) return;
+    this.facesAway = facing.y < -Math.abs(facing.x) * 1.2;
+    if (Math.abs(facing.x) > 0.25) this.facesLeft = facing.x < 0;
   }
 
   strike(foe: Point): void {
