@@ -406,8 +406,11 @@ export interface DiskFile {
 
 /** The port for password hashes and signatures. This work is too slow or too secret for deterministic code. */
 export interface Secrets {
-  /** Returns a memory-hard hash of a password. The hash includes its salt and parameters. */
-  hashPassword(password: string): Promise<Uint8Array>;
+  /**
+   * Returns a memory-hard hash of a password. The hash includes its salt and parameters. The salt is random, or follows
+   * from `seed`, which must be an unguessable secret. The same password and seed give the same bytes.
+   */
+  hashPassword(password: string, seed?: string): Promise<Uint8Array>;
   /** Returns whether a password matches a hash from `hashPassword`. */
   verifyPassword(password: string, hash: Uint8Array): Promise<boolean>;
   /** Returns a short signature that only holders of the world's key can make. */

@@ -28,6 +28,13 @@ test('two hashes of one password differ, and other keys can verify them', async 
   assert.equal(await others.verifyPassword('correct horse', first), true);
 });
 
+test('a seed fixes the salt, so only the same password and seed give the same hash', async () => {
+  const hash = await secrets.hashPassword('correct horse', 'a code');
+  assert.deepEqual(await openSecrets(new Uint8Array(32)).hashPassword('correct horse', 'a code'), hash);
+  assert.notDeepEqual(await secrets.hashPassword('correct horse', 'another code'), hash);
+  assert.equal(await secrets.verifyPassword('correct horse', hash), true);
+});
+
 test('a password is the same however a device composes its accents', async () => {
   const hash = await secrets.hashPassword('caf\u00e9 caf\u00e9');
   assert.equal(await secrets.verifyPassword('cafe\u0301 cafe\u0301', hash), true);

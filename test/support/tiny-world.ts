@@ -57,8 +57,8 @@ export function plainSecrets(): Secrets {
       ),
     );
   return {
-    hashPassword: (password) => Promise.resolve(encoder.encode(password)),
-    verifyPassword: (password, hash) => Promise.resolve(String(encoder.encode(password)) === String(hash)),
+    hashPassword: (password, seed) => Promise.resolve(encoder.encode(seed === undefined ? password : `${password}\0${seed}`)),
+    verifyPassword: (password, hash) => Promise.resolve(new TextDecoder().decode(hash).split('\0')[0] === password),
     sign,
     verify: (bytes, tag) => String(sign(bytes)) === String(tag),
     digest: (text) => text.slice(0, 43).padEnd(43, '-'),

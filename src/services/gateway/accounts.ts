@@ -302,7 +302,8 @@ export class Accounts {
       async (turn) => {
         const known = await this.#log.ask('proofs.account', readAccount, { player });
         if (known.kind !== 'done') return known.kind === 'rejected' ? rejected('wrong-code') : known;
-        turn.credential ??= await this.#o.secrets.hashPassword(password);
+        // The code seeds the salt, so the stored hash proves which code has set the password.
+        turn.credential ??= await this.#o.secrets.hashPassword(password, code.code);
         const asked = {
           player,
           code: this.#o.secrets.digest(code.code),
@@ -314,7 +315,7 @@ export class Accounts {
         const isLate =
           used.kind === 'rejected' &&
           used.reason === 'wrong-code' &&
-          (await this.#o.secrets.verifyPassword(password, known.value.credential));
+          isEqual(turn.credential, known.value.credential);
         // The answer to the first attempt was lost, and the code is used up.
         return isLate ? this.#log.openByPassword(known.value, device) : this.#log.withToken(used, device !== null);
       },

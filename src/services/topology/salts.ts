@@ -48,7 +48,7 @@ export function renewedSalts(now: Salts | undefined, ended: readonly Forgeable[]
 /** Returns the secrets for tokens and for proofs of log-ins. They follow the topology. */
 export function logInSecrets(secrets: Secrets, salts: () => Salts | undefined): Secrets {
   return {
-    hashPassword: (password) => secrets.hashPassword(password),
+    hashPassword: (password, seed) => secrets.hashPassword(password, seed),
     verifyPassword: (password, hash) => secrets.verifyPassword(password, hash),
     digest: (text) => secrets.digest(text),
     sign: (bytes) => salted(secrets, salts()?.tokens).sign(bytes),

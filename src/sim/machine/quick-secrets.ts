@@ -8,11 +8,13 @@ import type { Secrets } from '../../runtime/ports.ts';
 
 /** Each key gives eight bytes, so a hash is as long as a SHA-256. */
 const KEYS: readonly Uint8Array[] = [1, 2, 3, 4].map((byte) => new Uint8Array(KEY_BYTES).fill(byte));
+const HASH_BYTES = 32;
 const TAG_BYTES = 16;
 
 export const quickSecrets: Secrets = {
-  hashPassword: (password) => Promise.resolve(hashOfText(password)),
-  verifyPassword: (password, hash) => Promise.resolve(isEqual(hashOfText(password), hash)),
+  hashPassword: (password, seed) =>
+    Promise.resolve(Uint8Array.of(...hashOfText(password), ...(seed === undefined ? [] : hashOfText(seed)))),
+  verifyPassword: (password, hash) => Promise.resolve(isEqual(hashOfText(password), hash.subarray(0, HASH_BYTES))),
   sign: (bytes) => tagOf(bytes),
   verify: (bytes, tag) => isEqual(tagOf(bytes), tag),
   digest: (text) => toBase64Url(hashOfText(text)),

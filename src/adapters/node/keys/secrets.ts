@@ -27,6 +27,8 @@ const RUNNING_MAX = 2;
 const SIGNATURE_BYTES = 16;
 /** Keeps these signatures apart from everything else that the world's key proves. */
 const SIGNATURE_DOMAIN = 'bluemarble signature 1\0';
+/** Keeps a salt apart from the stored digest of its seed. */
+const SALT_DOMAIN = 'bluemarble salt 1\0';
 
 interface Cost {
   readonly memoryKib: number;
@@ -42,8 +44,11 @@ export function openSecrets(key: Uint8Array): Secrets {
   const line = new Line(RUNNING_MAX);
   const staff = staffHalfOf(key);
   return {
-    async hashPassword(password) {
-      const salt = randomFillSync(new Uint8Array(SALT_BYTES));
+    async hashPassword(password, seed) {
+      const salt =
+        seed === undefined
+          ? randomFillSync(new Uint8Array(SALT_BYTES))
+          : hash('sha256', SALT_DOMAIN + seed, 'buffer').subarray(0, SALT_BYTES);
       const tag = await line.run(() => argon2id(password, salt, COST));
       return new ByteWriter(HASH_BYTES)
         .u8(FORMAT_ARGON2ID)
