@@ -134,6 +134,11 @@ export class Client {
     return this.#connection.worldClock.now;
   }
 
+  /** The world's time that the screen shows. */
+  get seenAt(): number {
+    return this.#connection.worldClock.shownMs;
+  }
+
   /** The usual time of a round trip to the gateway. */
   get pingMs(): number {
     return this.#connection.worldClock.pingMs;

@@ -30,7 +30,8 @@ import { MAP_PUSH, NEEDS_LAYERS } from '../wire/space/map-calls.ts';
 import { type Entered, enter } from '../wire/space/position-calls.ts';
 import { type Correction, decodeServerMotion, type ServerMotion } from '../wire/space/motion.ts';
 import { POSES } from '../wire/space/poses.ts';
-import { decodeThings, type SeenThing, THINGS } from '../wire/space/things.ts';
+import { PAST_MS, ShownPast } from '../wire/space/shown-past.ts';
+import { type SeenThing, THINGS } from '../wire/space/things.ts';
 import { CROSSED_PUSH } from '../wire/clients/player.ts';
 
 const TIMER_MS_MAX = 60_000;
@@ -153,7 +154,20 @@ export class Connection {
     const place = isOnMap && map === undefined ? undefined : this.stay.glide(this.#nowMs);
     const { others, things } = this;
     const [poses, pose] = [this.#things.poses, this.ownPose.pose];
-    return { nowMs: this.#nowMs, player: this.#player, place, map, others, things, poses, pose };
+    const playersPast = (this.#others.past ??= new ShownPast(PAST_MS));
+    const thingsPast = (this.#things.past ??= new ShownPast(PAST_MS));
+    return {
+      nowMs: this.#nowMs,
+      player: this.#player,
+      place,
+      map,
+      others,
+      things,
+      playersPast,
+      thingsPast,
+      poses,
+      pose,
+    };
   }
 
   wantThings(): void {
@@ -412,6 +426,7 @@ export class Connection {
       this.ownPose.set(undefined);
     }
     this.#player = this.session.player;
+    this.#things.linked();
     if (this.#wantsThings) this.#askForThings();
     this.#enterAgain();
     this.#releaseRegional();
@@ -438,7 +453,7 @@ export class Connection {
     let motion: ServerMotion;
     try {
       if (bytes[0] === THINGS)
-        return this.#isOut ? undefined : this.#tellThings(this.#things.saw(decodeThings(bytes, this.#nowMs)));
+        return this.#isOut ? undefined : this.#tellThings(this.#things.received(bytes, this.#nowMs));
       motion = decodeServerMotion(bytes);
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;

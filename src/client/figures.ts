@@ -1,14 +1,17 @@
 // Joins the players and things in sight into one list of figures, with positions for drawing.
 //
 // `client.ts` owns one, and `typed-figures.ts` gives it the world's types. It works only while a game reads it.
-import type { Seen } from './motion.ts';
+import { type Seen, untilObstacle } from './motion.ts';
 import type { PlayerMap } from './player-map.ts';
-import { plus, type Smoothed, smoothed, stepped } from './smoothing.ts';
+import { headed, type Heading, minus, stepped } from './headings.ts';
 import type { Velocity } from '../base/dead-reckoning.ts';
 import { cosine, MM_PER_UNIT, normalLon } from '../base/earth.ts';
 import type { Point } from '../base/tile-grid.ts';
+import type { Walls } from '../base/tile-map.ts';
 import type { Place } from '../wire/calls/calls.ts';
+import type { ShownPast } from '../wire/space/shown-past.ts';
 import type { SeenThing } from '../wire/space/things.ts';
+import { placeAt, type Spot } from '../wire/spot.ts';
 
 /** No table has this name, because it has no dot. */
 export const PLAYERS = 'players';
@@ -58,34 +61,41 @@ export interface Surroundings {
   readonly player: number;
   /** It's `undefined` while the player isn't in the world, and while a map loads. */
   readonly place: Place | undefined;
-  readonly map: (Ground & { holds(place: Place): boolean }) | undefined;
+  readonly map:
+    | (Ground & Walls & { readonly news: { readonly speed: number }; holds(place: Place): boolean })
+    | undefined;
   readonly others: ReadonlyMap<number, Seen>;
   readonly things: ReadonlyMap<number, SeenThing>;
+  readonly playersPast: ShownPast<number>;
+  readonly thingsPast: ShownPast<number>;
   /** By player. The own one is `pose`, because it shows at once. */
   readonly poses: ReadonlyMap<unknown, Row>;
   readonly pose: Row | undefined;
 }
 
-type Ground = Pick<PlayerMap, 'pointOf' | 'placeOf' | 'speed'>;
+type Ground = Pick<PlayerMap, 'pointOf'>;
 type Identity = Omit<Figure, keyof Point | 'place' | 'facing' | 'isMoving'>;
 
 export class Figures {
-  readonly #smoothed = new Map<string, Smoothed>();
+  readonly #headings = new Map<string, Heading>();
   #earth: Ground | undefined;
 
   /** Without `of`, it returns all players and things. The rows of `playerTables` move with their players. */
   list(around: Surroundings, playerTables: readonly string[], of: string | undefined): readonly Figure[] {
     const { nowMs, place, map } = around;
-    for (const [id, { atMs }] of this.#smoothed) if (nowMs - atMs > FORGET_MS) this.#smoothed.delete(id);
+    for (const [id, { atMs }] of this.#headings) if (nowMs - atMs > FORGET_MS) this.#headings.delete(id);
     if (place === undefined) return [];
     const ground = map ?? this.#earthAround(place);
+    const view = { atMs: nowMs, metresPerSecond: map?.news.speed ?? EARTH_SPEED };
+    const walled = { ...view, predict: (spot: Spot, atMs: number) => untilObstacle(map, spot, placeAt(spot, atMs)) };
     const figures: Figure[] = [];
     const rowsOf = new Map<unknown, Record<string, Row>>();
     for (const { thing, of: table, key, row, place: at } of around.things.values()) {
       if (playerTables.includes(table)) rowsOf.set(key, { ...rowsOf.get(key), [table]: row });
       else if ((of ?? table) === table && map?.holds(at) !== false) {
         const identity = { id: `thing ${thing}`, of: table, key, row, ...NO_PLAYER };
-        figures.push(this.#figure(identity, { ...STANDING, ...at.way, ...at }, ground, nowMs));
+        const shown = around.thingsPast.shownAt(thing, view) ?? at;
+        figures.push(this.#figure(identity, { ...STANDING, ...at.way, ...shown }, ground, nowMs));
       }
     }
     for (const [player, seen] of [[around.player, { ...place, ...STANDING }] as const, ...around.others]) {
@@ -95,19 +105,18 @@ export class Figures {
       const isMe = player === around.player;
       const pose = isMe ? around.pose : around.poses.get(player);
       const identity = { id: `player ${player}`, of: of ?? PLAYERS, key: player, row, player, isMe, rows, pose };
-      figures.push(this.#figure(identity, seen, ground, nowMs));
+      const shown = isMe ? undefined : around.playersPast.shownAt(player, walled);
+      figures.push(this.#figure(identity, { ...seen, ...shown }, ground, nowMs));
     }
     return figures;
   }
 
   #figure(identity: Identity, at: Place & Velocity, ground: Ground, atMs: number): Figure {
     const point = ground.pointOf(at);
-    const velocity = plus(ground.pointOf({ lat: at.lat + at.north, lon: at.lon + at.east }), point, -1);
-    const [last, course] = [this.#smoothed.get(identity.id), { point, velocity, atMs }];
-    const next = identity.isMe ? stepped(last, course) : smoothed(last, course, ground.speed);
-    this.#smoothed.set(identity.id, next);
-    const drawn = plus(point, next.error);
-    return { ...identity, ...drawn, place: ground.placeOf(drawn), facing: next.facing, isMoving: next.isMoving };
+    const velocity = minus(ground.pointOf({ lat: at.lat + at.north, lon: at.lon + at.east }), point);
+    const next = (identity.isMe ? stepped : headed)(this.#headings.get(identity.id), { point, velocity, atMs });
+    this.#headings.set(identity.id, next);
+    return { ...identity, ...point, place: { lat: at.lat, lon: at.lon }, facing: next.facing, isMoving: next.isMoving };
   }
 
   #earthAround(place: Place): Ground {
@@ -121,9 +130,7 @@ function groundAround({ lat, lon }: Place): Ground {
   const north = MM_PER_UNIT / 1_000;
   const east = north * cosine(lat) || north;
   return {
-    speed: EARTH_SPEED,
     pointOf: (place) => ({ x: normalLon(place.lon - lon) * east, y: (lat - place.lat) * north }),
-    placeOf: ({ x, y }) => ({ lat: Math.round(lat - y / north), lon: normalLon(Math.round(lon + x / east)) }),
   };
 }
 

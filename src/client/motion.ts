@@ -25,6 +25,7 @@ import {
   HEARTBEAT_MS,
   VANISHED,
 } from '../wire/space/motion.ts';
+import { notedAtMs, type ShownPast, spotOf } from '../wire/space/shown-past.ts';
 
 const SEQUENCE_END: number = 2 ** 32;
 /** Of a player who is moved more seldom than this, nobody can say whether he walks or leaps. */
@@ -264,6 +265,8 @@ export interface Seen extends Place, Velocity {
 
 /** The other players in sight; whoever was not heard of for 3 s went out of it. */
 export class Others {
+  /** It's absent until the game reads figures. */
+  past: ShownPast<number> | undefined;
   readonly #told = new Map<number, Track & { readonly seenAtMs: number }>();
   #clock = new RemoteClock();
 
@@ -284,7 +287,7 @@ export class Others {
     const atMs = this.#clock.localMs(stampMs, nowMs);
     for (const { player, lat, lon, north, east } of avatars) {
       if (lat === VANISHED.lat && north === VANISHED.north) this.#told.delete(player);
-      else if (player !== self) this.#told.set(player, { lat, lon, north, east, atMs, seenAtMs: nowMs });
+      else if (player !== self) this.#put(player, { lat, lon, north, east, atMs, seenAtMs: nowMs });
     }
     return atMs;
   }
@@ -298,14 +301,25 @@ export class Others {
     }
     return seen;
   }
+
+  #put(player: number, told: Track & Seen): void {
+    const former = this.past && this.#told.get(player);
+    if (former === undefined) this.past?.forget(player);
+    else this.past?.note(player, spotOf(former), spotOf(told), notedAtMs(told.atMs, told.seenAtMs));
+    this.#told.set(player, told);
+  }
+}
+
+/** Returns the predicted place, or the last one before an obstacle on the way there. */
+export function untilObstacle(walls: Walls | undefined, from: Place, to: Place): Place {
+  return walls === undefined || canStep(walls, from, to) ? to : walls.tiles.reach(from, to, walls.closed);
 }
 
 function seenAt(told: Track & Seen, nowMs: number, walls: Walls | undefined): Seen {
   const { north, east, seenAtMs } = told;
   const seen = { lat: latAt(told, nowMs), lon: lonAt(told, nowMs), north, east, seenAtMs };
-  if (walls === undefined || canStep(walls, told, seen)) return seen;
-  const { lat, lon } = walls.tiles.reach(told, seen, walls.closed);
-  return { lat, lon, ...STANDING, seenAtMs };
+  const end = untilObstacle(walls, told, seen);
+  return end === seen ? seen : { lat: end.lat, lon: end.lon, ...STANDING, seenAtMs };
 }
 
 function canStep({ tiles, closed }: Walls, from: Place, to: Place): boolean {

@@ -323,7 +323,7 @@ export function positionOf(client: Client, carrier: Carrier): Position {
     dash: (direction, options) => client.dash(direction, options),
     boost: (times) => client.boost(times),
     get seenAt() {
-      return Math.round(client.now - client.pingMs / 2);
+      return client.seenAt;
     },
     get map() {
       return client.map;

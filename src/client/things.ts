@@ -2,10 +2,12 @@
 //
 // `connection.ts` hands in each frame, and tells the game what has changed. Pure.
 // Invariant: a thing keeps its number here over links and gateways, for as long as it is in sight.
+import { RemoteClock } from '../base/dead-reckoning.ts';
 import type { Point } from '../base/tile-grid.ts';
 import { POSES } from '../wire/space/poses.ts';
+import { notedAtMs, type ShownPast } from '../wire/space/shown-past.ts';
 import { isSameSpot, spotFrom } from '../wire/spot.ts';
-import type { SeenThing, ThingsFrame } from '../wire/space/things.ts';
+import { decodeThings, type SeenThing, type ThingsFrame } from '../wire/space/things.ts';
 
 /** Reports that a thing came into sight, changed, or went out of sight. */
 export interface ThingChange {
@@ -18,6 +20,8 @@ export interface ThingChange {
 }
 
 export class ThingsInSight {
+  /** It's absent until the game reads figures. */
+  past: ShownPast<number> | undefined;
   /** By the numbers of this client. */
   readonly #things = new Map<number, SeenThing>();
   /** The same by those of the gateway. */
@@ -25,6 +29,9 @@ export class ThingsInSight {
   /** All that is in sight, of which only a part has come. */
   #coming: Map<number, SeenThing> | undefined;
   #last = 0;
+  #clock = new RemoteClock();
+  /** The changes of the last frame count from this time. */
+  #notedAtMs = 0;
 
   /** Where they are by then. */
   at(nowMs: number): ReadonlyMap<number, SeenThing> {
@@ -37,6 +44,21 @@ export class ThingsInSight {
   /** Poses travel as things, but a game never gets them as things. The keys are players. */
   get poses(): ReadonlyMap<unknown, SeenThing['row']> {
     return new Map([...this.#things.values()].filter(({ of }) => of === POSES).map(({ key, row }) => [key, row]));
+  }
+
+  /** A new link may lead to another gateway, which has a clock of its own. */
+  linked(): void {
+    this.#clock = new RemoteClock();
+  }
+
+  /** Ways begin when their frame was sent, so jitter doesn't shift them. */
+  received(bytes: Uint8Array, nowMs: number): readonly ThingChange[] {
+    const frame = decodeThings(bytes, (stampMs) => {
+      const sentAtMs = this.#clock.localMs(stampMs, nowMs);
+      this.#notedAtMs = notedAtMs(sentAtMs, nowMs);
+      return sentAtMs;
+    });
+    return this.saw(frame);
   }
 
   saw({ isAll, isMore, things, moved, gone }: ThingsFrame): readonly ThingChange[] {
@@ -87,6 +109,8 @@ export class ThingsInSight {
     const former = this.#things.get(number);
     if (known === undefined) this.#numbers.set(given.thing, number);
     this.#things.set(number, thing);
+    if (this.past && former && !isSameSpot(former.place, thing.place))
+      this.past.note(number, former.place, thing.place, this.#notedAtMs);
     if (former === undefined) changes.push({ kind: 'came', thing });
     else if (!isSame(former, thing)) changes.push({ kind: 'changed', thing });
   }

@@ -48,6 +48,12 @@ export class WorldClock {
     return this.#lastMs;
   }
 
+  /** Screens show the world as the fastest frames bring it. So only the way back counts, and no half of a trip. */
+  get shownMs(): number {
+    const aheadMs = Math.max(...this.#sorted().map((sample) => sample.aheadMs - sample.tripMs / 2));
+    return aheadMs === -Infinity ? this.now : Math.round(this.#link.clock.nowMs() + aheadMs);
+  }
+
   get pingMs(): number {
     const samples = this.#sorted();
     return Math.round(samples[samples.length >> 1]?.tripMs ?? 0);

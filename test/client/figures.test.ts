@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { smoothed } from '../../src/client/smoothing.ts';
+import { ThingsInSight } from '../../src/client/things.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
+import { PAST_MS, ShownPast } from '../../src/wire/space/shown-past.ts';
+import { encodeThings } from '../../src/wire/space/things.ts';
+import type { Spot } from '../../src/wire/spot.ts';
 import world from '../support/arena-world.ts';
 
 const FRAME_MS = 16;
@@ -97,11 +100,26 @@ test("a session has the world's time and its ping, also after the world's clocks
   }
 });
 
-test('a teleport shows at once, and a figure that stops between two frames does not overshoot', () => {
-  const runner = smoothed(undefined, { point: { x: 0, y: 0 }, velocity: { x: 6, y: 0 }, atMs: 0 }, 6);
-  const errorAt = (x: number): number =>
-    Math.abs(smoothed(runner, { point: { x, y: 0 }, velocity: { x: 0, y: 0 }, atMs: 100 }, 6).error.x);
-  assert.equal(errorAt(20), 0);
-  assert.ok(errorAt(0.2) < 1e-9);
-  assert.ok(errorAt(-2) > 0.5);
+/** Returns the longitudes at which a screen shows a wolf at these times. Its second frame is sent at 1,000 ms. */
+function wolfAt(timesMs: readonly number[], next: Spot, lateMs: number = 0): readonly (number | undefined)[] {
+  const things = new ThingsInSight();
+  const past = (things.past = new ShownPast(PAST_MS));
+  const receive = (place: Spot, sentMs: number, arrivedMs: number): void => {
+    const put = [{ number: 1, thing: { of: 'wilds.wolves', key: '1', row: '{}', place } }];
+    for (const frame of encodeThings({ isAll: false, put, gone: [] }, sentMs)) things.received(frame, arrivedMs);
+  };
+  receive({ lat: 0, lon: 0, way: { north: 0, east: 500, since: 0, until: 5_000 } }, 0, 0);
+  receive(next, 1_000, 1_000 + lateMs);
+  return timesMs.map((atMs) => past.shownAt(1, { atMs, metresPerSecond: 6 })?.lon);
+}
+
+test('jitter of up to 30 ms changes nothing on a screen, and later news makes no figure leap', () => {
+  const turned = { lat: 0, lon: 450, way: { north: 0, east: -500, since: 900, until: 5_000 } };
+  for (const lateMs of [0, 13, 30]) assert.deepEqual(wolfAt([1_030, 1_150], turned, lateMs), [515, 373]);
+  assert.deepEqual(wolfAt([1_200], turned, 200), [600]);
+});
+
+test('a teleport shows at once, and a shorter jump fades', () => {
+  assert.deepEqual(wolfAt([1_000, 1_150], { lat: 0, lon: 2_000 }), [2_000, 2_000]);
+  assert.deepEqual(wolfAt([1_000, 1_150], { lat: 0, lon: 415 }), [500, 452]);
 });

@@ -11,13 +11,13 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { POSES } from '../../wire/space/poses.ts';
 import type { SharedFrame, SpaceMessage } from '../../wire/space/space.ts';
-import { encodeThings, type Thing, thingId } from '../../wire/space/things.ts';
-import { isSameSpot } from '../../wire/spot.ts';
+import { type CellNews, encodeThings, type Thing, thingId } from '../../wire/space/things.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/hooks/shown-rows.ts';
 import { nearestFirst, type SceneFrames } from '../../world/space/nearest-frames.ts';
 import type { PlayerAudience, SightCheck } from '../../wire/space/audiences.ts';
 import { Scenes } from '../../world/space/scenes.ts';
-import { ShownPast, type View } from '../../world/space/shown-past.ts';
+import type { View } from '../../wire/space/shown-past.ts';
+import { ThingsPast } from '../../world/space/things-past.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import type { Territory } from '../../world/space/territory.ts';
 import { Things, isPublic } from '../../world/space/things.ts';
@@ -33,8 +33,6 @@ const SHOW_MS = 100;
 const SHOW_AT_MS = 50;
 /** Changes of a region wait so long for others, to leave together. */
 const GATHER_MS = 20;
-/** Covers the longest rewind, and the errors that still fade then. */
-const PAST_MS = 1_200;
 /** Regions are asked so often for every cell that somebody sees: a message may have been lost. */
 const ASK_ALL_MS = 1_000;
 /** Rows of a region that are taken over at once when its primary begins: a few milliseconds. */
@@ -91,7 +89,7 @@ interface Unsent {
 interface OwnRegion {
   readonly region: number;
   readonly things: Things;
-  readonly past: ShownPast<string>;
+  readonly past: ThingsPast;
   readonly outbox: ThingsOutbox;
   /** Rows that are to be shown, the next one first. */
   rows: ShownRow[];
@@ -238,7 +236,7 @@ export class Sights {
   shownIn(region: number, around: Place, metres: number, view: View): readonly PastThing[] {
     const own = this.#own.get(region);
     return (own?.things.within(around, metres) ?? []).flatMap((thing) => {
-      const place = own?.past.shownAt(thingId(thing), view, sentAtMs);
+      const place = own?.past.shownAt(thingId(thing), view);
       return place === undefined ? [] : { of: thing.of, key: thing.key, place };
     });
   }
@@ -274,7 +272,7 @@ export class Sights {
   }
 
   received(from: NodeId, region: number, message: SpaceMessage): void {
-    if (message.kind === 'things') return this.#scenes.received(region, message.cells, this.#nowMs);
+    if (message.kind === 'things') return this.#heard(region, message.cells);
     if (message.kind === 'cells-checked') return this.#scenes.cellsChecked(region, message);
     const own = this.#own.get(region);
     // Until all rows are there a gateway gets no answer, and asks again.
@@ -292,6 +290,12 @@ export class Sights {
     for (const cancel of this.#gathering.values()) cancel();
   }
 
+  /** A primary that looks back must know when screens got its changes. So they wait for nothing here. */
+  #heard(region: number, cells: readonly CellNews[]): void {
+    this.#scenes.received(region, cells, this.#nowMs);
+    if (this.keepsPast && cells.some(hasFigures)) this.#sendAll(this.#scenes.takeAtOnce(this.#nowMs));
+  }
+
   /** The last entries of a former primary may have changed, deleted or hidden the rows that are here. */
   #isOutdated(region: number): boolean {
     return this.#o.isBehind?.(region) === true;
@@ -305,7 +309,7 @@ export class Sights {
     return {
       region: number,
       things: new Things(sightMetres, clock.wallMs() * 1_000),
-      past: new ShownPast(PAST_MS),
+      past: new ThingsPast(),
       outbox: new ThingsOutbox(clock, (gateway, message) => this.#o.toGateway(gateway, number, message)),
       rows: [],
       expiredAtMs: this.#nowMs,
@@ -320,7 +324,7 @@ export class Sights {
     const timeMs = this.timeIn(region);
     for (const { of, key, place, row, movedTo, shownTo } of own.rows.splice(0, ROWS_AT_ONCE)) {
       const thing = { of, key: JSON.stringify(key), row: JSON.stringify(row) };
-      if (this.keepsPast) notePast(own, thingId(thing), place, timeMs);
+      if (this.keepsPast) own.past.changes(thingId(thing), own.things.get(thingId(thing))?.place, place);
       if (typeof place === 'number') this.#carry(own, playerId(place), thing);
       else if (place !== null) own.things.put({ ...thing, place, ...(shownTo && { shownTo }) }, timeMs);
       else {
@@ -389,7 +393,9 @@ export class Sights {
       own.things.walk(this.timeIn(region));
       this.#follow(region, own);
     }
-    for (const [gateway, cells] of own.things.take(this.timeIn(region))) own.outbox.add(gateway, cells);
+    const timeMs = this.timeIn(region);
+    own.past.sent(timeMs);
+    for (const [gateway, cells] of own.things.take(timeMs)) own.outbox.add(gateway, cells);
   }
 
   #showSoon(): () => void {
@@ -475,13 +481,7 @@ export class Sights {
   }
 }
 
-function notePast({ things, past }: OwnRegion, id: string, place: ShownRow['place'], timeMs: number): void {
-  const former = things.get(id)?.place;
-  if (former === undefined || place === null || typeof place === 'number') past.forget(id);
-  else if (!isSameSpot(former, place)) past.note(id, former, place, timeMs);
-}
-
-/** Creatures turn at whole ticks. Gateways pass their changes on with the next motion, or halfway through the tick. */
-function sentAtMs(changedAtMs: number): number {
-  return changedAtMs + (GATHER_MS + SHOW_AT_MS) / 2;
+/** Returns whether a figure may have changed its way. */
+function hasFigures({ put }: CellNews): boolean {
+  return put.some(({ of }) => of !== POSES);
 }

@@ -242,11 +242,15 @@ interface Described {
   readonly gone?: readonly number[] | null;
 }
 
-/** At `nowMs` of the reader's clock. Throws `InvalidInputError` for anything that a gateway would not send. */
-export function decodeThings(bytes: Uint8Array, nowMs: number): ThingsFrame {
+/**
+ * Ways begin at `at` on the reader's clock, which may depend on the frame's stamp. Throws `InvalidInputError` for
+ * anything that a gateway would not send.
+ */
+export function decodeThings(bytes: Uint8Array, at: number | ((stampMs: number) => number)): ThingsFrame {
   const reader = new ByteReader(bytes);
   if (reader.u8() !== THINGS) throw new InvalidInputError('a frame that shows no things');
   const timeMs = reader.u32();
+  const nowMs = typeof at === 'number' ? at : at(timeMs);
   const flags = reader.u8();
   const places = new Map<number, Spot>();
   for (let left = reader.u16(); left > 0; left--) places.set(reader.u32(), readSeen(reader, nowMs));

@@ -23,12 +23,12 @@ import {
   writeAvatar,
   writeTickHead,
 } from '../../wire/space/motion.ts';
+import type { View } from '../../wire/space/shown-past.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { Cells } from './cells.ts';
 import { framesOf, HiddenAvatars, type TickFrame } from './hidden-avatars.ts';
 import { NewsAllowance } from './news-allowance.ts';
 import { PlayersPast } from './players-past.ts';
-import type { View } from './shown-past.ts';
 
 /** A tick is turned in so many steps. */
 export const PHASES = 10;

@@ -5,8 +5,8 @@
 import type { Track } from '../../base/dead-reckoning.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { placeAt, type Spot } from '../../wire/spot.ts';
-import { ShownPast, type View } from './shown-past.ts';
+import { ShownPast, spotOf, type View } from '../../wire/space/shown-past.ts';
+import { placeAt } from '../../wire/spot.ts';
 
 /** Twelve ticks cover the longest rewind, and the errors that still fade then. */
 const ROUNDS_KEPT = 120;
@@ -41,8 +41,4 @@ export class PlayersPast {
     const sentAtMs = (changedIn: number): number => turns.find(({ round }) => round > changedIn)?.nowMs ?? Infinity;
     return this.#past.shownAt(avatar.player, view, sentAtMs) ?? placeAt(spotOf(avatar), view.atMs);
   }
-}
-
-function spotOf({ lat, lon, north, east, atMs }: Track): Spot {
-  return { lat, lon, way: { north, east, since: atMs, until: Infinity } };
 }

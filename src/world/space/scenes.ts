@@ -304,6 +304,13 @@ export class Scenes {
     return this.#dirty.delete(view) ? this.#takeFrom(view, nowMs) : NO_FRAMES;
   }
 
+  /** Returns what players have to be sent, without waiting for motion or for the next round. */
+  takeAtOnce(nowMs: number): readonly SceneFrames[] {
+    const views = [...this.#dirty];
+    this.#dirty.clear();
+    return views.flatMap((view) => this.#takeFrom(view, nowMs));
+  }
+
   #takeFrom(view: View, nowMs: number): readonly SceneFrames[] {
     const { settled, fresh, arriving, changed, waiting } = view;
     const sightMetres = view.parts[0]?.region.sightMetres ?? DEFAULT_SIGHT_METRES;

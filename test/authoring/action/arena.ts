@@ -35,7 +35,7 @@ const arena = feature('regional', {
         const [from, aim] = [maps.at(to).pointOf(standsAt), maps.at(to).pointOf(to)];
         const ray = maps.ray(standsAt, { x: aim.x - from.x, y: aim.y - from.y }, { metres: 40 });
         const target = bat ? asSeen('bats', bat) : asSeen(foe);
-        return { isHit: ray?.hits(target, HIT_METRES) !== undefined, x: target && maps.at(target).pointOf(target).x };
+        return { isHit: ray?.hits(target, HIT_METRES) !== undefined, ...(target && maps.at(target).pointOf(target)) };
       },
       { sees: 40, rewinds: 'seenAt' },
     ),

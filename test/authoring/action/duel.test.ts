@@ -20,6 +20,7 @@ async function duel(seconds: number, seed: number, zones: number) {
   const dice = diceOf(seed * 7_919);
   const runners = [ann, bob].map((runner) => ({ ...runner, direction: RIGHT }));
   const [reaches, atBob, atBat] = [[] as Promise<unknown>[], [] as Promise<boolean>[], [] as Promise<boolean>[]];
+  const errors = [[] as number[], [] as number[]] as const;
   const shoot = (atPlayer: boolean): void => {
     const { figures, point, map, seenAt } = ann.position;
     const target = figures.find((figure) =>
@@ -32,6 +33,9 @@ async function duel(seconds: number, seed: number, zones: number) {
     if (Math.hypot(x, y) < 2 || !map.canSee(point, aim)) return;
     const at = atPlayer ? { foe: bob.me.session.player } : { bat };
     const shot = ann.arena.shoot({ to: map.placeOf(aim), seenAt, ...at }).orThrow();
+    void shot.then((seen) =>
+      errors[atPlayer ? 0 : 1].push(Math.hypot((seen.x ?? NaN) - target.x, (seen.y ?? NaN) - target.y)),
+    );
     (atPlayer ? atBob : atBat).push(shot.then(({ isHit }) => isHit));
   };
   for (let frame = 0, ms = 0; ms < seconds * 1_000; frame++) {
@@ -57,7 +61,8 @@ async function duel(seconds: number, seed: number, zones: number) {
   const share = async (shots: Promise<boolean>[]) => (await Promise.all(shots)).filter(Boolean).length / shots.length;
   const tooFar = (await Promise.all(reaches)).filter((kind) => kind !== 'done').length;
   const figures = { corrections: [...ann.corrections, ...bob.corrections], tooFar, calls: reaches.length };
-  return { ...figures, shots: [atBob.length, atBat.length], hits: [await share(atBob), await share(atBat)] };
+  const errorsCm = errors.map((all) => Math.round((1_000 * all.reduce((sum, each) => sum + each)) / all.length) / 10);
+  return { ...figures, errorsCm, shots: [atBob.length, atBat.length], hits: [await share(atBob), await share(atBat)] };
 }
 
 for (const [seconds, zones, skip] of [
@@ -67,14 +72,13 @@ for (const [seconds, zones, skip] of [
 ] as const) {
   test(
     `honest players get no correction, and 95 of 100 shots count: ${seconds} s, ${zones} zones`,
-    // A known limit: with zones, only 93 of 100 shots at the bat count.
-    { skip, expectFailure: zones > 0 && /"hits"/ },
+    { skip },
     async (context) => {
       const result = await duel(seconds, 1, zones);
       context.diagnostic(JSON.stringify(result));
       assert.deepEqual([result.corrections, result.tooFar], [[], 0]);
       assert.ok(
-        result.hits.every((share) => share >= 0.95),
+        result.hits.every((share) => share >= 0.95) && result.errorsCm.every((mean) => mean < 4),
         JSON.stringify(result),
       );
     },

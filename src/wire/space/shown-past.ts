@@ -1,12 +1,18 @@
-// Remembers what viewers were sent of late, and works out where their screens showed a player or a thing.
+// Remembers a figure's recent changes, and works out where a screen shows it.
 //
-// `interest.ts` has one for players, and `services/space/sights.ts` for things, but only in a world with `rewinds`.
-// A screen shows a prediction and not the true way. So this repeats what the client's figures do with the same news.
+// News about a turn comes late, so the prediction jumps. The figure keeps that jump as an error, which fades.
+// The client draws by this. In a world with `rewinds`, the primary runs it on the news that it has sent.
+// Invariant: the result depends on when news was sent, and not on when it arrived or when a game drew its frames.
 import { distanceMm, LAT_MAX, normalLon } from '../../base/earth.ts';
-import type { Place } from '../../wire/calls/calls.ts';
-import { groundSpeed, placeAt, type Spot } from '../../wire/spot.ts';
+import type { Track } from '../../base/dead-reckoning.ts';
+import type { Place } from '../calls/calls.ts';
+import { groundSpeed, placeAt, type Spot } from '../spot.ts';
 
-/** A figure's error shrinks to a third in this time. */
+/** A figure keeps its former way for this long after a change was sent. So that much jitter alters no screen. */
+export const HOLD_MS = 30;
+/** Covers the longest rewind, and the errors that still fade then. */
+export const PAST_MS = 1_200;
+/** A figure's error shrinks to 37 % in this time. */
 const FADE_MS = 120;
 /** One figure keeps at most this many changes. Older ones have faded. */
 const CHANGES_MAX = 64;
@@ -22,6 +28,8 @@ export interface View {
   readonly atMs: number;
   /** A figure jumps at once if it's farther off than a second of its own speed, or of this one. */
   readonly metresPerSecond: number;
+  /** Replaces `placeAt`. A client stops its predictions at walls, because the news of a stop may be late. */
+  readonly predict?: (spot: Spot, atMs: number) => Place;
 }
 
 export class ShownPast<Id> {
@@ -50,23 +58,35 @@ export class ShownPast<Id> {
   }
 
   /** Returns `undefined` for a figure without recent changes. `sentAtMs` says when the viewer was sent a change. */
-  shownAt(id: Id, { atMs: viewMs, metresPerSecond }: View, sentAtMs: (at: number) => number): Place | undefined {
+  shownAt(id: Id, view: View, sentAtMs: (at: number) => number = (at) => at): Place | undefined {
+    const { atMs: viewMs, metresPerSecond, predict = placeAt } = view;
     const [first, ...later] = this.#changes.get(id) ?? [];
     if (first === undefined) return undefined;
     let [shown, north, east] = [first.spot, 0, 0];
     for (const { spot, at } of later) {
-      const atMs = sentAtMs(at);
-      if (atMs > viewMs) break;
-      const [before, after] = [placeAt(shown, atMs), placeAt(spot, atMs)];
+      const sentMs = sentAtMs(at);
+      if (sentMs > viewMs) break;
+      const atMs = Math.min(viewMs, sentMs + HOLD_MS);
+      const [before, after] = [predict(shown, atMs), predict(spot, atMs)];
       const isJump = distanceMm(before, after) > Math.max(metresPerSecond, speedOf(shown), speedOf(spot)) * 1_000;
       const left = leftAfter(viewMs - atMs);
       north = isJump ? 0 : north + (before.lat - after.lat) * left;
       east = isJump ? 0 : east + normalLon(before.lon - after.lon) * left;
       shown = spot;
     }
-    const { lat, lon } = placeAt(shown, viewMs);
+    const { lat, lon } = predict(shown, viewMs);
     return { lat: clampedLat(lat + Math.round(north)), lon: normalLon(lon + Math.round(east)) };
   }
+}
+
+/** Returns a player's track as a way without an end. */
+export function spotOf({ lat, lon, north, east, atMs }: Track): Spot {
+  return { lat, lon, way: { north, east, since: atMs, until: Infinity } };
+}
+
+/** Returns the time that a client notes for a change. A very late one fades from its arrival, so that nothing leaps. */
+export function notedAtMs(sentAtMs: number, arrivedAtMs: number): number {
+  return Math.max(sentAtMs, arrivedAtMs - HOLD_MS);
 }
 
 /** Approximates `exp(-ms / FADE_MS)`, whose last digits would depend on the machine. */
