@@ -90,8 +90,9 @@ function drawLand(pen: Pen, { position }: Me, middle: Point): void {
 }
 
 export function draw(pen: Pen, me: Me, aim: Point | undefined): void {
-  const { map, point } = me.position;
-  if (!map || !point) return;
+  const { position } = me;
+  const { point } = position;
+  if (!point) return;
   const [width, height] = [Math.round(innerWidth * devicePixelRatio), Math.round(innerHeight * devicePixelRatio)];
   if (pen.canvas.width !== width || pen.canvas.height !== height) Object.assign(pen.canvas, { width, height });
   pen.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
@@ -99,16 +100,13 @@ export function draw(pen: Pen, me: Me, aim: Point | undefined): void {
   drawLand(pen, me, point);
   if (aim) paint(pen, { x: Math.floor(aim.x), y: Math.floor(aim.y) }, [['#fff4', 0, 0, 40, 40, 6]]);
   const cornerOf = ({ x, y }: Point) => ({ x: x - 0.5, y: y - 0.5 });
-  for (const thing of [...map.things.values()].sort((a, b) => a.y - b.y)) {
-    if (thing.of === 'isle.traps') paint(pen, cornerOf(thing), PICTURES['trap']);
-    if (me.position.isOf(thing, 'isle.boxes')) {
-      paint(pen, cornerOf(thing), PICTURES[thing.row.team ? thing.row.piece : 'corpse']);
-      if (thing.row.smeltsAt !== null) paint(pen, cornerOf(thing), PICTURES['fire']);
-    }
-    if (me.position.isOf(thing, 'isle.settlers') && thing.key !== me.session.player) {
-      paint(pen, cornerOf(thing), settler('#b8573c'));
-      label(pen, thing, `${thing.row.name} ${'♥'.repeat(thing.row.hearts)}`);
-    }
+  for (const trap of position.figuresOf('isle.traps')) paint(pen, cornerOf(trap), PICTURES['trap']);
+  for (const { row, ...box } of position.figuresOf('isle.boxes')) {
+    paint(pen, cornerOf(box), PICTURES[row.team ? row.piece : 'corpse']);
+    if (row.smeltsAt !== null) paint(pen, cornerOf(box), PICTURES['fire']);
   }
-  paint(pen, cornerOf(point), settler('#3565b5'));
+  for (const { row, isMe, ...at } of position.figuresOf('isle.settlers').toSorted((a, b) => a.y - b.y)) {
+    paint(pen, cornerOf(at), settler(isMe ? '#3565b5' : '#b8573c'));
+    if (!isMe) label(pen, at, `${row.name} ${'♥'.repeat(row.hearts)}`);
+  }
 }

@@ -35,13 +35,10 @@ function pointUnder({ clientX, clientY }: MouseEvent): Point {
 function click(point: Point): unknown {
   const tile = { x: Math.floor(point.x), y: Math.floor(point.y) };
   if (panels.tool !== 'hand') return explain(me.isle.build({ ...tile, piece: panels.tool }));
-  const hit = [...(position.map?.things.values() ?? [])].filter(
-    ({ x, y }) => Math.hypot(x - point.x, y - point.y) < 0.6,
-  );
-  const foe = hit.find(({ of, key }) => of === 'isle.settlers' && key !== me.session.player);
-  const box = panels.openNext(hit.filter(({ of }) => of === 'isle.boxes'));
-  if (box) return undefined;
-  if (foe) return explain(me.isle.strike({ target: Number(foe.key) }));
+  const isHit = ({ x, y }: Point) => Math.hypot(x - point.x, y - point.y) < 0.6;
+  if (panels.openNext(position.figuresOf('isle.boxes').filter(isHit))) return undefined;
+  const foe = position.figuresOf('isle.settlers').find((each) => !each.isMe && isHit(each));
+  if (foe) return explain(me.isle.strike({ target: foe.key }));
   const kind = position.layer('isle.land').get(tile)?.kind ?? '';
   return ['tree', 'rock', 'bush', 'wall'].includes(kind) ? explain(me.isle.harvest(tile)) : (goal = point);
 }

@@ -1,8 +1,9 @@
 // Shows the bag, the clan, the tools and an open box. Live queries keep them current.
-import type { MapThing, Player } from 'bluemarble/client';
+import type { FigureOf, Player } from 'bluemarble/client';
 import type world from '../world.ts';
 
 export type Me = Player<typeof world>;
+type Box = FigureOf<typeof world, 'isle.boxes'>;
 type Counts = Readonly<Record<string, number>>;
 type Piece = 'wall' | 'chest' | 'trap' | 'furnace' | 'stall';
 type Contents = { readonly stacks: Counts; readonly perIngot: number };
@@ -46,10 +47,12 @@ export function say(text: string, forMs = 3_000): void {
   fading = setTimeout(() => part('notice').replaceChildren(), forMs);
 }
 
+const sayWhy = (reason: string) => say(SENTENCES[reason] ?? `That didn’t work: ${reason.replaceAll('-', ' ')}.`);
+
 /** Tells the player why a call has failed. */
 export async function explain(call: PromiseLike<{ kind: string; reason?: string }>, success?: string): Promise<void> {
   const { kind, reason = kind } = await call;
-  if (kind !== 'done') say(SENTENCES[reason] ?? `That didn’t work: ${reason.replaceAll('-', ' ')}.`);
+  if (kind !== 'done') sayWhy(reason);
   else if (success) say(success);
 }
 
@@ -58,7 +61,7 @@ export class Panels {
   readonly #me: Me;
   #bag: Counts = {};
   #teams: readonly unknown[] = [];
-  #open: { box: number; row: MapThing['row']; contents?: Contents; stop: () => void } | undefined;
+  #open: { box: number; row: Box['row']; contents?: Contents; stop: () => void } | undefined;
 
   constructor(me: Me, costs: Record<Piece, Counts>) {
     this.#me = me;
@@ -73,25 +76,25 @@ export class Panels {
   }
 
   /** Opens one of the boxes on a spot, and the next one at each call. Returns `false` once it has closed the last. */
-  openNext(boxes: readonly MapThing[]): boolean {
+  openNext(boxes: readonly Box[]): boolean {
     const next = boxes[boxes.findIndex(({ key }) => key === this.#open?.box) + 1];
     this.#open?.stop();
     this.#open = undefined;
     part('box').hidden = true;
     if (!next) return false;
-    const box = Number(next.key);
+    const { key: box, row } = next;
     const show = (contents: Contents) => {
       if (this.#open) this.#open.contents = contents;
       part('box').hidden = false;
       this.#showBox();
     };
-    const refuse = () => {
+    const refuse = ({ reason }: { reason: string }) => {
       // A player who walks away from an open box needs no explanation.
-      if (!this.#open?.contents) void explain(this.#me.isle.look({ box }));
+      if (!this.#open?.contents) sayWhy(reason);
       this.openNext([]);
     };
-    part('box-title').textContent = next.row['team'] === null ? 'corpse' : String(next.row['piece']);
-    this.#open = { box, row: next.row, stop: this.#me.isle.look.watch({ box }, show, refuse) };
+    part('box-title').textContent = row.team === null ? 'corpse' : row.piece;
+    this.#open = { box, row, stop: this.#me.isle.look.watch({ box }, show, refuse) };
     return true;
   }
 
@@ -119,14 +122,14 @@ export class Panels {
     const line = (kind: string, ...buttons: Node[]) =>
       make('div', make('span', `${stacks[kind] ?? 0} ${kind}`), ...buttons);
 
-    const isCustomer = row['piece'] === 'stall' && !this.#teams.includes(row['team']);
+    const isCustomer = row.piece === 'stall' && !this.#teams.includes(row.team);
     const rows = isCustomer
       ? WARES.map((kind) => line(kind, buy(kind)))
       : [...WARES, 'ingot'].map((kind) =>
           line(kind, carry('Take', 'out', kind, stacks[kind]), carry('Store', 'in', kind, this.#bag[kind])),
         );
-    if (row['piece'] === 'furnace') rows.push(make('div', '2 stone and 1 wood make 1 ingot.'));
-    if (row['piece'] === 'stall') {
+    if (row.piece === 'furnace') rows.push(make('div', '2 stone and 1 wood make 1 ingot.'));
+    if (row.piece === 'stall') {
       const buttons = isCustomer ? [] : [price('−', perIngot - 1), price('+', perIngot + 1)];
       rows.push(make('div', `1 ingot buys ${perIngot}. `, ...buttons));
     }
