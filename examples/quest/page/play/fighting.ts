@@ -17,7 +17,7 @@ export class Fighter {
   /** When each skill is ready again, by `performance.now()`. */
   readonly readyMs = { strike: 0, bolt: 0 };
   readonly #game: Game;
-  readonly #tried = new Set<number>();
+  readonly #tried = new Map<number, 'asked' | 'refused'>();
 
   constructor(game: Game) {
     this.#game = game;
@@ -55,7 +55,7 @@ export class Fighter {
   /** Tries each of the hero's own drops once, when they come near it. */
   gather(): void {
     const { drops } = this.#game.scene;
-    for (const id of this.#tried) if (!drops.has(id)) this.#tried.delete(id);
+    for (const id of this.#tried.keys()) if (!drops.has(id)) this.#tried.delete(id);
     for (const drop of drops.values()) {
       const isDue = drop.isMine && !this.#tried.has(drop.id) && performance.now() - drop.fellMs > ADMIRE_MS;
       if (isDue && this.#reaches(drop, PICK_TILES)) void this.pick(drop);
@@ -64,8 +64,10 @@ export class Fighter {
 
   async pick({ id, kind, count, colour }: Drop): Promise<void> {
     const { me, scene } = this.#game;
-    this.#tried.add(id);
-    if (!(await this.#game.act(me.field.pick({ drop: id })))) return;
+    // A hero who was sent to a drop has often asked for it on the way.
+    if (this.#tried.get(id) === 'asked') return;
+    this.#tried.set(id, 'asked');
+    if (!(await this.#game.act(me.field.pick({ drop: id })))) return void this.#tried.set(id, 'refused');
     scene.effects.float(scene.self, `+${count} ${this.#game.wareOf(kind)?.name ?? kind}`, colour, 0.9);
   }
 }
