@@ -9,7 +9,7 @@ import type { Place } from '../../../wire/calls/calls.ts';
 import { SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenMap } from '../../terrain/terrain.ts';
 import { SPARE_MM } from '../follower.ts';
-import { along, mmPerUnit, placeOn, unitsBetween, untilLedge } from './lines.ts';
+import { along, farthest, mmPerUnit, placeOn, unitsBetween, untilLedge } from './lines.ts';
 
 /** Players walk at their top speed all the time, so a follower must be faster to catch up after a stall. */
 export const CATCH_UP = 1.5;
@@ -47,10 +47,10 @@ export class MapFollower {
   /** Call it before the player's track changes to one that begins at `to`. */
   turns(bends: readonly Place[], to: Place, nowMs: number): void {
     this.#advance(nowMs);
-    const { map, track } = this.#player;
+    const { map } = this.#player;
     const trail = this.#trail;
     const isDirect = trail.length === 0 && map.tiles.canStep(this.#place, to, map.closed);
-    if (trail.length === 0 && !isDirect) trail.push({ lat: track.lat, lon: track.lon });
+    if (trail.length === 0 && !isDirect) trail.push(...this.#crossing(bends[0] ?? to));
     if (!isDirect) trail.push(...bends);
     trail.push(to);
     while (trail.length > TRAIL_MAX) this.#place = trail.shift() ?? to;
@@ -75,6 +75,22 @@ export class MapFollower {
     const scale = mmPerUnit(this.#player.map);
     if (behindUnits * scale > SPARE_MM) return this.#place;
     return step !== undefined && unitsBetween(step, predicted) * scale <= SPARE_MM ? step : predicted;
+  }
+
+  /**
+   * A corner parts the predicted way from the true one, which leads to `next`. Returns the last two places at which the
+   * follower can cross over. Going back to the start of both ways would leave it metres behind.
+   */
+  #crossing(next: Place): readonly Place[] {
+    const { map, track } = this.#player;
+    const start = { lat: track.lat, lon: track.lon };
+    const isFree = (from: Place, to: Place): boolean => map.tiles.canStep(from, to, map.closed);
+    const beside = (place: Place): Place =>
+      along(start, next, Math.min(1, unitsBetween(start, place) / (unitsBetween(start, next) || 1)));
+    const canCross = (place: Place): boolean =>
+      isFree(this.#place, place) && isFree(place, beside(place)) && isFree(beside(place), next);
+    const from = farthest(start, this.#place, canCross);
+    return [from, beside(from)];
   }
 
   /** Returns the predicted place. */

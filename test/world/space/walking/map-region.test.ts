@@ -146,6 +146,22 @@ test('rules follow a burst of steps on foot', () => {
   assert.deepEqual(house.seen, { x: 12.5, y: 2.5 });
 });
 
+test('rules stay with a player who passes a corner on the other side than predicted', () => {
+  for (const [y, ms, end] of [
+    [1.95, 750, { x: 6.5, y: 2.1 }],
+    [2.5, 1_000, { x: 5.9, y: 3.1 }],
+    [2.05, 1_000, { x: 5.9, y: 1.5 }],
+  ] as const) {
+    const house = new House();
+    house.step(3.5, y);
+    house.pass(1_000);
+    house.step(3.5, y, 360);
+    house.pass(ms);
+    assert.equal(house.step(end.x, end.y), 'taken');
+    assert.deepEqual(house.seen, house.stands);
+  }
+});
+
 test("a cheater's searches use up only their own budget, which comes back", () => {
   const { map } = new House();
   const [from, to] = [map.tiles.placeOf({ x: 5.5, y: 1.5 }), map.tiles.placeOf({ x: 7.5, y: 1.5 })];
