@@ -147,6 +147,19 @@ test('used dashes do not count again in another zone', async () => {
   assertNear((await arena.where().orThrow()).x, 2.5);
 });
 
+test('the last used dash does not count again in another zone', async () => {
+  const { game, join, frames } = await openArena({ zones: [{ map: 'moor' }] });
+  const { position, arena } = await join('eve');
+  position.dash(RIGHT, DASH);
+  await arena.dash().orThrow();
+  await frames(15, () => position.walk(RIGHT, FRAME_MS));
+  await arena.travel().orThrow();
+  while (position.map?.name !== 'moor') await game.pass('50 ms');
+  position.moveTo({ x: 6.5, y: 6.5 });
+  await frames(20);
+  assertNear((await arena.where().orThrow()).x, 2.5);
+});
+
 test('a boost that renews the last one keeps its speed on the screen', async () => {
   const { game, join, frames } = await openArena();
   const { position, arena, corrections, x } = await join('ann');

@@ -90,8 +90,8 @@ export class MapPlayer {
   }
 
   /** A publish may add or remove the option `dashes` while the player runs. */
-  checkStrides(hasDashes: boolean, tickMs: number, nowMs: number): void {
-    this.strides = hasDashes ? new Strides(tickMs, nowMs, true) : undefined;
+  checkStrides(hasDashes: boolean, tickMs: number, nowMs: number, goesOn: boolean = true): void {
+    this.strides = hasDashes ? new Strides(tickMs, nowMs, goesOn) : undefined;
     this.waiting = undefined;
   }
 

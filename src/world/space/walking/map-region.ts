@@ -213,7 +213,8 @@ export class MapRegion {
     this.#leaving.delete(player);
     this.#believesUntilMs ??= nowMs + BELIEVES_MS;
     this.#players.set(player, here);
-    if (known === undefined && terrain.hasDashes === true) here.checkStrides(true, this.described.tickMs, nowMs);
+    if (known === undefined && terrain.hasDashes === true)
+      here.checkStrides(true, this.described.tickMs, nowMs, isBelieved);
     here.follow(stay, nowMs);
     here.connect(isBelieved || (known !== undefined && moves === stay.moves), nowMs);
     here.isUnsaved ||= isBelieved || accepted !== undefined;

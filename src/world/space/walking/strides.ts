@@ -27,6 +27,8 @@ export class Strides {
   #dashMm = 0;
   #dashes: Stay['dashes'];
   #hasFollowed = false;
+  /** Only a player who comes in full run can still be in a dash. */
+  readonly #cameRunning: boolean;
   /** These describe the last accepted step. */
   #lastStampMs: number | undefined;
   #announced = 0;
@@ -41,6 +43,7 @@ export class Strides {
 
   constructor(tickMs: number, nowMs: number, goesOn: boolean = false) {
     this.#reportMs = REPORT_TICKS * tickMs + STRIDE_MS_MAX;
+    this.#cameRunning = goesOn;
     this.restart(goesOn, nowMs);
   }
 
@@ -57,7 +60,8 @@ export class Strides {
   follow(dashes: Stay['dashes']): void {
     const known = this.#dashes?.sinceMs === dashes?.sinceMs ? (this.#dashes?.mm ?? 0) : 0;
     // Another primary has seen the earlier dashes, and the player may have used them there.
-    const addedMm = this.#hasFollowed ? (dashes?.mm ?? 0) - known : (dashes?.lastMm ?? 0);
+    const inheritedMm = this.#cameRunning ? (dashes?.lastMm ?? 0) : 0;
+    const addedMm = this.#hasFollowed ? (dashes?.mm ?? 0) - known : inheritedMm;
     this.#hasFollowed = true;
     this.#dashes = dashes;
     if (dashes === undefined) this.#dashMm = 0;
