@@ -4,7 +4,7 @@
 // by now. Source: `base/dead-reckoning.ts`, whose whole numbers come to the same in every language.
 import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { latAt, lonAt, type Velocity, VELOCITY_MAX } from '../base/dead-reckoning.ts';
-import { cosine, LAT_MAX, LON_HALF_TURN, MM_PER_UNIT } from '../base/earth.ts';
+import { cosine, LAT_MAX, LON_HALF_TURN, MM_PER_UNIT, normalLon } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Place } from './calls/calls.ts';
 import { formOf, integer, nullable, object, type Schema } from './schema.ts';
@@ -36,6 +36,8 @@ const UP_MAX = 10_000_000;
 /** No way lasts longer. */
 export const WAY_MS_MAX = 60_000;
 export const WAY_METRES_MAX = 500;
+/** Frames count the rest of a way in this unit. */
+const SEEN_UNIT_MS = 10;
 const TIME_MAX: number = 2 ** 52 - 1;
 // The first byte of a saved place. Places on other maps will have other ones.
 const STANDS = 1;
@@ -121,6 +123,31 @@ export function spotFrom(spot: Spot, nowMs: number, atMs: number): Spot {
   };
 }
 
+/**
+ * Returns the rest of a way from time 0 on, in whole multiples of `unitMs`. It ends exactly where the whole way does,
+ * because a thing may stop one unit before a wall. Its speed and its start take up the rounding.
+ */
+export function restOfWay(spot: Spot, nowMs: number, unitMs: number = 1): Spot {
+  const { up = 0, way } = spot;
+  const leftMs = way ? way.until - Math.max(nowMs, way.since) : 0;
+  const until = Math.round(leftMs / unitMs) * unitMs;
+  const end = placeAt(spot, Infinity);
+  if (!way || until <= 0) return { lat: end.lat, lon: end.lon, up };
+  const [north, east] = [scaled(way.north, leftMs / until), scaled(way.east, leftMs / until)];
+  const { lat, lon } = placeAt(spot, nowMs);
+  const track = { lat, lon, north, east, atMs: 0 };
+  return {
+    lat: Math.max(-LAT_MAX, Math.min(LAT_MAX, lat + end.lat - latAt(track, until))),
+    lon: normalLon(lon + end.lon - lonAt(track, until)),
+    up,
+    way: { north, east, since: 0, until },
+  };
+}
+
+function scaled(part: number, times: number): number {
+  return Math.max(-VELOCITY_MAX, Math.min(VELOCITY_MAX, Math.round(part * times) + 0));
+}
+
 /** Returns whether both have the same position, height and way. */
 export function isSameSpot(one: Spot, other: Spot): boolean {
   if (one.lat !== other.lat || one.lon !== other.lon || one.up !== other.up) return false;
@@ -134,16 +161,16 @@ export function readI16(reader: ByteReader): number {
   return (reader.u16() << 16) >> 16;
 }
 
-/** As frames have it: the way is what is left of it, in units of 10 ms. */
+/** As frames have it: the way is what is left of it. */
 export function writeSeen(writer: ByteWriter, spot: Spot, nowMs: number): void {
-  const { lat, lon, up = 0, way } = spotFrom(spot, nowMs, 0);
+  const { lat, lon, up = 0, way } = restOfWay(spot, nowMs, SEEN_UNIT_MS);
   writer
     .i32(lat)
     .i32(lon)
     .i32(up)
     .u16(way?.north ?? 0)
     .u16(way?.east ?? 0)
-    .u16(Math.ceil((way?.until ?? 0) / 10));
+    .u16((way?.until ?? 0) / SEEN_UNIT_MS);
 }
 
 export function readSeen(reader: ByteReader, nowMs: number): Spot {
@@ -151,6 +178,11 @@ export function readSeen(reader: ByteReader, nowMs: number): Spot {
   const lon = reader.i32();
   const up = reader.i32();
   if (Math.abs(lat) > LAT_MAX || Math.abs(lon) > LON_HALF_TURN) throw new InvalidInputError('no place on Earth');
-  const way = { north: readI16(reader), east: readI16(reader), since: nowMs, until: nowMs + reader.u16() * 10 };
+  const way = {
+    north: readI16(reader),
+    east: readI16(reader),
+    since: nowMs,
+    until: nowMs + reader.u16() * SEEN_UNIT_MS,
+  };
   return way.until === nowMs ? { lat, lon, up } : { lat, lon, up, way };
 }

@@ -5,7 +5,8 @@ import { nodeId, playerId } from '../../src/base/id.ts';
 import { thingsMessages } from '../../src/wire/space/cell-parts.ts';
 import { FRAME_BYTES_MAX } from '../../src/wire/peers/frame.ts';
 import { decodeSpaceMessage, encodeSpaceMessage } from '../../src/wire/space/space.ts';
-import { type CellNews, decodeThings, thingId } from '../../src/wire/space/things.ts';
+import { type CellNews, decodeThings, encodeThings, thingId } from '../../src/wire/space/things.ts';
+import { placeAt, restOfWay } from '../../src/wire/spot.ts';
 import { Scenes } from '../../src/world/space/scenes.ts';
 import { Things } from '../../src/world/space/things.ts';
 import { degrees } from '../world/space/earth.ts';
@@ -124,5 +125,21 @@ test('any number of gone things or of cells fits into messages that a link carri
     const bytes = encodeSpaceMessage(message);
     assert.ok(bytes.length < FRAME_BYTES_MAX / 2);
     assert.equal(decodeSpaceMessage(bytes).kind, 'things');
+  }
+});
+
+test('a thing comes to rest exactly where its way ends, whenever it is sent', () => {
+  for (const [north, east, until] of [
+    [539, 0, 1_003],
+    [-381, 377, 418],
+    [-7, -90, 59_999],
+  ] as const) {
+    const whole = { ...HOME, way: { north, east, since: 0, until } };
+    for (let sentMs = 0; sentMs < 420; sentMs += 7) {
+      const thing = { of: 'wilds.wolves', key: '1', row: '{}', place: restOfWay(whole, sentMs) };
+      const [frame = assert.fail()] = encodeThings({ isAll: true, put: [{ number: 1, thing }], gone: [] }, 21);
+      const { place } = decodeThings(frame, 0).things[0] ?? assert.fail();
+      assert.deepEqual(placeAt(place, Infinity), placeAt(whole, Infinity));
+    }
   }
 });

@@ -7,7 +7,7 @@
 // 3. Every row with a place is shown. Only the size of the log's state limits their number.
 import type { NodeId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { isSameSpot, placeAt, spotFrom } from '../../wire/spot.ts';
+import { isSameSpot, placeAt, restOfWay } from '../../wire/spot.ts';
 import { isSameAudience } from '../../wire/space/audiences.ts';
 import { type CellNews, MOVING, type Thing, thingId, type WatchedCell } from '../../wire/space/things.ts';
 import { Cells } from './cells.ts';
@@ -265,5 +265,5 @@ function changesOf(of: Cell, moving: ReadonlySet<string>, nowMs: number): CellNe
 }
 
 function sentAt(thing: Thing, nowMs: number): Thing {
-  return { ...thing, place: spotFrom(thing.place, nowMs, 0) };
+  return { ...thing, place: restOfWay(thing.place, nowMs) };
 }
