@@ -57,7 +57,8 @@ export function plainSecrets(): Secrets {
       ),
     );
   return {
-    hashPassword: (password, seed) => Promise.resolve(encoder.encode(seed === undefined ? password : `${password}\0${seed}`)),
+    hashPassword: (password, seed) =>
+      Promise.resolve(encoder.encode(seed === undefined ? password : `${password}\0${seed}`)),
     verifyPassword: (password, hash) => Promise.resolve(new TextDecoder().decode(hash).split('\0')[0] === password),
     sign,
     verify: (bytes, tag) => String(sign(bytes)) === String(tag),

@@ -1,6 +1,7 @@
 // The way to the log that has the accounts: asks it, and makes tokens for the sessions that it opens.
 //
 // `accounts.ts` and `own-account.ts` ask through it. The only services that know calls of a feature: those that no player may make.
+import { isEqual } from '../../base/bytes.ts';
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
 import { EMAILS } from '../../wire/accounts/email.ts';
@@ -10,7 +11,14 @@ import { type GroupRefusal, isBoundSession } from '../../wire/calls/command.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { NOTE_SESSION, noteSession } from '../../wire/economy/restriction-calls.ts';
 import { openSession } from '../../system/accounts.ts';
-import { openByPassword, openInSession, openWithDevice } from '../../system/proofs.ts';
+import {
+  endDevice,
+  openByPassword,
+  openInSession,
+  openWithDevice,
+  proofsOf,
+  readAccount,
+} from '../../system/proofs.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
 import { issueToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
@@ -18,6 +26,10 @@ import { issueToken, readTokenSince, signingAfter, type TokenFacts } from './tok
 /** Machines are upgraded within minutes. */
 const UPGRADING_RETRY_MS = 1_000;
 const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
+/** No device has this number. */
+const NO_DEVICE: number = Number.MAX_SAFE_INTEGER;
+/** Each try waits for the log, so these outlast a failover. */
+const ENDING_TRIES_MAX = 3;
 
 export interface AccountLogOptions extends RewindGuardOptions {
   readonly secrets: Secrets;
@@ -48,6 +60,14 @@ export interface Credential {
 
 /** A session as the log opened it. Earlier rules say nothing of guests. */
 export type Opened = OpenedSession & { readonly isGuest?: boolean };
+
+/** The proof for a new session. A new password may overtake it. */
+interface OpeningProof {
+  /** Checks the proof and opens the session in one entry. */
+  readonly open: () => Promise<Outcome<Opened>>;
+  /** Returns `undefined` if the proof still holds. */
+  readonly check: () => Promise<Outcome<never> | undefined>;
+}
 
 export class AccountLog {
   readonly guard: RewindGuard;
@@ -82,9 +102,15 @@ export class AccountLog {
 
   /** Logs a player in whose password fits this hash. Rejects as `wrong-credentials` if the hash has changed since. */
   openByPassword({ player, credential }: Credential, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
-    return this.#open(player, device, () =>
-      this.ask('proofs.openByPassword', openByPassword, { player, credential, device: this.hashed(device) }),
-    );
+    return this.#open(player, device, {
+      open: () =>
+        this.ask('proofs.openByPassword', openByPassword, { player, credential, device: this.hashed(device) }),
+      check: async () => {
+        const known = await this.ask('proofs.account', readAccount, { player });
+        if (known.kind !== 'done') return known;
+        return isEqual(known.value.credential, credential) ? undefined : rejected('wrong-credentials');
+      },
+    });
   }
 
   /** Gives a player their next session. Rejects as `session-ended` if this one has ended. */
@@ -92,24 +118,55 @@ export class AccountLog {
     { player, session }: Pick<OpenedSession, 'player' | 'session'>,
     device: NewDevice | null,
   ): Promise<Outcome<LoggedIn>> {
-    return this.#open(player, device, () =>
-      this.ask('proofs.openInSession', openInSession, { player, session, device: this.hashed(device) }),
-    );
+    return this.#open(player, device, {
+      open: () => this.ask('proofs.openInSession', openInSession, { player, session, device: this.hashed(device) }),
+      // No query says whether a session has ended. This command checks that first, and changes nothing.
+      check: async () => {
+        const tried = await this.ask('proofs.endDevice', endDevice, { player, session, number: NO_DEVICE });
+        return tried.kind === 'done' || (tried.kind === 'rejected' && tried.reason === 'no-such-device')
+          ? undefined
+          : tried;
+      },
+    });
   }
 
   /** Makes the newest call that the log knows. It gets its new rules some moments after the last node. */
-  async #open(
-    player: number,
-    device: NewDevice | null,
-    checked: () => Promise<Outcome<Opened>>,
-  ): Promise<Outcome<LoggedIn>> {
-    const unchecked = () => this.ask('proofs.open', openWithDevice, { player, device: this.hashed(device) });
-    const known = this.#o.refusesOvertaken?.() === false ? [unchecked] : [checked, unchecked];
+  async #open(player: number, device: NewDevice | null, proof: OpeningProof): Promise<Outcome<LoggedIn>> {
+    const inSteps = () => this.#openInSteps(player, device, proof);
+    const known = this.#o.refusesOvertaken?.() === false ? [inSteps] : [proof.open, inSteps];
     for (const open of this.hasProofs ? known : []) {
       const opened = await open();
       if (opened.kind !== 'rejected' || opened.reason !== UNKNOWN) return this.withToken(opened, device !== null);
     }
     return this.withToken(await this.ask('accounts.openSession', openSession, { player }));
+  }
+
+  /**
+   * A log of 0.3.0 opens a session without a check, so the gateway checks the proof afterwards. A session without a
+   * token is useless, but its device has a key that the caller knows. So an overtaken call's device is signed out.
+   */
+  async #openInSteps(player: number, device: NewDevice | null, { check }: OpeningProof): Promise<Outcome<Opened>> {
+    const hashed = this.hashed(device);
+    // The slow hash has left time for a change. This check keeps most such devices from ever being stored.
+    const early = hashed === null ? undefined : await check();
+    if (early !== undefined) return early;
+    const opened = await this.ask('proofs.open', openWithDevice, { player, device: hashed });
+    if (opened.kind !== 'done') return opened;
+    const refusal = await check();
+    if (refusal !== undefined && hashed !== null) await this.#endDevice(opened.value, hashed.device);
+    return refusal ?? opened;
+  }
+
+  /** Also ends the sessions that the device has opened meanwhile. */
+  async #endDevice({ player, session }: OpenedSession, device: string): Promise<void> {
+    for (let tries = 0; tries < ENDING_TRIES_MAX; tries++) {
+      const known = await this.ask('proofs.of', proofsOf, { player });
+      if (known.kind !== 'done') continue;
+      const number = known.value.devices.find((each) => each.device === device)?.number;
+      if (number === undefined) return;
+      const { kind } = await this.ask('proofs.endDevice', endDevice, { player, session, number });
+      if (kind === 'done' || kind === 'rejected') return;
+    }
   }
 
   /** The session ends at `latestEndMs`, if that comes before its usual end. */

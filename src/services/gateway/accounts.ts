@@ -313,9 +313,7 @@ export class Accounts {
         };
         const used = await this.#log.ask('proofs.useCode', useCode, asked);
         const isLate =
-          used.kind === 'rejected' &&
-          used.reason === 'wrong-code' &&
-          isEqual(turn.credential, known.value.credential);
+          used.kind === 'rejected' && used.reason === 'wrong-code' && isEqual(turn.credential, known.value.credential);
         // The answer to the first attempt was lost, and the code is used up.
         return isLate ? this.#log.openByPassword(known.value, device) : this.#log.withToken(used, device !== null);
       },
