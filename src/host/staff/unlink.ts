@@ -1,5 +1,6 @@
 // `bluemarble player unlink`: lists the accounts at other services that a player has linked, or removes one of them.
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../core/commands.ts';
+import { EMAIL_ISSUER, HIDDEN_ADDRESS, readAddress } from '../../wire/accounts/email.ts';
 import { callOrReport } from './calls.ts';
 import type { AnswerOf } from './operator-calls.ts';
 import { playerInWorld } from './find-player.ts';
@@ -36,13 +37,17 @@ export async function unlinkIdentity(
     printResult(terminal, isJson, { player, identities }, lines);
     return 0;
   }
-  const [meant, ...others] = identities.filter((each) => [each.subject, each.issuer, lineOf(each)].includes(identity));
+  const [meant, ...others] = identitiesMeant(identities, identity);
   if (meant === undefined || others.length > 0) {
     const fault = meant === undefined ? 'no linked account' : 'several linked accounts';
     terminal.note(
       `"${plainText(identity)}" fits ${fault} of player ${player}, so nothing was done.\n${lines.join('\n')}\n`,
     );
     return meant === undefined ? EXIT_NOT_DONE : EXIT_USAGE;
+  }
+  if (isHidden(meant)) {
+    terminal.note("Nothing was done, because your role can't read addresses. Type the whole address, or ask a lead.\n");
+    return EXIT_USAGE;
   }
   const done = await callOrReport(world, { call: 'proofs.removeIdentity', args: { player, ...meant }, why }, ports);
   if (done === undefined) return EXIT_NOT_DONE;
@@ -54,6 +59,20 @@ export async function unlinkIdentity(
       : `The player has no other way to log in. Give them a code with ${reset}.`,
   ]);
   return 0;
+}
+
+function isHidden({ issuer, subject }: Identity): boolean {
+  return issuer === EMAIL_ISSUER && subject === HIDDEN_ADDRESS;
+}
+
+/** Returns the identities that a text names. A typed address stands in for a hidden one, and the log compares them. */
+export function identitiesMeant(identities: readonly Identity[], text: string): readonly Identity[] {
+  const address = readAddress(text);
+  return identities.flatMap((each) => {
+    if (address !== undefined && each.issuer === EMAIL_ISSUER)
+      return isHidden(each) || each.subject === address ? { ...each, subject: address } : [];
+    return [each.subject, each.issuer, lineOf(each)].includes(text) ? each : [];
+  });
 }
 
 function lineOf({ issuer, subject }: Identity): string {

@@ -29,6 +29,7 @@ import { isZone, namedRegions } from '../topology/growth.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { countedAgainstLimits, playersIn, shownArgsOf } from './amounts.ts';
 import { type CallerKey, ProvenKeys, readCallerKey } from './caller-key.ts';
+import { PROOFS_OF, withAddressHidden } from './hidden-addresses.ts';
 import { Looks } from './looks.ts';
 import { isForPrograms, leastRole, mayMake, OPERATOR, rightOf, roleToLook, withRight } from './permissions.ts';
 import { type RowCalls, withoutHiddenColumns } from './row-calls.ts';
@@ -198,7 +199,7 @@ export class OutsideCalls {
       return (
         (await this.#barred(caller, asked, call)) ??
         (await this.#unnoted(call.name === FIND_PERSONAL ? players : [], asked, by)) ??
-        this.#read(call, prepared, asked.args)
+        this.#shownTo(caller, asked, call, await this.#read(call, prepared, asked.args))
       );
     const tooLow =
       this.#o.rows?.revealsHidden(call, asked.args) && (await this.#barredFrom(HIDDEN_VALUES, caller, asked));
@@ -316,6 +317,13 @@ export class OutsideCalls {
       readOwnedRows(call, given, { shards: this.#o.homes?.() ?? [], ask, search });
     const answer = await (ofAllShards ?? ask(log));
     return call.name === WAITING && answer.kind === 'done' ? this.#staff.withWholeArgs(answer.value) : answer;
+  }
+
+  /** Only the roles that may export a player's data read their address. */
+  async #shownTo(caller: StaffCaller, asked: OutsideCall, call: GroupCall, answer: StaffAnswer): Promise<StaffAnswer> {
+    if (call.name !== PROOFS_OF || answer.kind !== 'done') return answer;
+    const mayRead = async () => (await this.#barredFrom(FIND_PERSONAL, caller, asked)) === undefined;
+    return { ...answer, value: await withAddressHidden(answer.value, mayRead) };
   }
 
   /** Refuses a call that would bring an erased player back. */

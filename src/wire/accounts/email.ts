@@ -9,6 +9,8 @@ import { type Infer, nothing, nullable, object, oneOf, text } from '../schema.ts
 export const EMAILS = '$emails';
 /** A verified address is an identity of this issuer. No service in `logIns` can have this name. */
 export const EMAIL_ISSUER = 'mailto:';
+/** Staff who may not read addresses get this text in their place. */
+export const HIDDEN_ADDRESS = '(hidden)';
 /** A mailed code works for this long. */
 export const MAILED_CODE_MS = 3_600_000;
 

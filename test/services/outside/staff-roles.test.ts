@@ -8,13 +8,15 @@ import { rightOf } from '../../../src/services/outside/permissions.ts';
 import { rowCallNamed } from '../../../src/services/outside/row-calls.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
 import type { OutsideCall, StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
-import { type Form, formOf } from '../../../src/wire/schema.ts';
+import { encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
+import { linkIdentity } from '../../../src/system/proofs.ts';
+import { encodeWith, type Form, formOf } from '../../../src/wire/schema.ts';
 import { staffRoles } from '../../../src/wire/staff/staff-calls.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { characters } from '../../../src/system/characters.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { namedCalls } from '../../../src/world/core/named-calls.ts';
-import { plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
+import { type Json, plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 
 const DAY_MS = 86_400_000;
 const STOCK = namedCalls([...stockFeatures, characters as Feature]).filter(({ by }) => by === 'operator');
@@ -123,6 +125,23 @@ test('only operators search whole tables, stock tables or hidden columns', async
     const cells = [await ask('lead', '$find-rows', args), await ask('operator', '$find-rows', args)].map(cellOf);
     assert.deepEqual(cells, ['no', 'yes']);
   }
+});
+
+test("only leads and operators read a player's address, and support removes one that they know", async () => {
+  const { world, ask } = await openOffice();
+  const address = { issuer: 'mailto:', subject: 'ann@example.com' };
+  const steam = { issuer: 'steam', subject: '7' };
+  const { player, session } = await world.loggedIn('ann');
+  for (const identity of [address, steam]) {
+    const args = encodeWith(linkIdentity.args, { player, session, ...identity });
+    world.group('auth').propose(encodeCommand({ ...OF_A_SERVICE, call: 'proofs.link', args }), () => undefined);
+  }
+  for (const who of [...staffRoles, 'world']) {
+    const answer = await ask(who, 'proofs.of', { player });
+    const shown = who === 'support' || who === 'moderator' ? { ...address, subject: '(hidden)' } : address;
+    assert.deepEqual(answer.kind === 'done' && (answer.value as Json)['identities'], [shown, steam], who);
+  }
+  assert.equal((await ask('support', 'proofs.removeIdentity', { player, ...address })).kind, 'done');
 });
 
 test('the table of roles has every stock call for staff', () => {
