@@ -377,7 +377,8 @@ function openLiveQueries(
   const live = new LiveQueries({ clock, calls, canTravel, regionFor, zoneFor, zones, isBetweenRegions, survey });
   // Copies of the store report no change when a node returns with other code.
   releases?.watch(() => live.codeChanged());
-  return { live, catchUps: new CatchUps({ clock, route, calls, live, regionFor, topology: () => setting.topology }) };
+  const world = { topology: () => setting.topology, isUpgraded: () => isWorldRevised(setting, 'api-level-4') };
+  return { live, catchUps: new CatchUps({ clock, route, calls, live, regionFor, ...world }) };
 }
 
 function openAccounts(

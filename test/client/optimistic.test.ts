@@ -207,6 +207,66 @@ for (const shards of sampleOf([1, 3])) {
   });
 }
 
+const countOf = ({ counts: all, player }: Counting): number => all.get(player)?.count ?? 0;
+interface Counting {
+  readonly counts: { get(player: number): { readonly count: number } | undefined };
+  readonly player: number;
+}
+const vault = feature('linearizable', { counts: counts().ownedBy('player'), paid: event({ to: t.player }) })
+  .requests({
+    pay: takes({}, ({ counts, player, send }) => {
+      counts.add(player, { count: 1 });
+      send('paid', { to: player }, { player });
+    }),
+  })
+  .queries({ count: (c) => countOf(c) });
+const stall = feature('regional', { counts: mirror(vault, 'counts') })
+  .commands({ buy: ({ ask }) => ask(vault, 'pay', {}) })
+  .queries({ count: (c) => countOf(c) });
+const till = feature('regional', { counts: counts() })
+  .on(vault, 'paid', ({ counts }, { to }) => void counts.add(to, { count: 1 }))
+  .queries({ count: (c) => countOf(c) });
+const rope = feature('regional', { counts: counts(), rung: event({ to: t.player }) });
+const bell = rope
+  .on(rope, 'rung', ({ counts }, { to }) => void counts.add(to, { count: 1 }))
+  .commands({ ring: ({ send, player }) => send('rung', { to: player }) })
+  .queries({ count: (c) => countOf(c) });
+const echo = feature('regional', { counts: counts() })
+  .on(bell, 'rung', ({ counts }, { to }) => void counts.add(to, { count: 1 }))
+  .queries({ count: (c) => countOf(c) });
+const town = world({ vault, stall, till, bell, echo }, { apiLevel: 4, stock: [] });
+
+for (const shards of sampleOf([1, 3])) {
+  test(`a guess waits for its request's events, and for events within one log (shards: ${shards})`, async (context) => {
+    const game = await simulate(town, { ...far, shards });
+    const ann = await game.player('ann');
+    await ann.position.enter(PARIS).orThrow();
+    if (shards > 1) await game.split('eu', { at: PARIS, km: 1 });
+    const ways = [
+      [ann.stall.buy, [ann.vault.count, ann.stall.count, ann.till.count]],
+      [ann.bell.ring, [ann.bell.count, ann.echo.count]],
+    ] as const;
+    const shown = ways.flatMap(([, queries]) =>
+      queries.map((query) => {
+        const values: number[] = [];
+        query.watch((count) => values.push(count));
+        return values;
+      }),
+    );
+    await pass(game, 1_000);
+    slowEvents(context, shards);
+    for (let round = 0; round < 6; round++) {
+      for (const [command, queries] of ways) {
+        const sent: Sent = command();
+        for (const query of queries) void sent.optimistic(query, (count) => count + 1);
+        assert.equal(await sent.synced(), true);
+      }
+    }
+    await pass(game, 1_000);
+    for (const values of shown) assert.deepEqual(values, [0, 1, 2, 3, 4, 5, 6]);
+  });
+}
+
 test("a player who never stops guessing still sees others' changes", async () => {
   const { game, ann, bob, to, screens, guess } = await start();
   await bob.pack.add({ to, more: 0 });

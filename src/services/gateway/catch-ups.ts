@@ -11,10 +11,12 @@ import { type CatchUp, catchUpArgs } from '../../wire/clients/live-queries.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { ORDERS } from '../../wire/economy/orders.ts';
 import type { EventProgress } from '../../wire/events/events.ts';
+import { MIRRORS } from '../../wire/events/mirrors.ts';
+import { REQUESTS } from '../../wire/events/requests.ts';
 import type { AskingRoute, GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import { shardsOf } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';
-import { EventProbes } from './event-probes.ts';
+import { EventProbes, NO_EVENTS } from './event-probes.ts';
 import { type Answers, followEvents, type LogFamily, type Trail } from './event-trail.ts';
 import type { LiveQueries } from './live-queries.ts';
 import type { Watch } from './live-query.ts';
@@ -25,6 +27,8 @@ import { type BucketLimits, TokenBucket } from './token-bucket.ts';
 const WAIT_MS_MAX = 2_500;
 /** Each watch costs a token. So one link takes at most a twentieth of a gateway's runs, and the rest stay behind. */
 const LIMITS: BucketLimits = { perSecond: 120, burst: 256, debtMax: 0 };
+/** A gateway of 0.3.0 gives the same answer, so clients know what to do. */
+const NOT_UPGRADED = rejected<CommonRefusal>('unknown-call', "a log can't confirm events before its node is upgraded");
 
 export interface CatchUpsOptions {
   readonly clock: Clock;
@@ -32,6 +36,8 @@ export interface CatchUpsOptions {
   readonly calls: Pick<GroupCalls, 'find'>;
   readonly live: Pick<LiveQueries, 'watchOf' | 'refresh'>;
   topology(): Topology;
+  /** Whether no node runs 0.3.0. Such a node can't say how far its events have come. */
+  isUpgraded(): boolean;
   regionFor(player: PlayerId, name: string | null): number | undefined;
 }
 
@@ -40,6 +46,7 @@ interface OpenCall {
   isOver: boolean;
   /** Each ends the wait for a watch's result. */
   readonly stops: (() => void)[];
+  end(outcome?: Outcome<readonly number[]>): void;
 }
 
 export class CatchUps {
@@ -66,13 +73,14 @@ export class CatchUps {
     const behind = new Set(wanted.watches);
     const watches = [...behind].flatMap((as) => live.watchOf(watcher, as) ?? []).filter(() => this.#pays(watcher));
     if (watches.length === 0) return settle(done([...behind]));
-    const open: OpenCall = { isOver: false, stops: [] };
-    const end = (): void => {
+    const end: OpenCall['end'] = (outcome = done([...behind])) => {
+      if (open.isOver) return;
       open.isOver = true;
       for (const stop of open.stops) stop();
-      settle(done([...behind]));
+      settle(outcome);
     };
-    open.stops.push(clock.wakeAt(clock.monotonicMs() + WAIT_MS_MAX, end));
+    const open: OpenCall = { isOver: false, stops: [], end };
+    open.stops.push(clock.wakeAt(clock.monotonicMs() + WAIT_MS_MAX, () => end()));
     let left = watches.length;
     for (const watch of watches) {
       const ended = (isFresh: boolean): void => {
@@ -98,6 +106,7 @@ export class CatchUps {
     let left = step.value.length;
     for (const log of step.value) {
       this.#probes.ask(log, (progress) => {
+        if (progress === NO_EVENTS && !this.#o.isUpgraded()) return open.end(NOT_UPGRADED);
         if (progress !== undefined) next.set(log, progress);
         if (--left === 0) this.#follow(trail, open, then, next);
       });
@@ -114,18 +123,27 @@ export class CatchUps {
       const call = calls.find(name);
       const log = call?.group ?? regionFor(watcher.player, region);
       if (call?.mode !== 'command' || log === undefined || log === STORE) continue;
-      const orders = call.feature.needs?.includes(ORDERS) === true;
-      // A feature's query follows its rows, so it sees the feature's own commands.
-      if (!orders && call.feature.name === asked.call.feature.name) continue;
-      if (followed.has(`${log} ${orders}`)) continue;
-      followed.add(`${log} ${orders}`);
-      const economy = orders ? calls.find('holdings.mine')?.group : undefined;
-      const families = [log, ...(economy === undefined ? [] : [economy]), watchedLog]
+      const way = [log, ...this.#detoursOf(call, asked.call), watchedLog];
+      const families = way
         .map((each) => this.#familyOf(each, watcher, [call, asked.call]))
         .filter((family, place, all) => family.logs[0] !== all[place - 1]?.logs[0]);
       const isOneLog = families.length === 1 && families[0]?.logs.length === 1;
-      if (!isOneLog) yield* followEvents(families);
+      // A feature's query follows its rows, so it sees the command's own changes. An event runs later, even in one log.
+      const isDirect = way.length === 2 && (isOneLog || call.feature.name === asked.call.feature.name);
+      if ((isDirect && call.feature.events === undefined) || followed.has(way.join())) continue;
+      followed.add(way.join());
+      yield* followEvents(families);
     }
+  }
+
+  /** Returns the logs that run a command's orders or its request. Their events and mirrors belong to the command. */
+  #detoursOf(command: GroupCall, watched: GroupCall): readonly number[] {
+    const { calls, topology } = this.#o;
+    const orders = command.feature.needs?.includes(ORDERS) ? calls.find('holdings.mine')?.group : undefined;
+    // Any regional command may ask. A watch that no other log can change needn't wait for that log.
+    const mayAsk = command.group === undefined && hearsOtherLogs(watched);
+    const requests = mayAsk ? topology().groups.find(({ features }) => features.includes(REQUESTS))?.number : undefined;
+    return [orders, requests].filter((log) => log !== undefined);
   }
 
   #familyOf(log: number, watcher: Watcher, calls: readonly GroupCall[]): LogFamily {
@@ -141,4 +159,9 @@ export class CatchUps {
     const logs = [region, ...zones];
     return { logs, near: logs };
   }
+}
+
+/** A feature that this one uses may have handlers or mirrors, too. The names of the engine's own start with `$`. */
+function hearsOtherLogs({ feature: { events = [], needs = [] } }: GroupCall): boolean {
+  return events.length > 0 || needs.some((name) => name === MIRRORS || !name.startsWith('$'));
 }

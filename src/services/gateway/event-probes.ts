@@ -10,7 +10,8 @@ import { ASK_DEADLINE_MS } from '../calls/route.ts';
 /** A gateway asks one log at most once in this time, however many players wait. */
 export const PROBE_EVERY_MS = 25;
 const PROGRESS = { name: 'events.progress', shape: eventProgress };
-const NO_EVENTS: EventProgress = { sent: [], taken: [], waiting: [] };
+/** Stands for a log that has refused the question. */
+export const NO_EVENTS: EventProgress = { sent: [], taken: [], waiting: [] };
 
 /** Gets `undefined` if the log didn't answer. */
 type Probed = (progress: EventProgress | undefined) => void;
