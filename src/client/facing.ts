@@ -4,7 +4,7 @@
 // It knows no world. `world-calls.ts` says to the compiler what there is, and the carrier refuses the rest.
 import { CallError } from './call-error.ts';
 import { type CallOptions, NO_OPTIONS } from './calls.ts';
-import type { Guesses, MadeCall } from './guesses.ts';
+import { copyOf, type Guesses, type MadeCall } from './guesses.ts';
 import { refusalOfArgs } from './unsendable-args.ts';
 import type { Shown } from './watches.ts';
 import type { Pending, Stop, WorldCalls } from './world-calls.ts';
@@ -99,10 +99,12 @@ export function partOf(carrier: Carrier, name: string): unknown {
     if (hasStack) stacksLeft -= 1;
     const endings = hasStack ? endingsOf(carrier, name, new CallError(name, call)) : withoutStack;
     // No fields are what a call without arguments takes, and one whose arguments all have defaults.
+    const given = args ?? {};
+    // A game may change its objects while the call waits.
     const asked =
-      guesses?.linesUp === true
-        ? guesses.inTurn(carrier.ask.bind(carrier, name, args ?? {}, options))
-        : carrier.ask(name, args ?? {}, options);
+      guesses?.linesUp === true && refusalOfArgs(given) === undefined
+        ? guesses.inTurn(name, carrier.ask.bind(carrier, name, copyOf(given), { ...options }))
+        : carrier.ask(name, given, options);
     const madeAt = guesses?.results ?? 0;
     const outcome: Promise<Outcome<unknown>> & Partial<Pending<unknown, string>> = asked.then(endings.outcomeOf);
     outcome.orThrow = () => outcome.then(endings.valueOf);

@@ -5,7 +5,9 @@
 // 2. A newer result replaces the base only after the gateway's `catchUp`, if no further guessed command has left since.
 //    That result includes all those commands, so their guesses end in the same step.
 // 3. A game that never stops guessing would hold a watch for ever. So its guessed commands then wait for one `catchUp`.
+// 4. Other calls take the waiting ones along, to keep their order. Once that has starved a watch, they stop doing so.
 import { argsKey } from './args-key.ts';
+import { reporting } from './reporting.ts';
 import type { Outcome } from '../base/errors.ts';
 import { AFTER_MAX, CATCH_UP, type CatchUp } from '../wire/clients/live-queries.ts';
 
@@ -20,6 +22,10 @@ const FOLLOWED_SECONDS_MAX = 15;
 const GUESSES_MAX = 256;
 /** Guessed commands wait once their watch has been held so long. A regional one is patient, as its player may walk on. */
 const HELD_SECONDS_MAX = { regional: 10, other: 1 } as const;
+/** A watch is starved after this time. Calls then wait behind waiting ones of their kind, and pass all others. */
+const STARVED_SECONDS = 10;
+/** `synced` gives up on a watch that has been held so long. */
+const STUCK_SECONDS = 25;
 /** No command waits longer than this. */
 const WAITING_SECONDS_MAX = 3;
 
@@ -78,8 +84,15 @@ interface Hold {
   seconds: number;
   /** The listeners have heard this last. */
   text: string | undefined;
-  /** These wait for the next base. */
-  readonly waiting: (() => void)[];
+  /** These wait for the next base, and get `false` if the watch is stuck. */
+  readonly waiting: ((isShown: boolean) => void)[];
+}
+
+/** A call that has yet to leave. */
+interface Turn {
+  readonly kind: keyof typeof HELD_SECONDS_MAX;
+  send(): void;
+  waits: boolean;
 }
 
 export class Guesses {
@@ -89,7 +102,7 @@ export class Guesses {
   readonly #watches: ReadonlyMap<string, GuessedWatch>;
   readonly #holds = new Map<GuessedWatch, Hold>();
   /** These calls have yet to leave, in this order. */
-  readonly #line = new Map<Asked, { send(): void; waits: boolean }>();
+  readonly #line = new Map<Asked, Turn>();
   readonly #pauses = new Set<() => void>();
   /** One `catchUp` at a time serves all who wait for all watches. The next one collects its commands here. */
   #nextSync: { readonly causes: Cause[]; readonly ended: Promise<boolean> } | undefined;
@@ -107,11 +120,16 @@ export class Guesses {
   }
 
   /** Sends a call in a microtask, unless it gets a guess that has to wait. It takes all earlier calls along. */
-  inTurn(send: () => Asked): Asked {
-    const turn = { send() {}, waits: false };
+  inTurn(call: string, send: () => Asked): Asked {
+    const turn: Turn = { kind: this.#link.regionOf?.(call) ? 'regional' : 'other', send() {}, waits: false };
     const asked = this.#awaited(new Promise<void>((resolve) => (turn.send = resolve)).then(send));
     this.#line.set(asked, turn);
-    queueMicrotask(() => turn.waits || this.#sendLine());
+    queueMicrotask(() => {
+      if (turn.waits) return;
+      if (!this.#isHeldLong(STARVED_SECONDS)) return this.#sendLine();
+      turn.waits = [...this.#line.values()].some(({ waits, kind }) => waits && kind === turn.kind);
+      if (!turn.waits && this.#line.delete(asked)) turn.send();
+    });
     return asked;
   }
 
@@ -126,8 +144,7 @@ export class Guesses {
       const guess: Guess = { asked: made.asked, change };
       hold.guesses.push(guess);
       const turn = this.#line.get(made.asked);
-      const kind = this.#link.regionOf?.(made.call) === undefined ? 'other' : 'regional';
-      if (turn !== undefined && hold.seconds >= HELD_SECONDS_MAX[kind]) turn.waits = true;
+      if (turn !== undefined && hold.seconds >= HELD_SECONDS_MAX[turn.kind]) turn.waits = true;
       void this.#causesOf(made).then((causes) => {
         if (causes === undefined) hold.guesses = hold.guesses.filter((each) => each !== guess);
         else guess.causes = causes;
@@ -158,7 +175,7 @@ export class Guesses {
 
   /** The watch has no listener any more. */
   ended(watch: GuessedWatch): void {
-    for (const wake of this.#holds.get(watch)?.waiting ?? []) wake();
+    for (const wake of this.#holds.get(watch)?.waiting ?? []) wake(true);
     if (this.#holds.delete(watch) && !this.#isHeldLong()) this.#sendLine();
   }
 
@@ -180,19 +197,29 @@ export class Guesses {
     if (known !== undefined) return known;
     const base = watch.latest;
     const text = JSON.stringify(base);
-    const hold = { base, text, guesses: [], isAtNewGateway: false, isAsking: false, tries: 0, seconds: 0, waiting: [] };
+    const hold: Hold = {
+      base,
+      text,
+      guesses: [],
+      isAtNewGateway: false,
+      isAsking: false,
+      tries: 0,
+      seconds: 0,
+      waiting: [],
+    };
     this.#holds.set(watch, hold);
     const tick = (): void => {
       if (this.#holds.get(watch) !== hold) return;
       if (++hold.seconds % WAITING_SECONDS_MAX === 0) this.#sendLine();
+      if (hold.seconds >= STUCK_SECONDS) for (const wake of hold.waiting.splice(0)) wake(false);
       this.#link.after(SECOND_MS, tick);
     };
     this.#link.after(SECOND_MS, tick);
     return hold;
   }
 
-  #isHeldLong(): boolean {
-    return [...this.#holds.values()].some(({ seconds }) => seconds >= HELD_SECONDS_MAX.other);
+  #isHeldLong(least: number = HELD_SECONDS_MAX.other): boolean {
+    return [...this.#holds.values()].some(({ seconds }) => seconds >= least);
   }
 
   #sendLine(): void {
@@ -242,7 +269,7 @@ export class Guesses {
   #rebase(watch: GuessedWatch, hold: Hold): void {
     Object.assign(hold, { base: watch.latest, tries: 0, seconds: 0 });
     watch.shownAt = ++this.results;
-    for (const wake of hold.waiting.splice(0)) wake();
+    for (const wake of hold.waiting.splice(0)) wake(true);
     if (hold.guesses.length === 0) this.#holds.delete(watch);
     if (!this.#isHeldLong()) this.#sendLine();
     this.#show(watch, hold);
@@ -268,10 +295,9 @@ export class Guesses {
     }
     if (behind?.length !== 0) return false;
     const rebased = all.map(
-      (watch) => new Promise<void>((wake) => this.#holds.get(watch)?.waiting.push(wake) ?? wake()),
+      (watch) => new Promise<boolean>((wake) => this.#holds.get(watch)?.waiting.push(wake) ?? wake(true)),
     );
-    await Promise.all(rebased);
-    return !this.#isOver;
+    return (await Promise.all(rebased)).every(Boolean) && !this.#isOver;
   }
 
   /** Resolves to the watches that are still behind, or to `undefined` if this link can't say. */
@@ -311,25 +337,17 @@ export function copyOf<Value>(value: Value): Value {
   return value === undefined ? value : (JSON.parse(JSON.stringify(value)) as Value);
 }
 
-/** A guess gets a copy, so it may change that. If it throws, it changes nothing from then on. */
+/** A guess gets a copy, so it may change that and return nothing. If it throws, it changes nothing from then on. */
 function withGuess(value: unknown, guess: Guess): unknown {
   const { change } = guess;
   let guessed = value;
   guess.change = (same) => same;
   reporting(() => {
-    guessed = change(copyOf(value));
+    const copy = copyOf(value);
+    const changed = change(copy);
+    // This also throws for a result that isn't JSON.
+    guessed = copyOf(changed === undefined ? copy : changed);
     guess.change = change;
   });
   return guessed;
-}
-
-/** The game gets its exception in a microtask, and its command goes on. */
-function reporting(run: () => void): void {
-  try {
-    run();
-  } catch (cause) {
-    queueMicrotask(() => {
-      throw cause;
-    });
-  }
 }

@@ -4,13 +4,14 @@ import test from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import { done, type Outcome, rejected } from '../../src/base/errors.ts';
 import { facing } from '../../src/client/facing.ts';
+import { liveStore } from '../../src/client/stores/index.ts';
 import { Watches } from '../../src/client/watches.ts';
 import type { Call, FeatureOffer, Offering } from '../../src/wire/calls/offer.ts';
 
 type Shop = Offering<{
   readonly shop: FeatureOffer<
     'linearizable',
-    { readonly buy: Call<null, null>; readonly wave: Call<null, null> },
+    { readonly buy: Call<null, null>; readonly wave: Call<{ to?: number }, null>; readonly hit: Call<null, null> },
     { readonly gold: Call<{ bag?: number; tab?: number }, number> },
     Record<never, never>
   >;
@@ -18,16 +19,19 @@ type Shop = Offering<{
 
 /** The test answers each call itself. The watch starts with 100 gold. */
 async function shopping(args: { bag?: number; tab?: number } = {}) {
-  const open: { readonly call: string; answer(outcome: Outcome<unknown>): void }[] = [];
+  const open: { readonly call: string; readonly args: unknown; answer(outcome: Outcome<unknown>): void }[] = [];
   const timers: (() => void)[] = [];
   const link = { push: (_frame: unknown) => {}, state: (_state: string) => {} };
-  const ask = (call: string): Promise<Outcome<unknown>> =>
-    call.endsWith('watch') ? Promise.resolve(done(null)) : new Promise((answer) => open.push({ call, answer }));
+  const ask = (call: string, args: unknown): Promise<Outcome<unknown>> =>
+    call.endsWith('watch')
+      ? Promise.resolve(done(null))
+      : new Promise((answer) => open.push({ call, args: structuredClone(args), answer }));
   const watches = new Watches({
     ask,
     on: (push, listener) => void (push === 'watched' && (link.push = listener)),
     onState: (listener) => void (link.state = listener),
     after: (_ms, then) => void timers.push(then),
+    regionOf: (call) => (call === 'shop.hit' ? 'eu' : undefined),
   });
   const me = facing<Shop>(
     { ask, on: () => () => {}, watch: watches.watch.bind(watches), guesses: watches.guesses },
@@ -39,7 +43,7 @@ async function shopping(args: { bag?: number; tab?: number } = {}) {
   result(100);
   await settled();
   return {
-    ...{ me, shown, stop, result, link },
+    ...{ me, shown, stop, result, link, open },
     buy: () => me.shop.buy().optimistic(me.shop.gold, (gold) => gold - 5),
     calls: () => open.map(({ call }) => call),
     async answer(call: string, outcome: Outcome<unknown> = done(call === 'catchUp' ? [] : null)): Promise<void> {
@@ -140,9 +144,58 @@ test('guessed commands wait for a watch that has long been held, and another cal
   void buy();
   await settled();
   assert.deepEqual(calls(), ['shop.buy']);
-  void me.shop.wave();
+  void me.shop.wave({});
   await settled();
   assert.deepEqual(calls(), ['shop.buy', 'shop.buy', 'shop.wave']);
+});
+
+test('calls stop taking waiting ones along once that has starved a watch, and keep their order in each kind', async () => {
+  const { me, buy, ring, calls, answer, result, shown } = await shopping();
+  void buy();
+  for (let second = 0; second < 10; second++) await ring();
+  void buy();
+  void me.shop.wave({});
+  void me.shop.hit();
+  await settled();
+  assert.deepEqual(calls(), ['shop.buy', 'shop.hit']);
+  await answer('shop.buy');
+  result(1_095);
+  await answer('catchUp');
+  assert.deepEqual([shown.at(-1), calls()], [1_090, ['shop.hit', 'shop.buy', 'shop.wave']]);
+});
+
+test('a call that waits leaves with the arguments that it was made with', async () => {
+  const { me, buy, ring, open } = await shopping();
+  void buy();
+  await ring();
+  const args = { to: 0 };
+  for (args.to = 1; args.to <= 2; args.to++) void me.shop.wave(args);
+  await settled();
+  assert.deepEqual(open.map((each) => each.args).slice(1), [{ to: 1 }, { to: 2 }]);
+});
+
+test('a guess that returns nothing shows its copy, and one that fails is left out and reported once', async (context) => {
+  const { me, buy, shown } = await shopping();
+  const reports = context.mock.method(globalThis, 'queueMicrotask', () => {}).mock;
+  for (const guess of [() => {}, () => 1n, () => assert.fail()])
+    void me.shop.buy().optimistic(me.shop.gold, guess as () => never);
+  void buy();
+  reports.restore();
+  assert.deepEqual([shown, reports.callCount()], [[100, 95], 2]);
+});
+
+test("synced gives up on a watch that another command's guess holds for long", async () => {
+  const { me, buy, ring, answer } = await shopping();
+  void buy();
+  let isSynced: boolean | undefined;
+  void me.shop
+    .hit()
+    .synced()
+    .then((result) => (isSynced = result));
+  await answer('shop.hit');
+  await answer('catchUp');
+  for (let second = 0; second < 25; second++) await ring();
+  assert.equal(isSynced, false);
 });
 
 test('synced ends when the watch stops, or the player logs out', async () => {
@@ -165,4 +218,27 @@ test('a game without guesses makes no further call', async () => {
   link.state('ready');
   await settled();
   assert.deepEqual(calls(), []);
+});
+
+test("a store's listener that throws keeps no other one from hearing a guess", async (context) => {
+  const { me, buy } = await shopping();
+  const store = liveStore(me.shop.gold, {});
+  const heard: unknown[] = [];
+  store.subscribe(({ value }) => assert.notEqual(value, 95));
+  store.subscribe(({ value }) => heard.push(value));
+  await settled();
+  const reports = context.mock.method(globalThis, 'queueMicrotask', () => {}).mock;
+  void buy();
+  reports.restore();
+  assert.deepEqual([heard, reports.callCount()], [[undefined, 100, 95], 1]);
+});
+
+test("a store refuses NaN as a watch does, and doesn't take it for an absent argument", async () => {
+  const { me } = await shopping();
+  for (const bag of [Number.NaN, Infinity, 1n as never]) {
+    const store = liveStore(me.shop.gold, { bag });
+    store.subscribe(() => {});
+    await settled();
+    assert.equal(store.get().error?.reason, 'bad-arguments');
+  }
 });

@@ -2,6 +2,7 @@
 import { argsKey } from '../args-key.ts';
 import type { CallError } from '../call-error.ts';
 import { isMistakenWatch } from '../facing.ts';
+import { refusalOfArgs } from '../unsendable-args.ts';
 import type { Stop, WatchedCall } from '../world-calls.ts';
 import { SharedValue, type Store } from './store.ts';
 
@@ -27,6 +28,8 @@ export function liveStore<Args, Result>(
 export function liveStore(query: { readonly watch: unknown } | undefined, args?: unknown): Store<Live<unknown>> {
   if (query === undefined) return new SharedValue(LOADING);
   const key = argsKey(args);
+  // The game may change its object later. The watch itself refuses arguments that can't be sent.
+  const asked: unknown = refusalOfArgs(args ?? {}) === undefined ? JSON.parse(key) : args;
   const all = watched.get(query) ?? new Map<string, Store<Live<unknown>>>();
   watched.set(query, all);
   const open = (): Store<Live<unknown>> => {
@@ -36,7 +39,7 @@ export function liveStore(query: { readonly watch: unknown } | undefined, args?:
         if (isMistakenWatch(error)) (globalThis as { reportError?(error: Error): void }).reportError?.(error);
         shared.set({ state: 'refused', error });
       };
-      const stop = (query.watch as Watch)(JSON.parse(key), (value) => shared.set({ state: 'ready', value }), failed);
+      const stop = (query.watch as Watch)(asked, (value) => shared.set({ state: 'ready', value }), failed);
       all.set(key, shared);
       return () => {
         all.delete(key);

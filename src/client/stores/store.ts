@@ -1,4 +1,5 @@
 // A value that changes, in the form that React, Vue and Svelte can all follow.
+import { reporting } from '../reporting.ts';
 import type { Stop } from '../world-calls.ts';
 
 /** A value that changes. It fits Svelte's `$store`, and React's `useSyncExternalStore`. */
@@ -28,7 +29,8 @@ export class SharedValue<Value> implements Store<Value> {
     const hears = (): void => listener(this.#value);
     this.#stop ??= this.#start?.();
     this.#listeners.add(hears);
-    hears();
+    // A listener that throws here must still be able to stop.
+    reporting(hears);
     return () => {
       this.#listeners.delete(hears);
       // StrictMode and hot reloads subscribe again at once, and the source then goes on.
@@ -40,8 +42,9 @@ export class SharedValue<Value> implements Store<Value> {
     };
   };
 
+  /** A listener that throws keeps no other one from hearing the value. */
   set(value: Value): void {
     this.#value = value;
-    for (const hears of [...this.#listeners]) if (this.#listeners.has(hears)) hears();
+    for (const hears of [...this.#listeners]) if (this.#listeners.has(hears)) reporting(hears);
   }
 }
