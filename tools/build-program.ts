@@ -17,6 +17,7 @@ const PARTS = 'parts';
  */
 const LOADED_TOGETHER: Readonly<Record<string, readonly string[]>> = {
   client: ['client/index'],
+  stores: ['client/stores/index'],
   feature: ['feature', 'protocols/raft/index', 'protocols/crdt/index'],
   node: ['cli/node'],
 };

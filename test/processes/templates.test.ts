@@ -41,7 +41,8 @@ async function runProject(t: TestContext, template: keyof typeof TESTS, from: st
   await until(world, (view) => allUp(view) && view.nodes.length === 3);
   if (template !== 'waves') await until(world, ({ regions }) => regions.some(({ players }) => players > 0));
   const { out: page } = await runCommand(['dashboard', '--game', '--data', world.folder]);
-  for (const path of ['', 'main.ts', 'bluemarble/client/index.js']) assert.ok((await fetch(page + path)).ok, path);
+  for (const path of ['', 'main.ts', 'bluemarble/client/index.js', 'bluemarble/client/stores/index.js'])
+    assert.ok((await fetch(page + path)).ok, path);
   await end(world, 'SIGINT');
   assert.match(await world.out, /No problems found/);
 }

@@ -18,7 +18,7 @@ import { StartError } from '../start-error.ts';
 
 /** The build leaves the client here, in a clone and in the package alike. */
 const BUILT: string = fileURLToPath(new URL('../../../../dist/', import.meta.url));
-const BUILT_PATH = /^\/(?:client\/index|parts\/client-[\w-]+)\.js$/;
+const BUILT_PATH = /^\/(?:client\/(?:stores\/)?index|parts\/(?:client|stores)-[\w-]+)\.js$/;
 const CLIENT_PREFIX = '/bluemarble';
 const KILL_PREFIX = `${CLIENT_PREFIX}/kill/`;
 const KEY_BYTES = 16;
@@ -176,7 +176,10 @@ function addressOf(folder: string, file: string | undefined): string | undefined
 
 /** Before its first script, a page hears where the client and the world are. */
 function withWorld(html: string, gateways: string): string {
-  const imports = { 'bluemarble/client': `${CLIENT_PREFIX}/client/index.js` };
+  const imports = {
+    'bluemarble/client': `${CLIENT_PREFIX}/client/index.js`,
+    'bluemarble/stores': `${CLIENT_PREFIX}/client/stores/index.js`,
+  };
   const environment = `globalThis.process = ${JSON.stringify({ env: { BLUEMARBLE_URL: gateways } })};`;
   const words = `<script type="importmap">${JSON.stringify({ imports })}</script>\n  <script>${environment}</script>\n  `;
   return html.replace(/(?=<script\b)/i, () => words);
