@@ -8,7 +8,9 @@ import { toggleWindow } from './windows.ts';
 /** Returns a function that draws the cooldowns. Call it once for each frame. */
 export function showActionBar(game: Game, orders: Orders): () => void {
   const flasks = element('small', '');
-  game.bag.on(({ stacks }) => (flasks.textContent = `${stacks.find(({ kind }) => kind === 'flask')?.count ?? 0}`));
+  game.bag.subscribe(
+    ({ value }) => (flasks.textContent = `${value?.stacks.find(({ kind }) => kind === 'flask')?.count ?? 0}`),
+  );
   const skills = {
     strike: action('Strike', '1', 'sword', () => orders.fightNearest('strike')),
     bolt: action('Bolt', '2', 'bolt', () => orders.fightNearest('bolt')),

@@ -1,5 +1,6 @@
 // The auction house, as a live list of lots. Players offer items from the bag, which opens beside this window.
-import { type AnswerOf, type Game, Live, type Me } from '../play/game.ts';
+import { liveStore } from 'bluemarble/stores';
+import type { AnswerOf, Game, Me } from '../play/game.ts';
 import { button, coins, element, fill, keyed, part } from './elements.ts';
 import { itemRow, titleOf } from './item-row.ts';
 import { toast } from './notices.ts';
@@ -8,8 +9,7 @@ type Lot = AnswerOf<Me['market']['lots']>[number];
 
 export function showAuction(game: Game): void {
   const { market } = game.me;
-  const lots = new Live<readonly Lot[]>();
-  market.lots.watch((latest) => lots.set(latest));
+  const lots = liveStore(market.lots);
   market.unsold.on(({ kind }) => toast(`Nobody bought your ${titleOf(game, kind)}.`));
   market.forfeited.on(({ kind, gold }) => {
     toast(`Your bag had no room for the ${titleOf(game, kind)}. The seller keeps it, and ${gold} gold of your bid.`);
@@ -19,10 +19,10 @@ export function showAuction(game: Game): void {
     toast(`You ${isSeller ? 'sold' : 'bought'} the ${titleOf(game, kind)} for ${gold} gold.`);
   });
   const draw = () => {
-    const rows = (lots.value ?? []).map((lot) => rowOf(game, lot));
+    const rows = (lots.get().value ?? []).map((lot) => rowOf(game, lot));
     fill(part('lots'), ...rows, rows.length === 0 && element('p', 'quiet', 'Nothing is on offer right now.'));
   };
-  for (const live of [lots, game.wares, game.names]) live.on(draw);
+  for (const live of [lots, game.wares, game.names]) live.subscribe(draw);
 }
 
 function rowOf(game: Game, { lot, kind, bonus, crit, seller, buyout, bid, bidder }: Lot): HTMLElement {

@@ -30,7 +30,7 @@ export function showBag(game: Game): void {
     return keyed(key, Object.assign(made, { title: label, ariaPressed: `${key === selected}` }));
   };
   const draw = () => {
-    const [bag, sheet] = [game.bag.value, game.sheet.value];
+    const [bag, sheet] = [game.bag.get().value, game.sheet.get().value];
     if (!bag || !sheet) return;
     const entries = entriesOf(game, bag);
     const loose = entries.filter(({ item }) => !item?.slot);
@@ -56,7 +56,7 @@ export function showBag(game: Game): void {
       ...(chosen ? detailsOf(game, chosen) : [element('p', 'quiet', 'Click an item to see what it does.')]),
     );
   };
-  for (const live of [game.bag, game.sheet, game.wares, openWindow]) live.on(draw);
+  for (const live of [game.bag, game.sheet, game.wares, openWindow]) live.subscribe(draw);
 }
 
 function entriesOf(game: Game, { items, stacks }: Bag): Entry[] {

@@ -32,7 +32,7 @@ export function showChat(game: Game): void {
     if (speaker) speaker.speech = { text: message.text, untilMs: performance.now() + BUBBLE_MS };
     draw();
   });
-  game.names.on(draw);
+  game.names.subscribe(draw);
   session.on((state) => state === 'ready' && void catchUp());
   void catchUp();
 

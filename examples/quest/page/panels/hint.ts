@@ -43,7 +43,7 @@ function hintFor(game: Game, orders: Orders): Hint {
     self,
   );
   if (loot) return { text: 'Your loot lies on the ground.', label: 'Pick it up', follow: () => orders.pick(loot) };
-  if (game.party.value?.ticket) return { text: 'You enter the Vault once three heroes are ready.' };
+  if (game.party.get().value?.ticket) return { text: 'You enter the Vault once three heroes are ready.' };
 
   // The boss comes last, although it may be near behind a wall.
   const all = [...monsters.values()];
@@ -73,7 +73,7 @@ function hintFor(game: Game, orders: Orders): Hint {
 
 /** Returns an item in the bag that is stronger than the one that the hero wears in its place. */
 function upgradeOf(game: Game) {
-  const items = game.bag.value?.items ?? [];
+  const items = game.bag.get().value?.items ?? [];
   const powerOf = (item: (typeof items)[number] | undefined) =>
     item ? (game.wareOf(item.kind)?.power ?? 0) + item.props.bonus : 0;
   return items.find((item) => {

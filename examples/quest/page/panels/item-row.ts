@@ -5,7 +5,7 @@ import { element, picture } from './elements.ts';
 const PLAIN = { bonus: 0, crit: 0 };
 
 export function titleOf({ wares }: Game, kind: string, { bonus }: Item['props'] = PLAIN): string {
-  const name = wares.value?.find((ware) => ware.kind === kind)?.name ?? kind;
+  const name = wares.get().value?.find((ware) => ware.kind === kind)?.name ?? kind;
   return bonus > 0 ? `${name} +${bonus}` : name;
 }
 

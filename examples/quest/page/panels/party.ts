@@ -10,7 +10,7 @@ const NEIGHBOURS_MAX = 5;
 export function showParty(game: Game): void {
   const { parties, dungeon, field } = game.me;
   const draw = () => {
-    const party = game.party.value;
+    const party = game.party.get().value;
     if (!party) return;
     const queue = party.ticket
       ? [
@@ -23,7 +23,7 @@ export function showParty(game: Game): void {
     fill(part('neighbours'), ...neighbourRows(game, party));
     fill(part('invitations'), ...party.invitations.map(({ from }) => invitation(game, from)));
   };
-  for (const live of [game.party, game.names, openWindow]) live.on(draw);
+  for (const live of [game.party, game.names, openWindow]) live.subscribe(draw);
   dungeon.full.on(() => toast('All vaults are taken. Queue again in a minute.'));
   dungeon.inside.on(() => toast('Leave this vault before you queue for another.'));
   field.cleared.on(() => announce('Victory!', 'The Warden has fallen. Take the loot before the Vault closes.'));

@@ -4,7 +4,7 @@ import { button, coins, fill, part } from './elements.ts';
 import { itemRow } from './item-row.ts';
 
 export function showVendor(game: Game): void {
-  game.wares.on((wares) => {
+  game.wares.subscribe(({ value: wares = [] }) => {
     const rows = wares
       .filter(({ isSold }) => isSold)
       .map(({ kind, name, price }) => {

@@ -13,7 +13,7 @@ const BOSS_TILES = 12;
 export function showVitals(game: Game): void {
   const { me, scene } = game;
   const draw = () => {
-    const [sheet, bag] = [game.sheet.value, game.bag.value];
+    const [sheet, bag] = [game.sheet.get().value, game.bag.get().value];
     if (!sheet || !bag) return;
     const { hp, maxHp, level, xp, xpFrom, xpTo } = sheet;
     const armor = bag.items.find(({ slot }) => slot === 'armor')?.kind ?? '';
@@ -26,7 +26,7 @@ export function showVitals(game: Game): void {
     );
     document.body.classList.toggle('fallen', hp === 0 && maxHp > 0);
   };
-  for (const live of [game.sheet, game.bag, game.names]) live.on(draw);
+  for (const live of [game.sheet, game.bag, game.names]) live.subscribe(draw);
   me.field.slew.on(({ xp }) => scene.effects.float(scene.self, `+${xp} XP`, GOLD[3], 0.9));
   me.field.hurt.on(
     ({ by, hp }) => hp === 0 && announce('You have fallen', `The ${by} was too strong. You rise in a moment.`),

@@ -1,18 +1,18 @@
 // Opens and closes the windows. One is open at a time, and a trader's window has the bag beside it.
-import { Live } from '../play/game.ts';
+import { Signal } from '../play/game.ts';
 import { part } from './elements.ts';
 
 const WINDOWS = ['bag', 'vendor', 'auction', 'party', 'ladder'] as const;
 export type WindowName = (typeof WINDOWS)[number];
 
-export const openWindow = new Live<WindowName | 'none'>();
+export const openWindow = new Signal<WindowName | 'none'>('none');
 
 export function toggleWindow(name: WindowName): void {
   openWindow.set(openWindow.value === name ? 'none' : name);
 }
 
 export function showWindows(): void {
-  openWindow.on((open) => {
+  openWindow.subscribe((open) => {
     for (const name of WINDOWS) part(name).hidden = name !== open;
     if (open === 'vendor' || open === 'auction') part('bag').hidden = false;
   });

@@ -1,5 +1,6 @@
 // What all parts of the page share: the player's connection, the scene, and the values that several panels show.
 import type { Outcome, Player } from 'bluemarble/client';
+import { type Live, liveStore, type Store } from 'bluemarble/stores';
 import type world from '../../world.ts';
 import { toast } from '../panels/notices.ts';
 import { Scene } from '../view/scene.ts';
@@ -16,54 +17,53 @@ export type Ware = AnswerOf<Me['shop']['catalogue']>[number];
 export type Sheet = AnswerOf<Me['field']['me']>;
 export type Party = AnswerOf<Me['parties']['mine']>;
 
-/** Holds the latest value of something, and calls its listeners after each change. */
-export class Live<Value> {
-  #value: Value | undefined;
+/** Holds a value of the page itself, and calls its listeners at once and after each change. */
+export class Signal<Value> {
+  value: Value;
   readonly #listeners: ((value: Value) => void)[] = [];
 
-  get value(): Value | undefined {
-    return this.#value;
+  constructor(value: Value) {
+    this.value = value;
   }
 
   set(value: Value): void {
-    this.#value = value;
+    this.value = value;
     for (const listener of this.#listeners) listener(value);
   }
 
-  on(listener: (value: Value) => void): void {
+  subscribe(listener: (value: Value) => void): void {
     this.#listeners.push(listener);
-    if (this.#value !== undefined) listener(this.#value);
+    listener(this.value);
   }
 }
 
 export class Game {
   readonly me: Me;
   readonly scene: Scene;
-  readonly wares = new Live<readonly Ware[]>();
-  readonly bag = new Live<Bag>();
-  readonly sheet = new Live<Sheet>();
-  readonly party = new Live<Party>();
+  readonly wares: Store<Live<readonly Ware[]>>;
+  readonly bag: Store<Live<Bag>>;
+  readonly sheet: Store<Live<Sheet>>;
+  readonly party: Store<Live<Party>>;
   /** Changes whenever another player's name arrives. */
-  readonly names = new Live<ReadonlyMap<number, string>>();
-  readonly #names = new Map<number, string>();
+  readonly names = new Signal(new Map<number, string>());
 
   constructor(me: Me) {
     this.me = me;
     this.scene = new Scene(me.session.player);
-    me.shop.catalogue.watch((wares) => this.wares.set(wares));
-    me.field.me.watch((sheet) => this.sheet.set(sheet));
-    me.parties.mine.watch((party) => this.party.set(party));
-    me.holdings.mine.watch((bag) => this.bag.set(bag));
+    this.wares = liveStore(me.shop.catalogue);
+    this.bag = liveStore(me.holdings.mine);
+    this.sheet = liveStore(me.field.me);
+    this.party = liveStore(me.parties.mine);
   }
 
   wareOf(kind: string): Ware | undefined {
-    return this.wares.value?.find((ware) => ware.kind === kind);
+    return this.wares.get().value?.find((ware) => ware.kind === kind);
   }
 
   /** Returns a stand-in until the name has arrived. */
   nameOf(player: number): string {
-    if (!this.#names.has(player)) void this.#askName(player);
-    return this.#names.get(player) ?? '';
+    if (!this.names.value.has(player)) void this.#askName(player);
+    return this.names.value.get(player) ?? '';
   }
 
   /** Waits for a command's answer, and shows the player a sentence unless it's `done`. */
@@ -74,10 +74,10 @@ export class Game {
   }
 
   async #askName(player: number): Promise<void> {
-    this.#names.set(player, '…');
+    this.names.value.set(player, '…');
     const answer = await this.me.names.of({ player });
     if (answer.kind === 'done' || answer.kind === 'rejected') {
-      this.names.set(this.#names.set(player, (answer.kind === 'done' && answer.value.name) || `Hero ${player}`));
-    } else this.#names.delete(player);
+      this.names.set(this.names.value.set(player, (answer.kind === 'done' && answer.value.name) || `Hero ${player}`));
+    } else this.names.value.delete(player);
   }
 }

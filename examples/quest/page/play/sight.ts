@@ -45,7 +45,7 @@ export class Sight {
 
     // The camera needs the hero's place before their row has arrived.
     Object.assign(scene.self, point);
-    scene.party = party.value?.members ?? [];
+    scene.party = party.get().value?.members ?? [];
     scene.doors = position.figuresOf('places.doors').map(({ key, x, y, row }) => ({ id: key, x, y, ...row }));
     scene.drops = new Map(position.figuresOf('field.drops').map((drop) => [drop.key, dropOf(this.#game, drop)]));
     this.#heroes.draw();
@@ -89,7 +89,7 @@ function heroView(game: Game, first: Hero): FigureView<Hero> {
       const { row, isMe } = figure;
       // The row learns of new equipment only at the next blow, and the own bag at once.
       const wornAt = (slot: 'weapon' | 'armor') =>
-        (isMe ? bag.value?.items.find((item) => item.slot === slot)?.kind : row[slot]) ?? '';
+        (isMe ? bag.get().value?.items.find((item) => item.slot === slot)?.kind : row[slot]) ?? '';
       hero.follow(figure);
       hero.name = game.nameOf(hero.id);
       hero.weapon = wornAt('weapon');
