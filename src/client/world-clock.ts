@@ -5,7 +5,8 @@
 import type { ClientClock } from './client-clock.ts';
 import type { Outcome } from '../base/errors.ts';
 
-const SAMPLES_MAX = 8;
+/** With 30 ms of jitter, the fastest of so many answers is about 2 ms late. */
+const SAMPLES_MAX = 16;
 /** The first samples follow each other quickly. */
 const FIRST_SAMPLES = 4;
 const FIRST_EVERY_MS = 250;
