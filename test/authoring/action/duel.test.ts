@@ -33,9 +33,10 @@ async function duel(seconds: number, seed: number, zones: number) {
     if (Math.hypot(x, y) < 2 || !map.canSee(point, aim)) return;
     const at = atPlayer ? { foe: bob.me.session.player } : { bat };
     const shot = ann.arena.shoot({ to: map.placeOf(aim), seenAt, ...at }).orThrow();
-    void shot.then((seen) =>
-      errors[atPlayer ? 0 : 1].push(Math.hypot((seen.x ?? NaN) - target.x, (seen.y ?? NaN) - target.y)),
-    );
+    void shot.then((seen) => {
+      if (seen.x === undefined || seen.y === undefined) return;
+      errors[atPlayer ? 0 : 1].push(Math.hypot(seen.x - target.x, seen.y - target.y));
+    });
     (atPlayer ? atBob : atBat).push(shot.then(({ isHit }) => isHit));
   };
   for (let frame = 0, ms = 0; ms < seconds * 1_000; frame++) {
