@@ -25,6 +25,7 @@ import { type ThingChange, ThingsInSight } from './things.ts';
 import { type GatewayAsker, WorldClock } from './world-clock.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { Place } from '../wire/calls/calls.ts';
+import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
 import { CHUNKS_PUSH } from '../wire/space/chunks.ts';
 import { MAP_PUSH, NEEDS_LAYERS } from '../wire/space/map-calls.ts';
 import { type Entered, enter } from '../wire/space/position-calls.ts';
@@ -403,6 +404,7 @@ export class Connection {
         if (effect.push === CROSSED_PUSH) this.#crossed(effect.value);
         if (effect.push === CHUNKS_PUSH) return this.#isOut ? undefined : this.stay.heardChunks(effect.value);
         if (effect.push === MAP_PUSH) this.#heardOfMap(effect.value);
+        if (effect.push === CALLS_PUSH) this.ownPose.repeat();
         return queueMicrotask(() => this.#listeners.push(effect.push, effect.value));
       case 'state':
         if (effect.state === 'ready') this.#linked();

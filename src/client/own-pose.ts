@@ -32,7 +32,7 @@ export class OwnPose {
     this.#send();
   }
 
-  /** The player has entered, perhaps at a gateway that doesn't know the pose. */
+  /** The gateway may lack the pose, because the player has entered or the world's code has changed. */
   repeat(): void {
     this.#sent = undefined;
     this.#send();

@@ -116,6 +116,24 @@ test('a pose follows its player through a portal into another zone', async () =>
   assert.deepEqual([bob.position.map?.name, aimOf(ann, bob)], ['cave', 9]);
 });
 
+test('a pose that never changes outlasts a new optional field, and returns once it fits again', async (context) => {
+  const errors = context.mock.method(console, 'error', () => {});
+  const posing = (columns: object) =>
+    world({ ways: feature('regional', { stance: pose({ aim: t.int, ...columns }) }) }, { apiLevel: 4, stock: [] });
+  const game = await simulate(posing({}), { walking: true });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  for (const me of [ann, bob]) await me.position.enter(north(0)).orThrow();
+  ann.position.setPose({ aim: 9 });
+  const aims: unknown[] = [];
+  for (const columns of [{ sits: t.flag.optional }, { sits: t.flag }, {}]) {
+    await game.publish(posing(columns));
+    await game.pass('5 s');
+    aims.push(aimOf(ann, bob));
+  }
+  assert.deepEqual(aims, [9, undefined, 9]);
+  assert.match(String(errors.mock.calls[0]?.arguments[0]), /Nobody sees this pose: .*sits/);
+});
+
 test('a pose is refused outside a region, with free text, if it is large or a second one, and below API level 4', () => {
   const aim = pose({ aim: t.int });
   const one = feature('regional', { aim });
