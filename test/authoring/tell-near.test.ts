@@ -57,6 +57,10 @@ for (const [who, start] of [
     assert.equal(await hearers(ann.plaza.throw(thrown(-2, true))), 'ann bob eve');
     assert.equal(await hearers(ann.chat.say({ channel: 'near', text: 'hello' })), 'ann bob');
     assert.equal(await hearers(eve.chat.say({ channel: 'near', text: 'anybody?' })), 'ann bob eve');
+    // A push around a player whom the rule has moved sounds at the destination, also in another zone.
+    assert.equal(await hearers(bob.plaza.blink({ place: north(85) })), 'bob far');
+    assert.equal(await hearers(ann.plaza.blink({ place: north(80) })), 'ann bob');
+    assert.equal(await hearers(bob.plaza.blink({ place: north(-15) })), 'bob eve');
   });
 }
 

@@ -7,6 +7,8 @@ import { METRE, PARIS } from './world-walker.ts';
 const plaza = feature('regional', {
   stance: pose({ aim: t.int(0, 359), animation: t.word('idle', 'wave') }),
   sides: table({ player: t.player.key, side: t.word('red', 'blue'), isCloaked: t.flag }),
+  // Only a feature with a place can move players.
+  marks: table({ player: t.player.key, place: t.place }).zonedBy('player'),
   heard: push({ word: t.text(32) }),
 })
   .sight(({ sides, player }) => {
@@ -23,6 +25,10 @@ const plaza = feature('regional', {
       tellNear(player, metres, 'heard', { word }),
     ),
     poke: takes({ other: t.player }, ({ tellNear }, { other }) => tellNear(other, 12, 'heard', { word: 'ouch' })),
+    blink: takes({ place: t.place }, ({ move, tellNear, player }, { place }) => {
+      move(player, place);
+      tellNear(player, 12, 'heard', { word: 'here I am' });
+    }),
     throw: takes(
       { word: t.text(32), place: t.place, evenIfHidden: t.flag },
       ({ tellNear }, { word, place, evenIfHidden }) => tellNear(place, 12, 'heard', { word }, { evenIfHidden }),

@@ -231,6 +231,8 @@ export class Call implements CallUnderWay {
   #writer: Call = this;
   #entry: Entry | undefined;
   #hasMovedCaller = false;
+  /** Where this rule has moved players. The primary learns it only after the rule's `tellNear`. */
+  #movedTo: Map<unknown, Place> | undefined;
   #refusesStandsAt = false;
   #o: RuleOptions | undefined;
   #context: Record<string, unknown> = {};
@@ -278,6 +280,7 @@ export class Call implements CallUnderWay {
     this.endChecks = undefined;
     this.#writer = this;
     this.#hasMovedCaller = false;
+    this.#movedTo = undefined;
     if (this.#lenders !== undefined) for (const lender of this.#lenders) this.lendTo(lender);
     const context = this.#context;
     context['order'] = entry.order;
@@ -361,6 +364,7 @@ export class Call implements CallUnderWay {
   moved(player: number, place: Place, isOnMap: boolean = false): void {
     if (!isRevised(this.here, 'kept-moves') || !Number.isSafeInteger(player) || player < 1) return;
     this.guard?.touches(player);
+    (this.#movedTo ??= new Map()).set(player, place);
     movesOf(this)?.note(player, place, isOnMap);
   }
 
@@ -423,7 +427,7 @@ export class Call implements CallUnderWay {
   ): void => {
     const { name, valueOf } = this.#rule.pushes(push);
     addSteps(STEPS_OF.message);
-    const call = { around, metres, push: name, value: valueOf(value), options };
+    const call = { around, movedTo: this.#movedTo?.get(around), metres, push: name, value: valueOf(value), options };
     this.#now.tellRegion(NEAR_PUSH, checkedNearPush(call, this.#now, this.author));
   };
 

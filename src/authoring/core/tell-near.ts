@@ -3,6 +3,7 @@
 // `entry.ts` calls it. The rule learns nothing of who is near, so the entry needs no look at the players.
 import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { NEAR_METRES_MAX, NEAR_VALUE_LENGTH_MAX, type NearPush, nearPushOf } from '../../wire/space/nearby.ts';
 import { placeAt, spot } from '../../wire/spot.ts';
 import type { RuleAuthor } from './capability.ts';
@@ -15,6 +16,8 @@ export interface TellNearOptions {
 
 export interface NearCall {
   readonly around: unknown;
+  /** The place to which the rule has moved the player in the middle. */
+  readonly movedTo: Place | undefined;
   readonly metres: number;
   readonly push: string;
   readonly value: object;
@@ -23,7 +26,7 @@ export interface NearCall {
 
 /** Throws `InvalidInputError` with a sentence for the author. */
 export function checkedNearPush(
-  { around: given, metres, push, value, options }: NearCall,
+  { around: given, movedTo, metres, push, value, options }: NearCall,
   { player = 0, nowMs }: { readonly player?: number; readonly nowMs: number },
   author: RuleAuthor | undefined,
 ): NearPush {
@@ -37,7 +40,7 @@ export function checkedNearPush(
     throw new InvalidInputError(`tellNear needs a place or a player, and no player is ${given}`);
   const around = typeof given === 'number' ? given : placeAt(spot.parse(given, 'the place of tellNear'), nowMs);
   const by = options?.evenIfHidden === true ? [] : [player, typeof around === 'number' ? around : 0].filter(Boolean);
-  const near = nearPushOf({ around, metres, by, push, value });
+  const near = nearPushOf({ around, movedTo, metres, by, push, value });
   if (near.value.length <= NEAR_VALUE_LENGTH_MAX) return near;
   throw new InvalidInputError(
     `tellNear sends at most ${NEAR_VALUE_LENGTH_MAX} characters, and ${push} has ${near.value.length}: send less`,

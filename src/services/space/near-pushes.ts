@@ -71,7 +71,8 @@ export class NearPushes {
     const [here, region] = [this.#o.spaceOf(log)?.region, this.#o.territory.regionOf(log)?.number];
     if (here === undefined || region === undefined) return NONE;
     const metres = Math.min(mm / 1_000, here.described.sightMetres);
-    const players = here.audiences.playersAround(place ?? playerId(around), metres, this.#o.nowMs());
+    const there = here.audiences.playersAround(place ?? playerId(around), metres, this.#o.nowMs());
+    const players = place === null || around === 0 ? there : [...new Set([...there, around])];
     return Array.from({ length: Math.ceil(players.length / LISTENERS_MAX) }, (_, part) => {
       const some = players.slice(part * LISTENERS_MAX, (part + 1) * LISTENERS_MAX);
       const found: FoundPush = { push, value, by, players: some };

@@ -195,7 +195,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     const middle = place ?? [this.placeOf(around as PlayerId)].find(isInRegion);
     if (middle === undefined) return [];
     return [...this.#places]
-      .filter(([, at]) => isInRegion(at) && this.#isNear(middle, at, mm / 1_000))
+      .filter(([player, at]) => player === around || (isInRegion(at) && this.#isNear(middle, at, mm / 1_000)))
       .filter(([player]) => by.every((each) => player === each.player || this.#shownTo(player)({ place: each.player })))
       .map(([player]) => ({ player, push, value: JSON.parse(value) as unknown }));
   }

@@ -37,7 +37,7 @@ const said = {
 
 export const nearPush = object({
   ...said,
-  /** The middle of the circle is this player, or else `place`. */
+  /** The middle of the circle is `place`, or else this player. With both, the player is on their way there, and gets the push too. */
   around: count,
   place: nullable(object({ lat: integer(-LAT_MAX, LAT_MAX), lon: integer(-LON_HALF_TURN, LON_HALF_TURN) })),
   mm: integer(0, NEAR_METRES_MAX * 1_000),
@@ -49,6 +49,7 @@ export type FoundPush = Infer<typeof foundPush>;
 
 export interface NearWords {
   readonly around: Place | number;
+  readonly movedTo?: Place | undefined;
   readonly metres: number;
   readonly by: readonly number[];
   readonly push: string;
@@ -56,8 +57,9 @@ export interface NearWords {
 }
 
 /** Returns the value of a `NEAR_PUSH`. */
-export function nearPushOf({ around, metres, by, push, value }: NearWords): NearPush {
-  const middle = typeof around === 'number' ? { around, place: null } : { around: 0, place: around };
+export function nearPushOf({ around, movedTo, metres, by, push, value }: NearWords): NearPush {
+  const destination = movedTo === undefined ? null : { lat: movedTo.lat, lon: movedTo.lon };
+  const middle = typeof around === 'number' ? { around, place: destination } : { around: 0, place: around };
   const unknown = [...new Set(by)].map((player) => ({ player, shownTo: null }));
   return { push, value: JSON.stringify(value), by: unknown, ...middle, mm: Math.round(metres * 1_000) };
 }
