@@ -20,7 +20,7 @@ export interface ViteOptions {
   readonly args?: readonly string[] | undefined;
   /**
    * The address of a running world, such as `wss://play.example.com`. The page's `connect()` then goes there, also in a
-   * build, and `dev` doesn't start. The default is the environment variable `BLUEMARBLE_URL`.
+   * build, and `dev` doesn't start. The default is `BLUEMARBLE_URL`, from the environment or Vite's `.env` files.
    */
   readonly address?: string | undefined;
 }
@@ -39,7 +39,7 @@ export function bluemarble({
   data = '.bluemarble-dev',
   ...options
 }: ViteOptions = {}): VitePlugin[] {
-  const { port, ping, jitter, args = [], address = process.env['BLUEMARBLE_URL'] || undefined } = options;
+  const { port, ping, jitter, args = [], address } = options;
   if (process.env['VITEST'] !== undefined) return [testPlugin(world)];
   if (args.some((word) => /^--data(?:=|$)/.test(word)))
     throw new Error("Vite can't hide a folder that `args` names, and it has your world's keys. Use the option `data`.");

@@ -4,6 +4,7 @@
 import { resolve } from 'node:path';
 import type { DevLogger, DevStart } from './dev-process.ts';
 import { checkHidden, hidingOptions, type ResolvedConfig } from './hidden-folders.ts';
+import { type EnvConfig, pageAddress } from './page-address.ts';
 import { SharedDev } from './shared-dev.ts';
 
 const ADDRESS = 'globalThis.BLUEMARBLE_URL';
@@ -19,8 +20,7 @@ interface PageOptions {
 }
 
 /** The parts of Vite's types that this file uses. */
-interface UserConfig {
-  readonly root?: string;
+interface UserConfig extends EnvConfig {
   readonly server?: { readonly host?: string | boolean; readonly fs?: { readonly deny?: readonly string[] } };
 }
 interface DevServer {
@@ -30,22 +30,25 @@ interface DevServer {
   close(): Promise<void>;
 }
 interface ProxyOptions {
-  target: string;
+  target?: string;
 }
 
-export function pagePlugin({ words, data, address }: PageOptions): { readonly name: string } {
+export function pagePlugin({ words, data, address: option }: PageOptions): { readonly name: string } {
+  let address: string | undefined;
   let world: ServedWorld | undefined;
   let proxy: ProxyOptions | undefined;
   const plugin = {
     name: 'bluemarble',
-    config({ root = '.', server }: UserConfig): object {
+    config(config: UserConfig, { mode }: { readonly mode: string }): object {
+      const { root = '.', server } = config;
+      address = pageAddress(option, config, mode);
       const hidden = hidingOptions(root, data, server?.fs?.deny !== undefined);
       if (address !== undefined) return { server: hidden, define: { [ADDRESS]: JSON.stringify(address) } };
       if (!server?.host) return { server: hidden };
       const toWorld = {
-        // The world names its port before any page dials.
-        target: 'ws://127.0.0.1:1',
         ws: true,
+        // An open page dials again before a restarted world has named its port. With `false`, Vite refuses the page.
+        bypass: async () => ((await world?.latest)?.kind === 'ready' ? undefined : false),
         rewrite: (path: string) => path.slice(PREFIX.length - 1),
         configure: (_server: unknown, options: ProxyOptions) => void (proxy = options),
       };
@@ -53,7 +56,8 @@ export function pagePlugin({ words, data, address }: PageOptions): { readonly na
     },
     configResolved: (config: ResolvedConfig): void => checkHidden(config, data),
     configureServer(server: DevServer): void {
-      if (address !== undefined) return;
+      if (address !== undefined)
+        return server.config.logger.info(`[bluemarble] The page uses the world at ${address}, so none starts here.`);
       world = new ServedWorld(server, words, data, (target) => proxy && Object.assign(proxy, { target }));
     },
     async transformIndexHtml(): Promise<readonly object[]> {
@@ -69,6 +73,8 @@ export function pagePlugin({ words, data, address }: PageOptions): { readonly na
 
 /** The world of one Vite server. */
 class ServedWorld {
+  /** The result of the last `start`. */
+  latest: Promise<DevStart> | undefined;
   readonly #shared: SharedDev;
   readonly #server: DevServer;
   readonly #ready: (address: string) => void;
@@ -89,7 +95,11 @@ class ServedWorld {
   }
 
   /** Starts the world unless it runs. Pages that show a failed start then reload. */
-  async start(): Promise<DevStart> {
+  start(): Promise<DevStart> {
+    return (this.latest = this.#start());
+  }
+
+  async #start(): Promise<DevStart> {
     const start = await this.#shared.start();
     if (start.kind === 'ready') this.#ready(start.address);
     if (start.kind === 'ready' && this.#hasFailed) this.#server.ws.send({ type: 'full-reload' });

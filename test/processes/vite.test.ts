@@ -150,10 +150,21 @@ test("the page gets the world's address, which a stop of Vite frees", { skip: un
   await vite.ended;
   assert.equal(await isOpen(port + GATEWAY), false);
 
-  configure({ address: 'wss://play.example.com/game/' });
+  write('.env.production', 'BLUEMARBLE_URL=wss://play.example.com/game/');
   assert.deepEqual(await start('build', '--assetsDir', '.').ended, [0, null]);
   const [, script = ''] = /src="\/(.+?)"/.exec(readFileSync(join(folder, 'dist/index.html'), 'utf8')) ?? [];
   assert.match(readFileSync(join(folder, 'dist', script), 'utf8'), /wss:\/\/play\.example\.com\/game\//);
+});
+
+test('with --host, a page that dials before the world runs waits for it', { skip: untilNight }, async (t) => {
+  const { configure, vite: start } = project(t);
+  const port = await freeBasePort();
+  configure({ port });
+  await start('--port', String(port + VITE), '--host', '127.0.0.1').says(/Local:/);
+  const socket = new WebSocket(`ws://127.0.0.1:${port + VITE}/bluemarble/v1/ws`);
+  const [{ type }] = await Promise.race([once(socket, 'open'), once(socket, 'error')]);
+  socket.close();
+  assert.equal(type, 'open');
 });
 
 test('Vitest loads maps and sheets, and checks rules as `bluemarble test` does', { skip: untilNight }, async (t) => {
