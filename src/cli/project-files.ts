@@ -25,7 +25,8 @@ const PHASER = {
     dev: 'vite',
     build: 'vite build',
     world: 'bluemarble up --world ./world.ts',
-    test: 'tsc && vitest run',
+    // On Node.js 20, Vitest starts, but crashes when it reports a failure.
+    test: 'tsc && bluemarble run node_modules/vitest/vitest.mjs run',
   },
   dependencies: { nodemailer: '^11.4.1', phaser: '^4.2.1', react: '^19.3.1', 'react-dom': '^19.3.1' },
   devDependencies: {
