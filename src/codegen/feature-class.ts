@@ -1,4 +1,4 @@
-// Generates the C# class of one feature, with methods and types for its calls, watched queries, pushes and layers.
+// Generates the C# class of one feature, with methods and types for its calls, watched queries, pushes, layers and pose.
 //
 // `world-source.ts` calls it for each feature.
 import type { ShownCall, ShownFeature, ShownForm } from '../wire/calls/world-description.ts';
@@ -6,6 +6,7 @@ import { FeatureTypes, type Field, statement } from './feature-types.ts';
 import { JSON_VALUE, LIBRARY } from './held-value.ts';
 import { joinedForm } from './joined-form.ts';
 import { layerMembers } from './layer-members.ts';
+import { poseReaders, unlessSamePose } from './pose-members.ts';
 import { block, camelCase, docLine, indented, INHERITED, literal, pascalCase, Scope } from './spelling.ts';
 
 const CANCEL = 'global::System.Threading.CancellationToken';
@@ -27,11 +28,14 @@ interface Parameter extends Field {
   readonly name: string;
 }
 
-/** The parts that all methods of one call share. */
-interface TypedCall {
+interface TypedArguments {
   readonly parameters: readonly Parameter[];
   /** The lines of the expression that converts the parameters to JSON. */
   readonly args: readonly string[];
+}
+
+/** The parts that all methods of one call share. */
+interface TypedCall extends TypedArguments {
   /** The private method that returns the library's `Call`. */
   readonly maker: string;
   readonly outcome: string;
@@ -52,9 +56,10 @@ export function featureClass(named: NamedFeature, namespace: string): readonly s
     ),
   ];
   for (const [table, shown] of Object.entries(feature.tables ?? {})) types.declareThing(name, table, shown);
-  // Layers come last, so that they take no name which a released program uses.
+  // Layers and the pose come last, so that they take no name which a released program uses.
   const layers = Object.entries(feature.layers ?? {}).map(([layer, shown]) => layerMembers(open, layer, shown));
-  const usesClient = calls.length + pushes.length > 0;
+  const pose = feature.pose?.kind === 'object' ? poseMembers(open, feature.pose) : [];
+  const usesClient = calls.length + pushes.length + pose.length > 0;
   return block(
     [docLine(`The feature ${name}. Its guarantee is ${feature.guarantee}.`), `public sealed partial class ${type}`],
     [
@@ -67,6 +72,7 @@ export function featureClass(named: NamedFeature, namespace: string): readonly s
       ...calls,
       ...pushes,
       ...layers.flatMap(({ members }) => members),
+      ...pose,
       ...types.declarations,
     ],
   );
@@ -148,13 +154,20 @@ function pushMethod({ scope, types }: OpenClass, push: string, sentAs: string, f
   );
 }
 
+function poseMembers({ scope, types }: OpenClass, form: ShownForm): readonly (readonly string[])[] {
+  const [setter, getter, type] = [scope.claim('SetPose'), scope.claim('PoseOf'), scope.claim('Pose')];
+  const typed = argumentsOf(types, form, type, new Scope([]));
+  const setting = [
+    docLine("Shows others the player's pose. Call it as often as you like: the client sends changes."),
+    ...parameterDocs(typed),
+    ...signature(`void ${setter}`, typed, [], []),
+    ...block([], [[...unlessSamePose(typed.parameters), ...argsStatement(typed), '_client.Position.SetPose(_args);']]),
+  ];
+  return [setting, ...poseReaders(getter, type, typed.parameters)];
+}
+
 /** Returns one parameter for each field. Arguments that aren't an object become one parameter, `args`. */
-function argumentsOf(
-  types: FeatureTypes,
-  given: ShownForm,
-  stem: string,
-  names: Scope,
-): Pick<TypedCall, 'parameters' | 'args'> {
+function argumentsOf(types: FeatureTypes, given: ShownForm, stem: string, names: Scope): TypedArguments {
   const form = joinedForm([given]);
   if (form.kind === 'nothing') return { parameters: [], args: [`${JSON_VALUE}.Null`] };
   const fields = types.fields(form.kind === 'object' ? form : { kind: 'object', fields: { args: form } }, stem);
@@ -166,7 +179,7 @@ function argumentsOf(
   };
 }
 
-function parameterDocs({ parameters }: TypedCall): readonly string[] {
+function parameterDocs({ parameters }: TypedArguments): readonly string[] {
   return parameters
     .filter(({ limits }) => limits !== '')
     .map(({ name, limits }) => docLine(limits, 'param', ` name="${name.replace('@', '')}"`));
@@ -175,7 +188,7 @@ function parameterDocs({ parameters }: TypedCall): readonly string[] {
 /** C# requires parameters with defaults to come last. `between` goes before them, and `last` after them. */
 function signature(
   head: string,
-  { parameters }: TypedCall,
+  { parameters }: TypedArguments,
   between: readonly string[],
   last: readonly string[],
 ): readonly string[] {
@@ -188,12 +201,17 @@ function signature(
     ...parameters.filter(({ preset }) => preset !== undefined).map(declared),
     ...last,
   ];
+  if (all.length === 0) return [`public ${head}()`];
   return [
     `public ${head}(`,
     ...indented(all.map((parameter, place) => `${parameter}${place === all.length - 1 ? ')' : ','}`)),
   ];
 }
 
-function body({ args: [first, ...rest] }: TypedCall, result: string): readonly string[] {
-  return block([], [[...statement([`${JSON_VALUE} _args = ${first}`, ...rest]), `return ${result};`]]);
+function body(typed: TypedArguments, result: string): readonly string[] {
+  return block([], [[...argsStatement(typed), `return ${result};`]]);
+}
+
+function argsStatement({ args: [first, ...rest] }: TypedArguments): readonly string[] {
+  return statement([`${JSON_VALUE} _args = ${first}`, ...rest]);
 }

@@ -51,7 +51,7 @@ export function readDescription(json: unknown): ReadDescription {
 }
 
 function featureIn(
-  { guarantee, tables, calls, pushes, renamedPushes, layers }: Fields,
+  { guarantee, tables, calls, pushes, renamedPushes, layers, pose }: Fields,
   skip: (call: string) => void,
 ): ShownFeature | undefined {
   if (!isPromise(guarantee)) return undefined;
@@ -70,6 +70,7 @@ function featureIn(
     pushes: eachOf(pushes, (form) => formIn(form, 0)),
     renamedPushes: eachOf(renamedPushes, (push) => renamedIn(fieldsOf(push))),
     layers: eachOf(layers, (layer) => ({ columns: eachOf(fieldsOf(layer)['columns'], (form) => formIn(form, 0)) })),
+    ...(isObject(pose) ? { pose: formIn(pose, 0) } : {}),
   };
 }
 

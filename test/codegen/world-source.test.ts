@@ -105,3 +105,33 @@ test("a result with `lat` and `lon` isn't a Place if its feature declares them a
   assert.equal(returnsPlace(pairOf(number), nothing, { pins: { columns: pairOf(degrees).fields } }), false);
   assert.equal(returnsPlace(pairOf({ kind: 'integer' }), pairOf(degrees)), true);
 });
+
+test(
+  'a typed pose allocates only when it changes, and that of a newer world reads without an exception',
+  { skip: withoutMono },
+  async (t) => {
+    const fields = { aim: { kind: 'integer', min: 0, max: 359 }, act: { kind: 'word', words: ['idle', 'wave'] } };
+    const source = sourceOf({ archers: { guarantee: 'regional', calls: {}, pose: { kind: 'object', fields } } });
+    const game = `class Play {
+    static void Main() {
+      var client = new BlueMarble.Client();
+      var archers = new Game.World(client).Archers;
+      archers.SetPose(90, Game.Archers.PoseAct.Wave);
+      var pose = new Game.Archers.Pose(client.Position.Pose);
+      long before = 0, sum = 0;
+      for (int frame = 0; frame <= 1000; frame++) {
+        if (frame == 1) before = System.GC.GetAllocatedBytesForCurrentThread();
+        archers.SetPose(90, Game.Archers.PoseAct.Wave);
+        sum += pose.Aim + (int)pose.Act;
+      }
+      long bytes = System.GC.GetAllocatedBytesForCurrentThread() - before;
+      var newer = new Game.Archers.Pose(BlueMarble.JsonValue.Object().With("aim", "up").With("act", "bow"));
+      System.Console.Write(string.Join(" ", bytes, pose, newer.Aim, newer.Act, default(Game.Archers.Pose).Aim, archers.PoseOf(null) == null));
+    }
+  }`;
+    const file = join(studioFolder(t), 'World.cs');
+    writeFileSync(file, source + game);
+    const program = await compileCSharp(t, 'game.exe', [...librarySources(), file]);
+    assert.equal(await runMono(program), '0 {"aim":90,"act":"wave"} 0 Other 0 True');
+  },
+);

@@ -1,19 +1,26 @@
 // The C# client against the test vectors, and against the promise of live queries. One compiled driver serves both.
 import assert from 'node:assert/strict';
-import { globSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import fc from 'fast-check';
+import { readDescription } from '../../src/codegen/read-description.ts';
+import { worldSource } from '../../src/codegen/world-source.ts';
 import { checkLiveQueries, liveSeeds } from '../support/live/property.ts';
 import { compileCSharp, CSHARP, librarySources, startMono, withoutMono } from '../support/mono.ts';
+import { studioFolder } from '../support/studio-folder.ts';
+import { CLIENTS } from '../support/vectors/files.ts';
 import { type Driver, lineDriver, runAllVectors } from '../support/vectors/runner.ts';
 import { anyLine, anyLineWithEdges, judgedLine } from '../support/vectors/tile-lines.ts';
 
 async function run(t: TestContext, option: string, culture: string): Promise<Driver> {
+  const { features } = readDescription(JSON.parse(readFileSync(join(CLIENTS, 'vectors/world.json'), 'utf8')));
+  const types = join(studioFolder(t), 'World.cs');
+  writeFileSync(types, worldSource(features, 'VectorWorld'));
   const program = await compileCSharp(
     t,
     'vectors.exe',
-    [...librarySources(), ...globSync(join(CSHARP, 'tests/vectors/*.cs'))],
+    [...librarySources(), ...globSync(join(CSHARP, 'tests/vectors/*.cs')), types],
     option,
   );
   const drive = lineDriver(startMono(t, program, culture));

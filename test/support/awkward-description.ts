@@ -101,6 +101,7 @@ export const awkwardDescription = {
         to: query(object({ json: object({}), string: object({}) }), text),
       },
       pushes: named(() => integer),
+      pose: object(named(() => optional(mood))),
     },
     forms: {
       guarantee: 'tunable',
@@ -125,8 +126,13 @@ export const awkwardDescription = {
         stream: { kind: 'stream' },
       },
       pushes: wrapped(optional),
+      pose: object(
+        wrapped((form) => form),
+        defaults,
+      ),
     },
     quiet: { guarantee: 'convergent', calls: {} },
+    still: { guarantee: 'regional', calls: {}, pose: object({}) },
     future: { guarantee: 'causal', calls: {} },
   },
 };

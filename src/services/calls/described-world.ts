@@ -93,14 +93,15 @@ function featuresOf(
           )
         : { pushes: undefined };
     const layers = layersOf(name, layersIn(features));
-    if (calls.length > 0)
-      return [[name, { guarantee, tables, calls: Object.fromEntries(calls), ...pushes, ...layers }]];
-    // Players call nothing of it, but may get its pushes or see its things and tiles. Its other tables stay private.
+    const pose = feature.pose && { pose: shownForm(formOf(feature.pose)) };
+    const sent = { ...pushes, ...layers, ...pose };
+    if (calls.length > 0) return [[name, { guarantee, tables, calls: Object.fromEntries(calls), ...sent }]];
+    // Players call nothing of it, but may get its pushes, things, tiles or poses. Its other tables stay private.
     const seen = Object.entries(tables ?? {}).filter(([, table]) => table.seen !== undefined);
     const reachesPlayers =
-      placed.has(name) && seen.length + Object.keys({ ...pushes.pushes, ...layers.layers }).length > 0;
+      placed.has(name) && seen.length + Object.keys({ ...pushes.pushes, ...layers.layers, ...pose }).length > 0;
     return reachesPlayers
-      ? [[name, { guarantee, tables: tables && Object.fromEntries(seen), calls: {}, ...pushes, ...layers }]]
+      ? [[name, { guarantee, tables: tables && Object.fromEntries(seen), calls: {}, ...sent }]]
       : [];
   });
   const account = ofGateway('account', accountCalls.promise, accountCalls.account);

@@ -84,6 +84,8 @@ export interface ShownFeature {
   readonly renamedPushes?: Readonly<Record<string, RenamedPush>>;
   /** It's absent if the feature has no layer with `seen` columns. */
   readonly layers?: Readonly<Record<string, ShownLayer>>;
+  /** The form of a player's pose, which is an object. At most one feature has it. */
+  readonly pose?: ShownForm;
 }
 
 export interface WorldDescription {

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { describedWorld } from '../../../src/services/calls/described-world.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { feature, layer, push, reject, t, table, takes, tilemaps, world } from '../../../src/index.ts';
+import { feature, layer, pose, push, reject, t, table, takes, tilemaps, world } from '../../../src/index.ts';
 import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 
@@ -169,4 +169,11 @@ test('a layer is described with only its seen columns, also in a feature without
   const features = featuresOfWorld(world({ isle }, { apiLevel: 4, stock: [] }));
   const seen = { kind: { kind: 'word', words: ['grass', 'wall'] }, depth: { kind: 'integer', min: -5, max: 10 } };
   assert.deepEqual(features.isle.layers, { land: { columns: seen } });
+});
+
+test('a pose is described, also in a feature without calls', () => {
+  const archers = feature('regional', { stance: pose({ aim: t.int(0, 359), animation: t.word('idle', 'draw') }) });
+  const features = featuresOfWorld(world({ archers }, { apiLevel: 4, stock: [] }));
+  const fields = { aim: { kind: 'integer', min: 0, max: 359 }, animation: { kind: 'word', words: ['idle', 'draw'] } };
+  assert.deepEqual(features.archers.pose, { kind: 'object', fields });
 });

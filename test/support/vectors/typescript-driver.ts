@@ -304,6 +304,8 @@ class Game {
         return settles(this.#entrance().sendCode(command));
       case 'linkEmail':
         return settles(this.#player().account.linkEmail(mailed));
+      case 'unlinkEmail':
+        return settles(this.#player().account.unlinkEmail({ password }));
       case 'logOut':
         return settles(this.#player().session.logOut(command));
       case 'store':

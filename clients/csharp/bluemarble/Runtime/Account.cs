@@ -134,6 +134,10 @@ namespace BlueMarble
         public Task<Outcome<Nothing, EmailRefusal>> LinkEmailAsync(string email, string code, string password, CancellationToken cancel = default(CancellationToken)) =>
             _main.Run(Email.Link, cancel, settle => LinkEmail(email, code, password, WithoutValue(settle)));
 
+        /// <summary>Removes the player's e-mail address. It needs their password, and <see cref="UnlinkAsync"/> refuses to do it.</summary>
+        public Task<Outcome<Nothing, AccountRefusal>> UnlinkEmailAsync(string password, CancellationToken cancel = default(CancellationToken)) =>
+            Change("account.unlinkEmail", () => JsonValue.Object().With("password", password), cancel, null);
+
         /// <summary>Removes a service, by its name in <see cref="Proofs.Issuers"/>. The last way to log in stays.</summary>
         public Task<Outcome<Nothing, AccountRefusal>> UnlinkAsync(string issuer, CancellationToken cancel = default(CancellationToken)) =>
             Change("account.unlink", () => JsonValue.Object().With("issuer", issuer), cancel, null);

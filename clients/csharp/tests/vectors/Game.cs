@@ -25,6 +25,8 @@ namespace BlueMarble.Vectors
         private string _stored;
         private long _nowMs;
         private bool _sees;
+        private Typed _typed;
+        private bool _drawsTyped;
         private string _drawn;
 
         public Game(string[] gateways)
@@ -67,12 +69,13 @@ namespace BlueMarble.Vectors
 
         private JsonValue Drawn(Figure figure) => WithPoint(figure.Place.ToJson(), figure.Point)
             .With("key", figure.Thing?.Key ?? figure.Player).With("of", figure.Thing?.Of ?? "players").With("isMe", figure.IsMe).With("isMoving", figure.IsMoving)
-            .With("facing", WithPoint(JsonValue.Object(), figure.Facing)).With("pose", figure.Pose ?? JsonValue.Null).With("row", (figure.Thing ?? figure.RowOf(_drawn))?.Row ?? JsonValue.Null);
+            .With("facing", WithPoint(JsonValue.Object(), figure.Facing)).With("pose", _drawsTyped ? _typed.PoseOf(figure) : figure.Pose).With("row", (figure.Thing ?? figure.RowOf(_drawn))?.Row ?? JsonValue.Null);
 
         private void Start()
         {
             var options = new ClientOptions { Clock = () => _nowMs, Jitter = () => 1, Device = _device, OpenSocket = url => _socket = new ScriptedSocket(url, _events) };
             _client = new Client(options, _gateways);
+            _typed = new Typed(_client);
             _client.On("trade.received", value => Report("push", "trade.received").With("value", value));
             _client.RegionLost += lost => Report("lost", lost.Region).With("epoch", lost.Epoch).With("from", lost.From).With("to", lost.To);
             _client.Position.Entered += entered => Report("entered", entered.Region);
@@ -91,6 +94,7 @@ namespace BlueMarble.Vectors
             string password = command["password"].AsString;
             string email = command["email"].AsString;
             string code = command["code"].AsString;
+            bool isTyped = command["typed"].AsBool;
             var entering = new EnterOptions { Remember = command["remember"].AsBool, ReplaceLostGuest = command["replaceLostGuest"].AsBool };
             if (command["inLine"].AsBool) entering.InLine = place => Report("inLine", place);
             switch (action)
@@ -110,6 +114,7 @@ namespace BlueMarble.Vectors
                 case "resetPassword": Await(action, _client.ResetPasswordAsync(email, code, password, entering)); break;
                 case "sendCode": Await(action, _client.SendCodeAsync(email, (CodePurpose)Enum.Parse(typeof(CodePurpose), command["purpose"].AsString, true))); break;
                 case "linkEmail": Await(action, _client.Account.LinkEmailAsync(email, code, password)); break;
+                case "unlinkEmail": Await(action, _client.Account.UnlinkEmailAsync(password)); break;
                 case "logOut": Await(action, _client.LogOutAsync(command["abandonGuest"].AsBool)); break;
                 case "store": _stored = _client.StoredSession; break;
                 case "resume": _client.ResumeAsync(_stored); break;
@@ -120,15 +125,18 @@ namespace BlueMarble.Vectors
                 case "enter": Await(action, _client.Position.EnterAsync(Driver.PlaceIn(command))); break;
                 case "appear": Await(action, _client.Position.EnterMapAsync()); break;
                 case "stride": _client.Position.Walk(command["x"].AsDouble, command["y"].AsDouble, command["ms"].AsDouble); break;
-                case "read": Read(name, new TilePoint(command["x"].AsDouble, command["y"].AsDouble)); break;
+                case "read": Read(name, new TilePoint(command["x"].AsDouble, command["y"].AsDouble), isTyped); break;
                 case "dash": Report("dashed", _client.Position.Dash(command["x"].AsDouble, command["y"].AsDouble, command["metres"].AsDouble, command["ms"].AsDouble)); break;
                 case "boost": _client.Position.Boost(command["factor"].AsDouble); break;
-                case "pose": _client.Position.SetPose(command["args"]); break;
+                case "pose":
+                    if (isTyped) _typed.SetPose(command["args"]);
+                    else _client.Position.SetPose(command["args"]);
+                    break;
                 case "time": Report("time", true).With("seenAt", _client.Position.SeenAt).With("now", _client.Now).With("pingMs", _client.PingMs); break;
                 case "leave": Await(action, _client.Position.LeaveAsync()); break;
                 case "move": _client.Position.MoveTo(Driver.PlaceIn(command)); break;
                 case "see": _sees = _client.Position.Things != null; break;
-                case "draw": _drawn = command["name"].AsString ?? ""; _sees = _client.Position.Figures != null; break;
+                case "draw": _drawn = command["name"].AsString ?? ""; _drawsTyped = isTyped; _sees = _client.Position.Figures != null; break;
                 case "close": _client.Dispose(); break;
                 case "restart":
                     _client.Dispose();
@@ -147,14 +155,15 @@ namespace BlueMarble.Vectors
                 called => _client.SyncedAsync(called.Result).ContinueWith(synced => Report("synced", label).With("is", synced.Result), atOnce), atOnce);
         }
 
-        private void Read(string layer, TilePoint point)
+        private void Read(string layer, TilePoint point, bool isTyped)
         {
             PlayerMap map = _client.Position.Map;
             var west = new TilePoint(point.X - 1, point.Y);
             JsonValue report = Report("read", layer).With("isFree", map.IsFree(point)).With("isSeen", map.CanSee(west, point))
                 .With("isClear", map.CanSee(west, new TilePoint(point.X + 1, point.Y)));
             LayerTile? tile = _client.Position.Layer(layer).Get(point);
-            if (tile != null) report.With("tile", JsonValue.Object().With("kind", tile.Value.Word("kind")).With("isLit", tile.Value.Flag("isLit")).With("depth", tile.Value.Integer("depth")));
+            if (isTyped) report.With("tile", _typed.LandAt(point));
+            else if (tile != null) report.With("tile", JsonValue.Object().With("kind", tile.Value.Word("kind")).With("isLit", tile.Value.Flag("isLit")).With("depth", tile.Value.Integer("depth")));
         }
 
         private void Heard(string label, Outcome shown)

@@ -40,6 +40,12 @@ namespace BlueMarble
             }
         }
 
+        /// <summary>The pose that the game has set last, or null. Don't change it: pass a new one to <see cref="SetPose"/>.</summary>
+        public JsonValue Pose
+        {
+            get { lock (_main.Gate) return _pose.Pose; }
+        }
+
         /// <summary>Shows others the player's pose, such as their aim. The next pump sends it if it has changed, up to ten times a second.</summary>
         public void SetPose(JsonValue pose)
         {
