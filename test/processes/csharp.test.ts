@@ -68,6 +68,8 @@ test('the C# client', { skip: withoutMono }, async (t) => {
 
   await t.test('treats lists like single frames', async (own) => report(own, await play(own, [program, 'lists'])));
 
+  await t.test('serves one player after another', async (own) => report(own, await play(own, [program, 'players'])));
+
   await t.test(
     'allocates nothing for a tick of 50 players and 50 wolves, and the measurement would show it',
     async (own) => {

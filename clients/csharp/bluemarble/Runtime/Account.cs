@@ -3,6 +3,7 @@
 // `Client.Account` has one. A change of the account begins a new session, in which the player goes on.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
 using System.Threading;
@@ -55,17 +56,23 @@ namespace BlueMarble
     /// <summary>The ways in which a player can log in.</summary>
     public sealed class Proofs
     {
+        private const string EmailIssuer = "mailto:";
+
         internal Proofs(JsonValue value)
         {
             Name = value["name"].AsString;
             Issuers = value["identities"].ToList(identity => identity["issuer"].AsString);
+            Email = value["identities"].Items.FirstOrDefault(identity => identity["issuer"].AsString == EmailIssuer)?["subject"].AsString;
             Devices = value["devices"].ToList(device => new KnownDevice(device));
         }
 
         /// <summary>The log-in name, or null for a player without a password.</summary>
         public string Name { get; }
 
-        /// <summary>The services that are linked.</summary>
+        /// <summary>The verified e-mail address, or null.</summary>
+        public string Email { get; }
+
+        /// <summary>The services that are linked. An e-mail address counts as <c>mailto:</c>.</summary>
         public IReadOnlyList<string> Issuers { get; }
 
         /// <summary>The devices that remember the player.</summary>

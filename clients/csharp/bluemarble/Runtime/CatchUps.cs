@@ -127,7 +127,7 @@ namespace BlueMarble
             JsonValue args = JsonValue.Object().With("watches", JsonValue.List(queries.FindAll(isWanted), query => (JsonValue)query.As))
                 .With("after", JsonValue.List(causes.Take(CausesMax), cause => JsonValue.Object().With("call", cause.Call).With("region", cause.Region)));
             List<Cause> rest = causes.Skip(CausesMax).ToList();
-            _session.Call("catchUp", CallFacts.Read, args, null, outcome =>
+            _session.Call("catchUp", CallFacts.CatchUp, args, null, outcome =>
             {
                 List<long> behind = outcome.Json.ToList(number => number.AsLong);
                 if (outcome.Kind == OutcomeKind.Rejected || IsOver) then(null);

@@ -21,6 +21,8 @@ namespace BlueMarble
         NotUpgraded,
         /// <summary>The session had ended already, or the player has logged in elsewhere.</summary>
         NotLoggedIn,
+        /// <summary>The session is a later character's, which <see cref="Client.ResumeAsync"/> has opened. It can only play.</summary>
+        NotTheAccount,
     }
 
     public sealed partial class Client
@@ -38,7 +40,7 @@ namespace BlueMarble
         /// <summary>
         /// Ends the session and this device's key for good. With any outcome but <see cref="LogOutRefusal.LastProof"/>, the device
         /// forgets the player, and the client is logged out. Only a done outcome says that the world has ended the token, too.
-        /// A character logs its account out.
+        /// A character logs its account out. Before the first log-in, the device forgets the player whom it remembers.
         /// </summary>
         /// <param name="abandonGuest">Logs a guest out, who then loses their account. Ask the player first.</param>
         /// <param name="cancel">Stops the wait for the world's answer.</param>
@@ -47,13 +49,12 @@ namespace BlueMarble
             Client owner;
             long logIns;
             lock (_main.Gate) owner = (logIns = _session.LogIns) == _ownedLogIn ? _owner : null;
-            if (owner == null) return _main.Run(LogOutCall, cancel, settle => LogOut(abandonGuest, settle));
+            if (owner == null) return LogOut(abandonGuest, cancel, null);
+            Action follow = () => { lock (_main.Gate) Disconnect(logIns); };
+            // A disposed client delivers nothing.
+            if (owner.State == ClientState.Closed) follow();
             // No thread may wait for one client's lock while it holds another's.
-            return owner._main.Run(LogOutCall, cancel, settle => owner.LogOut(abandonGuest, outcome =>
-            {
-                if (!outcome.IsRejectedFor(LastProof)) owner._main.Post(() => { lock (_main.Gate) _session.Disconnect(logIns); });
-                settle(outcome);
-            }));
+            return owner.LogOut(abandonGuest, cancel, follow);
         }
 
         private static LogOutRefusal LogOutRefusalOf(string reason)
@@ -63,26 +64,54 @@ namespace BlueMarble
                 case LastProof: return LogOutRefusal.LastProof;
                 case NotUpgraded: return LogOutRefusal.NotUpgraded;
                 case Session.NotLoggedIn: return LogOutRefusal.NotLoggedIn;
+                case "not-the-account": return LogOutRefusal.NotTheAccount;
                 default: return LogOutRefusal.Other;
             }
         }
 
-        private Action LogOut(bool abandonGuest, Action<Outcome> settle)
+        // The device forgets the player even if the call can't begin. `then` runs in a pump after that, outside of the lock.
+        private Task<Outcome<Nothing, LogOutRefusal>> LogOut(bool abandonGuest, CancellationToken cancel, Action then)
         {
-            Remembered known = _keys.FindIfReadable(_session.LastPlayer);
-            bool isGuest = _session.LoggedIn?.IsGuest ?? known?.IsGuest ?? false;
-            if (isGuest && !abandonGuest)
+            lock (_main.Gate)
             {
-                settle(Outcome.Rejected(LastProof));
-                return null;
+                Remembered known = _session.LastPlayer == 0 ? _keys.LatestIfReadable() : _keys.FindIfReadable(_session.LastPlayer);
+                bool isGuest = _session.LoggedIn?.IsGuest ?? known?.IsGuest ?? false;
+                if (isGuest && !abandonGuest) return _main.Run(LogOutCall, CancellationToken.None, RefuseGuest);
+                if (known != null) _keys.Forget(known);
+                long logIns = _session.LogIns;
+                Action end = () =>
+                {
+                    Disconnect(logIns);
+                    if (then != null) _main.Post(then);
+                };
+                // A log-in that is under way would store a key again.
+                if (_session.IsEntering) Disconnect(logIns);
+                bool hasBegun = false;
+                Task<Outcome<Nothing, LogOutRefusal>> task = _main.Run(LogOutCall, cancel, settle =>
+                {
+                    hasBegun = true;
+                    return _session.Call(LogOutCall.Name, CallFacts.Account, JsonValue.Object().With("device", known?.Device), null, outcome =>
+                    {
+                        end();
+                        settle(outcome.IsRejectedFor(KnownCalls.Unknown) ? Outcome.Rejected(NotUpgraded) : outcome);
+                    });
+                });
+                if (!hasBegun) end();
+                return task;
             }
-            if (known != null) _keys.Forget(known);
-            long logIns = _session.LogIns;
-            return _session.Call(LogOutCall.Name, CallFacts.Account, JsonValue.Object().With("device", known?.Device), null, outcome =>
-            {
-                _session.Disconnect(logIns);
-                settle(outcome.IsRejectedFor(KnownCalls.Unknown) ? Outcome.Rejected(NotUpgraded) : outcome);
-            });
+        }
+
+        private static Action RefuseGuest(Action<Outcome> settle)
+        {
+            settle(Outcome.Rejected(LastProof));
+            return null;
+        }
+
+        private void Disconnect(long logIns)
+        {
+            if (!_session.Disconnect(logIns)) return;
+            Position.LoggedOut();
+            _watches.ForgetResults();
         }
     }
 }

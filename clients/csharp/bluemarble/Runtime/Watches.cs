@@ -19,6 +19,7 @@ namespace BlueMarble
         // By the numbers of the gateway that is connected now.
         private readonly Dictionary<long, Query> _numbers = new Dictionary<long, Query>();
         private long _count;
+        private long _player;
 
         public Watches(Session session, MainThread main)
         {
@@ -36,6 +37,8 @@ namespace BlueMarble
             session.StateChanged += state =>
             {
                 _numbers.Clear();
+                if (_player != session.LastPlayer) ForgetResults();
+                _player = session.LastPlayer;
                 // The next pump asks, after the player has entered again. Otherwise the gateway would show its own region first.
                 if (state == ClientState.Ready) _queries.ForEach(query => query.AskAtMs = double.NegativeInfinity);
                 CatchUps.StateChanged();
@@ -66,6 +69,17 @@ namespace BlueMarble
                 Unwatch(query.As);
                 CatchUps.Release(query);
             });
+        }
+
+        /// <summary>The watches stay, but no further listener gets a result of the former player.</summary>
+        public void ForgetResults()
+        {
+            foreach (Query query in _queries)
+            {
+                if (query.Shown == query.Result || query.Shown?.IsDone == true) query.Shown = null;
+                query.Result = null;
+                query.State = null;
+            }
         }
 
         public void Pump()

@@ -56,6 +56,13 @@ namespace BlueMarble.Tests
             Pumped.Clear();
         }
 
+        /// <summary>A test that pumps by itself.</summary>
+        public static Task Check(string sentence, Action run) => Test(sentence, () =>
+        {
+            run();
+            return Task.CompletedTask;
+        });
+
         public static void Equal<T>(T expected, T actual)
         {
             if (!EqualityComparer<T>.Default.Equals(expected, actual)) throw new Exception("expected " + expected + ", and got " + actual);
@@ -102,6 +109,7 @@ namespace BlueMarble.Tests
                 case "world": return new WorldTests(words).Run();
                 case "sockets": return SocketTests.Run(words[0], words[1], words[2]);
                 case "lists": return ListTests.Run();
+                case "players": return PlayerTests.Run();
                 case "characters": return CharacterTests.Run(words);
                 case "garbage": return Garbage.Run(words[0], words[1]);
                 default: return new Crowd(int.Parse(words[0]), words[1].Split(','), words.Skip(2).ToArray()).Run();

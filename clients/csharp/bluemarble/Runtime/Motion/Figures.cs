@@ -45,7 +45,7 @@ namespace BlueMarble
         public bool IsMoving => Smoothing.IsMoving;
 
         /// <summary>A player's last pose. It's null for a thing, and for a player who has set none.</summary>
-        public JsonValue Pose => IsMe ? _all.OwnPose.Pose : RowOf(ThingsInSight.PoseTable)?.Row;
+        public JsonValue Pose => IsMe ? _all.OwnPose.Pose : ThingOf(ThingsInSight.PoseTable)?.Row;
 
         /// <summary>Yours, for the figure's object in the scene.</summary>
         public object Tag { get; set; }
@@ -54,7 +54,9 @@ namespace BlueMarble
         internal long Number { get; }
 
         /// <summary>The player's row in a seen table whose only key is the player, such as "arena.heroes". Null if there is none.</summary>
-        public Thing RowOf(string table) => Thing == null ? _all.Things.OfPlayer(table, Number) : null;
+        public Thing RowOf(string table) => _all.PlayerTables.Contains(table) ? ThingOf(table) : null;
+
+        private Thing ThingOf(string table) => Thing == null ? _all.Things.OfPlayer(table, Number) : null;
     }
 
     internal sealed class Figures
@@ -86,11 +88,14 @@ namespace BlueMarble
 
         public OwnPose OwnPose { get; }
 
+        public HashSet<string> PlayerTables { get; private set; }
+
         /// <summary>`own` is null while the player isn't in the world, and while a map loads. Rows of `playerTables` are no figures.</summary>
         public void Update(long player, Place? own, PlayerMap map, HashSet<string> playerTables, double nowMs)
         {
             _round++;
             _me = null;
+            PlayerTables = playerTables;
             All.Map = map;
             All.NowMs = nowMs;
             if (own != null)
@@ -98,7 +103,7 @@ namespace BlueMarble
                 if (map == null && !(_origin?.DistanceTo(own.Value) <= OriginMetresMax)) _origin = own;
                 _me = Seen(player, null, true);
                 Step(own.Value);
-                FollowAll(playerTables);
+                FollowAll();
             }
             for (int index = All.Count - 1; index >= 0; index--)
             {
@@ -116,7 +121,7 @@ namespace BlueMarble
 
         private static TilePoint Southward(Metres metres) => new TilePoint(metres.East, -metres.North);
 
-        private void FollowAll(HashSet<string> playerTables)
+        private void FollowAll()
         {
             bool isOnMap = All.Map != null;
             foreach (OtherPlayer other in _others)
@@ -125,7 +130,7 @@ namespace BlueMarble
             }
             foreach (Thing thing in Things.All)
             {
-                if (playerTables.Contains(thing.Of) || All.Map?.Holds(thing.Place) == false) continue;
+                if (PlayerTables.Contains(thing.Of) || All.Map?.Holds(thing.Place) == false) continue;
                 Follow(Seen(-thing.Number, thing, false), thing.Place, isOnMap ? thing.TileVelocity : Southward(thing.Velocity));
             }
         }

@@ -61,6 +61,13 @@ namespace BlueMarble
         /// <summary>Another region sends the ticks from now on, by a clock of its own.</summary>
         public void Crossed() => _clock = new RemoteClock();
 
+        /// <summary>All go in the next pump. The next player at this device may not be allowed to see them.</summary>
+        public void Forget()
+        {
+            _oldestAtMs = double.NegativeInfinity;
+            for (int index = 0; index < All.Count; index++) All[index].SeenAtMs = double.NegativeInfinity;
+        }
+
         /// <summary>Returns when the region made the frame, by the client's clock.</summary>
         public double Saw(TickFrame frame, long self, PlayerMap map, double nowMs)
         {

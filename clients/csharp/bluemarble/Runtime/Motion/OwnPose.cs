@@ -26,12 +26,27 @@ namespace BlueMarble
 
         public JsonValue Pose { get; private set; }
 
-        /// <summary>Keeps a copy, because a game may change its object in place.</summary>
+        /// <summary>Keeps a copy, because a game may change its object in place. A pose that can't be sent leaves the last one.</summary>
         public void Set(JsonValue pose)
         {
-            string text = pose?.ToString();
-            if (text != _text) Pose = text == null ? null : JsonValue.Parse(text);
-            _text = text;
+            string text = pose.ToString();
+            // NaN is written as null, too.
+            if (text == _text && !text.Contains("null")) return;
+            try
+            {
+                Pose = Request.Checked(pose);
+                _text = text;
+            }
+            catch (FormatException error)
+            {
+                Answered(Outcome.BadArguments(error));
+            }
+        }
+
+        public void Forget()
+        {
+            Pose = null;
+            _text = null;
         }
 
         /// <summary>The player has entered, perhaps at a gateway that doesn't know the pose.</summary>

@@ -212,6 +212,15 @@ namespace BlueMarble
             }
         }
 
+        /// <summary>Nothing of this player stays on the screen, and their next log-in doesn't enter by itself.</summary>
+        internal void LoggedOut()
+        {
+            GoOut();
+            _others.Forget();
+            _pose.Forget();
+            _player = 0;
+        }
+
         internal void Pump()
         {
             double nowMs = _things.All.NowMs = _session.NowMs;
@@ -272,7 +281,8 @@ namespace BlueMarble
                 _lane.Left();
                 _things.Forget();
                 _stay.Forget();
-                if (_player != 0) _pose.Set(null);
+                _others.Forget();
+                if (_player != 0) _pose.Forget();
             }
             _player = _session.LoggedIn.Player;
             _enterAtMs = 0;

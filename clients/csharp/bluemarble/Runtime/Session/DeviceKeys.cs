@@ -71,11 +71,10 @@ namespace BlueMarble
         public string IdFor(long player) => FindIfReadable(player)?.Device;
 
         /// <summary>Null if the device doesn't remember this player, or its store fails.</summary>
-        public Remembered FindIfReadable(long player)
-        {
-            Remembered known = null;
-            return Try(() => (known = Find(player)) != null) ? known : null;
-        }
+        public Remembered FindIfReadable(long player) => IfReadable(() => Find(player));
+
+        /// <summary>The player who has entered this world last on this device. Null if there is none, or the store fails.</summary>
+        public Remembered LatestIfReadable() => IfReadable(() => Players().Find(IsOfHere));
 
         /// <summary>Remembers the player in place of this world's former one. A guest stays behind them. Null if the store fails.</summary>
         public Remembered Adopt(JsonValue device, LoggedIn session)
@@ -140,6 +139,12 @@ namespace BlueMarble
         private static void Trim(List<string> texts, int countMax)
         {
             if (texts.Count > countMax) texts.RemoveRange(countMax, texts.Count - countMax);
+        }
+
+        private static Remembered IfReadable(Func<Remembered> find)
+        {
+            Remembered known = null;
+            return Try(() => (known = find()) != null) ? known : null;
         }
 
         private static bool Try(Func<bool> work)

@@ -12,6 +12,8 @@ namespace BlueMarble
     internal sealed class CallFacts
     {
         public static readonly CallFacts Read = new CallFacts(CallKind.Query, Guarantee.Linearizable);
+        // A gateway answers it even while it's cut off, so that answer is no reason to stay there.
+        public static readonly CallFacts CatchUp = new CallFacts(CallKind.Query, Guarantee.Ephemeral);
         public static readonly CallFacts Account = new CallFacts(CallKind.Query, Guarantee.Linearizable) { MayChange = true };
         public static readonly CallFacts Position = new CallFacts(CallKind.Query, Guarantee.Ephemeral) { MayChange = true };
 

@@ -29,6 +29,9 @@ namespace BlueMarble
         /// <summary>Counts the log-ins that the game has begun.</summary>
         public long LogIns { get; private set; }
 
+        /// <summary>Whether the game waits for a log-in that it has begun.</summary>
+        public bool IsEntering => _login?.Asker != null;
+
         public long? PlaceInLine => _login == null ? null : _placeInLine;
 
         public StoredSession Stored => LoggedIn == null ? null : new StoredSession(LoggedIn.Token, _atOne, _book.NextNumber);
@@ -63,14 +66,15 @@ namespace BlueMarble
             if (_link == null) TakeRenewed();
         }
 
-        /// <summary>Drops the player and the connection, unless the game has begun another log-in since `LogIns` had this value.</summary>
-        public void Disconnect(long logIns)
+        /// <summary>Drops the player and the connection. It returns false instead if the game has begun another log-in since `LogIns` had this value.</summary>
+        public bool Disconnect(long logIns)
         {
-            if (logIns != LogIns || State == ClientState.Closed) return;
+            if (logIns != LogIns || State == ClientState.Closed) return false;
             ForgetPlayer(Outcome.Unavailable(RetryAfterMs, "the player has logged out"));
             DropLink();
             State = ClientState.LoggedOut;
             RunCallbacks();
+            return true;
         }
 
         private void Leave()
