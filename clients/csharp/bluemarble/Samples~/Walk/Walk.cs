@@ -20,8 +20,8 @@ public class Walk : MonoBehaviour
         client = new Client(gateways);
         world = new WalkSample.World(client);
         world.Trade.OnReceived(gift => Debug.Log($"Player {gift.From} gave you {gift.Gold} gold."));
-        client.Position.PlayerCame += other => other.Tag = GameObject.CreatePrimitive(PrimitiveType.Capsule);
-        client.Position.PlayerWent += other => Destroy((GameObject)other.Tag);
+        client.Position.FigureCame += figure => figure.Tag = figure.IsMe ? null : GameObject.CreatePrimitive(figure.Thing == null ? PrimitiveType.Capsule : PrimitiveType.Sphere);
+        client.Position.FigureWent += figure => Destroy((GameObject)figure.Tag);
         client.Position.Corrected += correction => transform.position = InScene(correction.Place);
 
         if (playerName == "") playerName = "walker" + Random.Range(0, 1000000000);
@@ -33,7 +33,7 @@ public class Walk : MonoBehaviour
     void Update()
     {
         client.Pump();   // Answers, pushes and events arrive here.
-        foreach (OtherPlayer other in client.Position.Others) ((GameObject)other.Tag).transform.position = InScene(other.Place);
+        foreach (Figure figure in client.Position.Figures) if (figure.Tag is GameObject shown) shown.transform.position = InScene(figure.Place);
         if (client.Position.Place == null) return;
         transform.position += new Vector3(Input.GetAxis("Horizontal"), 0, Input.GetAxis("Vertical")) * (4 * Time.deltaTime);
         client.Position.MoveTo(OnEarth(transform.position));
@@ -50,7 +50,7 @@ public class Walk : MonoBehaviour
     {
         if (client == null) return;
         client.Dispose();
-        foreach (OtherPlayer other in client.Position.Others) Destroy((GameObject)other.Tag);
+        foreach (Figure figure in client.Position.Figures) Destroy((GameObject)figure.Tag);
     }
 
     static Place OnEarth(Vector3 point) => Origin.Offset(east: point.x, north: point.z);
