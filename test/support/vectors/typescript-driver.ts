@@ -351,6 +351,7 @@ class Game {
         return (this.#sees = client.things.size >= 0);
       case 'draw':
         this.#drawn = command.name ?? '';
+        this.#sees = true;
         return client.figures();
       case 'close':
         return client.close();

@@ -9,7 +9,7 @@ namespace BlueMarble
     /// <summary>A player or a thing, as a game draws it. The same object stays until the figure goes out of sight.</summary>
     public sealed class Figure
     {
-        internal readonly Smoothing Smoothing = new Smoothing();
+        internal readonly Heading Heading = new Heading();
         // The last update that has found it in sight.
         internal long Round;
 
@@ -33,16 +33,16 @@ namespace BlueMarble
         public bool IsMe { get; }
 
         /// <summary>Where to draw it, in tiles. On the Earth, it's metres east and south of the player's first place.</summary>
-        public TilePoint Point => Smoothing.Drawn;
+        public TilePoint Point { get; internal set; }
 
         /// <summary>The same position in latitude and longitude.</summary>
         public Place Place { get; internal set; }
 
         /// <summary>The direction in which it moves, or moved last. Its length is 1, and at first it points down.</summary>
-        public TilePoint Facing => Smoothing.Facing;
+        public TilePoint Facing => Heading.Facing;
 
         /// <summary>Whether it's walking now.</summary>
-        public bool IsMoving => Smoothing.IsMoving;
+        public bool IsMoving => Heading.IsMoving;
 
         /// <summary>A player's last pose. It's null for a thing, and for a player who has set none.</summary>
         public JsonValue Pose => IsMe ? _all.OwnPose.Pose : ThingOf(ThingsInSight.PoseTable)?.Row;
@@ -115,8 +115,8 @@ namespace BlueMarble
         public void Step(Place own)
         {
             if (_me == null) return;
-            _me.Smoothing.Step(PointOf(own), All.NowMs);
-            _me.Place = own;
+            Put(_me, own);
+            _me.Heading.Step(_me.Point, All.NowMs);
         }
 
         private static TilePoint Southward(Metres metres) => new TilePoint(metres.East, -metres.North);
@@ -124,24 +124,32 @@ namespace BlueMarble
         private void FollowAll()
         {
             bool isOnMap = All.Map != null;
+            double speed = All.Map?.MetresPerSecond ?? EarthSpeed;
             foreach (OtherPlayer other in _others)
             {
-                if (other.Player != _me.Player) Follow(Seen(other.Player, null, false), other.Place, isOnMap ? other.TileVelocity : Southward(other.Velocity));
+                if (other.Player == _me.Player) continue;
+                Place shown = other.Past.At(All.NowMs, speed, All.Map) ?? other.Place;
+                Follow(Seen(other.Player, null, false), shown, isOnMap ? other.TileVelocity : Southward(other.Velocity));
             }
             foreach (Thing thing in Things.All)
             {
                 if (PlayerTables.Contains(thing.Of) || All.Map?.Holds(thing.Place) == false) continue;
-                Follow(Seen(-thing.Number, thing, false), thing.Place, isOnMap ? thing.TileVelocity : Southward(thing.Velocity));
+                Place shown = thing.Past.At(All.NowMs, speed, null) ?? thing.Place;
+                Follow(Seen(-thing.Number, thing, false), shown, isOnMap ? thing.TileVelocity : Southward(thing.Velocity));
             }
         }
 
         private void Follow(Figure figure, Place place, TilePoint velocity)
         {
-            figure.Smoothing.Follow(PointOf(place), velocity, All.Map?.Speed ?? EarthSpeed, All.NowMs);
-            figure.Place = All.Map?.Lines.PlaceOf(figure.Point) ?? _origin.Value.Offset(figure.Point.X, -figure.Point.Y);
+            Put(figure, place);
+            figure.Heading.Follow(velocity);
         }
 
-        private TilePoint PointOf(Place place) => All.Map?.PointOf(place) ?? Southward(_origin.Value.MetresTo(place));
+        private void Put(Figure figure, Place place)
+        {
+            figure.Place = place;
+            figure.Point = All.Map?.PointOf(place) ?? Southward(_origin.Value.MetresTo(place));
+        }
 
         private Figure Seen(long number, Thing thing, bool isMe)
         {

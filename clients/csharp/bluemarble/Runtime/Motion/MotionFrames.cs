@@ -135,6 +135,11 @@ namespace BlueMarble
         public Track Track;
         public int UpCentimetres;
         public int LastsMs;
+
+        /// <summary>A player goes on until further news comes.</summary>
+        public static Way Endless(Track track) => new Way { Track = track, LastsMs = int.MaxValue };
+
+        public Place At(double nowMs) => Track.At(Math.Max(Track.AtMs, Math.Min(nowMs, Track.AtMs + LastsMs)));
     }
 
     /// <summary>Things that came, changed or went. Only a frame with rows allocates.</summary>

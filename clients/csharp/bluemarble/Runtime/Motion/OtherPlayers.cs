@@ -10,6 +10,7 @@ namespace BlueMarble
     {
         internal Track Track;
         internal double SeenAtMs;
+        internal ShownPast Past;
 
         private readonly InSight<OtherPlayer> _all;
 
@@ -58,6 +59,9 @@ namespace BlueMarble
 
         public InSight<OtherPlayer> All { get; } = new InSight<OtherPlayer>();
 
+        /// <summary>Whether the game draws figures, which need the players' past.</summary>
+        public bool KeepsPast { get; set; }
+
         /// <summary>Another region sends the ticks from now on, by a clock of its own.</summary>
         public void Crossed() => _clock = new RemoteClock();
 
@@ -89,6 +93,10 @@ namespace BlueMarble
                 {
                     All.Add(player, other = new OtherPlayer(player, All));
                     _came(other);
+                }
+                else if (KeepsPast)
+                {
+                    other.Past.Note(Way.Endless(other.Track), Way.Endless(track), ShownPast.NotedAtMs(atMs, nowMs));
                 }
                 other.Track = track;
                 other.SeenAtMs = nowMs;

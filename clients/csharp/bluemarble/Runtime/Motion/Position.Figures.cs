@@ -55,7 +55,7 @@ namespace BlueMarble
 
         private void WantFigures()
         {
-            _wantsFigures = true;
+            _wantsFigures = _others.KeepsPast = _things.KeepsPast = true;
             WantThings();
         }
 

@@ -165,7 +165,7 @@ namespace BlueMarble
         /// </summary>
         public long SeenAt
         {
-            get { lock (_main.Gate) return BlueMarble.Place.Round(Clock.Now - Clock.PingMs / 2.0); }
+            get { lock (_main.Gate) return Clock.ShownMs; }
         }
 
         internal WorldClock Clock { get; }
@@ -285,6 +285,7 @@ namespace BlueMarble
                 if (_player != 0) _pose.Forget();
             }
             _player = _session.LoggedIn.Player;
+            _things.Linked();
             _enterAtMs = 0;
             if (_wantsThings) _askAtMs = 0;
         }

@@ -11,6 +11,7 @@ namespace BlueMarble
     public sealed class Thing
     {
         internal Way Way;
+        internal ShownPast Past;
 
         private readonly InSight<Thing> _all;
 
@@ -40,7 +41,7 @@ namespace BlueMarble
         public JsonValue Row { get; internal set; }
 
         /// <summary>Where the thing is in this frame.</summary>
-        public Place Place => Way.Track.At(Math.Min(_all.NowMs, Way.Track.AtMs + Way.LastsMs));
+        public Place Place => Way.At(_all.NowMs);
 
         /// <summary>Its height above the sea.</summary>
         public int UpCentimetres => Way.UpCentimetres;
@@ -83,6 +84,9 @@ namespace BlueMarble
         // Everything in sight, of which only a part has come.
         private List<Arrival> _coming;
         private long _last;
+        private RemoteClock _clock;
+        // The changes of the last frame count from this time.
+        private double _notedAtMs;
 
         public ThingsInSight(Action<Thing> came, Action<Thing> changed, Action<Thing> went)
         {
@@ -93,15 +97,24 @@ namespace BlueMarble
 
         public InSight<Thing> All { get; } = new InSight<Thing>();
 
+        /// <summary>Whether the game draws figures, which need the things' past.</summary>
+        public bool KeepsPast { get; set; }
+
+        /// <summary>A new connection may lead to another gateway, which has a clock of its own.</summary>
+        public void Linked() => _clock = new RemoteClock();
+
+        /// <summary>Ways begin when their frame was sent, so jitter doesn't shift them.</summary>
         public void Saw(ThingsFrame frame, double nowMs)
         {
+            double sentAtMs = _clock.LocalMs(frame.TimeMs, nowMs);
+            _notedAtMs = ShownPast.NotedAtMs(sentAtMs, nowMs);
             if (frame.IsAll) _coming = new List<Arrival>();
             Dictionary<long, JsonValue> rows = RowsOf(frame);
             IReadOnlyList<JsonValue> gone = frame.Described["gone"].Items;
             for (int index = 0; _coming == null && index < gone.Count; index++) Remove(gone[index].AsLong);
             for (int index = 0; index < frame.Count; index++)
             {
-                var arrival = new Arrival { Number = frame.NumberAt(index), Way = frame.WayAt(index, nowMs) };
+                var arrival = new Arrival { Number = frame.NumberAt(index), Way = frame.WayAt(index, sentAtMs) };
                 rows?.TryGetValue(arrival.Number, out arrival.Described);
                 if (_coming == null) Put(arrival);
                 else if (arrival.Described != null) _coming.Add(arrival);
@@ -177,6 +190,7 @@ namespace BlueMarble
             Way was = thing.Way;
             Way now = thing.Way = arrival.Way;
             bool isChanged = was.LastsMs > 0 || now.LastsMs > 0 || was.Track.Place != now.Track.Place || was.UpCentimetres != now.UpCentimetres;
+            if (KeepsPast && isKnown && isChanged && !thing.IsPose) thing.Past.Note(was, now, _notedAtMs);
             if (arrival.Described != null)
             {
                 isChanged = isChanged || !isKnown || thing.Row.ToString() != arrival.Described["row"].ToString();

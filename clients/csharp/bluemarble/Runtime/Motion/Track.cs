@@ -20,6 +20,16 @@ namespace BlueMarble
 
         public Metres Velocity => new Metres(East * Place.MetresPerUnit * Place.Cosine(Place.Lat), North * Place.MetresPerUnit);
 
+        /// <summary>In metres per second.</summary>
+        public double Speed
+        {
+            get
+            {
+                double onGround = East * Place.Cosine(Place.Lat);
+                return Math.Sqrt((double)North * North + onGround * onGround) * Place.MetresPerUnit;
+            }
+        }
+
         public static Track Standing(Place place, double atMs) => new Track { Place = place, AtMs = atMs };
 
         /// <summary>At `to`, with the velocity that led there from `from`, if a region believes it.</summary>
@@ -29,9 +39,8 @@ namespace BlueMarble
             if (ms <= 0) return Standing(to.Place, to.AtMs);
             short north = PerSecond((long)to.Place.Lat - from.Place.Lat, ms);
             short east = PerSecond(Place.NormalLon((long)to.Place.Lon - from.Place.Lon), ms);
-            double onGround = east * Place.Cosine(to.Place.Lat);
-            bool isTooFast = Math.Sqrt((double)north * north + onGround * onGround) * Place.MetresPerUnit > MetresPerSecondMax;
-            return isTooFast ? Standing(to.Place, to.AtMs) : new Track { Place = to.Place, North = north, East = east, AtMs = to.AtMs };
+            var track = new Track { Place = to.Place, North = north, East = east, AtMs = to.AtMs };
+            return track.Speed > MetresPerSecondMax ? Standing(to.Place, to.AtMs) : track;
         }
 
         public Place At(double nowMs)

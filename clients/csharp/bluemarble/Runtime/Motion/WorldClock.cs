@@ -46,6 +46,18 @@ namespace BlueMarble
             }
         }
 
+        /// <summary>Screens show the world as the fastest frames bring it. So only the way back counts, and no half of a trip.</summary>
+        public long ShownMs
+        {
+            get
+            {
+                if (_samples.Count == 0) return Now;
+                double aheadMs = double.NegativeInfinity;
+                foreach (Sample sample in _samples) aheadMs = Math.Max(aheadMs, sample.AheadMs - sample.TripMs / 2);
+                return Place.Round(_session.NowMs + aheadMs);
+            }
+        }
+
         public int PingMs
         {
             get
