@@ -22,6 +22,8 @@ namespace BlueMarble
         private const int AgainMs = 250;
         // A gateway of 0.3.0 can't catch up. Its watches nearly always have a change after this time.
         private const int UnconfirmedMs = 500;
+        // A wait gives up on a watch that has been held so long.
+        private const int StuckMs = 25000;
         private const int TriesMax = 6;
         private const int CausesMax = 16;
 
@@ -68,6 +70,7 @@ namespace BlueMarble
             foreach (Query query in _queries.FindAll(each => each.HasCaughtUp && !each.IsHeld))
             {
                 query.IsHeld = true;
+                query.HeldAtMs = _session.NowMs;
                 // The next pump sends the watch first.
                 After(0, () => CatchUpHeld(query));
             }
@@ -76,6 +79,7 @@ namespace BlueMarble
         public void Pump()
         {
             if (_pauses.Count > 0) EndPauses(_session.NowMs);
+            if (_awaitsRelease && _queries.Exists(IsStuck)) EndRound(false);
         }
 
         /// <summary>The watch has caught up, or has ended.</summary>
@@ -86,6 +90,8 @@ namespace BlueMarble
             _show(query);
             if (_awaitsRelease) EndRound(true);
         }
+
+        private bool IsStuck(Query query) => query.IsHeld && _session.NowMs - query.HeldAtMs >= StuckMs;
 
         private void CatchUpHeld(Query query) => Ask(new List<Query> { query }, new List<Cause>(), behind =>
         {

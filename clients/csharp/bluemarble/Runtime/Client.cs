@@ -156,7 +156,7 @@ namespace BlueMarble
 
         /// <summary>
         /// Waits until the listeners of all watches have a result that includes a command. It's false if the command isn't done,
-        /// if the world can't confirm it in six tries, or if you cancel.
+        /// if the world can't confirm it in time, or if you cancel.
         /// </summary>
         /// <param name="command">The outcome of the command.</param>
         /// <param name="cancel">Stops the wait.</param>

@@ -49,7 +49,15 @@ namespace BlueMarble
 
         public IDisposable Watch(string call, JsonValue args, Action<Outcome> notify)
         {
-            string text = (args ?? JsonValue.Null).ToString();
+            string text;
+            try
+            {
+                text = Request.Checked(args).ToString();
+            }
+            catch (FormatException error)
+            {
+                return Unsendable(Outcome.BadArguments(error), notify);
+            }
             Query query = _queries.Find(each => each.Call == call && each.Args == text);
             // One method may listen twice.
             Action<Outcome> listener = shown => notify(shown);
@@ -89,6 +97,14 @@ namespace BlueMarble
                 if (_queries[at].AskAtMs <= _session.NowMs) Ask(_queries[at]);
             }
             CatchUps.Pump();
+        }
+
+        private IDisposable Unsendable(Outcome refusal, Action<Outcome> listener)
+        {
+            var query = new Query();
+            query.Listeners.Add(listener);
+            Show(query, refusal);
+            return new Subscription(_main, query.Listeners.Clear);
         }
 
         private void Ask(Query query, bool wantsEdits = true)
@@ -213,6 +229,7 @@ namespace BlueMarble
             public bool HasCaughtUp;
             // A new gateway may start with an older result, so listeners get none until it has caught up.
             public bool IsHeld;
+            public double HeldAtMs;
             public double AskAtMs = double.PositiveInfinity;
         }
     }

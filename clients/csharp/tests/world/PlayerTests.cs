@@ -1,4 +1,4 @@
-// Checks the rules for a player that no vector can hold.
+// Checks the rules that no vector can hold.
 //
 // A C# client outlives its player, so a log-out must leave nothing to the next one. In TypeScript each log-in has a new client.
 // The gateway is scripted, and the clock moves only when a test moves it.
@@ -39,7 +39,19 @@ namespace BlueMarble.Tests
             await Check("a log-out before the first log-in forgets the player", () => new PlayerTests().Forget(game => game.Restart()));
             await Check("a log-out ends a log-in that is under way", () => new PlayerTests().Forget(game => game.Restart().EnterAsync()));
             await Check("a pose with NaN is reported, and the last pose stays", () => new PlayerTests().RefuseNaN());
+            await Check("a watch with NaN is refused", () => new PlayerTests().RefuseWatch());
+            await Check("a wait gives up on a watch that never catches up", () => new PlayerTests().GiveUpOnStuckWatch());
+            await Check("a thing's way ends on the same unit, whatever fraction the clock has", EndWays);
             await Check("a player's proofs name their address", () => new PlayerTests().ReadAddress());
+        }
+
+        private static void EndWays()
+        {
+            for (double atMs = 0.1; atMs < 1000; atMs *= 1.1)
+            {
+                var way = new Way { Track = new Track { North = 1000, East = -1000, AtMs = atMs }, LastsMs = 200 };
+                Equal(new Place(200, -200), way.At(5000));
+            }
         }
 
         private Client Restart() => _client = NewClient(Addresses, new ClientOptions { Clock = () => _nowMs, Device = _device, OpenSocket = _gateway.Open });
@@ -131,6 +143,36 @@ namespace BlueMarble.Tests
             Pump();
             Contains("NaN", mistake);
             Equal(1, _gateway.Last("position.pose")["args"]["aim"].AsLong);
+        }
+
+        private void RefuseWatch()
+        {
+            string field = null;
+            _client.Watch("auction.lots", JsonValue.Object().With("from", double.NaN), shown => field = shown.Field);
+            Pump();
+            Equal("from", field);
+            Equal(null, _gateway.Last("watch"));
+        }
+
+        // After a break the gateway confirms the round, but never the watch that is held.
+        private void GiveUpOnStuckWatch()
+        {
+            _client.Watch("auction.lots", null, shown => { });
+            Answer("watch", "null");
+            Task<bool> synced = _client.SyncedAsync(Outcome.Done(JsonValue.Null));
+            _gateway.Receive(SocketMessageKind.Closed, new byte[0]);
+            Pump();
+            _nowMs += 2000;
+            Answer("account.resume", "{'player':1,'session':1,'token':'t','region':'eu'}");
+            Answer("watch", "null");
+            JsonValue round = _gateway.Sent.FindAll(frame => frame["call"].AsString == "catchUp")[1];
+            _gateway.Receive("{'id':" + round["id"] + ",'outcome':{'kind':'done','value':[]}}");
+            for (int second = 0; second <= 25; second++, _nowMs += 1000)
+            {
+                Equal(false, synced.IsCompleted);
+                Answer("catchUp", "[1]");
+            }
+            Equal(false, !synced.IsCompleted || synced.Result);
         }
 
         private void ReadAddress()

@@ -139,7 +139,8 @@ namespace BlueMarble
         /// <summary>A player goes on until further news comes.</summary>
         public static Way Endless(Track track) => new Way { Track = track, LastsMs = int.MaxValue };
 
-        public Place At(double nowMs) => Track.At(Math.Max(Track.AtMs, Math.Min(nowMs, Track.AtMs + LastsMs)));
+        /// <summary>The end is exact, because a thing may stop one unit before a wall.</summary>
+        public Place At(double nowMs) => Track.After(Math.Max(0, Math.Min(nowMs - Track.AtMs, LastsMs)));
     }
 
     /// <summary>Things that came, changed or went. Only a frame with rows allocates.</summary>

@@ -49,7 +49,7 @@ namespace BlueMarble
             _text = null;
         }
 
-        /// <summary>The player has entered, perhaps at a gateway that doesn't know the pose.</summary>
+        /// <summary>The gateway may lack the pose, because the player has entered or the world's code has changed.</summary>
         public void Repeat() => _sentText = null;
 
         /// <summary>Call it only while a region has the player.</summary>

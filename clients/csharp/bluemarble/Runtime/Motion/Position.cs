@@ -101,6 +101,7 @@ namespace BlueMarble
                 if (push == "position.entered") Crossed(new Entered(value));
                 if (push == "position.map") HeardOfMap(value);
                 if (push == "position.chunks") HeardOfChunks(value);
+                if (push == KnownCalls.Push) _pose.Repeat();
             };
         }
 

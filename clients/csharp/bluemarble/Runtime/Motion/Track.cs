@@ -43,10 +43,11 @@ namespace BlueMarble
             return track.Speed > MetresPerSecondMax ? Standing(to.Place, to.AtMs) : track;
         }
 
-        public Place At(double nowMs)
+        public Place At(double nowMs) => After(nowMs - AtMs);
+
+        public Place After(double ms)
         {
             if (!IsMoving) return Place;
-            double ms = nowMs - AtMs;
             Place there = Place.Wrapped(Place.Lat + (long)Math.Floor(North * ms / 1000), Place.Lon + (long)Math.Floor(East * ms / 1000));
             return East == 0 ? new Place(there.Lat, Place.Lon) : there;
         }
