@@ -9,7 +9,8 @@ namespace BlueMarble
 {
     internal sealed class WorldClock
     {
-        private const int SamplesMax = 8;
+        // With 30 ms of jitter, the fastest of so many answers is about 2 ms late.
+        private const int SamplesMax = 16;
         // The first samples follow each other quickly.
         private const int FirstSamples = 4;
         private const int FirstEveryMs = 250;
