@@ -4,6 +4,6 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 
 test('the Phaser template has under 40 lines of network glue, with comments and blank lines', () => {
-  const glue = readFileSync(new URL('../../examples/phaser/page/net.ts', import.meta.url), 'utf8');
-  assert.ok(glue.split('\n').length < 40);
+  const read = (name: string) => readFileSync(new URL(`../../examples/phaser/page/${name}`, import.meta.url), 'utf8');
+  assert.ok((read('entrance.ts') + read('net.ts')).split('\n').length < 40);
 });

@@ -158,6 +158,34 @@ async function buyMedkit({ page, own }: Player): Promise<number> {
   return spent;
 }
 
+async function survivesMishaps({ page, press, shows, own }: Player, game: string): Promise<void> {
+  const message = page.getByLabel('Message');
+  await message.fill('   ');
+  await message.press('Enter');
+  await page.getByRole('alert').waitFor();
+  await waitUntil('the refused message is back', async () => (await message.inputValue()) === '   ');
+
+  const second = await page.context().newPage();
+  await second.goto(page.url());
+  await shows('You are playing in another window.');
+  await second.close();
+  await press('Play');
+  await own();
+
+  // After a hot reload, a refused sign-up must leave the guest in the game.
+  const tuning = join(game, 'rules/tuning.ts');
+  writeFileSync(tuning, readFileSync(tuning, 'utf8').replace('MEDKIT_GOLD = 10', 'MEDKIT_GOLD = 5 + 5'));
+  await page.waitForEvent('console', (line) => line.text().includes('hot updated: /page/account.tsx'));
+  await press('Sign up');
+  await page.getByLabel('E-mail').fill(EMAIL);
+  await page.getByLabel('Code').fill('nonsense');
+  await page.getByLabel('Password').fill('a first password');
+  await press('Sign up');
+  await shows('The code is mistyped');
+  assert.equal(await page.evaluate('me()?.session.state'), 'ready');
+  await press('Cancel');
+}
+
 async function recoverPassword(ann: Player, terminal: { readonly text: string }): Promise<void> {
   const { page, press, shows, own } = ann;
   const { player } = await own();
@@ -224,6 +252,7 @@ test(
     const vite = await serve(t, game, port);
     await play(vite.url, async (ann) => {
       assert.equal(await buyMedkit(ann), 10);
+      await survivesMishaps(ann, game);
       await recoverPassword(ann, vite);
     });
     vite.child.kill();

@@ -1,8 +1,9 @@
 // Signs players up, in and out, and recovers a forgotten password. A guest who signs up keeps their gold.
 import { useSession } from 'bluemarble/react';
 import { type SubmitEvent, useState } from 'react';
-import { entrance, type Me, play } from './net.ts';
-import { whyNot } from './why-not.ts';
+import { entrance } from './entrance.ts';
+import { type Me, play } from './net.ts';
+import { whyNot, whyOut } from './why-not.ts';
 
 const WAYS = { signUp: 'Sign up', logIn: 'Log in', resetPassword: 'Reset password' };
 type Way = keyof typeof WAYS;
@@ -13,10 +14,11 @@ export function Account() {
   if (way) return <AccountForm way={way} close={() => setWay(undefined)} />;
   const playAsGuest = () => enter(() => play(entrance.enter({ replaceLostGuest: true })));
   const isWaiting = state === 'entering' || state === 'connecting';
+  const problem = whyOut(state, error);
   return (
     <section className="panel account">
       {me && <b>Player {me.session.player}</b>}
-      {error && <p role="alert">{error.message}</p>}
+      {problem && <p role="alert">{problem}</p>}
       {isWaiting && <p>Connecting…</p>}
       {!isWaiting && !me && <button onClick={playAsGuest}>Play</button>}
       {me && !me.account.isGuest ? (
@@ -73,7 +75,8 @@ function AccountForm({ way, close }: { way: Way; close: () => void }) {
         </>
       )}
       <label>
-        {way === 'resetPassword' ? 'New password' : 'Password'} <input name="password" type="password" required />
+        {way === 'resetPassword' ? 'New password' : 'Password'}
+        <input name="password" type="password" minLength={8} maxLength={128} required />
       </label>
       {note && <p role="status">{note}</p>}
       <button disabled={isBusy}>{WAYS[way]}</button>

@@ -2,8 +2,9 @@
 import { useSession } from 'bluemarble/react';
 import { Account } from './account.tsx';
 import { Chat } from './chat.tsx';
+import { entrance } from './entrance.ts';
 import { Game } from './game.tsx';
-import { entrance, play } from './net.ts';
+import { play } from './net.ts';
 import { Shop } from './shop.tsx';
 
 export function App() {
