@@ -70,6 +70,11 @@ export type EnterRefusal =
   | 'session-over';
 
 const GUEST = 'guest ';
+/**
+ * Has the guest who entered last, by device and addresses. `signUp` uses their connection, because a second one would
+ * replace it. A hot reload makes a new entrance, so all entrances share this.
+ */
+const lastGuests = new WeakMap<DeviceStore, Map<string, unknown>>();
 
 /** The options of `enter`. */
 export interface EnterOptions {
@@ -121,8 +126,6 @@ export class Entrance<World> {
   readonly #urls: readonly string[];
   readonly #make: MakeClient;
   readonly #store: () => DeviceStore;
-  /** The guest who entered last. `signUp` uses their connection, because a second one would replace it. */
-  #guest: Player<World> | undefined;
 
   constructor(urls: readonly string[], make: MakeClient, store: () => DeviceStore) {
     this.#urls = urls;
@@ -195,7 +198,7 @@ export class Entrance<World> {
     const keys = new DeviceKeys(this.#store(), this.#urls);
     const link = (client: Client): Promise<Outcome<unknown>> =>
       isByEmail(who) ? linkEmail({ client, keys }, who) : linkPassword({ client, keys }, who);
-    const guest = this.#guest;
+    const guest = lastGuests.get(this.#store())?.get(this.#urls.join()) as Player<World> | undefined;
     if (guest?.account.isGuest === true && guest.session.player === keys.players()[0]?.player) {
       const linked = asEntered(link(guest.session.client)).then((outcome) => {
         if (outcome.kind === 'done') return { ...outcome, value: guest };
@@ -228,7 +231,8 @@ export class Entrance<World> {
       if (outcome.kind === 'done') {
         await openHoldings(client);
         const me: Player<World> = playerOf<World>(client, calls, { keys, play: (player) => this.#play(me, player) });
-        if (client.isGuest) this.#guest = me;
+        const store = this.#store();
+        if (client.isGuest) lastGuests.set(store, (lastGuests.get(store) ?? new Map()).set(this.#urls.join(), me));
         return { kind: 'done', value: me };
       }
       if (!client.isReached) error.because('unavailable', outOfReach(this.#urls));

@@ -50,9 +50,12 @@ test("a guest's sign-up ignores a form's further fields, as a new player's does"
 test('a guest who signs up while playing keeps their connection, even if the name is taken', async () => {
   const world = new TinyWorld();
   await resultOf(entranceTo(world).signUp(ANN));
-  const entrance = entranceTo(world);
+  const device = memoryStore();
+  const entrance = entranceTo(world, device);
   const guest = await entrance.enter();
-  assert.equal(await resultOf(entrance.signUp(ANN)), 'name-taken');
+  // A hot reload makes a second entrance.
+  for (const each of [entrance, entranceTo(world, device)])
+    assert.equal(await resultOf(each.signUp(ANN)), 'name-taken');
   assert.equal(guest.session.state, 'ready');
   assert.equal(await entrance.signUp({ ...ANN, name: 'bob' }), guest);
   await guest.holdings.mine().orThrow();

@@ -1,5 +1,4 @@
 // The way into the world. It has its own file, so that no hot reload makes a second one.
-// A playing guest must sign up at the entrance that they came in by.
 import { connect } from 'bluemarble/client';
 import type world from '../world.ts';
 
