@@ -26,6 +26,7 @@ const HELD_SECONDS_MAX = { regional: 10, other: 1 } as const;
 const STARVED_SECONDS = 10;
 /** `synced` gives up on a watch that has been held so long. */
 const STUCK_SECONDS = 25;
+const NOT_SENT: Outcome<never> = { kind: 'unavailable', retryAfterMs: 0 };
 /** No command waits longer than this. */
 const WAITING_SECONDS_MAX = 3;
 
@@ -39,6 +40,8 @@ export interface GuessLink {
   after(ms: number, then: () => void): void;
   /** Returns the region that gets a regional call now, or `undefined` for any other call. */
   regionOf?(call: string): string | undefined;
+  /** Returns who is logged in now. */
+  player?(): number;
   /** A simulated world lets time pass while a test awaits the result. */
   awaited?<Value>(promise: Promise<Value>): Promise<Value>;
 }
@@ -122,7 +125,10 @@ export class Guesses {
   /** Sends a call in a microtask, unless it gets a guess that has to wait. It takes all earlier calls along. */
   inTurn(call: string, send: () => Asked): Asked {
     const turn: Turn = { kind: this.#link.regionOf?.(call) ? 'regional' : 'other', send() {}, waits: false };
-    const asked = this.#awaited(new Promise<void>((resolve) => (turn.send = resolve)).then(send));
+    const player = this.#link.player?.();
+    // Another player may log in on this client while the call waits.
+    const leave = () => (this.#link.player?.() === player ? send() : NOT_SENT);
+    const asked = this.#awaited(new Promise<void>((resolve) => (turn.send = resolve)).then(leave));
     this.#line.set(asked, turn);
     queueMicrotask(() => {
       if (turn.waits) return;

@@ -167,6 +167,7 @@ export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<
     onState: (listener) => void client.onState(listener),
     after: (ms, then) => void setTimeout(() => client.state === 'closed' || then(), ms),
     regionOf: (call) => (calls.get(call)?.promise === 'regional' ? client.region : undefined),
+    player: () => client.player,
   });
   const asker = { client, calls, owner };
   const carrier: Carrier = {

@@ -21,7 +21,7 @@ type Shop = Offering<{
 async function shopping(args: { bag?: number; tab?: number } = {}) {
   const open: { readonly call: string; readonly args: unknown; answer(outcome: Outcome<unknown>): void }[] = [];
   const timers: (() => void)[] = [];
-  const link = { push: (_frame: unknown) => {}, state: (_state: string) => {} };
+  const link = { push: (_frame: unknown) => {}, state: (_state: string) => {}, player: 1 };
   const ask = (call: string, args: unknown): Promise<Outcome<unknown>> =>
     call.endsWith('watch')
       ? Promise.resolve(done(null))
@@ -32,6 +32,7 @@ async function shopping(args: { bag?: number; tab?: number } = {}) {
     onState: (listener) => void (link.state = listener),
     after: (_ms, then) => void timers.push(then),
     regionOf: (call) => (call === 'shop.hit' ? 'eu' : undefined),
+    player: () => link.player,
   });
   const me = facing<Shop>(
     { ask, on: () => () => {}, watch: watches.watch.bind(watches), guesses: watches.guesses },
@@ -172,6 +173,17 @@ test('a call that waits leaves with the arguments that it was made with', async 
   for (args.to = 1; args.to <= 2; args.to++) void me.shop.wave(args);
   await settled();
   assert.deepEqual(open.map((each) => each.args).slice(1), [{ to: 1 }, { to: 2 }]);
+});
+
+test('a call that waits never leaves as another player', async () => {
+  const { buy, ring, link, calls } = await shopping();
+  void buy();
+  await ring();
+  const waiting = buy();
+  link.player = 2;
+  for (let seconds = 0; seconds < 3; seconds++) await ring();
+  assert.deepEqual(calls(), ['shop.buy']);
+  assert.equal((await waiting).kind, 'unavailable');
 });
 
 test('a guess that returns nothing shows its copy, and one that fails is left out and reported once', async (context) => {
