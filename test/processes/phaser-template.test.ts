@@ -13,6 +13,7 @@ import type { Browser } from 'playwright-core';
 import type { Point } from '../../src/base/tile-grid.ts';
 import { packInto } from '../../tools/pack.ts';
 import { openBrowser, withoutBrowser } from '../support/browser.ts';
+import { openInFirefox, withoutFirefox } from '../support/firefox.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';
@@ -186,6 +187,24 @@ async function survivesMishaps({ page, press, shows, own }: Player, game: string
   await press('Cancel');
 }
 
+async function playInFirefox(t: TestContext, url: string): Promise<void> {
+  const page = await openInFirefox(t, url);
+  const own = "globalThis.me?.()?.position.figuresOf('arena.fighters').find(({ isMe }) => isMe)";
+  const place = () => page.evaluate(`${own} && JSON.stringify([${own}.x, ${own}.y])`);
+  const first = await waitUntil('the fighter is on the map', place);
+  const actions = [{ type: 'key', id: 'keys', actions: ['d', 's'].map((value) => ({ type: 'keyDown', value })) }];
+  await waitUntil('the fighter walks', async () => {
+    await page.send('input.releaseActions');
+    await page.send('input.performActions', { actions });
+    return (await place()) !== first;
+  });
+  const gold = '/\\d+ gold/.exec(document.body.innerText)?.[0]';
+  const before = await waitUntil('the shop shows gold', () => page.evaluate(gold));
+  await page.evaluate("[...document.querySelectorAll('button')].find((each) => /Medkit/.test(each.innerText)).click()");
+  await waitUntil('the medkit is paid', async () => (await page.evaluate(gold)) !== before);
+  assert.deepEqual(page.errors, []);
+}
+
 async function recoverPassword(ann: Player, terminal: { readonly text: string }): Promise<void> {
   const { page, press, shows, own } = ann;
   const { player } = await own();
@@ -255,6 +274,7 @@ test(
       await survivesMishaps(ann, game);
       await recoverPassword(ann, vite);
     });
+    await t.test('it plays in Firefox too', { skip: withoutFirefox }, (inner) => playInFirefox(inner, vite.url));
     vite.child.kill();
     await vite.ended;
 
