@@ -12,19 +12,28 @@ const POLICY = 1008;
 
 type Timers = Pick<Clock, 'monotonicMs' | 'wakeAt'>;
 
-export function delayedPlayers(gateway: PlayerListener, ping: Ping, clock: Timers, random: Random): PlayerListener {
+interface DelayedPlayers extends PlayerListener {
+  /** Ends all connections at once, and drops their frames. A stopped gateway must get none, or its timers start again. */
+  stop(): void;
+}
+
+export function delayedPlayers(gateway: PlayerListener, ping: Ping, clock: Timers, random: Random): DelayedPlayers {
+  /** The gateway takes these for open. */
+  const open = new Set<PlayerLink>();
   const connections = new Map<PlayerLink, { readonly inward: Line; readonly delayed: PlayerLink }>();
   const newLine = (): Line => new Line(new OneWay(ping, random), clock);
+  const end = (delayed: PlayerLink): void => void (open.delete(delayed) && gateway.closed(delayed));
   const carry = (link: PlayerLink, arrive: (delayed: PlayerLink) => void): void => {
     const { inward, delayed } = connections.get(link) ?? {};
     if (inward === undefined || delayed === undefined) return;
-    if (inward.length < WAITING_MAX) inward.add(() => arrive(delayed));
+    if (inward.length < WAITING_MAX) inward.add(() => open.has(delayed) && arrive(delayed));
     else link.close(POLICY, 'too many frames');
   };
   return {
     opened(link) {
       const delayed = delayedLink(link, newLine(), () => connections.has(link));
       connections.set(link, { inward: newLine(), delayed });
+      open.add(delayed);
       gateway.opened(delayed);
     },
     text: (link, text) => carry(link, (delayed) => gateway.text(delayed, text)),
@@ -32,8 +41,9 @@ export function delayedPlayers(gateway: PlayerListener, ping: Ping, clock: Timer
     closed(link) {
       const connection = connections.get(link);
       connections.delete(link);
-      connection?.inward.add(() => gateway.closed(connection.delayed));
+      connection?.inward.add(() => end(connection.delayed));
     },
+    stop: () => open.forEach(end),
   };
 }
 

@@ -304,7 +304,8 @@ async function openNodeServer(
   ping: Ping | undefined,
 ): Promise<() => Promise<void>> {
   const node = world.node(id);
-  const players = node.players && ping ? delayedPlayers(node.players, ping, clock, new Random(id)) : node.players;
+  const delayed = node.players && ping && delayedPlayers(node.players, ping, clock, new Random(id));
+  const players = delayed ?? node.players;
   const listener = await openHttp({
     host,
     port: httpPort,
@@ -315,7 +316,7 @@ async function openNodeServer(
     outside: node.call,
     logInPages: node.logInPages,
   });
-  return () => listener.close();
+  return () => listener.close().finally(() => delayed?.stop());
 }
 
 interface DevPage extends Pick<OpenedPage, 'operatorAddress' | 'close'> {

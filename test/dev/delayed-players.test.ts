@@ -43,3 +43,21 @@ test('text, motion and the end of a connection come back after a ping, in their 
   );
   assert.ok(back.every(([, afterMs]) => afterMs >= 120 && afterMs <= 180));
 });
+
+test('a stop ends each connection once, and the gateway gets nothing afterwards', () => {
+  const clock = new VirtualClock();
+  const heard: string[] = [];
+  const hear = (what: string) => (link: PlayerLink) => void heard.push(`${what} ${link.number}`);
+  const gateway = { opened: () => {}, text: hear('text'), binary: hear('binary'), closed: hear('closed') };
+  const delayed = delayedPlayers(gateway, { pingMs: 150, jitterMs: 30 }, clock, new Random(1));
+  for (const number of [1, 2]) {
+    const link = { number } as PlayerLink;
+    delayed.opened(link);
+    delayed.text(link, 'on its way');
+    if (number === 1) delayed.closed(link);
+  }
+  delayed.stop();
+  assert.deepEqual(heard, ['closed 1', 'closed 2']);
+  clock.advance(1_000);
+  assert.equal(heard.length, 2);
+});
