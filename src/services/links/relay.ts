@@ -7,16 +7,13 @@
 // 4. A push for a gateway that this relay can't reach takes a detour over the next relay. A silent link still
 //    gets its pushes, because a paused gateway is silent to every relay.
 import type { NodeId } from '../../base/id.ts';
-import { noteLimit } from '../../base/reached-limits.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NewsOf, Topics } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
 import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
+import { KEPT_MS, KeptPushes } from './kept-pushes.ts';
 import type { Neighbours } from './neighbours.ts';
 
-export const KEPT_MS = 1_000;
-/** Beyond these bytes the oldest push makes room. */
-const KEPT_BYTES_MAX: number = 4 * 1024 * 1024;
 /** Every log reports the same ban, so a relay remembers this many reports for all gateways, and drops repeats. */
 const REPORTS_MAX = 64;
 /** One detour names this many gateways at most. More take further detours. */
@@ -39,13 +36,6 @@ interface Subscription {
   readonly topics: Set<Topic>;
 }
 
-interface Kept {
-  readonly topic: Topic;
-  readonly group: number;
-  readonly frame: Uint8Array;
-  readonly atMs: number;
-}
-
 export class Relay {
   readonly #o: RelayOptions;
   readonly #subscriptions = new Map<NodeId, Subscription>();
@@ -53,9 +43,7 @@ export class Relay {
   #groups: Neighbours['groups'] = new Map();
   /** By group. It's worked out when it's needed. */
   readonly #unsubscribed = new Map<number, readonly NodeId[]>();
-  /** The oldest comes first. */
-  readonly #kept = new Set<Kept>();
-  #keptBytes = 0;
+  readonly #kept = new KeptPushes();
   readonly #reportedAtMs = new Map<string, number>();
 
   constructor(options: RelayOptions) {
@@ -78,7 +66,7 @@ export class Relay {
     // Without subscriptions, every gateway has got the push.
     if (this.#subscriptions.size === 0) return;
     const isSent = unreached.length < gateways.length;
-    if (region > 0 || (topic > 0 && !isSent)) this.#keep({ topic, group, frame, atMs: this.#o.clock.monotonicMs() });
+    if (region > 0 || (topic > 0 && !isSent)) this.#kept.keep({ topic, group, frame }, this.#o.clock.monotonicMs());
   }
 
   /** Passes a push on to those gateways that another relay can't reach. It takes no further detour. */
@@ -173,36 +161,13 @@ export class Relay {
     return false;
   }
 
-  #keep(push: Kept): void {
-    // The frame may be a view of a much larger buffer.
-    this.#kept.add({ ...push, frame: Uint8Array.from(push.frame) });
-    this.#keptBytes += push.frame.length;
-    this.#dropOld();
-  }
-
   #sendKept(gateway: NodeId, topics: ReadonlySet<Topic>): void {
-    this.#dropOld();
-    for (const push of this.#kept) {
-      if (!topics.has(push.topic) || !this.#gatewaysOf(push.group).has(gateway)) continue;
+    for (const push of this.#kept.of(topics, this.#o.clock.monotonicMs())) {
+      if (!this.#gatewaysOf(push.group).has(gateway)) continue;
       this.#o.sender.send(gateway, push.frame, EVEN_IF_SILENT);
       // The player may log in at yet another gateway.
-      if (push.topic > 0) this.#drop(push);
+      push.isTaken = push.topic > 0;
     }
-  }
-
-  #dropOld(): void {
-    const nowMs = this.#o.clock.monotonicMs();
-    for (const push of this.#kept) {
-      const isRecent = nowMs - push.atMs < KEPT_MS;
-      if (isRecent && this.#keptBytes <= KEPT_BYTES_MAX) return;
-      if (isRecent) noteLimit('relayed-pushes');
-      this.#drop(push);
-    }
-  }
-
-  #drop(push: Kept): void {
-    this.#kept.delete(push);
-    this.#keptBytes -= push.frame.length;
   }
 }
 

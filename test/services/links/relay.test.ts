@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
-import { KEPT_MS, Relay } from '../../../src/services/links/relay.ts';
+import { KEPT_MS, KeptPushes } from '../../../src/services/links/kept-pushes.ts';
+import { Relay } from '../../../src/services/links/relay.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const [A, B] = [nodeId(10), nodeId(11)];
@@ -57,4 +58,12 @@ test('a report that many logs make reaches each gateway once', () => {
   const { got, push } = relayOfTwo();
   for (const byte of [1, 1, 2, 1]) push(byte, 0);
   assert.deepEqual(got, ['10:1', '11:1', '10:2', '11:2']);
+});
+
+test('kept pushes of several topics keep their order, and the oldest make room beyond 4 MiB', () => {
+  const kept = new KeptPushes();
+  for (let group = 0; group < 6; group++) kept.keep({ topic: group % 3, group, frame: new Uint8Array(2 ** 20) }, group);
+  const groupsOf = (topics: number[], nowMs: number) => kept.of(topics, nowMs).map(({ group }) => group);
+  assert.deepEqual(groupsOf([0, 2], 5), [2, 3, 5]);
+  assert.deepEqual(groupsOf([2, 1, 0, 9], KEPT_MS + 3), [4, 5]);
 });
