@@ -78,6 +78,8 @@ export const FIRST_REVISIONS = {
   'positions-advice': 1,
   /** A restore keeps a reply on its way to another zone. */
   'passed-replies': 1,
+  /** The hub counts the rules for which it borrows players of several homes. */
+  'counted-gatherings': 2,
   /** A player's timer goes to the zone of that player's map. `perZone` doesn't make another zone's tiles look free. */
   'true-maps': 2,
   /** A large map moves between zones in portions. */

@@ -9,6 +9,7 @@ import { SHARD_AWAY } from '../../wire/economy/homes.ts';
 import { openEvent } from '../../wire/events/events.ts';
 import { ACROSS_SHARDS } from '../findings/rule-reach.ts';
 import { ALWAYS_EVENTS_MAX } from '../core/outboxes.ts';
+import { isRevised } from '../core/revision.ts';
 import { refused } from '../shards/state.ts';
 import type { Job } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
@@ -123,7 +124,8 @@ function refuse(shard: Shard, job: Job, fault: Error): Outcome | undefined {
   return { result: 'decided', reply: refused(ACROSS_SHARDS, fault.message) };
 }
 
-function decided(shard: Shard, { job: { work }, reply, players, cause, usesSharedTable }: Try): Outcome {
+function decided(shard: Shard, { job: { work }, reply, players, cause: shared, usesSharedTable }: Try): Outcome {
+  const cause = shared ?? (shard.isHub && players.size > 1 ? severalHomes(shard, players) : undefined);
   if (shard.isHub && cause !== undefined && shard.guarded(work.feature) !== undefined) {
     const { inHub } = shard.state;
     inHub.put({ rule: work.rule, cause, count: (inHub.get(work.rule)?.count ?? 0) + 1 });
@@ -131,6 +133,12 @@ function decided(shard: Shard, { job: { work }, reply, players, cause, usesShare
   }
   notePartners(shard, players);
   return { result: 'decided', reply, players };
+}
+
+/** Returns a cause for `status` if the hub has gathered these players from different homes. */
+function severalHomes(shard: Shard, players: ReadonlySet<number>): string | undefined {
+  const homes = new Set(Array.from(players, (player) => shard.homeOf(player)));
+  return homes.size > 1 && isRevised(shard.here, 'counted-gatherings') ? 'players of several shards' : undefined;
 }
 
 /** The hub asks early for the slots of events and timers, so that a long line doesn't wait for each in turn. */

@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { openSqliteArchive } from '../../../src/adapters/archive/sqlite.ts';
-import { homesIn, homeTroubles } from '../../../src/host/status/homes-view.ts';
+import { homesIn, homeTroubles, hubSentences } from '../../../src/host/status/homes-view.ts';
+import { feature, holdings, t, table, takes, world } from '../../../src/index.ts';
 import { linesByCause } from '../../../src/wire/staff/audit-log.ts';
 import { AuditTrail } from '../../../src/world/checks/audit-trail.ts';
 import {
@@ -15,7 +16,7 @@ import {
   playedWithSkew,
   totalsOf,
 } from '../../support/home-books.ts';
-import type { LinkedHomes, Loose } from '../../support/linked-homes.ts';
+import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 
 function staff(homes: LinkedHomes, call: string, args: object) {
   const [name = '', command = ''] = call.split('.');
@@ -111,4 +112,30 @@ test('status names a rule that needs the hub, and a shard that is silent', () =>
   const view = homesIn([audit], { groups: homes.shards.map(({ here }): Loose => here) });
   assert.equal(view[0]?.inHub.find(({ rule }) => rule === 'forge.rob')?.count, 1);
   assert.match(homeTroubles(view)[0]?.text ?? '', /^economy-3 doesn't answer/);
+});
+
+test('status names a rule for which the hub gathers players of several homes, although it has no shared table', () => {
+  const dues = table({ player: t.player.key, to: t.player, dueAt: t.time }).ownedBy('player');
+  const rent = feature('linearizable', { holdings, dues })
+    .commands({
+      owe: takes({ to: t.player }, (it, { to }) => void it.dues.put({ player: it.player, to, dueAt: it.now + 500 })),
+      share: (it) => void [2, 3].map((to) => it.holdings.pay(it.player, to, 1)),
+      give: (it) => void it.holdings.pay(it.player, 2, 1),
+    })
+    .at('dues.dueAt', (it, { player, to }) => void (it.dues.delete(player), it.holdings.pay(player, to, 1)));
+  const homes = new LinkedHomes(world({ rent }, { apiLevel: 3, stock: [], newPlayers: { gold: 100 } }), 5);
+  for (const player of [1, 2, 3]) homes.enter(player);
+  homes.pass(120_000);
+  for (const [call, args] of [
+    ['give', null],
+    ['share', null],
+    ['owe', { to: 2 }],
+  ] as const) {
+    homes.play(1, `rent.${call}`, args);
+    homes.pass(2_000);
+  }
+  assert.deepEqual(hubSentences([homes.hub.query(0, '$homes.standing').value]), [
+    'rent.share needs players of several shards (1 ×)',
+    'rent.dues.dueAt needs players of several shards (1 ×)',
+  ]);
 });
