@@ -32,9 +32,10 @@ export function addedElementsOf(
     if (quote !== undefined && node.type !== 'CallExpression') return [{ node }];
     const value = node.operator === '??' || node.operator === '||' ? node.right : node;
     if (value?.type === 'ArrayExpression') return [{ node }];
+    if (!isMade(node)) return [];
     // A studio's own `map` or `slice` may return nothing.
-    const called = isMade(node) ? quoteOf(node.callee) : undefined;
-    return called === undefined ? [] : [{ node, quote: notIterable(called, 'Symbol(Symbol.iterator)') }];
+    const called = quoteOf(node.callee);
+    return called === undefined ? [{ node }] : [{ node, quote: notIterable(called, 'Symbol(Symbol.iterator)') }];
   });
 }
 
