@@ -55,6 +55,8 @@ export const FIRST_LEVELS = {
   'free-tiles': 3,
   /** `together` and `partOf` join maps. With `perZone` too, a rule that uses the tiles of unjoined maps is a finding. */
   'joined-maps': 4,
+  /** Maps may have channels. */
+  channels: 4,
   /** Refuses a map whose tiles or objects may block beyond its layer of walls. */
   'certain-walls': 3,
   /** Maps may have thin walls, fences and one-way tiles. */

@@ -23,12 +23,13 @@ export function strandingRisks(feature: string, plan: FeaturePlan): readonly str
   });
 }
 
-/** Returns whether the world has instanced or removed maps. */
+/** Returns whether the world has channels, instanced maps or removed maps. */
 export function mapsCanEnd(plan: FeaturePlan): boolean {
   return hasInstances(plan) || (plan.maps?.atlas.removed.length ?? 0) > 0;
 }
 
 function hasInstances({ maps }: FeaturePlan): boolean {
+  if (maps?.atlas.channels !== undefined) return true;
   return maps?.atlas.blueprints.values().some(({ isInstanced }) => isInstanced) === true;
 }
 
@@ -65,7 +66,9 @@ function ownerRisk(plan: FeaturePlan, [name, table]: readonly [string, Table], f
 function mapRisk(plan: FeaturePlan, table: Table, advice: string | undefined): string | undefined {
   const { guarantee, parts } = plan;
   if (guarantee !== 'regional' || !mapsCanEnd(plan)) return undefined;
-  const when = hasInstances(plan) ? 'when an instance closes' : 'when a map is removed';
+  const when = hasInstances(plan)
+    ? `when ${plan.maps?.atlas.channels ? 'a channel or ' : ''}an instance closes`
+    : 'when a map is removed';
   if (endsWithMap(table)) return advice && `${when}: ${advice}`;
   const anchor = table.zoned?.of === undefined ? undefined : parts[table.zoned.of];
   if (anchor === undefined || (isTable(anchor) && !endsWithMap(anchor))) return undefined;

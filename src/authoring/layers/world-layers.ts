@@ -16,13 +16,19 @@ export function layersOf(features: Readonly<Record<string, SomeFeature>>, atlas:
       if (part.kind !== 'layer') return [];
       const name = `${featureName}.${partName}`;
       const { form, generate, on = maps } = (part as Layer)['~layer'];
-      const fault = faultOf(feature, on, maps);
+      const fault = faultOf(feature, on, maps) ?? channelFault(on, atlas);
       if (fault !== undefined) throw new InvalidInputError(`the layer ${name} ${fault}`);
       return [{ name, form, generate: tileGenerator(name, feature['~plan'], generate), on }];
     }),
   );
   if (layers.length <= LAYERS_MAX) return layers;
   throw new InvalidInputError(`the world has ${layers.length} layers, and ${LAYERS_MAX} are the most: join some`);
+}
+
+function channelFault(on: readonly string[], atlas: Atlas | undefined): string | undefined {
+  const map = on.find((name) => atlas?.channels?.has(name) === true);
+  if (map === undefined) return undefined;
+  return `is on "${map}", whose channels would lose their tiles when they close: list other maps under on, or take it out of channels`;
 }
 
 function faultOf(feature: SomeFeature, on: readonly string[], maps: readonly string[]): string | undefined {

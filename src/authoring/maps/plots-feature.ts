@@ -14,6 +14,7 @@ import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { describeLayer } from '../../world/layers/region-layers.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { IMPULSES } from '../../world/maps/impulses.ts';
+import { momentOf } from '../../world/maps/instances.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PlotZoning } from '../../world/maps/plot-zoning.ts';
@@ -24,7 +25,6 @@ import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS, saveStays } from '../../world/terrain/terrain.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import type { Visitors } from '../../world/visits/region-visits.ts';
-import { isRevised } from '../../world/core/revision.ts';
 import { ABSENT_MS, attempt, zoneGuardOf, zoneHooksOf } from '../../world/division/zone-guard.ts';
 import { type RuleOptions, runRule } from '../core/entry.ts';
 import { type FeatureState, tableNamed } from '../core/feature-state.ts';
@@ -53,6 +53,11 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     instances.review(stays.of(player).map.id, context.nowMs);
     return done(null);
   });
+  const cameToChannels = command('service', heard, ({ instances, stays, channels }: Plots, { player }, context) => {
+    channels?.admit(player, momentOf(context));
+    instances.review(stays.of(player).map.id, context.nowMs);
+    return done(null);
+  });
   // Released code has no impulses, and its logs must replay alike.
   const impulses = supports(maps, 'action') && { [IMPULSES]: { areDeleted: true as const } };
   return vouched<PlotsFeature<Plots>>({
@@ -63,7 +68,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     promise: 'regional',
     version: 1,
     needs: [REGION_VISITS],
-    zoning: new PlotZoning(),
+    zoning: new PlotZoning(maps.atlas),
     stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true }, ...impulses } } },
     commands: {
       save: command('service', saveStays, ({ stays }: Plots, saved, context) => {
@@ -73,7 +78,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
         }
         return done(null);
       }),
-      [JOINED]: cameOrWent,
+      [JOINED]: maps.atlas.channels === undefined ? cameOrWent : cameToChannels,
       [LEFT]: cameOrWent,
     },
     queries: {},
@@ -85,8 +90,9 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
       if (!plots.register.isSettled) {
         plots.register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
         plots.copies.tellMaps();
+        plots.channels?.admitAll(momentOf(context));
       }
-      plots.instances.advance({ nowMs, isRevised: isRevised(context.here, 'vacated-plots') });
+      plots.instances.advance(momentOf({ nowMs, here: context.here }));
       if (plots.impulses.mayHaveRows) plots.impulses.advance(nowMs);
       openMaps(plots, hearers, context);
     },

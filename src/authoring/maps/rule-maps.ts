@@ -8,6 +8,8 @@ import { reach } from '../../world/findings/rule-reach.ts';
 import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/terrain/atlas.ts';
 import { isLargePlot, plotAt } from '../../world/terrain/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
+import { momentOf } from '../../world/maps/instances.ts';
+import type { LaidStay } from '../../world/maps/stays.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { zoneHooksOf } from '../../world/division/zone-guard.ts';
@@ -146,7 +148,7 @@ function openInstance(
   if (blueprint?.isInstanced !== true)
     throw new InvalidInputError(`"${name}" is no instanced map: list it under instanced in tilemaps()`);
   if (lastsMs !== undefined) mustBeSpan(lastsMs, 'lastsMs', 1);
-  const moment = { nowMs: call.nowMs, isRevised: isRevised(call.here, 'vacated-plots') };
+  const moment = momentOf(call);
   // Release 0.2.0 ignores the option.
   const floor = moment.isRevised && partOf !== undefined ? Number(partOf?.id) : undefined;
   if (floor !== undefined && register.open(floor)?.isInstance !== true)
@@ -160,13 +162,10 @@ function openInstance(
 
 /** Returns the `move` of a rule's context. It writes the stay, which the primary follows. */
 export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot) => void {
-  const { register, instances, stays } = plots;
+  const { instances, stays } = plots;
   return (player, to) => {
     beginChange(plots, call, 'move');
-    const place = placeAt(spot.parse(to, 'the place of move()'), call.nowMs);
-    const map = register.open(register.at(place)?.id ?? 0);
-    if (map === undefined)
-      throw new InvalidInputError('the place of move() is on no open map: pass a place such as maps.get(name).spawn');
+    const { map, place } = destinationOf(plots, call, player, to);
     if (!map.isGround(place)) {
       const { x, y } = map.tiles.pointOf(place);
       throw new InvalidInputError(
@@ -188,6 +187,17 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
     instances.review(left.id, call.nowMs);
     instances.review(map.id, call.nowMs);
   };
+}
+
+/** A place on a map with channels leads to the same spot of one of them. */
+function destinationOf(plots: Plots, call: Call, player: number, to: Spot): Pick<LaidStay, 'map' | 'place'> {
+  const { register, channels } = plots;
+  const place = placeAt(spot.parse(to, 'the place of move()'), call.nowMs);
+  const named = register.open(register.at(place)?.id ?? 0);
+  if (named === undefined)
+    throw new InvalidInputError('the place of move() is on no open map: pass a place such as maps.get(name).spawn');
+  const map = channels?.targetOf(named, playerOf(plots, player, 'move'), momentOf(call)) ?? named;
+  return { map, place: map === named ? place : map.sameSpot(named, place) };
 }
 
 /** The primary notes places before earlier entries apply. So an entry behind a portal may have those of the old map. */

@@ -13,6 +13,7 @@ import type { Capability } from '../core/capability.ts';
 import type { Call } from '../core/entry.ts';
 import { blankBlueprintOf, type BlankMap, isBlankMap } from './blank-map.ts';
 import { blueprintOf, type MapUse } from './blueprint.ts';
+import { checkedChannels } from './channels-option.ts';
 import { checkedEdges, mapDataOf, type PlainGrid, type TiledJson } from './map-data.ts';
 import type { Maps } from './maps-api.ts';
 import { mapsApi, readMaps } from './rule-maps.ts';
@@ -21,6 +22,7 @@ import { checkedTogether } from './together-option.ts';
 const OPTIONS = [
   'start',
   'instanced',
+  'channels',
   'metresPerTile',
   'speed',
   'dashes',
@@ -43,6 +45,8 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly start: Name;
   /** The maps that exist only as instances, which `maps.open` makes. Each needs a `spawn` object. */
   readonly instanced?: readonly Instanced[];
+  /** Spreads a map's players over copies of this size, as in `{ town: 25 }`. It needs API level 4. */
+  readonly channels?: { readonly [Each in Name]?: number };
   /** Lists maps that stay in one zone, as in `[['inn', 'cellar']]`, so one rule may use them all. It needs API level 4. */
   readonly together?: readonly (readonly Name[])[];
   /** Says what blocks in map files, as in `'Collision'` or `{ property: 'collides' }`. By default, layers' names do. */
@@ -105,6 +109,7 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
   });
   mustFitSomeMap(reports);
   mustStayApart([...new Map(blueprints).values()], metresPerTile);
+  const together = checkedTogether(names, instanced, options.together);
   return {
     kind: 'capability',
     of: PLOTS,
@@ -118,7 +123,8 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
       renamed,
       removed,
       acceptedEdits,
-      together: checkedTogether(names, instanced, options.together),
+      together,
+      channels: checkedChannels({ blueprints: new Map(blueprints), together }, options.channels),
       ...(options.dashes === true && { hasDashes: true }),
       usesEdges: blocks?.edges !== undefined || 'edges' in options,
       doubt: reports.find(({ doubt }) => doubt !== undefined)?.doubt,
@@ -153,7 +159,7 @@ function edgesByMap(names: readonly string[], edges: unknown): ReadonlyMap<strin
 function checkedOptions(
   names: readonly string[],
   options: TilemapsOptions,
-): Required<Omit<TilemapsOptions, 'blocks' | 'edges' | 'spawns' | 'together' | 'dashes'>> {
+): Required<Omit<TilemapsOptions, 'blocks' | 'edges' | 'spawns' | 'together' | 'dashes' | 'channels'>> {
   const {
     start,
     instanced = [],

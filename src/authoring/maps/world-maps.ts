@@ -35,6 +35,8 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
   const apiLevel = Math.max(...entries.map(([, feature]) => feature['~plan'].apiLevel));
   if (atlas.together !== undefined && !supports({ apiLevel }, 'joined-maps'))
     throw new InvalidInputError('the option together needs API level 4: write apiLevel: 4 in the options of world()');
+  if (atlas.channels !== undefined && !supports({ apiLevel }, 'channels'))
+    throw new InvalidInputError('the option channels needs API level 4: write apiLevel: 4 in the options of world()');
   if (atlas.hasDashes === true && !supports({ apiLevel }, 'action'))
     throw new InvalidInputError('the option dashes needs API level 4: write apiLevel: 4 in the options of world()');
   if (atlas.doubt !== undefined && supports({ apiLevel }, 'certain-walls')) throw new InvalidInputError(atlas.doubt);
@@ -42,7 +44,8 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
     throw new InvalidInputError(
       'thin walls, fences and one-way tiles need API level 4: write apiLevel: 4 in the options of world()',
     );
-  return { atlas, layers, doorColumns, apiLevel, digest: digestOf([editions, atlas.start, hearers]) };
+  const digest = digestOf([editions, atlas.start, hearers, ...(atlas.channels?.keys() ?? [])]);
+  return { atlas, layers, doorColumns, apiLevel, digest };
 }
 
 export function atlasesIn(parts: SomeParts): readonly Atlas[] {

@@ -20,6 +20,7 @@ import {
 import type { Correctable, Restorable } from '../../world/rows/corrections.ts';
 import { type Command, command, type CommandContext, type Feature } from '../../world/core/feature.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import type { LaidMap } from '../../world/maps/laid-map.ts';
 import { plotAt } from '../../world/terrain/plot-grid.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import type { Table as Stored } from '../../world/tables/table.ts';
@@ -132,7 +133,8 @@ class TableRestore {
       this.#home?.kind === 'object'
         ? [placeOfObject?.(Number(row[this.#home.column]))]
         : having(this.#table, 'place').flatMap((name) => (row[name] as Spot | null) ?? []);
-    const isLasting = places.every((place) => place && (plotAt(place) < 0 || plots.mapAt(place)?.isInstance === false));
+    const lasts = (map: LaidMap | undefined): boolean => map?.isInstance === false && !map.isChannel;
+    const isLasting = places.every((place) => place && (plotAt(place) < 0 || lasts(plots.mapAt(place))));
     return isLasting ? undefined : 'it lies in an instance, or on a map that is gone';
   }
 

@@ -4,6 +4,8 @@
 // In a region with zones, only the log that serves an instance's plot knows whether it's empty, and frees the plot.
 // So a floor with players regularly restarts the other floors' time without players, in all logs.
 import { noteLimit } from '../../base/reached-limits.ts';
+import type { EntryContext } from '../core/feature.ts';
+import { isRevised } from '../core/revision.ts';
 import type { Visitors } from '../visits/region-visits.ts';
 import type { Blueprint } from '../terrain/atlas.ts';
 import type { Floor, Floors } from './floors.ts';
@@ -28,6 +30,10 @@ const LEFTOVER_ROWS_MAX = 50_000;
 export interface Moment {
   readonly nowMs: number;
   readonly isRevised: boolean;
+}
+
+export function momentOf({ nowMs, here }: Pick<EntryContext, 'nowMs' | 'here'>): Moment {
+  return { nowMs, isRevised: isRevised(here, 'vacated-plots') };
 }
 
 export interface Opening {
@@ -122,7 +128,7 @@ export class Instances {
     const row = this.#plots.rows.get(id);
     if (row === undefined || !row.isInstance || row.isClosing) return;
     const isServed = this.#copies.serves(row.plot);
-    const isEmpty = isServed && !this.#stays.playersIn(id).some((player) => this.#visitors.players.has(player));
+    const isEmpty = isServed && !this.#hasPlayers(id);
     const first = isServed ? this.#floors.firstOf(id) : undefined;
     if (first !== undefined && (!isEmpty || row.emptySinceMs === null)) {
       this.noteVisit(first, nowMs);
@@ -148,6 +154,15 @@ export class Instances {
     }
   }
 
+  /** A player in an instance keeps open the channel that they go back to. */
+  #hasPlayers(id: number): boolean {
+    const { players } = this.#visitors;
+    if (!this.#plots.hasChannels || this.#plots.withId(id)?.isChannel !== true)
+      return this.#stays.playersIn(id).some((player) => players.has(player));
+    for (const { player } of players) if (this.#stays.rows.get(player)?.map === id) return true;
+    return false;
+  }
+
   /** After an outage, a floor waits for the news of floors in other zones. */
   #emptySinceMs({ id, emptySinceMs, dueAtMs }: PlotRow, nowMs: number): number {
     const mayLackNews =
@@ -167,9 +182,9 @@ export class Instances {
     return handled;
   }
 
-  #vacate(row: PlotRow, max: number, { isRevised }: Moment): number {
+  #vacate(row: PlotRow, max: number, moment: Moment): number {
     const { placed } = this.#plots;
-    if (!isRevised) return placed.clear(row.plot, max);
+    if (!moment.isRevised) return placed.clear(row.plot, max);
     return placed.vacate(row, max, (player) => this.#stays.wayBack(player));
   }
 }

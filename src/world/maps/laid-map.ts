@@ -26,6 +26,10 @@ export class LaidMap implements OpenMap {
   readonly blueprint: Blueprint;
   readonly name: string;
   readonly isInstance: boolean;
+  /** A channel has the row of an instance, but rules and players take it for an ordinary map. */
+  readonly isChannel: boolean;
+  /** How many players fill a channel. Only an original and its channels have it. */
+  readonly channelSize: number | undefined;
   readonly hash: string;
   readonly metresPerTile: number;
   readonly layers: LaidLayers | undefined;
@@ -40,7 +44,7 @@ export class LaidMap implements OpenMap {
   #doorCommits = -1;
 
   constructor(
-    { id, plot }: Pick<LaidMap, 'id' | 'plot'>,
+    { id, plot, isInstance }: Pick<LaidMap, 'id' | 'plot' | 'isInstance'>,
     blueprint: Blueprint,
     atlas: Atlas,
     { placed: rows, layers }: { readonly placed: PlacedRows; readonly layers: RegionLayers },
@@ -52,6 +56,8 @@ export class LaidMap implements OpenMap {
     this.blueprint = blueprint;
     this.name = blueprint.name;
     this.isInstance = blueprint.isInstanced;
+    this.isChannel = isInstance && !blueprint.isInstanced;
+    this.channelSize = atlas.channels?.get(blueprint.name);
     this.hash = blueprint.hash;
     this.metresPerTile = atlas.metresPerTile;
     this.layers = layers.over({ id, plot, blueprint });
@@ -75,6 +81,12 @@ export class LaidMap implements OpenMap {
     const doors = new Set(this.#rows.doorsOn(this.plot).flatMap(tilesOf));
     if (doors.size !== this.#doors.size || !doors.isSubsetOf(this.#doors)) this.#doors = doors;
     return this.#doors;
+  }
+
+  /** Returns the place of this map that matches a place of another copy. */
+  sameSpot(other: LaidMap, { lat, lon }: LatLon): LatLon {
+    const [from, to] = [other.tiles.plot.origin, this.tiles.plot.origin];
+    return { lat: lat - from.lat + to.lat, lon: lon - from.lon + to.lon };
   }
 
   /** Returns whether the place is on this map, and neither in a wall nor in water. Doors and layers don't count. */

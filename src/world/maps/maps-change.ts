@@ -6,7 +6,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { LayerDescription } from '../../base/tile-layers.ts';
 import type { Feature } from '../core/feature.ts';
-import { type Atlas, blueprintFor } from '../terrain/atlas.ts';
+import { type Atlas, blueprintFor, CHANNEL_SIZE_MAX } from '../terrain/atlas.ts';
 import { MAP_METRES_MAX } from '../terrain/plot-grid.ts';
 import type { PlotRegister } from './plot-register.ts';
 import { PLOTS } from '../terrain/terrain.ts';
@@ -33,7 +33,9 @@ export function mustKeepMaps(former: Feature, state: unknown): void {
   const [before, after] = [(former as PlotsFeature).atlas, next.maps.atlas];
   // An instanced map counts even without instances, so that all regions decide alike.
   const stored = new Map([...before.blueprints.values()].map(({ name, isInstanced }) => [name, isInstanced]));
-  for (const { name, isInstance, isClosing } of next.register.rows) if (!isClosing) stored.set(name, isInstance);
+  const hadChannels = (name: string): boolean => before.channels?.has(before.renamed.get(name) ?? name) === true;
+  for (const { name, isInstance, isClosing } of next.register.rows)
+    if (!isClosing) stored.set(name, isInstance && !hadChannels(name));
   const kept = [...stored].filter(([name]) => !after.removed.includes(name));
   const faults = kept.flatMap(([name, isInstanced]) => mapFault(name, isInstanced, before, after) ?? []);
   if (kept.length > 0 && before.metresPerTile !== after.metresPerTile) {
@@ -65,6 +67,12 @@ function mapFault(name: string, isInstanced: boolean, before: Atlas, after: Atla
     return (
       `the map "${name}" can't grow or shrink past ${MAP_METRES_MAX} metres, because its stored places would move. ` +
       'Add a map with a new name'
+    );
+  }
+  if (before.channels?.has(name) === true && after.channels?.has(heir.name) !== true) {
+    return (
+      `the map "${name}" can't lose its channels, because its players and rows are on them. ` +
+      `To send all players to one channel, write channels: { ${heir.name}: ${CHANNEL_SIZE_MAX} } in tilemaps()`
     );
   }
   if (heir.name === name || !before.blueprints.has(heir.name) || before.renamed.get(name) === heir.name)

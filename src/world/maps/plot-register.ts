@@ -139,6 +139,16 @@ export class PlotRegister {
     return rows.flatMap((row) => (row.isClosing ? [] : (this.#lay(row) ?? [])));
   }
 
+  get hasChannels(): boolean {
+    return this.#code.atlas.channels !== undefined;
+  }
+
+  /** Lists a map's open channels, the oldest first. */
+  channelsOf(mapName: string): readonly LaidMap[] {
+    const rows = this.rows.by('isInstance', true).filter((row) => this.#blueprintOf(row)?.name === mapName);
+    return rows.flatMap(({ id }) => this.open(id) ?? []).sort((one, other) => one.id - other.id);
+  }
+
   /** Returns the stamp of the closing or the removal of a map, or else 0. */
   changeOf(id: number): number {
     const row = this.rows.get(id);
@@ -162,7 +172,7 @@ export class PlotRegister {
       }
       const { hash, edition } = blueprint;
       const told = edition === row.edition ? row.told : [];
-      this.rows.update(row.id, { ...namesOf(blueprint), hash, edition, told, opensAtMs });
+      this.rows.update(row.id, { ...namesOf(blueprint, row.isInstance), hash, edition, told, opensAtMs });
     }
     for (const row of coming) this.rows.insert({ ...row, opensAtMs });
     const lastId = this.#totals.lastId + coming.length;
@@ -180,13 +190,17 @@ export class PlotRegister {
   }
 
   addReserved(blueprint: Blueprint, { id, plot }: Pick<PlotRow, 'id' | 'plot'>, nowMs: number): PlotRow {
-    return this.rows.insert({ ...newRow(blueprint, id, plot), opensAtMs: nowMs });
+    return this.rows.insert({ ...newRow(blueprint, id, plot, true), opensAtMs: nowMs });
   }
 
   /** Inserts the row of another log, which may run other code. It replaces the rows that are in its way. */
   addCopy(copied: PlotRow, nowMs: number): void {
     const blueprint = copied.isClosing ? undefined : this.#blueprintOf(copied);
-    const own = blueprint && { ...namesOf(blueprint), hash: blueprint.hash, edition: blueprint.edition };
+    const own = blueprint && {
+      ...namesOf(blueprint, copied.isInstance),
+      hash: blueprint.hash,
+      edition: blueprint.edition,
+    };
     const row = { ...copied, ...own, changed: 0, told: [], opensAtMs: copied.isClosing ? null : nowMs };
     const namesakes = row.listedAs === null ? [] : this.rows.by('listedAs', row.listedAs);
     for (const other of [row, ...this.rows.by('plot', row.plot), ...namesakes]) this.free(other);
@@ -267,7 +281,8 @@ export class PlotRegister {
 
   #blueprintOf(row: PlotRow): Blueprint | undefined {
     const blueprint = blueprintFor(this.#code.atlas, row.name);
-    return blueprint?.isInstanced === row.isInstance ? blueprint : undefined;
+    if (blueprint === undefined || blueprint.isInstanced === row.isInstance) return blueprint;
+    return this.#code.atlas.channels?.has(blueprint.name) === true ? blueprint : undefined;
   }
 
   #lay(row: PlotRow | undefined): LaidMap | undefined {
@@ -282,17 +297,17 @@ export class PlotRegister {
   }
 }
 
-function namesOf({ name: mapName, isInstanced }: Blueprint): Pick<PlotRow, 'name' | 'listedAs'> {
-  return { name: mapName, listedAs: isInstanced ? null : mapName };
+function namesOf({ name: mapName }: Blueprint, isInstance: boolean): Pick<PlotRow, 'name' | 'listedAs'> {
+  return { name: mapName, listedAs: isInstance ? null : mapName };
 }
 
-function newRow(blueprint: Blueprint, id: number, plot: number): PlotRow {
-  const { isInstanced, hash, edition } = blueprint;
+function newRow(blueprint: Blueprint, id: number, plot: number, isInstance = blueprint.isInstanced): PlotRow {
+  const { hash, edition } = blueprint;
   return {
     id,
     plot,
-    ...namesOf(blueprint),
-    isInstance: isInstanced,
+    ...namesOf(blueprint, isInstance),
+    isInstance,
     isClosing: false,
     hash,
     edition,

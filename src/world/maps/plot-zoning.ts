@@ -9,10 +9,13 @@ import type { CarriedRow, Copying, Partition } from '../partitions/zoning.ts';
 import { IMPULSES, impulsesPlan } from './impulses.ts';
 import type { Moment } from './instances.ts';
 import type { PlotNews } from './plot-copies.ts';
+import type { Atlas } from '../terrain/atlas.ts';
 import { isPlotIn } from '../terrain/plot-grid.ts';
 import type { PlotRow } from './plot-register.ts';
 import type { Plots } from './plots.ts';
 import { STAYS, staysPlan } from './stays.ts';
+
+const CHANNELS_FAULT = "zones can't divide maps with channels yet: use either zones or the option channels";
 
 const copying: Copying<Plots> = {
   introduce({ copies, register, floors }, zone, link) {
@@ -44,8 +47,8 @@ const copying: Copying<Plots> = {
 export class PlotZoning extends TableZoning<Plots> {
   readonly copying: Copying<Plots> = copying;
 
-  constructor() {
-    super([playerTable(STAYS, staysPlan), playerTable(IMPULSES, impulsesPlan)]);
+  constructor({ channels }: Atlas) {
+    super([playerTable(STAYS, staysPlan), playerTable(IMPULSES, impulsesPlan)], channels && [CHANNELS_FAULT]);
   }
 
   override take(plots: Plots, partition: Partition): readonly CarriedRow[] {

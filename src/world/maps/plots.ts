@@ -11,6 +11,7 @@ import type { Visitors } from '../visits/region-visits.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneGuard } from '../partitions/zoning.ts';
+import { Channels } from './channels.ts';
 import { Floors } from './floors.ts';
 import { Impulses } from './impulses.ts';
 import { Instances } from './instances.ts';
@@ -36,6 +37,8 @@ export class Plots implements Terrain {
   readonly register: PlotRegister;
   readonly stays: Stays;
   readonly instances: Instances;
+  /** A world without the option lacks it. */
+  readonly channels: Channels | undefined;
   readonly copies: PlotCopies;
   readonly floors: Floors;
   readonly impulses: Impulses;
@@ -55,6 +58,7 @@ export class Plots implements Terrain {
     this.impulses = new Impulses(this.register, this.undoLog);
     this.hasDashes = maps.atlas.hasDashes === true;
     this.instances = new Instances(this.register, this.stays, visitors, this);
+    this.channels = this.register.hasChannels ? new Channels(this, visitors) : undefined;
     const tables = [
       this.register.totals,
       this.register.rows,

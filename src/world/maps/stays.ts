@@ -6,6 +6,7 @@
 // 2. `moves` never falls, and rises with each move, closing or removal. After new tiles, the primary decides who moves.
 // 3. A saved place never undoes a move, and never changes the map.
 import type { LatLon } from '../../base/earth.ts';
+import { invariant } from '../../base/errors.ts';
 import { integer, nullable } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Plan, RowOf } from '../tables/plan.ts';
@@ -25,7 +26,7 @@ const coordinate = integer(-1_800_000_000, 1_800_000_000);
 
 const columns = {
   player: count,
-  /** The map that the player is on, or goes back to. */
+  /** The map that the player is on, or goes back to. For a channel, the place lies on its original, which outlasts it. */
   map: count,
   lat: coordinate,
   lon: coordinate,
@@ -79,6 +80,12 @@ export class Stays {
       const instance = plots.open(row.instance);
       if (instance !== undefined) return stayOn(instance, { lat: row.instanceLat, lon: row.instanceLon }, speed, moves);
     }
+    if (plots.hasChannels) {
+      const { map, place } = this.outside(player);
+      // A closed channel leaves no stamp behind. Its closing has drawn one, so no later stamp is this low.
+      if (map.channelSize !== undefined && map.name === plots.at(row)?.name)
+        return stayOn(map, place, speed, map.id === row.map ? moves : moves + 1);
+    }
     const map = plots.open(row.map);
     if (map !== undefined)
       return stayOn(map, { lat: row.lat, lon: row.lon }, speed, Math.max(moves, plots.changeOf(map.id)));
@@ -87,10 +94,24 @@ export class Stays {
 
   /** Returns the player's last saved place outside all instances. */
   wayBack(player: number): LatLon {
+    const { map, place } = this.outside(player);
+    return map.isGround(place) ? place : map.spawn;
+  }
+
+  /** As `wayBack`, with the map. The place may be walled up. A closed channel gives way to its original. */
+  outside(player: number): Pick<LaidStay, 'map' | 'place'> {
+    const plots = this.#plots;
     const row = this.rows.get(player);
-    const map = row && this.#plots.open(row.map);
-    if (row === undefined || map === undefined) return this.#plots.start.spawn;
-    return map.isGround(row) ? { lat: row.lat, lon: row.lon } : map.spawn;
+    const map = row && (plots.open(row.map) ?? this.#originalAt(row));
+    if (row === undefined || map === undefined) return { map: plots.start, place: plots.start.spawn };
+    const place = { lat: row.lat, lon: row.lon };
+    return { map, place: map.isChannel ? map.sameSpot(this.#originalOf(map), place) : place };
+  }
+
+  /** Puts a player on another channel. A player in an instance stays there, and goes back to that channel. */
+  seat(player: number, to: Pick<LaidStay, 'map' | 'place'>): void {
+    if (this.of(player).map.isInstance) this.rows.update(player, { map: to.map.id, ...this.#stored(to) });
+    else this.move(player, to, undefined);
   }
 
   /** The place must be on the ground of an open map. `from` is where the player stands, if the entry knows that. */
@@ -136,11 +157,27 @@ export class Stays {
   /** The primary learns of a move after the log. It then reports where the player stood before. */
   #saveWayBack({ player, moves, lat, lon }: SavedStay): void {
     const row = this.rows.get(player);
-    if (row?.movesBefore !== moves || this.#plots.open(row.map)?.isGround({ lat, lon }) !== true) return;
-    this.rows.update(player, { lat, lon });
+    const map = row?.movesBefore === moves ? this.#plots.open(row.map) : undefined;
+    if (map?.isGround({ lat, lon }) === true) this.rows.update(player, this.#stored({ map, place: { lat, lon } }));
   }
 
-  #write(player: number, { map, place: { lat, lon }, moves }: Omit<LaidStay, 'speed'>): void {
+  #originalAt(place: LatLon): LaidMap | undefined {
+    const map = this.#plots.hasChannels ? this.#plots.at(place) : undefined;
+    return map?.channelSize === undefined ? undefined : this.#plots.open(map.id);
+  }
+
+  #originalOf({ name }: LaidMap): LaidMap {
+    const original = this.#plots.named(name);
+    invariant(original !== undefined, 'an open channel has an original');
+    return original;
+  }
+
+  #stored({ map, place }: Pick<LaidStay, 'map' | 'place'>): LatLon {
+    return map.isChannel ? this.#originalOf(map).sameSpot(map, place) : place;
+  }
+
+  #write(player: number, { map, place, moves }: Omit<LaidStay, 'speed'>): void {
+    const { lat, lon } = this.#stored({ map, place });
     if (map.isInstance) {
       this.rows.update(player, { instance: map.id, instanceLat: lat, instanceLon: lon, moves });
       return;

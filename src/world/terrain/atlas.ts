@@ -2,6 +2,8 @@
 import type { MapObjectData, Point, TileGrid } from '../../base/tile-grid.ts';
 
 export const MAPS_MAX = 256;
+/** No region has this many players, so a map of this size keeps one channel. */
+export const CHANNEL_SIZE_MAX = 100_000;
 /** Released clients predict nothing faster, in metres per second. */
 export const PLAYER_SPEED_MAX = 15;
 /** An object's ID in the world is its map's ID times this number, plus its ID in the file. */
@@ -41,6 +43,8 @@ export interface Atlas {
   readonly acceptedEdits: readonly string[];
   /** Has the list of maps that stay in one zone, under each of their names. */
   readonly together?: ReadonlyMap<string, readonly string[]> | undefined;
+  /** How many players fill a channel, by map. It's never empty. */
+  readonly channels?: ReadonlyMap<string, number> | undefined;
   /** Whether the options name edges between tiles, even if no map has one. */
   readonly usesEdges?: boolean;
   /** Whether rules may allow dashes. */

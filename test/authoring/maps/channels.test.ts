@@ -1,0 +1,149 @@
+// A busy map opens copies of itself, and closes them again.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { feature, layer, reject, t, table, takes, tilemaps, world } from 'bluemarble';
+import { simulate } from 'bluemarble/test';
+
+const objects = [
+  { type: 'spawn', x: 0.5, y: 0.5 },
+  { type: 'door', x: 3.5, y: 0.5 },
+];
+const town = { rows: ['....', '....'], objects };
+const [meadow, vault] = [town, town];
+const SPOT = { x: 2.5, y: 1.5 };
+
+function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 | 4 = 4) {
+  const field = feature('regional', {
+    maps,
+    doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }).zonedBy('place'),
+  })
+    .opened(({ doors }, map) => {
+      for (const { id, place } of map.objects('door')) doors.put({ id, place, isClosed: true });
+    })
+    .commands({
+      go: takes({ to: t.text(16) }, (call, { to }) => call.move(call.player, call.maps.get(to).placeOf(SPOT))),
+      join: takes({ friend: t.player }, (call, { friend }) => call.move(call.player, call.maps.of(friend).spawn)),
+      unlock(call) {
+        for (const { id } of call.maps.of(call.player).objects('door')) call.doors.update(id, { isClosed: false });
+      },
+      descend: takes({ lastsMs: t.int }, (call, { lastsMs }) => {
+        const run = call.maps.open('vault', { lastsMs });
+        return run ? call.move(call.player, run.spawn) : reject('no-room');
+      }),
+      isOpen: takes({ map: t.int }, (call, { map }) => call.maps.object(map * 2 ** 20 + 1) !== undefined),
+    });
+  return world({ field }, { apiLevel, topology: 'small', stock: [] });
+}
+
+const maps = tilemaps(
+  { town, meadow, vault },
+  { start: 'town', instanced: ['vault'], channels: { town: 2, meadow: 2 } },
+);
+const mapsWith = (options: object) =>
+  tilemaps({ town, meadow, vault }, { start: 'town', instanced: ['vault'], ...options });
+const start = (on: Parameters<typeof worldOn>[0] = maps) => simulate(worldOn(on), { seed: 1 });
+type Game = Awaited<ReturnType<typeof start>>;
+type Player = Awaited<ReturnType<typeof enter>>;
+
+async function enter(game: Game, name: string) {
+  const player = await game.player(name);
+  player.position.enter();
+  await game.pass('1 s');
+  return player;
+}
+
+async function crowd(game: Game): Promise<readonly [Player, Player, Player]> {
+  return [await enter(game, 'ann'), await enter(game, 'bob'), await enter(game, 'cid')];
+}
+
+const idOf = ({ position }: Player): number => position.map?.id ?? 0;
+/** Numbers the players' channels in the order in which they appear. */
+const seating = (players: readonly Player[]): number[] =>
+  players.map((player) => [...new Set(players.map(idOf))].indexOf(idOf(player)));
+
+test('players fill one channel after another, each with its own doors, and a friend joins a full one', async () => {
+  const game = await start();
+  const all = await crowd(game);
+  const [ann, , cid] = all;
+  assert.deepEqual(seating(all), [0, 0, 1]);
+  assert.partialDeepStrictEqual(cid.position.map, { name: 'town', isInstance: false });
+  await cid.field.unlock().orThrow();
+  await game.pass('1 s');
+  assert.deepEqual(
+    all.map(({ position }) => position.map?.isClosed({ x: 3.5, y: 0.5 })),
+    [true, true, false],
+  );
+  for (const player of all.toReversed()) await player.field.go({ to: 'meadow' }).orThrow();
+  await game.pass('1 s');
+  assert.deepEqual(seating(all), [0, 1, 1]);
+  assert.deepEqual([ann.position.map?.name, ann.position.point], ['meadow', SPOT]);
+  await ann.field.join({ friend: cid.session.player }).orThrow();
+  // A move within the map keeps the channel, although that is over its size.
+  await ann.field.go({ to: 'meadow' }).orThrow();
+  game.kill('primary of eu');
+  await game.heal();
+  assert.deepEqual(seating(all), [0, 0, 0]);
+});
+
+test('an empty channel closes, and its player returns to the same spot of another', async () => {
+  const game = await start();
+  const [ann, bob, cid] = await crowd(game);
+  const dee = await enter(game, 'dee');
+  const eve = await enter(game, 'eve');
+  const [closing, kept] = [idOf(cid), idOf(eve)];
+  for (const { position } of [cid, eve]) position.moveTo(SPOT);
+  await game.pass('1 s');
+  await eve.field.descend({ lastsMs: 330_000 }).orThrow();
+  for (const { session } of [bob, cid, dee]) session.close();
+  assert.equal(await ann.field.isOpen({ map: closing }).orThrow(), true);
+  await game.pass('335 s');
+  assert.equal(await ann.field.isOpen({ map: closing }).orThrow(), false);
+  assert.deepEqual([idOf(eve), eve.position.point], [kept, SPOT], 'a player in an instance keeps their seat');
+  const back = await enter(game, 'cid');
+  assert.deepEqual([idOf(back), back.position.point], [idOf(ann), SPOT]);
+});
+
+test('a publish may add channels, resize them and rename their map, but not take them away', async () => {
+  const game = await start(mapsWith({}));
+  const all = await crowd(game);
+  const publish = async (next: Parameters<typeof worldOn>[0]): Promise<void> => {
+    await game.publish(worldOn(next));
+    await game.pass('1 s');
+  };
+  await publish(maps);
+  assert.deepEqual(seating(all), [0, 0, 1]);
+  await assert.rejects(publish(mapsWith({})), /can't lose its channels/);
+  const ids = all.map(idOf);
+  const options = { instanced: ['vault'], channels: { city: 3, meadow: 2 }, formerly: { city: 'town' } } as const;
+  const city = { ...town, objects: [...objects, { type: 'door', x: 3.5, y: 1.5 }] };
+  await publish(tilemaps({ city, meadow, vault }, { start: 'city', ...options }));
+  assert.deepEqual(all.map(idOf), ids);
+  assert.equal(all[2].position.map?.isClosed({ x: 3.5, y: 1.5 }), true);
+  assert.equal(idOf(await enter(game, 'dee')), ids[0]);
+  const rest = { instanced: ['vault'], channels: { meadow: 2 }, removed: ['city'] } as const;
+  await publish(tilemaps({ meadow, vault }, { start: 'meadow', ...rest }));
+  assert.deepEqual([all[0].position.map?.name, seating(all)], ['meadow', [0, 0, 1]]);
+});
+
+test('a world with channels refuses a split, and a world with zones refuses channels', async () => {
+  const game = await start();
+  await assert.rejects(game.split('eu', { map: 'town' }), /either zones or the option channels/);
+  const zoned = await start(mapsWith({}));
+  await zoned.split('eu', { map: 'meadow' });
+  await assert.rejects(zoned.publish(worldOn(maps)), /either zones or the option channels/);
+});
+
+test("a world refuses channels that can't work, and says what to write", () => {
+  for (const [options, advice] of [
+    [{ channels: 25 }, /as in \{ town: 25 \}/],
+    [{ channels: ['town'] }, /as in \{ town: 25 \}/],
+    [{ channels: { moor: 25 } }, /name one of meadow, town, vault/],
+    [{ channels: { vault: 25 } }, /it is instanced/],
+    [{ channels: { town: 25 }, together: [['town', 'meadow']] }, /take it out of together/],
+    ...[0, 2.5, '25', 100_001].map((size) => [{ channels: { town: size } }, /a whole number of players/] as const),
+  ] as const)
+    assert.throws(() => mapsWith(options), advice);
+  assert.throws(() => worldOn(maps, 3), /channels needs API level 4/);
+  const farm = feature('regional', { maps, land: layer({ kind: t.word('dust', 'wall').default('dust') }) });
+  assert.throws(() => world({ farm }, { apiLevel: 4, stock: [] }), /take it out of channels/);
+});
