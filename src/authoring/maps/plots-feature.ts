@@ -53,11 +53,16 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     instances.review(stays.of(player).map.id, context.nowMs);
     return done(null);
   });
-  const cameToChannels = command('service', heard, ({ instances, stays, channels }: Plots, { player }, context) => {
-    channels?.admit(player, momentOf(context));
-    instances.review(stays.of(player).map.id, context.nowMs);
-    return done(null);
-  });
+  const cameToChannels = command(
+    'service',
+    heard,
+    ({ instances, stays, channels, copies }: Plots, { player }, context) => {
+      copies.link = zoneHooksOf(context)?.link;
+      channels?.admit(player, momentOf(context));
+      instances.review(stays.of(player).map.id, context.nowMs);
+      return done(null);
+    },
+  );
   // Released code has no impulses, and its logs must replay alike.
   const impulses = supports(maps, 'action') && { [IMPULSES]: { areDeleted: true as const } };
   return vouched<PlotsFeature<Plots>>({
@@ -68,7 +73,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     promise: 'regional',
     version: 1,
     needs: [REGION_VISITS],
-    zoning: new PlotZoning(maps.atlas),
+    zoning: new PlotZoning(),
     stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true }, ...impulses } } },
     commands: {
       save: command('service', saveStays, ({ stays }: Plots, saved, context) => {
@@ -90,9 +95,12 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
       if (!plots.register.isSettled) {
         plots.register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
         plots.copies.tellMaps();
-        plots.channels?.admitAll(momentOf(context));
+        plots.channels?.sweepSoon();
       }
-      plots.instances.advance(momentOf({ nowMs, here: context.here }));
+      const { channels } = plots;
+      const moment = momentOf({ nowMs, here: context.here });
+      plots.instances.advance(moment, channels && (() => channels.sweepSoon()));
+      if (channels?.isSweepDue === true) channels.sweep(moment);
       if (plots.impulses.mayHaveRows) plots.impulses.advance(nowMs);
       openMaps(plots, hearers, context);
     },
@@ -100,8 +108,8 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
       // `$zones` has ended its work by now, and would miss what the rules touch. The next entry begins with them.
       if (zoneHooksOf(context) === undefined) openMaps(plots, hearers, context);
     },
-    due({ register: { isSettled, rows }, impulses }) {
-      if (!isSettled) return 0;
+    due({ register: { isSettled, rows }, impulses, channels }) {
+      if (!isSettled || channels?.isSweepDue === true) return 0;
       const dueMs = Math.min(
         Number(rows.least('opensAtMs') ?? Infinity),
         Number(rows.least('dueAtMs') ?? Infinity),

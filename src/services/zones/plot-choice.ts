@@ -27,7 +27,7 @@ interface Piece {
 
 /**
  * Returns the plots of the named map and of those joined with it.
- * For an instanced map, it returns half of the log's plots for instances. Without a
+ * For an instanced map or one with channels, it returns half of the log's plots for instances. Without a
  * name, it returns those, and maps with about half of the players.
  */
 export function choosePlots(
@@ -35,12 +35,18 @@ export function choosePlots(
   world: { readonly atlas: Atlas; readonly open: Iterable<OpenMap> },
   name: string | null,
 ): readonly ZoneTile[] {
-  const maps = [...world.open].filter(({ isInstance }) => !isInstance);
-  const lists = joinedMaps(world.atlas, maps);
+  const maps = [...world.open].filter(({ isInstance, isChannel }) => !isInstance && isChannel !== true);
+  const hasCopies = (each: string): boolean =>
+    world.atlas.blueprints.get(each)?.isInstanced === true || world.atlas.channels?.has(each) === true;
+  // The region keeps the originals of channels, because it spreads their players.
+  const lists = joinedMaps(
+    world.atlas,
+    maps.filter((map) => !hasCopies(map.name)),
+  );
   const isOwn = (tile: ZoneTile): boolean => shareOf(tile, ground) === 'all';
-  if (name !== null && world.atlas.blueprints.get(name)?.isInstanced !== true)
+  if (name !== null && !hasCopies(name))
     return (lists.find((list) => list.some((map) => map.name === name)) ?? []).map(plotOf).filter(isOwn);
-  const hasInstances = [...world.atlas.blueprints.values()].some(({ isInstanced }) => isInstanced);
+  const hasInstances = world.atlas.blueprints.keys().some(hasCopies);
   const ofMaps = name === null ? lists.map((list) => list.map(plotOf)).filter((tiles) => tiles.every(isOwn)) : [];
   return half([
     ...ofMaps.map((tiles) => ({ tiles, players: playersIn(tiles, ground), instancePlots: 0 })),

@@ -97,6 +97,10 @@ export class DividedLog implements FeatureWatcher {
       intercept(state, 'mintItem', (mint) => noted(mint(), ({ id }) => this.#now?.choices.items.push(id)));
     } else if (state instanceof Plots) {
       intercept(state.copies, 'addInstance', (add) => noted(add(), (row) => this.#now?.choices.instances.push(row)));
+      if (state.channels !== undefined)
+        intercept(state.channels, 'targetOf', (choose) =>
+          noted(choose(), ({ id }) => this.#now?.choices.channels.push(id)),
+        );
       intercept(state.register.placed, 'vacate', (vacate) => this.#keepUp(feature, vacate));
     } else if (state instanceof Shards) {
       intercept(state, 'fetch', (fetch) => noted(fetch(), (isComing) => (this.#isWaiting ||= isComing)));

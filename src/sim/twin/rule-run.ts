@@ -37,11 +37,13 @@ export interface Choices {
   readonly ids: number[];
   readonly items: number[];
   readonly instances: (PlotRow | undefined)[];
+  /** The IDs of the maps to which moves have led, in a world with channels. */
+  readonly channels: number[];
   readonly restrictions: Map<number, Restriction | undefined>;
 }
 
 export function noChoices(): Choices {
-  return { draws: [], ids: [], items: [], instances: [], restrictions: new Map() };
+  return { draws: [], ids: [], items: [], instances: [], channels: [], restrictions: new Map() };
 }
 
 export interface RuleRun extends Rule {

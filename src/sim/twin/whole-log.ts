@@ -72,7 +72,14 @@ export class WholeLog {
   repeat({ kind, feature, run, context, surroundings, choices }: Repeated): Effects {
     this.#surround(surroundings);
     const { draws, ids, items, instances } = choices;
-    this.#left = { ...choices, draws: [...draws], ids: [...ids], items: [...items], instances: [...instances] };
+    this.#left = {
+      ...choices,
+      draws: [...draws],
+      ids: [...ids],
+      items: [...items],
+      instances: [...instances],
+      channels: [...choices.channels],
+    };
     this.#inner = undefined;
     const effects = noEffects();
     this.#watch.run(effects, () => {
@@ -162,6 +169,14 @@ export class WholeLog {
         if (this.#left.instances.length === 0) return add();
         const row = this.#left.instances.shift();
         return row && state.register.addReserved(blueprint, row, nowMs);
+      });
+      if (state.channels === undefined) return;
+      intercept(state.channels, 'targetOf', (choose, ...[map, , moment]) => {
+        const id = this.#left.channels.shift();
+        if (id === undefined || !map.isOriginal) return choose();
+        if (state.register.open(id) === undefined) state.instances.open(map.blueprint, moment, {});
+        const chosen = state.register.open(id);
+        return chosen?.name === map.name ? chosen : choose();
       });
     } else if (isAuthored(state)) {
       state.call.tap = {

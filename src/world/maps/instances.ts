@@ -143,11 +143,12 @@ export class Instances {
   }
 
   /** Does one slice of the work that is due. */
-  advance(moment: Moment): void {
+  advance(moment: Moment, onClosing?: () => void): void {
     const { nowMs } = moment;
     for (let room = SLICE_MAX; room > 0; room--) {
       const row = this.#plots.rows.first('dueAtMs');
       if (row === undefined || (row.dueAtMs ?? Infinity) > nowMs) return;
+      if (row.isClosing) onClosing?.();
       if (!row.isClosing) this.review(row.id, nowMs);
       else if (!row.isInstance || this.#copies.serves(row.plot)) room -= this.#clear(row, room, moment);
       else this.#plots.rows.update(row.id, { dueAtMs: null });

@@ -28,6 +28,8 @@ export class LaidMap implements OpenMap {
   readonly isInstance: boolean;
   /** A channel has the row of an instance, but rules and players take it for an ordinary map. */
   readonly isChannel: boolean;
+  /** Whether the map has channels, and is none of them. */
+  readonly isOriginal: boolean;
   /** How many players fill a channel. Only an original and its channels have it. */
   readonly channelSize: number | undefined;
   readonly hash: string;
@@ -58,6 +60,7 @@ export class LaidMap implements OpenMap {
     this.isInstance = blueprint.isInstanced;
     this.isChannel = isInstance && !blueprint.isInstanced;
     this.channelSize = atlas.channels?.get(blueprint.name);
+    this.isOriginal = this.channelSize !== undefined && !isInstance;
     this.hash = blueprint.hash;
     this.metresPerTile = atlas.metresPerTile;
     this.layers = layers.over({ id, plot, blueprint });

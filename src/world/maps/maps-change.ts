@@ -33,9 +33,12 @@ export function mustKeepMaps(former: Feature, state: unknown): void {
   const [before, after] = [(former as PlotsFeature).atlas, next.maps.atlas];
   // An instanced map counts even without instances, so that all regions decide alike.
   const stored = new Map([...before.blueprints.values()].map(({ name, isInstanced }) => [name, isInstanced]));
-  const hadChannels = (name: string): boolean => before.channels?.has(before.renamed.get(name) ?? name) === true;
+  // A zone may hear of a map's first channel before it gets the code for that.
+  const isChannel = (name: string): boolean =>
+    blueprintFor(before, name)?.isInstanced !== true &&
+    [before, after].some(({ channels, renamed }) => channels?.has(renamed.get(name) ?? name) === true);
   for (const { name, isInstance, isClosing } of next.register.rows)
-    if (!isClosing) stored.set(name, isInstance && !hadChannels(name));
+    if (!isClosing) stored.set(name, isInstance && !isChannel(name));
   const kept = [...stored].filter(([name]) => !after.removed.includes(name));
   const faults = kept.flatMap(([name, isInstanced]) => mapFault(name, isInstanced, before, after) ?? []);
   if (kept.length > 0 && before.metresPerTile !== after.metresPerTile) {

@@ -3,6 +3,7 @@
 // In a region with zones, each log has a copy of the whole register. `plot-zoning.ts` takes the news.
 // 1. Only the region's own log hands out plots and IDs. A zone opens instances on the plots that are reserved for it.
 // 2. An instance lives in the log that serves its plot, whichever log has opened it.
+import type { TileOwners } from '../../base/zone-tiles.ts';
 import { integer } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
@@ -23,7 +24,8 @@ const INSTANCE_PLOTS = PLOT_COUNT - FIRST_INSTANCE_PLOT;
 /** Each instance lies a row and 81 columns from the last, so a few in a row land in all zones. It reaches every plot. */
 const STRIDE = 209;
 /** Instances count apart from maps in a region with zones. So each log gives a newly published map the same ID. */
-const FIRST_TOTALS = { key: 1, code: '', lastId: 2 ** 30, lastPlot: FIRST_INSTANCE_PLOT, stamp: 0, settled: 0 };
+export const ZONED_IDS: number = 2 ** 30;
+const FIRST_TOTALS = { key: 1, code: '', lastId: ZONED_IDS, lastPlot: FIRST_INSTANCE_PLOT, stamp: 0, settled: 0 };
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const columns = { plot: count, id: count, log: count };
@@ -40,6 +42,8 @@ export type PlotNews =
   | { readonly kind: 'freed'; readonly id: number }
   /** Says which rules of `.opened` have run on plots that change logs. */
   | { readonly kind: 'told'; readonly rows: readonly Pick<PlotRow, 'id' | 'edition' | 'told'>[] }
+  /** A zone of a world with channels needs reservations among its own plots. */
+  | { readonly kind: 'wants'; readonly log: number }
   | { readonly kind: 'reserved'; readonly rows: readonly Reservation[] };
 
 export class PlotCopies {
@@ -48,6 +52,7 @@ export class PlotCopies {
   /** Each way into `$plots` sets it first. It's `undefined` in a log without zones. */
   link: ZoneLink | undefined;
   readonly #plots: PlotRegister;
+  #listed: { readonly owners: TileOwners; readonly logs: readonly number[] } | undefined;
 
   constructor(plots: PlotRegister, undoLog: UndoLog) {
     this.#plots = plots;
@@ -63,7 +68,47 @@ export class PlotCopies {
   }
 
   serves(plot: number): boolean {
-    return this.link === undefined || this.link.owners.logAt(originOf(plot)) === this.link.number;
+    return this.link === undefined || this.logOf(plot) === this.link.number;
+  }
+
+  logOf(plot: number): number | undefined {
+    return this.link?.owners.logAt(originOf(plot));
+  }
+
+  /** Lists the logs that serve plots for instances. A region without zones lists none. */
+  logsWithPlots(): readonly number[] {
+    const owners = this.link?.owners;
+    if (owners === undefined) return [];
+    if (this.#listed?.owners !== owners) {
+      const logs = Array.from({ length: INSTANCE_PLOTS }, (_, at) => owners.logAt(originOf(FIRST_INSTANCE_PLOT + at)));
+      this.#listed = { owners, logs: [...new Set(logs)] };
+    }
+    return this.#listed.logs;
+  }
+
+  /** Returns a plot of that log on which this one may open an instance. */
+  freePlotIn(log: number): number | undefined {
+    if (!this.logsWithPlots().includes(log)) return undefined;
+    const free =
+      this.link?.number === this.link?.region
+        ? this.#freeAfter(this.#plots.totals.get(FIRST_TOTALS.key)?.lastId ?? 0)
+        : Array.from(this.reserved, ({ plot }) => plot).values();
+    return free.find((plot) => this.logOf(plot) === log);
+  }
+
+  askForOwnPlots(): void {
+    const { link } = this;
+    if (link === undefined || link.number === link.region || !this.logsWithPlots().includes(link.number)) return;
+    if (this.#ownReservations(link.number) < RESERVED_PER_ZONE) this.tell({ kind: 'wants', log: link.number });
+  }
+
+  /** The region's own log reserves a zone's own plots for it. So a player who changes maps stays in their zone. */
+  reserveOwn(log: number): void {
+    if (this.link?.number !== this.link?.region) return;
+    this.#reserve(log, RESERVED_PER_ZONE - this.#ownReservations(log), () => {
+      const plot = this.freePlotIn(log);
+      return plot === undefined ? undefined : this.#nextFree(plot);
+    });
   }
 
   tell(news: PlotNews, to?: number): void {
@@ -84,7 +129,9 @@ export class PlotCopies {
     const { link } = this;
     if (link === undefined)
       return this.#plots.addInstance(blueprint, nowMs, this.#freeBeside(beside, this.#plots.lastId));
-    const free = link.number === link.region ? this.#nextFree(beside) : this.#nextReserved(beside);
+    const near =
+      beside ?? (this.#plots.hasChannels && blueprint.isInstanced ? this.freePlotIn(link.number) : undefined);
+    const free = link.number === link.region ? this.#nextFree(near) : this.#nextReserved(near);
     if (free === undefined) return undefined;
     this.reserved.delete(free.plot);
     return this.#plots.addReserved(blueprint, free, nowMs);
@@ -92,19 +139,28 @@ export class PlotCopies {
 
   /** The region's own log fills up a zone's reservations, as far as plots are free. */
   reserveFor(log: number, beside?: number): void {
-    const rows: Reservation[] = [];
-    for (let held = [...this.reserved].filter((each) => each.log === log).length; held < RESERVED_PER_ZONE; held++) {
-      const free = this.#nextFree(beside);
-      if (free === undefined) break;
-      rows.push(this.reserved.insert({ ...free, log }));
-    }
-    if (rows.length > 0) this.tell({ kind: 'reserved', rows }, log);
+    const held = [...this.reserved].filter((each) => each.log === log).length;
+    this.#reserve(log, RESERVED_PER_ZONE - held, () => this.#nextFree(beside));
   }
 
   /** A zone takes what its region has reserved for it. */
   take(rows: readonly Reservation[]): void {
     this.#plots.totals.put(FIRST_TOTALS);
     for (const row of rows) this.reserved.put(row);
+  }
+
+  #reserve(log: number, max: number, next: () => Pick<PlotRow, 'id' | 'plot'> | undefined): void {
+    const rows: Reservation[] = [];
+    while (rows.length < max) {
+      const free = next();
+      if (free === undefined) break;
+      rows.push(this.reserved.insert({ ...free, log }));
+    }
+    if (rows.length > 0) this.tell({ kind: 'reserved', rows }, log);
+  }
+
+  #ownReservations(log: number): number {
+    return [...this.reserved].filter((each) => each.log === log && this.logOf(each.plot) === log).length;
   }
 
   #nextReserved(beside: number | undefined): Reservation | undefined {

@@ -8,14 +8,11 @@ import { playerTable, TableZoning } from '../partitions/table-zoning.ts';
 import type { CarriedRow, Copying, Partition } from '../partitions/zoning.ts';
 import { IMPULSES, impulsesPlan } from './impulses.ts';
 import type { Moment } from './instances.ts';
-import type { PlotNews } from './plot-copies.ts';
-import type { Atlas } from '../terrain/atlas.ts';
+import { type PlotNews, ZONED_IDS } from './plot-copies.ts';
 import { isPlotIn } from '../terrain/plot-grid.ts';
 import type { PlotRow } from './plot-register.ts';
 import type { Plots } from './plots.ts';
-import { STAYS, staysPlan } from './stays.ts';
-
-const CHANNELS_FAULT = "zones can't divide maps with channels yet: use either zones or the option channels";
+import { type StayRow, STAYS, staysPlan } from './stays.ts';
 
 const copying: Copying<Plots> = {
   introduce({ copies, register, floors }, zone, link) {
@@ -35,7 +32,8 @@ const copying: Copying<Plots> = {
     const rows = moving.map(({ id, edition, told }) => ({ id, edition, told }));
     if (rows.length > 0) copies.tell({ kind: 'told', rows });
   },
-  opens({ register: { rows, layers } }, tile) {
+  opens({ register: { rows, layers }, channels }, tile) {
+    channels?.sweepSoon();
     layers.written.noteAll();
     for (const { id, isInstance, isClosing } of [...rows].filter(({ plot }) => isPlotIn(plot, tile))) {
       const dueAtMs = isInstance || isClosing ? 0 : null;
@@ -47,14 +45,14 @@ const copying: Copying<Plots> = {
 export class PlotZoning extends TableZoning<Plots> {
   readonly copying: Copying<Plots> = copying;
 
-  constructor({ channels }: Atlas) {
-    super([playerTable(STAYS, staysPlan), playerTable(IMPULSES, impulsesPlan)], channels && [CHANNELS_FAULT]);
+  constructor() {
+    super([playerTable(STAYS, staysPlan), playerTable(IMPULSES, impulsesPlan)]);
   }
 
   override take(plots: Plots, partition: Partition): readonly CarriedRow[] {
     if (partition.kind !== 'player') return [];
     plots.stays.settle(partition.player);
-    reviewSoon(plots, plots.stays.rows.get(partition.player)?.instance);
+    reviewSoon(plots, plots.stays.rows.get(partition.player));
     return super.take(plots, partition);
   }
 
@@ -68,15 +66,20 @@ export class PlotZoning extends TableZoning<Plots> {
     const map = Number(stay['map']);
     // Otherwise this log would take the map for removed, and send the player to the start.
     const isUnknown = register.rows.get(map)?.isClosing === false && register.withId(map) === undefined;
-    if (isUnknown || map > register.lastId) return `player ${carried.key} is on a map that this log's code lacks`;
-    reviewSoon(plots, Number(stay['instance']));
-    return super.put(plots, carried);
+    if (isUnknown || (map > register.lastId && !(register.hasChannels && map > ZONED_IDS)))
+      return `player ${carried.key} is on a map that this log's code lacks`;
+    reviewSoon(plots, { map, instance: Number(stay['instance']) });
+    const fault = super.put(plots, carried);
+    if (plots.channels?.lacksSeat(Number(stay['player'])) === true) plots.channels.sweepSoon();
+    return fault;
   }
 }
 
-/** An instance may have become empty, or may have a player again. */
-function reviewSoon({ register }: Plots, instance = 0): void {
+/** An instance or a channel may have become empty, or may have a player again. */
+function reviewSoon({ register }: Plots, stay: Pick<StayRow, 'map' | 'instance'> | undefined): void {
+  const { map = 0, instance = 0 } = stay ?? {};
   if (register.rows.get(instance)?.isClosing === false) register.rows.update(instance, { dueAtMs: 0 });
+  if (register.hasChannels && register.open(map)?.isChannel === true) register.rows.update(map, { dueAtMs: 0 });
 }
 
 function takeNews(plots: Plots, news: PlotNews, moment: Moment): void {
@@ -95,11 +98,14 @@ function takeNews(plots: Plots, news: PlotNews, moment: Moment): void {
     case 'visited':
       return instances.noteVisit(news.first, nowMs);
     case 'freed':
+      plots.channels?.sweepSoon();
       return instances.forget(news.id, moment);
     case 'told':
       for (const { id, edition, told } of news.rows)
         if (register.rows.get(id)?.edition === edition) register.rows.update(id, { told });
       return;
+    case 'wants':
+      return copies.reserveOwn(news.log);
     case 'reserved':
       return copies.take(news.rows);
   }
@@ -123,6 +129,7 @@ function takeInstance({ register, instances, copies, maps }: Plots, row: PlotRow
   const opener = copies.reserved.get(row.plot)?.log;
   if (opener === undefined) return;
   copies.reserved.delete(row.plot);
+  if (register.hasChannels) copies.reserveOwn(opener);
   // Floors would otherwise use up all of a zone's reservations in one log.
   copies.reserveFor(opener, supports(maps, 'joined-maps') ? row.plot : undefined);
 }

@@ -6,7 +6,8 @@ import type { LatLon } from '../../base/earth.ts';
 import { isBlank, type TileGrid } from '../../base/tile-grid.ts';
 import type { LayerDescription } from '../../base/tile-layers.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
-import type { Feature, Surroundings } from '../core/feature.ts';
+import type { EntryContext, Feature, Surroundings } from '../core/feature.ts';
+import { zoneHooksOf } from '../division/zone-guard.ts';
 import type { Visitors } from '../visits/region-visits.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
@@ -14,7 +15,7 @@ import type { ZoneGuard } from '../partitions/zoning.ts';
 import { Channels } from './channels.ts';
 import { Floors } from './floors.ts';
 import { Impulses } from './impulses.ts';
-import { Instances } from './instances.ts';
+import { Instances, momentOf } from './instances.ts';
 import { allJoinedPlots } from './joined-maps.ts';
 import type { LaidMap } from './laid-map.ts';
 import type { PlotsFeature } from './maps-change.ts';
@@ -77,6 +78,13 @@ export class Plots implements Terrain {
   get chunkChanges(): ChunkChanges | undefined {
     const { all, written } = this.register.layers;
     return all.length === 0 ? undefined : written;
+  }
+
+  /** Returns whether an entering player goes on to a channel of another log. `region-visits.ts` asks. */
+  sendsOn(player: number, context: EntryContext): boolean {
+    if (this.channels === undefined) return false;
+    this.copies.link = zoneHooksOf(context)?.link;
+    return this.channels.sendsOn(player, momentOf(context));
   }
 
   stayOf(player: number): LaidStay {

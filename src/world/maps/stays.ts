@@ -35,7 +35,7 @@ const columns = {
   instanceLat: coordinate,
   instanceLon: coordinate,
   moves: count,
-  /** The `moves` before the player entered the instance, if the entry didn't know where they stood. */
+  /** The `moves` before the player entered the instance, if the entry didn't know where they stood. See also `isSent`. */
   movesBefore: nullable(count),
   /** In millimetres per second. It's `null` while the world's speed applies. */
   speed: nullable(count),
@@ -112,6 +112,17 @@ export class Stays {
   seat(player: number, to: Pick<LaidStay, 'map' | 'place'>): void {
     if (this.of(player).map.isInstance) this.rows.update(player, { map: to.map.id, ...this.#stored(to) });
     else this.move(player, to, undefined);
+  }
+
+  /** Returns whether a log has put the player on a channel without knowing if it has room. */
+  isSent(player: number): boolean {
+    const row = this.rows.get(player);
+    return row?.instance === 0 && row.movesBefore !== null;
+  }
+
+  /** Outside instances, `movesBefore` is free to hold this mark. */
+  markSent(player: number, isSent: boolean): void {
+    if (this.isSent(player) !== isSent) this.rows.update(player, { movesBefore: isSent ? 0 : null });
   }
 
   /** The place must be on the ground of an open map. `from` is where the player stands, if the entry knows that. */

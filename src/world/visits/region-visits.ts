@@ -76,6 +76,11 @@ export interface Waiting {
   readonly waitsFor: ((player: number) => boolean) | undefined;
 }
 
+/** The state of a feature that may send an entering player to another zone. */
+interface Sending {
+  sendsOn(player: number, context: EntryContext): boolean;
+}
+
 type Named = Pick<Feature, 'name' | 'formerly'>;
 
 export const regionVisits: Feature<Visitors> = vouched<Feature<Visitors>>({
@@ -204,6 +209,7 @@ function arrive(
   context: EntryContext,
 ): boolean {
   const known = players.get(player);
+  if (known === undefined && isSentOn(player, hearers, context)) return true;
   if (known?.leavesAtMs !== null) unsent.put({ player, atMs: context.nowMs });
   const ready = hearers.filter(
     ({ feature, state }) => isAmong(known?.told ?? [], feature) || !isWaiting(state, player),
@@ -211,6 +217,12 @@ function arrive(
   const untold = ready.filter(({ feature }) => !isAmong(known?.told ?? [], feature));
   players.put({ player, told: ready.map(({ feature }) => feature.name), leavesAtMs: null });
   return untold.every(({ feature }) => notify(feature, JOINED, player, context));
+}
+
+/** Such a player joins in the log that they go to, so `joined` finds the things around them. */
+function isSentOn(player: number, hearers: readonly RunningFeature[], context: EntryContext): boolean {
+  if (zoneGuardOf(context) === undefined) return false;
+  return hearers.some(({ state }) => (state as Partial<Sending>).sendsOn?.(player, context) === true);
 }
 
 function miss({ players, unsent }: Visitors, player: number, context: EntryContext): void {

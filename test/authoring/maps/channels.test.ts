@@ -16,13 +16,25 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
   const field = feature('regional', {
     maps,
     doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }).zonedBy('place'),
+    marks: table({ id: t.id, place: t.place }),
+    greetings: table({ player: t.player.key, map: t.int }),
   })
+    .joined(({ maps: all, doors, greetings, player }) => {
+      const map = all.of(player);
+      for (const { id } of map.objects('door')) doors.get(id);
+      greetings.put({ player, map: map.id });
+    })
     .opened(({ doors }, map) => {
       for (const { id, place } of map.objects('door')) doors.put({ id, place, isClosed: true });
     })
     .commands({
       go: takes({ to: t.text(16) }, (call, { to }) => call.move(call.player, call.maps.get(to).placeOf(SPOT))),
       join: takes({ friend: t.player }, (call, { friend }) => call.move(call.player, call.maps.of(friend).spawn)),
+      // A new row's ID names the log that has made it.
+      log: ({ marks, standsAt }) =>
+        standsAt ? Math.floor(marks.insert({ place: standsAt }).id / 2 ** 40) : reject('away'),
+      greeted: (call) => call.greetings.get(call.player)?.map === call.maps.of(call.player).id,
+      isOriginal: (call) => call.maps.of(call.player).id === call.maps.get('town').id,
       unlock(call) {
         for (const { id } of call.maps.of(call.player).objects('door')) call.doors.update(id, { isClosed: false });
       },
@@ -57,6 +69,9 @@ async function crowd(game: Game): Promise<readonly [Player, Player, Player]> {
 }
 
 const idOf = ({ position }: Player): number => position.map?.id ?? 0;
+const logsOf = (players: readonly Player[]) => Promise.all(players.map(({ field }) => field.log().orThrow()));
+const sizesOf = (values: readonly number[]): number[] =>
+  Array.from(Map.groupBy(values, (value) => value).values(), ({ length }) => length).sort((one, other) => one - other);
 /** Numbers the players' channels in the order in which they appear. */
 const seating = (players: readonly Player[]): number[] =>
   players.map((player) => [...new Set(players.map(idOf))].indexOf(idOf(player)));
@@ -125,12 +140,60 @@ test('a publish may add channels, resize them and rename their map, but not take
   assert.deepEqual([all[0].position.map?.name, seating(all)], ['meadow', [0, 0, 1]]);
 });
 
-test('a world with channels refuses a split, and a world with zones refuses channels', async () => {
+test('zones share the newcomers, and keep those who change maps', async () => {
   const game = await start();
-  await assert.rejects(game.split('eu', { map: 'town' }), /either zones or the option channels/);
-  const zoned = await start(mapsWith({}));
-  await zoned.split('eu', { map: 'meadow' });
-  await assert.rejects(zoned.publish(worldOn(maps)), /either zones or the option channels/);
+  const zones = [await game.split('eu', { map: 'town' }), await game.split('eu')] as const;
+  const all = [];
+  for (let count = 0; count < 12; count++) all.push(await game.player(`hero${count}`));
+  for (const { position } of all) position.enter();
+  await game.pass('2 s');
+  const logs = await logsOf(all);
+  assert.deepEqual(sizesOf(logs), [4, 4, 4]);
+  assert.deepEqual(sizesOf(all.map(idOf)), [2, 2, 2, 2, 2, 2]);
+  for (const { field } of all) assert.equal(await field.greeted().orThrow(), true);
+  for (const { field } of all) await field.go({ to: 'meadow' }).orThrow();
+  await game.pass('1 s');
+  assert.deepEqual([await logsOf(all), sizesOf(all.map(idOf))], [logs, [2, 2, 2, 2, 2, 2]]);
+
+  const [ann, bob] = [all[0], all[logs.findIndex((log) => log !== logs[0])]] as [Player, Player];
+  await ann.field.join({ friend: bob.session.player }).orThrow();
+  await game.pass('1 s');
+  assert.equal(idOf(ann), idOf(bob));
+  const ids = all.map(idOf);
+  game.kill(`primary of ${zones[0]}`);
+  await game.heal();
+  for (const zone of zones) await game.merge(zone);
+  await game.pass('1 s');
+  assert.deepEqual(all.map(idOf), ids);
+});
+
+test('a zone without plots for channels hands its players on, and they return after their channel has closed', async () => {
+  const game = await start(mapsWith({}));
+  await game.split('eu', { map: 'town' });
+  const all = await crowd(game);
+  await game.publish(worldOn(maps));
+  await game.pass('2 s');
+  assert.deepEqual(sizesOf(all.map(idOf)), [1, 2]);
+  await game.split('eu', { map: 'meadow' });
+  const closing = idOf(all[0]);
+  await all[0].field.go({ to: 'town' }).orThrow();
+  for (const { session } of all) session.close();
+  await game.pass('330 s');
+  const back = await enter(game, 'ann');
+  assert.equal(await back.field.isOpen({ map: closing }).orThrow(), false);
+  assert.equal(await back.field.isOriginal().orThrow(), false);
+  assert.deepEqual([back.position.map?.name, back.position.point], ['town', SPOT]);
+});
+
+test('the twin test finds no difference, although each zone chooses its own channels', async () => {
+  await simulate(worldOn(maps), { seed: 1, twin: true, shards: 1 }, async (game) => {
+    const all = [...(await crowd(game)), await enter(game, 'dee')];
+    assert.ok(new Set(await logsOf(all)).size > 1);
+    for (const { field } of all) await field.go({ to: 'meadow' }).orThrow();
+    for (const { field } of all) await field.descend({ lastsMs: 1_000 }).orThrow();
+    await game.pass('3 s');
+    for (const { field } of all) await field.go({ to: 'town' }).orThrow();
+  });
 });
 
 test("a world refuses channels that can't work, and says what to write", () => {
