@@ -47,22 +47,6 @@ export interface OpenedRules {
 }
 
 export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): Feature<Plots> {
-  const heard = { args: visitor, value: nothing, refusals: [] };
-  const cameOrWent = command('service', heard, ({ instances, stays, copies }: Plots, { player }, context) => {
-    copies.link = zoneHooksOf(context)?.link;
-    instances.review(stays.of(player).map.id, context.nowMs);
-    return done(null);
-  });
-  const cameToChannels = command(
-    'service',
-    heard,
-    ({ instances, stays, channels, copies }: Plots, { player }, context) => {
-      copies.link = zoneHooksOf(context)?.link;
-      channels?.admit(player, momentOf(context));
-      instances.review(stays.of(player).map.id, context.nowMs);
-      return done(null);
-    },
-  );
   // Released code has no impulses, and its logs must replay alike.
   const impulses = supports(maps, 'action') && { [IMPULSES]: { areDeleted: true as const } };
   return vouched<PlotsFeature<Plots>>({
@@ -83,24 +67,15 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
         }
         return done(null);
       }),
-      [JOINED]: maps.atlas.channels === undefined ? cameOrWent : cameToChannels,
-      [LEFT]: cameOrWent,
+      [JOINED]: cameOrWent('came'),
+      [LEFT]: cameOrWent('went'),
     },
     queries: {},
     tables: ({ tables }) => tables,
     // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
     advance(plots, nowMs, _tell, _here, context) {
       if (context === undefined) return;
-      plots.copies.link = zoneHooksOf(context)?.link;
-      if (!plots.register.isSettled) {
-        plots.register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
-        plots.copies.tellMaps();
-        plots.channels?.sweepSoon();
-      }
-      const { channels } = plots;
-      const moment = momentOf({ nowMs, here: context.here });
-      plots.instances.advance(moment, channels && (() => channels.sweepSoon()));
-      if (channels?.isSweepDue === true) channels.sweep(moment);
+      advanceMaps(plots, nowMs, context);
       if (plots.impulses.mayHaveRows) plots.impulses.advance(nowMs);
       openMaps(plots, hearers, context);
     },
@@ -119,6 +94,28 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     },
     [isIdle]: () => true,
   });
+}
+
+function cameOrWent(how: 'came' | 'went') {
+  const heard = { args: visitor, value: nothing, refusals: [] };
+  return command('service', heard, ({ instances, stays, channels, copies }: Plots, { player }, context) => {
+    copies.link = zoneHooksOf(context)?.link;
+    if (how === 'came') channels?.admit(player, momentOf(context));
+    instances.review(stays.of(player).map.id, context.nowMs);
+    return done(null);
+  });
+}
+
+function advanceMaps({ register, copies, instances, channels }: Plots, nowMs: number, context: EntryContext): void {
+  copies.link = zoneHooksOf(context)?.link;
+  if (!register.isSettled) {
+    register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
+    copies.tellMaps();
+    channels?.sweepSoon();
+  }
+  const moment = momentOf({ nowMs, here: context.here });
+  instances.advance(moment, channels && (() => channels.sweepSoon()));
+  if (channels?.isSweepDue === true) channels.sweep(moment);
 }
 
 function openMaps({ register, copies, resets }: Plots, hearers: readonly OpenedRules[], context: EntryContext): void {
