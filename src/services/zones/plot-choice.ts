@@ -1,7 +1,7 @@
 // Chooses the plots that a region with maps hands to a zone.
 //
-// `tile-mover.ts` chooses on the primary, and `zone-edits.ts` checks the change. Instances open all over their plots,
-// so a zone gets new instances in proportion to its share of these plots.
+// `tile-mover.ts` chooses on the primary, and `zone-edits.ts` checks the change. Each log with plots for instances gets
+// an equal share of new ones, until its plots are full.
 // Invariant: no chosen tile is smaller than a plot, because a map has no edges.
 import { isInside, quartersOf, tileAround, tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
 import type { Atlas } from '../../world/terrain/atlas.ts';

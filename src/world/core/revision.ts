@@ -84,6 +84,8 @@ export const FIRST_REVISIONS = {
   'true-maps': 2,
   /** A large map moves between zones in portions. */
   'map-portions': 2,
+  /** The logs of a region get equal shares of its new instances. */
+  'even-instances': 2,
   /** A split is undone if it meets a tile that is too large to move. */
   'undone-splits': 2,
   /** A confirmed staff call follows its row into another zone. */

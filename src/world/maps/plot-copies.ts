@@ -131,7 +131,7 @@ export class PlotCopies {
       return this.#plots.addInstance(blueprint, nowMs, this.#freeBeside(beside, this.#plots.lastId));
     const near =
       beside ?? (this.#plots.hasChannels && blueprint.isInstanced ? this.freePlotIn(link.number) : undefined);
-    const free = link.number === link.region ? this.#nextFree(near) : this.#nextReserved(near);
+    const free = link.number === link.region ? this.#nextFree(near ?? this.#plotInTurn()) : this.#nextReserved(near);
     if (free === undefined) return undefined;
     this.reserved.delete(free.plot);
     return this.#plots.addReserved(blueprint, free, nowMs);
@@ -140,7 +140,7 @@ export class PlotCopies {
   /** The region's own log fills up a zone's reservations, as far as plots are free. */
   reserveFor(log: number, beside?: number): void {
     const held = [...this.reserved].filter((each) => each.log === log).length;
-    this.#reserve(log, RESERVED_PER_ZONE - held, () => this.#nextFree(beside));
+    this.#reserve(log, RESERVED_PER_ZONE - held, () => this.#nextFree(this.#plotToReserve(log, beside)));
   }
 
   /** A zone takes what its region has reserved for it. */
@@ -157,6 +157,28 @@ export class PlotCopies {
       rows.push(this.reserved.insert({ ...free, log }));
     }
     if (rows.length > 0) this.tell({ kind: 'reserved', rows }, log);
+  }
+
+  /** Each split halves the region's plots, so chance would give the first zone half of all instances. */
+  #plotInTurn(): number | undefined {
+    if (this.link?.sharesEvenly !== true) return undefined;
+    const logs = this.logsWithPlots();
+    const log = logs[(this.#plots.totals.get(FIRST_TOTALS.key)?.lastId ?? 0) % logs.length];
+    return log === undefined ? undefined : this.freePlotIn(log);
+  }
+
+  /** Returns a plot of the log in which this zone has the fewest reservations. It prefers `beside`. */
+  #plotToReserve(zone: number, beside: number | undefined): number | undefined {
+    if (this.link?.sharesEvenly !== true) return beside;
+    const own = [...this.reserved].filter(({ log }) => log === zone);
+    const byLog = Map.groupBy(own, ({ plot }) => this.logOf(plot));
+    const heldIn = (log: number | undefined): number => byLog.get(log)?.length ?? 0;
+    for (const log of this.logsWithPlots().toSorted((one, other) => heldIn(one) - heldIn(other))) {
+      if (beside !== undefined && heldIn(this.logOf(beside)) <= heldIn(log)) return beside;
+      const plot = this.freePlotIn(log);
+      if (plot !== undefined) return plot;
+    }
+    return beside;
   }
 
   #ownReservations(log: number): number {

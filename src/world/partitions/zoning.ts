@@ -64,6 +64,8 @@ export interface Zoning<State = unknown> {
 export interface ZoneLink {
   /** Whether the corrections of `revision.ts` decide the entry under way. */
   readonly isRevised: boolean;
+  /** Whether the logs get equal shares of new instances, however many plots each has. */
+  readonly sharesEvenly: boolean;
   readonly number: number;
   /** The number of the region's own log. */
   readonly region: number;

@@ -15,6 +15,9 @@ export function linkOf(zone: Zone): ZoneLink {
     get isRevised() {
       return isRevised(zone.here, 'vacated-plots');
     },
+    get sharesEvenly() {
+      return isRevised(zone.here, 'even-instances');
+    },
     number: zone.number,
     region: zone.region,
     get nowMs() {
