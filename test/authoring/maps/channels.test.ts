@@ -35,6 +35,9 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
         standsAt ? Math.floor(marks.insert({ place: standsAt }).id / 2 ** 40) : reject('away'),
       greeted: (call) => call.greetings.get(call.player)?.map === call.maps.of(call.player).id,
       isOriginal: (call) => call.maps.of(call.player).id === call.maps.get('town').id,
+      fill(call) {
+        for (let count = 0; count < 500; count++) call.maps.open('vault');
+      },
       unlock(call) {
         for (const { id } of call.maps.of(call.player).objects('door')) call.doors.update(id, { isClosed: false });
       },
@@ -116,6 +119,28 @@ test('an empty channel closes, and its player returns to the same spot of anothe
   assert.deepEqual([idOf(eve), eve.position.point], [kept, SPOT], 'a player in an instance keeps their seat');
   const back = await enter(game, 'cid');
   assert.deepEqual([idOf(back), back.position.point], [idOf(ann), SPOT]);
+});
+
+test('a returning player leaves their channel to others only if it would be over a quarter too full', async () => {
+  const game = await start(mapsWith({ channels: { town: 4 } }));
+  const away = await crowd(game);
+  const first = idOf(away[0]);
+  for (const { session } of away) session.close();
+  await game.pass('20 s');
+  for (const name of ['dee', 'eve', 'fay', 'gus']) assert.equal(idOf(await enter(game, name)), first);
+  assert.equal(idOf(await enter(game, 'ann')), first);
+  assert.notEqual(idOf(await enter(game, 'bob')), first);
+});
+
+test('without a free plot, a map takes players beyond its size', async () => {
+  const game = await start();
+  const ann = await enter(game, 'ann');
+  for (let count = 0; count < 4; count++) await ann.field.fill().orThrow();
+  const all = [ann, await enter(game, 'bob'), await enter(game, 'cid')];
+  assert.deepEqual(seating(all), [0, 0, 0]);
+  for (const { field } of all) await field.go({ to: 'meadow' }).orThrow();
+  await game.pass('1 s');
+  assert.deepEqual([ann.position.map?.name, seating(all)], ['meadow', [0, 0, 0]]);
 });
 
 test('a publish may add channels, resize them and rename their map, but not take them away', async () => {
