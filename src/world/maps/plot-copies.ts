@@ -31,6 +31,8 @@ const count = integer(0, Number.MAX_SAFE_INTEGER);
 const columns = { plot: count, id: count, log: count };
 export type Reservation = RowOf<typeof columns>;
 
+type Free = Pick<PlotRow, 'id' | 'plot'>;
+
 export type PlotNews =
   /** Lists the region's maps and vacant plots. `isFirst` marks the first news that a zone gets. */
   | { readonly kind: 'maps'; readonly rows: readonly PlotRow[]; readonly lastId: number; readonly isFirst: boolean }
@@ -105,10 +107,9 @@ export class PlotCopies {
   /** The region's own log reserves a zone's own plots for it. So a player who changes maps stays in their zone. */
   reserveOwn(log: number): void {
     if (this.link?.number !== this.link?.region) return;
-    this.#reserve(log, RESERVED_PER_ZONE - this.#ownReservations(log), () => {
-      const plot = this.freePlotIn(log);
-      return plot === undefined ? undefined : this.#nextFree(plot);
-    });
+    this.#reserve(log, RESERVED_PER_ZONE - this.#ownReservations(log), () =>
+      this.freePlotIn(log) === undefined ? undefined : this.#nextFree(undefined, log),
+    );
   }
 
   tell(news: PlotNews, to?: number): void {
@@ -131,7 +132,7 @@ export class PlotCopies {
       return this.#plots.addInstance(blueprint, nowMs, this.#freeBeside(beside, this.#plots.lastId));
     const near =
       beside ?? (this.#plots.hasChannels && blueprint.isInstanced ? this.freePlotIn(link.number) : undefined);
-    const free = link.number === link.region ? this.#nextFree(near ?? this.#plotInTurn()) : this.#nextReserved(near);
+    const free = link.number === link.region ? this.#nextFree(near, this.#logInTurn()) : this.#nextReserved(near);
     if (free === undefined) return undefined;
     this.reserved.delete(free.plot);
     return this.#plots.addReserved(blueprint, free, nowMs);
@@ -140,7 +141,7 @@ export class PlotCopies {
   /** The region's own log fills up a zone's reservations, as far as plots are free. */
   reserveFor(log: number, beside?: number): void {
     const held = [...this.reserved].filter((each) => each.log === log).length;
-    this.#reserve(log, RESERVED_PER_ZONE - held, () => this.#nextFree(this.#plotToReserve(log, beside)));
+    this.#reserve(log, RESERVED_PER_ZONE - held, () => this.#nextFor(log, beside));
   }
 
   /** A zone takes what its region has reserved for it. */
@@ -149,7 +150,7 @@ export class PlotCopies {
     for (const row of rows) this.reserved.put(row);
   }
 
-  #reserve(log: number, max: number, next: () => Pick<PlotRow, 'id' | 'plot'> | undefined): void {
+  #reserve(log: number, max: number, next: () => Free | undefined): void {
     const rows: Reservation[] = [];
     while (rows.length < max) {
       const free = next();
@@ -160,25 +161,21 @@ export class PlotCopies {
   }
 
   /** Each split halves the region's plots, so chance would give the first zone half of all instances. */
-  #plotInTurn(): number | undefined {
+  #logInTurn(): number | undefined {
     if (this.link?.sharesEvenly !== true) return undefined;
     const logs = this.logsWithPlots();
-    const log = logs[(this.#plots.totals.get(FIRST_TOTALS.key)?.lastId ?? 0) % logs.length];
-    return log === undefined ? undefined : this.freePlotIn(log);
+    return logs[(this.#plots.totals.get(FIRST_TOTALS.key)?.lastId ?? 0) % logs.length];
   }
 
-  /** Returns a plot of the log in which this zone has the fewest reservations. It prefers `beside`. */
-  #plotToReserve(zone: number, beside: number | undefined): number | undefined {
-    if (this.link?.sharesEvenly !== true) return beside;
+  /** Takes a plot of the log in which this zone has the fewest reservations. It prefers one near `beside`. */
+  #nextFor(zone: number, beside: number | undefined): Free | undefined {
+    if (this.link?.sharesEvenly !== true) return this.#nextFree(beside);
     const own = [...this.reserved].filter(({ log }) => log === zone);
     const byLog = Map.groupBy(own, ({ plot }) => this.logOf(plot));
     const heldIn = (log: number | undefined): number => byLog.get(log)?.length ?? 0;
-    for (const log of this.logsWithPlots().toSorted((one, other) => heldIn(one) - heldIn(other))) {
-      if (beside !== undefined && heldIn(this.logOf(beside)) <= heldIn(log)) return beside;
-      const plot = this.freePlotIn(log);
-      if (plot !== undefined) return plot;
-    }
-    return beside;
+    const [log] = this.logsWithPlots().toSorted((one, other) => heldIn(one) - heldIn(other));
+    const isBeside = beside !== undefined && heldIn(this.logOf(beside)) <= heldIn(log);
+    return this.#nextFree(isBeside ? beside : undefined, log);
   }
 
   #ownReservations(log: number): number {
@@ -198,11 +195,14 @@ export class PlotCopies {
     return near === undefined ? reserved.oldest : reserved.get(near);
   }
 
-  #nextFree(beside: number | undefined): Pick<PlotRow, 'id' | 'plot'> | undefined {
+  /** Prefers a plot near `beside`, and then one that `log` serves. */
+  #nextFree(beside: number | undefined, log?: number): Free | undefined {
     const { totals } = this.#plots;
     const before = totals.get(FIRST_TOTALS.key) ?? FIRST_TOTALS;
     const near = this.#freeBeside(beside, before.lastId);
-    const [plot] = near === undefined ? this.#freeAfter(before.lastPlot - FIRST_INSTANCE_PLOT) : [near];
+    const inTurn = (): Generator<number> => this.#freeAfter(before.lastPlot - FIRST_INSTANCE_PLOT);
+    const wanted = near ?? (log === undefined ? undefined : inTurn().find((each) => this.logOf(each) === log));
+    const [plot] = wanted === undefined ? inTurn() : [wanted];
     if (plot === undefined) return undefined;
     const lastPlot = near === undefined ? plot : before.lastPlot;
     return { id: totals.put({ ...before, lastId: before.lastId + 1, lastPlot }).lastId, plot };
