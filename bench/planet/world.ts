@@ -50,6 +50,9 @@ export class PlanetWorld {
     const { clock, network } = this.#world;
     // A real loop reads all that has arrived before it does deferred work. That is how commands share an entry.
     clock.defer = (run) => void clock.wakeAt(clock.monotonicMs(), run);
+    // Nodes may wake between two milliseconds, but a real wall clock gives whole ones. Entries rely on that.
+    const wallMs = clock.wallMs.bind(clock);
+    clock.wallMs = () => Math.floor(wallMs());
     network.overhear = (from, to, frame) => {
       network.travelMs = ONE_WAY_MS.get(`${shape.siteOf(from).centre} ${shape.siteOf(to).centre}`) ?? 1;
       this.counts.sent(from, to, frame);
