@@ -34,7 +34,7 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
       log: ({ marks, standsAt }) =>
         standsAt ? Math.floor(marks.insert({ place: standsAt }).id / 2 ** 40) : reject('away'),
       greeted: (call) => call.greetings.get(call.player)?.map === call.maps.of(call.player).id,
-      isOriginal: (call) => call.maps.of(call.player).id === call.maps.get('town').id,
+      isOriginal: (call) => ['town', 'meadow'].some((name) => call.maps.get(name).id === call.maps.of(call.player).id),
       fill(call) {
         for (let count = 0; count < 500; count++) call.maps.open('vault');
       },
@@ -143,14 +143,25 @@ test('without a free plot, a map takes players beyond its size', async () => {
   assert.deepEqual([ann.position.map?.name, seating(all)], ['meadow', [0, 0, 0]]);
 });
 
-test('a publish may add channels, resize them and rename their map, but not take them away', async () => {
+test('a stored map gains no channels, which would hide its rows, but a new map may replace it', async () => {
   const game = await start(mapsWith({}));
+  const all = await crowd(game);
+  await assert.rejects(game.publish(worldOn(maps)), /"town" can't gain channels/);
+  const options = { start: 'city', instanced: ['vault'], channels: { city: 2 } } as const;
+  const cityWith = (more: object) => worldOn(tilemaps({ city: town, meadow, vault }, { ...options, ...more }));
+  await assert.rejects(game.publish(cityWith({ formerly: { city: 'town' } })), /"town" can't gain channels/);
+  await game.publish(cityWith({ removed: ['town'] }));
+  await game.pass('1 s');
+  assert.deepEqual([all[0].position.map?.name, seating(all)], ['city', [0, 0, 1]]);
+});
+
+test('a publish may resize channels and rename their map, but not take them away', async () => {
+  const game = await start();
   const all = await crowd(game);
   const publish = async (next: Parameters<typeof worldOn>[0]): Promise<void> => {
     await game.publish(worldOn(next));
     await game.pass('1 s');
   };
-  await publish(maps);
   assert.deepEqual(seating(all), [0, 0, 1]);
   await assert.rejects(publish(mapsWith({})), /can't lose its channels/);
   const ids = all.map(idOf);
@@ -193,21 +204,20 @@ test('zones share the newcomers, and keep those who change maps', async () => {
 });
 
 test('a zone without plots for channels hands its players on, and they return after their channel has closed', async () => {
-  const game = await start(mapsWith({}));
+  const game = await start(mapsWith({ channels: { meadow: 2 } }));
   await game.split('eu', { map: 'town' });
   const all = await crowd(game);
-  await game.publish(worldOn(maps));
+  for (const { field } of all) await field.go({ to: 'meadow' }).orThrow();
   await game.pass('2 s');
   assert.deepEqual(sizesOf(all.map(idOf)), [1, 2]);
   await game.split('eu', { map: 'meadow' });
   const closing = idOf(all[0]);
-  await all[0].field.go({ to: 'town' }).orThrow();
   for (const { session } of all) session.close();
   await game.pass('330 s');
   const back = await enter(game, 'ann');
   assert.equal(await back.field.isOpen({ map: closing }).orThrow(), false);
   assert.equal(await back.field.isOriginal().orThrow(), false);
-  assert.deepEqual([back.position.map?.name, back.position.point], ['town', SPOT]);
+  assert.deepEqual([back.position.map?.name, back.position.point], ['meadow', SPOT]);
 });
 
 test('the twin test finds no difference, although each zone chooses its own channels', async () => {
