@@ -10,6 +10,7 @@ import { WebSocketServer } from 'ws';
 import { formatOutcome, formatPush, parsePlayerFrame } from '../../src/wire/clients/player.ts';
 import type { WatchedFrame } from '../../src/wire/clients/live-queries.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
+import { fetchedPackages } from '../support/fetched-packages.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 const exampleOf = (name: string): string => readFileSync(join(import.meta.dirname, '../../examples', name), 'utf8');
@@ -31,10 +32,12 @@ for (const [name, script] of [
 async function bundled(t: TestContext, name: string, script: string): Promise<string> {
   const input = join(studioFolder(t), name);
   writeFileSync(input, script);
+  const load = name.endsWith('.jsx') ? fetchedPackages(['react-dom@19.3.1'], ['react']) : undefined;
+  const fetched = load === undefined ? [] : [join(load.resolve('react-dom'), '../..')];
   const bundle = await rolldown({
     input,
     platform: 'browser',
-    resolve: { modules: ['node_modules', PACKAGES], conditionNames: ['bm-source', 'import'] },
+    resolve: { modules: ['node_modules', PACKAGES, ...fetched], conditionNames: ['bm-source', 'import'] },
   });
   const {
     output: [{ code }],
