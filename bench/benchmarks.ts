@@ -24,6 +24,7 @@ import { benchLogs } from './logs.ts';
 import { benchLongPlay } from './long-play.ts';
 import { benchLongTurns } from './long-turns.ts';
 import { benchMinority } from './minority.ts';
+import { benchOneHome } from './one-home.ts';
 import { benchOutcomes } from './outcomes.ts';
 import { benchOverload } from './overload.ts';
 import { benchPageFrames } from './page-frames.ts';
@@ -238,6 +239,13 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     },
     'far-home': { measures: 'a purchase from Asia, in a home there and in the hub', rounds: 40, run: benchFarHome },
     loans: { measures: 'what a call at home, a visit and a loan cost each log', rounds: 5, run: benchLoans },
+    'one-home': {
+      measures: "what a home's leader uses as its heroes grow to 10,000",
+      rounds: 20,
+      unit: 'seconds for each size',
+      words: 'numbers of heroes; port=8400',
+      run: benchOneHome,
+    },
     'quest-shards': {
       measures: "each log's share of quest's economy on eight shards",
       rounds: 3,

@@ -11,6 +11,11 @@ export function processorMsOf(pids: readonly number[]): number {
   }, 0);
 }
 
+/** Returns the processor time of a process's main thread, in user and kernel mode. */
+export function mainThreadMsOf(pid: number): number {
+  return Number.parseInt(readFileSync(`/proc/${pid}/schedstat`, 'utf8'), 10) / 1e6;
+}
+
 /** Gives the most memory that a process has had resident. */
 export function peakMegabytesOf(pid: number): number {
   const kibibytes = /^VmHWM:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
