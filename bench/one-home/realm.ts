@@ -74,10 +74,7 @@ function realmTopology(basePort: number): Topology {
   const [members, copies] = [HOME_IDS.map(nodeId), REGION_IDS.map(nodeId)];
   const group = { number: 5, name: `site-${SITE}`, members, features: ['placement'], site: SITE };
   const region = { number: 101, name: SITE, westLon: -HALF_GLOBE, eastLon: HALF_GLOBE, copies, site: SITE };
-  return {
-    ...small,
-    nodes,
-    groups: [...small.groups, group],
-    regions: [{ ...region, features: [], ground: 'everywhere' }],
-  };
+  // Nobody walks, so the slowest tick leaves more of the machine to the economy.
+  const regions = [{ ...region, features: [], ground: 'everywhere', tickMs: 1_000 } as const];
+  return { ...small, nodes, groups: [...small.groups, group], regions };
 }
