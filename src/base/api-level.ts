@@ -57,6 +57,8 @@ export const FIRST_LEVELS = {
   'joined-maps': 4,
   /** Maps may have channels. */
   channels: 4,
+  /** A world with maps can have several realms. */
+  realms: 4,
   /** Refuses a map whose tiles or objects may block beyond its layer of walls. */
   'certain-walls': 3,
   /** Maps may have thin walls, fences and one-way tiles. */

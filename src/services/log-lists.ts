@@ -1,6 +1,6 @@
 // Opens the parts of a gateway that list the world's logs, so that their lists follow the topology.
 //
-// `region-node.ts` calls it. Staff reach zones by name, but players know only the named regions.
+// `region-node.ts` calls it. Staff reach zones by name, but players know only the named regions of their realm.
 import { isFenced } from './backup/timeline.ts';
 import { RegionCalls, type RegionCallsOptions } from './calls/region-calls.ts';
 import type { NodeSetting } from './core/node-role.ts';
@@ -11,15 +11,17 @@ import { featuresNow } from './topology/log-rules.ts';
 import { Sanctions, type SanctionsOptions } from './gateway/sanctions.ts';
 import { isLimitedGateway } from './gateway/gateway-rights.ts';
 import { openHomes } from './topology/homes.ts';
+import { regionsServedBy } from './topology/realms.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
   let { topology } = setting;
-  let regions = namedRegions(topology);
+  const served = () => namedRegions({ regions: regionsServedBy(setting.topology, setting.node) });
+  let regions = served();
   return new RegionCalls({
     ...options,
     // Each regional call reads this, so the list is made only once for each topology.
     get regions() {
-      if (topology !== setting.topology) [topology, regions] = [setting.topology, namedRegions(setting.topology)];
+      if (topology !== setting.topology) [topology, regions] = [setting.topology, served()];
       return regions;
     },
   });

@@ -65,6 +65,7 @@ import { logInSecrets } from './topology/salts.ts';
 import { IssuedKeys } from './outside/issued-keys.ts';
 import { isWorldRevised } from './core/releases.ts';
 import type { LinkedSetting } from './links/node-links.ts';
+import { gatewaysBeside, regionsServedBy } from './topology/realms.ts';
 
 type IsLand = ReturnType<NodeSetting['ports']['loadLand']>;
 
@@ -99,12 +100,7 @@ export function openRegionNode(setting: LinkedSetting, probe: RegionProbe = {}):
     },
     up: (node) => [copies, store, appointments].forEach((part) => part.up(node)),
     lost: (node) => [copies, store, appointments, route, gateway.parts.live].forEach((part) => part.lost(node)),
-    adopt() {
-      route.adopt(routedLogs(setting.topology));
-      for (const part of [copies, events, store, spaces, appointments, gateway]) part.adopt(setting.topology);
-      appointments.keepOnly(setting.topology.regions);
-      appointments.copiesChanged();
-    },
+    adopt: () => adoptTopology(setting, parts),
     operated: (message) => copies.operated(message),
     isReady: () => reach.isDone && copies.areRestored,
     groups: () => [],
@@ -125,6 +121,19 @@ export function openRegionNode(setting: LinkedSetting, probe: RegionProbe = {}):
       for (const part of [appointments, gateway, spaces, events, copies, store, ...watches, route]) part.stop();
     },
   };
+}
+
+function adoptTopology(setting: NodeSetting, parts: RegionParts): void {
+  const { route, events, copies, store, spaces, gateway, appointments } = parts;
+  route.adopt(routedLogs(setting.topology));
+  const regions = regionsServedBy(setting.topology, setting.node);
+  // This gateway has joined a realm, so its players must go to those of their own.
+  if (!spaces.serves(regions)) gateway.reconnectAll();
+  for (const part of [copies, events, store]) part.adopt(setting.topology);
+  spaces.adopt({ ...setting.topology, regions });
+  for (const part of [appointments, gateway]) part.adopt();
+  appointments.keepOnly(setting.topology.regions);
+  appointments.copiesChanged();
 }
 
 interface RegionParts extends ReturnType<typeof openGateway>, ProbedRegionParts {
@@ -250,7 +259,7 @@ function openSpaces(
     clock,
     logger,
     sender,
-    regions: topology.regions,
+    regions: regionsServedBy(topology, self),
     tiles: topology.tiles,
     lookMetres: () => lookMetresOf(featuresNow(setting)),
     looksBack: () => looksBack(featuresNow(setting)),
@@ -278,7 +287,7 @@ function openSpaces(
     workTimes: ports.machine.workTimes,
     zoneFault: ({ features }) => zonedFeatures(featuresNow(setting), features).faults[0],
     // A single region settles by itself which connection has a player.
-    gateways: () => (setting.topology.regions.length > 1 ? regionNodesOf(setting.topology) : []),
+    gateways: () => (regionsServedBy(setting.topology, self).length > 1 ? gatewaysBeside(setting.topology, self) : []),
     search: setting.links?.search,
     seesQuitters() {
       const features = featuresNow(setting);
@@ -370,7 +379,7 @@ function openLiveQueries(
   const { clock } = setting.ports;
   const regions = namedRegions(topology);
   const regionFor = (player: PlayerId, name: string | null): number | undefined =>
-    name === null ? regional.hears(player) : regions.find((region) => region.name === name)?.number;
+    regional.hears(player, name ?? undefined);
   const isBetweenRegions = (player: PlayerId): boolean => presences.isBetweenRegions(player);
   const zoneFor: ZoneRouting['firstLog'] = (...words) => zones.firstLog(...words);
   const canTravel = (): boolean => regions.length > 1 && presences.mapsRegion === undefined;
@@ -402,7 +411,9 @@ function openAccounts(
       isWorldRevised(setting, 'joint-sessions') && authoredWith(featuresNow(setting), 'joint-sessions'),
     // Clients send regional calls there until their player has entered. A publish may bring maps.
     get region() {
-      return mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) })?.name ?? parts.region;
+      return (
+        mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) }, setting.node)?.name ?? parts.region
+      );
     },
   });
 }

@@ -29,6 +29,7 @@ import { ZoneDivision } from './zones/zone-division.ts';
 import type { ZonesService } from './division/zone-guard.ts';
 import { withZonesFounded, ZoneHolder, type ZoneLog } from './zones/zone-log.ts';
 import { checkZonedChange, prepareZones } from './zones/zoned-rule-changes.ts';
+import { RealmLessons } from './realms/realm-lessons.ts';
 
 type Call = LocatedCall<Command>;
 
@@ -39,6 +40,7 @@ export class LogDivision {
   answers: Pick<ZoneLog, 'keepsAnswer' | 'completed'> | undefined;
   readonly zones: ZoneHolder = new ZoneHolder();
   readonly #homes = new HomeHolder();
+  readonly #realms: RealmLessons;
   readonly #rules: HomeRegistry;
   readonly #parts: () => RunningFeatures;
   #here!: Surroundings;
@@ -47,6 +49,7 @@ export class LogDivision {
 
   constructor(rules: HomeRegistry, parts: () => RunningFeatures) {
     this.#rules = rules;
+    this.#realms = new RealmLessons(rules);
     this.#parts = parts;
   }
 
@@ -66,6 +69,7 @@ export class LogDivision {
     const features = parts.all.map(({ feature }) => feature);
     this.#here = means.here;
     followHubMark(means.here, features);
+    this.#realms.settle(means.here, features);
     this.zones.settle(means.here, parts, means);
     this.#homes.settle(means.here, parts.all, means);
     this.#hadHomes = this.#homes.hooks !== undefined;
@@ -102,6 +106,7 @@ export class LogDivision {
 
   /** A new home takes nothing until it has the guard and its features. `awaitsRules` says that it wants other ones. */
   isPreparing(awaitsRules: boolean): boolean {
+    if (this.#realms.isAwaited) return true;
     if (this.#homes.hooks === undefined) return this.#nearbyHomes !== undefined;
     return awaitsRules && this.#homes.isEmptyHome;
   }
@@ -109,7 +114,7 @@ export class LogDivision {
   /** Returns the next command that the leader must append for the division. */
   opening(): Uint8Array | undefined {
     const nearby = this.#nearbyHomes;
-    return nearby && homesOpening(this.#here, this.#homes.part, nearby);
+    return (nearby && homesOpening(this.#here, this.#homes.part, nearby)) ?? this.#realms.opening();
   }
 
   /** Returns the command that tells the division of lost entries. */

@@ -23,6 +23,7 @@ const OPTIONS = [
   'start',
   'instanced',
   'channels',
+  'realms',
   'metresPerTile',
   'speed',
   'dashes',
@@ -47,6 +48,8 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly instanced?: readonly Instanced[];
   /** Spreads a map's players over copies of this size, as in `{ town: 25 }`. It needs API level 4. */
   readonly channels?: { readonly [Each in Name]?: number };
+  /** Lets the world have several realms, each with its own copy of these maps. It needs API level 4. */
+  readonly realms?: boolean;
   /** Lists maps that stay in one zone, as in `[['inn', 'cellar']]`, so one rule may use them all. It needs API level 4. */
   readonly together?: readonly (readonly Name[])[];
   /** Says what blocks in map files, as in `'Collision'` or `{ property: 'collides' }`. By default, layers' names do. */
@@ -126,12 +129,18 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
       together,
       channels: checkedChannels({ blueprints: new Map(blueprints), together }, options.channels),
       ...(options.dashes === true && { hasDashes: true }),
+      ...(checkedRealms(options.realms) && { hasRealms: true }),
       usesEdges: blocks?.edges !== undefined || 'edges' in options,
       doubt: reports.find(({ doubt }) => doubt !== undefined)?.doubt,
     },
     open: (state, call) => mapsApi(state as Plots, call as Call) as Maps<Name, Instanced>,
     look: (state) => readMaps(state as Plots) as Partial<Maps<Name, Instanced>>,
   };
+}
+
+function checkedRealms(given: unknown = false): boolean {
+  if (typeof given !== 'boolean') refuse('takes realms: true. Name the realms in `bluemarble realm add` or simulate()');
+  return given;
 }
 
 function prepared(
@@ -159,7 +168,7 @@ function edgesByMap(names: readonly string[], edges: unknown): ReadonlyMap<strin
 function checkedOptions(
   names: readonly string[],
   options: TilemapsOptions,
-): Required<Omit<TilemapsOptions, 'blocks' | 'edges' | 'spawns' | 'together' | 'dashes' | 'channels'>> {
+): Required<Omit<TilemapsOptions, 'blocks' | 'edges' | 'spawns' | 'together' | 'dashes' | 'channels' | 'realms'>> {
   const {
     start,
     instanced = [],

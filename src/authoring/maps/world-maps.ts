@@ -37,6 +37,8 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
     throw new InvalidInputError('the option together needs API level 4: write apiLevel: 4 in the options of world()');
   if (atlas.channels !== undefined && !supports({ apiLevel }, 'channels'))
     throw new InvalidInputError('the option channels needs API level 4: write apiLevel: 4 in the options of world()');
+  if (atlas.hasRealms === true && !supports({ apiLevel }, 'realms'))
+    throw new InvalidInputError('the option realms needs API level 4: write apiLevel: 4 in the options of world()');
   if (atlas.hasDashes === true && !supports({ apiLevel }, 'action'))
     throw new InvalidInputError('the option dashes needs API level 4: write apiLevel: 4 in the options of world()');
   if (atlas.doubt !== undefined && supports({ apiLevel }, 'certain-walls')) throw new InvalidInputError(atlas.doubt);

@@ -25,6 +25,7 @@ import { type ListedFeature, setupOf } from '../../world/core/world-setup.ts';
 import { retiredLine } from './retired-stock.ts';
 import { StockChange } from './stock-change.ts';
 import { type FormerWorld, type NamedFeatures, remembered } from './former-world.ts';
+import { realmFaults } from '../../services/topology/realm-faults.ts';
 
 export interface WorldChange {
   readonly topology: Topology;
@@ -41,7 +42,7 @@ export function planFeatureChange(
   stock: readonly Feature[] = stockFeatures,
 ): WorldChange | string {
   const change = new Change(world, file, stock);
-  const faults = change.faults();
+  const faults = [...change.faults(), ...realmFaults(world.topology, file?.features ?? [])];
   if (faults.length > 0) return faults.join('\n');
   const forbidden = shardsOf(world.topology).length > 1 ? shardsForbidden(file?.features ?? []) : undefined;
   if (forbidden !== undefined) return forbidden;

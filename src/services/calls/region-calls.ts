@@ -108,9 +108,9 @@ export class RegionCalls {
     );
   }
 
-  /** The number of the region that a player hears what is said to everybody in it. */
-  hears(player: PlayerId): number | undefined {
-    return this.#regionOf(player)?.number;
+  /** Returns the number of the named region, or of the one whose pushes the player gets. */
+  hears(player: PlayerId, named?: string): number | undefined {
+    return this.#regionOf(player, named)?.number;
   }
 
   #regionOf(player: PlayerId, named?: string): RegionPlan | undefined {

@@ -53,6 +53,8 @@ export const addShard: ChangeKind<AddShard> = {
         ? now
         : `There is already a shard ${shard}, on ${namesOf(now, goal)}. See \`bluemarble world members\`.`;
     }
+    if (typeof now.realms?.[0]?.shard === 'number')
+      return 'No shard was added, because each realm of this world has its own. Grow with `bluemarble realm add`.';
     const forbidden = code && shardsForbidden(featuresNow(code));
     if (forbidden !== undefined) return forbidden;
     const features = code === undefined ? [] : featuresNow(code);

@@ -6,6 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { withoutLeftMachines } from '../topology/network.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AddNodes, addNodes, type SetNode, setNode } from './added-nodes.ts';
+import { type AddRealm, addRealm } from './added-realm.ts';
 import { type AddShard, addShard } from './added-shards.ts';
 import { type AddSite, addSite } from './added-site.ts';
 import { type SetBackup, setBackup } from './backup-change.ts';
@@ -40,6 +41,7 @@ export type TopologyChange =
   | SwitchShards
   | DrainShard
   | AddSite
+  | AddRealm
   | SetBackup
   | SplitZone
   | MergeZone;
@@ -59,6 +61,7 @@ const KINDS: { readonly [Kind in TopologyChange['kind']]: ChangeKind<Extract<Top
   'switch-shards': switchShards,
   'drain-shard': drainShard,
   'add-site': addSite,
+  'add-realm': addRealm,
   'set-backup': setBackup,
   'split-zone': splitZone,
   'merge-zone': mergeZone,

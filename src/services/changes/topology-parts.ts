@@ -11,7 +11,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const WORLD = 'world';
 const NETWORK = 'network';
 const LISTS = ['nodes', 'groups', 'regions', 'tiles', 'moves'] as const;
-type List = (typeof LISTS)[number] | 'revoked';
+type List = (typeof LISTS)[number] | 'revoked' | 'realms';
 
 /** Returns the parts in which `next` differs from `now`. Without `now`, it returns all parts. */
 export function changedParts(next: Topology, now?: Topology): readonly TopologyPart[] {
@@ -48,8 +48,8 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
   const nodes = itemsOf('nodes').toSorted((a, b) => placeOf(a) - placeOf(b));
   // The part lacks these fields once the store has arrived, or the backup has stopped.
   const { storeWanted: _wanted, storeChange: _change, backup: _backup, timeline: _timeline, ...lasting } = now;
-  // Releases before 0.3.0 can't read this list, even if it's empty.
-  const revoked = itemsOf('revoked');
+  // Releases before 0.3.0 can't read these lists, even if they're empty.
+  const [revoked, realms] = [itemsOf('revoked'), itemsOf('realms')];
   return parseTopology({
     ...lasting,
     ...parts.get(WORLD),
@@ -58,6 +58,7 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
     ...lists,
     nodes,
     ...(revoked.length > 0 && { revoked }),
+    realms: realms.length > 0 ? realms : null,
     revision,
   });
 }
@@ -73,6 +74,7 @@ function partsOf(topology: Topology): Map<string, Fields> {
     ...revoked.map((each) => [`revoked ${each.name}`, { ...each }] as const),
     ...groups.map((group) => [`groups ${group.number}`, { ...group }] as const),
     ...regions.map((region) => [`regions ${region.number}`, { ...region }] as const),
+    ...(topology.realms ?? []).map((realm) => [`realms ${realm.region}`, { ...realm }] as const),
     ...tiles.map((tile) => [`tiles ${tile.region} ${tileName(tile)}`, { ...tile }] as const),
     ...moves.map((move) => [`moves ${move.region} ${tileName(move)}`, { ...move }] as const),
   ]);

@@ -7,6 +7,7 @@ import { holdersOf } from '../topology/growth.ts';
 import { invitationClauses } from '../topology/network.ts';
 import { type GroupPlan, nodeName, type NodePlan, type RegionPlan, type Topology } from '../topology/topology.ts';
 import { listed } from '../../base/listed.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
 
 export type LogPlan = GroupPlan | RegionPlan;
 
@@ -23,7 +24,15 @@ export function unfinishedChanges(topology: Topology): readonly string[] {
     ...tileClauses(topology, regions),
     ...switchClauses(topology),
     ...shardDrainClauses(topology.groups),
+    ...realmClauses(topology.realms ?? []),
   ];
+}
+
+export function realmClauses(realms: readonly RealmPlan[]): readonly string[] {
+  return realms.flatMap(({ name, state, into }) => {
+    if (state === 'opening') return `the realm ${name} is opening`;
+    return state === 'merging' ? `the realm ${name} is merging into ${into}` : [];
+  });
 }
 
 export function switchClauses({ groups }: Topology): readonly string[] {

@@ -68,6 +68,8 @@ export function openRules(
   return logRules(plan, setting, {
     mayChange,
     ...engineGoals(setting, plan.number),
+    // A site's group only appoints primaries.
+    realms: () => ('members' in plan && plan.site !== undefined ? undefined : setting.topology.realms),
     revised: (revision) => releases?.upgrade.reach(revision),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     watchSkips: (skipped) => setting.studio?.live?.watchSkips(opening.whileOpen(skipped)),

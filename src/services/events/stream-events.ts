@@ -27,6 +27,7 @@ import { holdersOf, namedRegions } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { watchEngine } from '../core/watch-engine.ts';
 import { PeerEvents } from './event-outbox.ts';
+import { regionsOfRealm } from '../topology/realms.ts';
 
 /** Of the documented record; raised when a field changes its meaning or goes. */
 const RECORD_VERSION = 1;
@@ -194,14 +195,16 @@ export function openEvents(setting: NodeSetting, route: Pick<Route, 'ask'>): Ope
   const links = new PeerEvents(route);
   const { clock, streams } = ports;
   if (streams === undefined) return { events: links, start() {}, adopt() {}, stop() {} };
+  // Nodes learn of a realm at different times, so its events take the links.
+  const streamed = (now: typeof topology) => namedRegions({ regions: regionsOfRealm(now) });
   const events = new StreamEvents({
     clock,
     streams,
     moment: setting.moment,
     links,
-    regions: new Map(namedRegions(topology).map(({ number, name }) => [number, name])),
+    regions: new Map(streamed(topology).map(({ number, name }) => [number, name])),
     get here() {
-      return namedRegions(setting.topology).flatMap((plan) => (holdersOf(plan).includes(node) ? [plan.number] : []));
+      return streamed(setting.topology).flatMap((plan) => (holdersOf(plan).includes(node) ? [plan.number] : []));
     },
     shapeOf: (name) =>
       featuresNow(setting)

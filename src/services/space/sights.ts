@@ -103,8 +103,8 @@ interface OwnRegion {
 export class Sights {
   /** Only a world with `rewinds` pays for the past. */
   keepsPast = false;
-  readonly #o: SightsOptions;
-  readonly #scenes: Scenes;
+  #o: SightsOptions;
+  #scenes: Scenes;
   readonly #viewers = new Map<PlayerId, SceneViewer>();
   /** What a link had no room for: it takes only a few frames at once. */
   readonly #unsent = new Map<PlayerId, Unsent>();
@@ -118,6 +118,12 @@ export class Sights {
   constructor(options: SightsOptions) {
     this.#o = options;
     this.#scenes = new Scenes(options.regions, options.territory, options.membershipOf);
+  }
+
+  /** This node has joined a realm with these regions. It has no players just now. */
+  showOnly(regions: readonly RegionPlan[]): void {
+    this.#o = { ...this.#o, regions };
+    this.#scenes = new Scenes(regions, this.#o.territory, this.#o.membershipOf);
   }
 
   /** Tiles have other owners. Views follow when they are shown next. */

@@ -186,11 +186,18 @@ export class Spaces {
     this.#holdSpaces();
   }
 
+  /** Returns `false` for the regions of another realm. */
+  serves([first]: readonly RegionPlan[]): boolean {
+    return first?.number === this.#regions[0]?.number;
+  }
+
   /** The world has another map. Spaces come and go with this node's copies, and the gateway learns of new logs. */
   adopt({ regions, tiles }: Pick<Topology, 'regions' | 'tiles'>): void {
     const gone = this.#regions.filter(({ number }) => findRegion({ regions }, number) === undefined);
+    const hasOtherRealm = !this.serves(regions);
     this.#regions = regions;
     this.#territory.adopt(regions, tiles);
+    if (hasOtherRealm) this.sights.showOnly(this.#territory.regions);
     // A plan is another object now, but players on maps need not enter again.
     this.presences.mapsRegion &&= regionAt(regions, MAPS_ORIGIN);
     this.#holdSpaces();

@@ -3,14 +3,15 @@
 // `region zone split` chooses among them, and `status` suggests `node add` if there is none.
 import type { NodePlan, RegionPlan, Topology } from './topology.ts';
 import { canHold } from '../../wire/topology/node-kinds.ts';
+import { nodesOfRealm, realmOfLog } from './realms.ts';
 
 /** Returns the running nodes that may hold a copy of this region or zone. `running` has the names of nodes. */
 export function usableNodes(
-  { nodes }: Topology,
-  { site }: RegionPlan,
+  topology: Topology,
+  { number, site }: RegionPlan,
   running: readonly string[],
 ): readonly NodePlan[] {
-  return nodes.filter(
+  return nodesOfRealm(topology, realmOfLog(topology, number)).filter(
     (node) =>
       canHold(node, 'region') &&
       node.isDraining !== true &&

@@ -13,6 +13,7 @@ import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts
 import { boolean, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { backupPlan } from './backup-plan.ts';
 import { FORGEABLE } from './salts.ts';
+import { realmPlans } from '../../wire/topology/realms.ts';
 
 /** A city of 30 km needs 2,500 of the usual tiles. */
 export const TILES_MAX = 100_000;
@@ -62,6 +63,7 @@ const OF_WORLD: Schemas = {
   storeChange: object({ node, awaited: nodes }),
   tiles: list(object({ ...tile, log, generation: count }), TILES_MAX),
   moves: list(object({ ...tile, to: log }), MOVES_MAX),
+  realms: realmPlans,
 };
 const OF_LISTS: Readonly<Record<string, Schemas>> = {
   nodes: {

@@ -5,12 +5,14 @@ import { SHARDS } from '../../wire/economy/journeys.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { unguardedFeatures } from '../../world/homes/home-features.ts';
 import { findNode, type GroupPlan, type Topology } from './topology.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
+import { realmOfSite, takingRealm } from './realms.ts';
 
 /** Among this many shards, the hub has enough work without players of its own. */
 const SPARES_HUB_FROM = 5;
 
 type Groups = Pick<Topology, 'groups'>;
-type Places = Pick<Topology, 'groups' | 'nodes'>;
+type Places = Pick<Topology, 'groups' | 'nodes' | 'realms'>;
 
 /** Returns the groups that share the economy, the hub first. A world from before shards existed has none. */
 export function shardsOf({ groups }: Groups): readonly GroupPlan[] {
@@ -46,13 +48,24 @@ export function undrainedShards(topology: Groups): readonly GroupPlan[] {
   );
 }
 
-/** Returns the shards with room in which new players of a site get homes. A site without any gets all. */
+/** Returns the shards in which a realm's new players may get homes. A world that is one realm has all shards. */
+export function homesOfRealm(
+  topology: Pick<Topology, 'groups' | 'realms'>,
+  realm: RealmPlan | undefined,
+): readonly GroupPlan[] {
+  const ofRealms = new Set(topology.realms?.map(({ shard }) => shard));
+  const own = realm?.shard ?? null;
+  return undrainedShards(topology).filter(({ number }) => (own === null ? !ofRealms.has(number) : number === own));
+}
+
+/** Returns the shards with room in which new players of a site get homes. A site without any gets its realm's. */
 export function nearbyShards(
   topology: Places,
   site: string | undefined,
   isFull?: (log: number) => boolean,
 ): readonly number[] {
-  const undrained = undrainedShards(topology);
+  const own = realmOfSite(topology, site);
+  const undrained = homesOfRealm(topology, own && takingRealm(topology, own));
   const withRoom = undrained.filter(({ number }) => isFull?.(number) !== true);
   // A player who has an account already needs a home in any case.
   const open = withRoom.length > 0 ? withRoom : undrained;

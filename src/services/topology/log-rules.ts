@@ -117,6 +117,7 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 export type RulesListener = Pick<
   HomeRegistry,
   | 'nearbyHomes'
+  | 'realms'
   | 'acceptedLoss'
   | 'rewind'
   | 'mayChange'

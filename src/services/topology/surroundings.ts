@@ -13,6 +13,8 @@ import { isSetup } from '../../world/core/world-setup.ts';
 import { namedRegions } from './growth.ts';
 import { withOwnFeatures } from './own-features.ts';
 import type { Topology } from './topology.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
+import { realmOfLog, regionsOfRealm } from './realms.ts';
 
 const NO_FEATURES: readonly Feature[] = [];
 /** `dev` and tests give their worlds these names. A folder keeps its name, so any node replays their logs alike. */
@@ -20,7 +22,10 @@ const FAILING_EARLY: readonly string[] = ['dev', 'simulated'];
 
 /** Returns the surroundings of the log with this number. To rules, a zone is its region, and they see no other zones. */
 export function surroundingsOf(topology: Topology, number: number): Surroundings {
-  const regions = namedRegions(topology);
+  // A log that was made for a realm knows it from the start. It learns of the other realms by entries (`$realms`).
+  const realm = realmOfLog(topology, number);
+  const earth = namedRegions({ regions: regionsOfRealm(topology) });
+  const regions = [...topology.regions.filter((plan) => plan.number === realm?.region), ...earth];
   const log = [...topology.groups, ...topology.regions].find((each) => each.number === number);
   invariant(log !== undefined, `log ${number} is in the topology`);
   const shards = shardsOf(topology);
@@ -31,15 +36,21 @@ export function surroundingsOf(topology: Topology, number: number): Surroundings
   return {
     number,
     name: regions.find((region) => region.number === zoneOf)?.name ?? log.name,
-    otherRegions: regions.map((region) => region.number).filter((other) => other !== (zoneOf ?? number)),
+    otherRegions: earth.map((region) => region.number).filter((other) => other !== (zoneOf ?? number)),
     homeOf: homesIn(topology),
     regionNamed: (name) => regions.find((region) => region.name === name)?.number,
     regionAt: (place) => regionAt(regions, place)?.number,
     ...('westLon' in log ? { holds: ({ lon }) => within(log, lon) } : {}),
     ...(zoneOf === undefined ? {} : { zoneOf }),
+    ...ownRealm(realm, zoneOf ?? number),
     ...(FAILING_EARLY.includes(topology.world) && { [FAILS_EARLY]: true }),
     ...(shard < 0 ? {} : { shard, hub: shards[0] ?? number }),
   };
+}
+
+function ownRealm(realm: RealmPlan | undefined, log: number): Pick<Surroundings, 'realm'> {
+  if (realm === undefined || realm.shard === null || (log !== realm.region && log !== realm.shard)) return {};
+  return { realm: { name: realm.name, region: realm.region, shard: realm.shard } };
 }
 
 /** Returns the numbers of the economy's shards, the hub first. The list is empty if one group holds the economy. */

@@ -19,6 +19,8 @@ import { isSealed } from './rewind.ts';
 import { siteFaults } from './site-faults.ts';
 import { findNode, type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
 import { canHold, canHoldGroups } from '../../wire/topology/node-kinds.ts';
+import { realmFaults } from './realm-faults.ts';
+import { regionsOfRealm } from './realms.ts';
 
 /** Two copies can't outvote a dead third: fewer than three keep no `linearizable` promise. */
 const REPLICAS_MIN = 3;
@@ -51,6 +53,7 @@ export function validateTopology(topology: Topology, features: readonly Feature[
     ...logFaults(topology),
     ...sealFaults(topology),
     ...siteFaults(topology, features),
+    ...realmFaults(topology, features),
     ...featureFaults(topology, features),
     ...topology.groups.flatMap(({ name, features: held }) =>
       togetherFaults(`group ${name}`, held, { topology, features: promising('linearizable') }),
@@ -64,7 +67,7 @@ export function validateTopology(topology: Topology, features: readonly Feature[
     ...topology.regions.flatMap(({ name, features: held }) =>
       togetherFaults(`region ${name}`, held, { topology, features: promising('regional') }),
     ),
-    ...coverFaults(namedRegions(topology)),
+    ...coverFaults(namedRegions({ regions: regionsOfRealm(topology) })),
     ...(hasMaps(features) ? mapFaults(topology.regions) : []),
   ];
 }

@@ -21,6 +21,7 @@ import { SIGHT_METRES_MAX, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
 import { DEFAULT_SIGHT_METRES, DEFAULT_TICK_MS } from '../../world/space/region.ts';
 import type { Forgeable, Salts } from './salts.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
 
 const DEGREE = 10_000_000;
 export const HALF_GLOBE: number = 180 * DEGREE;
@@ -253,6 +254,8 @@ export interface Topology {
   readonly tiles?: readonly PlannedTile[];
   /** The moves of tiles that aren't finished. */
   readonly moves?: readonly WantedMove[];
+  /** The realms, the first one first. It's absent in a world that is one realm. Only commands write it. */
+  readonly realms?: readonly RealmPlan[];
 }
 
 /** The options of `seedTopology`. */

@@ -13,9 +13,10 @@ export function shownToViewer(
   cluster: Cluster | undefined,
   viewer: number,
   placeOf: (player: number) => Place | undefined,
+  isInRealm: (log: number) => boolean,
 ): (row: Pick<ShownRow, 'place' | 'shownTo'>) => boolean {
   const hasSight = cluster?.world.features.some(({ sight }) => sight !== undefined) === true;
-  const sightOf = (player: number) => (hasSight ? sightIn(cluster, player, placeOf(player)) : IN_THE_OPEN);
+  const sightOf = (player: number) => (hasSight ? sightIn(cluster, player, placeOf(player), isInRealm) : IN_THE_OPEN);
   const groups = sightOf(viewer)?.groups ?? NO_GROUPS;
   return ({ place, shownTo }) => {
     if (typeof place !== 'number') return isAmong(shownTo ?? undefined, viewer, groups);
@@ -24,9 +25,14 @@ export function shownToViewer(
   };
 }
 
-function sightIn(cluster: Cluster, player: number, place: Place | undefined): PlayerSight | undefined {
+function sightIn(
+  cluster: Cluster,
+  player: number,
+  place: Place | undefined,
+  isInRealm: (log: number) => boolean,
+): PlayerSight | undefined {
   const { topology } = cluster.world;
-  for (const { number } of topology.regions) {
+  for (const { number } of topology.regions.filter((plan) => isInRealm(plan.number))) {
     const rules = cluster.regions.get(cluster.primaryOf(number) ?? 0)?.spaceRules.get(number);
     if (rules === undefined || place === undefined || !isInRegionOf(topology, number, place)) continue;
     const sight = rules.sight === undefined ? IN_THE_OPEN : rules.sight.of(player, fail);

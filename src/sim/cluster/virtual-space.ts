@@ -24,6 +24,7 @@ import type { Cluster } from './cluster.ts';
 import { shownToViewer } from './virtual-sight.ts';
 import { VirtualStays } from './virtual-stays.ts';
 import { isInRegionOf, logAt, type ZonedTopology } from './virtual-zones.ts';
+import { realmOfLog } from '../../services/topology/realms.ts';
 
 /** As far as players see in a world that does not say. */
 const SIGHT_METRES = 200;
@@ -133,13 +134,13 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
 
   logOf(player: PlayerId): number | undefined {
     const place = this.placeOf(player);
-    return place && logAt(this.topology, place);
+    return place && logAt(this.topology, place, this.stays?.regionOf(player));
   }
 
   logOfThing(player: PlayerId, key: number | string): number | undefined {
     const row = this.#rowsAround(player).find((seen) => seen.key === key);
     const place = row && this.placeIn(row);
-    return place && logAt(this.topology, place);
+    return place && logAt(this.topology, place, this.stays?.regionOf(player));
   }
 
   placeOf(player: PlayerId): Place | undefined {
@@ -158,19 +159,44 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     if (place === undefined) return new Map();
     const [isInSight, isShown] = [this.sightFrom(place), this.#shownTo(player)];
     return new Map(
-      [...this.#places].filter(([other, at]) => other !== player && isInSight(at) && isShown({ place: other })),
+      this.#placesBeside(this.logOf(player) ?? 0).filter(
+        ([other, at]) => other !== player && isInSight(at) && isShown({ place: other }),
+      ),
     );
   }
 
   #shownTo(viewer: PlayerId): ReturnType<typeof shownToViewer> {
-    return shownToViewer(this.cluster, viewer, (player) => this.placeIn({ place: player }));
+    return shownToViewer(
+      this.cluster,
+      viewer,
+      (player) => this.placeIn({ place: player }),
+      (log) => this.isInRealmOf(log, viewer),
+    );
   }
 
   #rowsAround(player: PlayerId): readonly ShownRow[] {
     const place = this.placeOf(player);
     if (place === undefined) return [];
     const isInSight = this.sightFrom(place);
-    return [...this.#rows.values()].flatMap((rows) => [...rows.values()].filter((row) => isInSight(this.placeIn(row))));
+    return [...this.#rows]
+      .filter(([log]) => this.isInRealmOf(log, player))
+      .flatMap(([log, rows]) => [...rows.values()].filter((row) => isInSight(this.#placeInRealm(log, row))));
+  }
+
+  /** All realms use the same places, so a place alone doesn't say who is there. */
+  protected isInRealmOf(log: number, player: number): boolean {
+    const { topology } = this;
+    if (topology.realms === undefined) return true;
+    return realmOfLog(topology, log)?.region === this.stays?.regionOf(player as PlayerId);
+  }
+
+  #placesBeside(log: number): readonly (readonly [PlayerId, Place])[] {
+    return [...this.#places].filter(([player]) => this.isInRealmOf(log, player));
+  }
+
+  /** A row that follows a player has no place while that player is in another realm. */
+  #placeInRealm(log: number, row: ShownRow): Place | undefined {
+    return typeof row.place === 'number' && !this.isInRealmOf(log, row.place) ? undefined : this.placeIn(row);
   }
 
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[] {
@@ -194,14 +220,14 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     const isInRegion = (at: Place | undefined): at is Place => at !== undefined && isInRegionOf(this.topology, log, at);
     const middle = place ?? [this.placeOf(around as PlayerId)].find(isInRegion);
     if (middle === undefined) return [];
-    return [...this.#places]
+    return this.#placesBeside(log)
       .filter(([player, at]) => player === around || (isInRegion(at) && this.#isNear(middle, at, mm / 1_000)))
       .filter(([player]) => by.every((each) => player === each.player || this.#shownTo(player)({ place: each.player })))
       .map(([player]) => ({ player, push, value: JSON.parse(value) as unknown }));
   }
 
   seenAt(region: number, player: PlayerId): Place | undefined {
-    const place = this.placeOf(player);
+    const place = this.isInRealmOf(region, player) ? this.placeOf(player) : undefined;
     return place !== undefined && isInRegionOf(this.topology, region, place) ? place : undefined;
   }
 
@@ -242,7 +268,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
 
   thingsNear(region: number, place: Place): readonly Thing[] {
     const rows = [...(this.#rows.get(region)?.values() ?? [])].filter((row) =>
-      this.#isNear(place, this.placeIn(row), SIGHT_METRES),
+      this.#isNear(place, this.#placeInRealm(region, row), SIGHT_METRES),
     );
     return rows.map((row) => ({
       of: row.of,

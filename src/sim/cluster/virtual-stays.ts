@@ -24,6 +24,8 @@ export class VirtualStays {
   readonly #logged = new Map<PlayerId, Stay>();
   /** By log. While a log has no primary, these are the rules of its last one. */
   readonly #rules = new Map<number, SpaceRules>();
+  /** The region of each player's realm. Other players are in the first realm. */
+  readonly #regions = new Map<PlayerId, number>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -35,6 +37,19 @@ export class VirtualStays {
 
   get players(): ReadonlySet<PlayerId> {
     return this.#entered;
+  }
+
+  /** Returns the region of a player's realm. */
+  regionOf(player: PlayerId): number {
+    return this.#regions.get(player) ?? mapsRegionOf(this.#cluster.world)?.number ?? 0;
+  }
+
+  /** The player plays in the realm with this region from now on. */
+  settle(player: PlayerId, region: number): void {
+    if (this.regionOf(player) === region) return;
+    this.#regions.set(player, region);
+    this.#stays.delete(player);
+    this.#logged.delete(player);
   }
 
   enter(player: PlayerId): void {
@@ -68,7 +83,7 @@ export class VirtualStays {
     const stay = this.#rulesOf(holder ?? 0)?.terrain?.stayOf(player);
     if (stay === undefined) return this.#logged.get(player);
     // Only the log that serves a map knows its doors.
-    const serving = logAt(this.#cluster.world.topology, stay.place) ?? 0;
+    const serving = logAt(this.#cluster.world.topology, stay.place, holder) ?? 0;
     const map = serving === holder ? undefined : this.#rulesOf(serving)?.terrain?.mapAt(stay.place);
     this.#logged.set(player, map?.id === stay.map.id ? { ...stay, map } : stay);
     return this.#logged.get(player);
@@ -77,7 +92,7 @@ export class VirtualStays {
   /** Returns the log that has the player's rows. */
   #holderOf(player: PlayerId): number | undefined {
     const { world } = this.#cluster;
-    const region = mapsRegionOf(world)?.number ?? 0;
+    const region = this.regionOf(player);
     if (this.#rulesOf(region)?.zone?.has(player) !== false) return region;
     return zonesOf(world.topology, region).find(({ number }) => this.#rulesOf(number)?.zone?.has(player) === true)
       ?.number;

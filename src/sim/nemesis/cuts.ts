@@ -2,6 +2,9 @@
 //
 // `nemesis.ts` blocks them. Gateways stand on all sides of a partition, unless the shape says otherwise.
 import type { CutShape } from '../plan/plan.ts';
+import { nodesOfRealm } from '../../services/topology/realms.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
 
 export type Way = readonly [from: number, to: number];
 
@@ -102,6 +105,15 @@ function waysOfRegionNode(
 /** All links between the ones and the others, both ways. */
 export function acrossOf(ones: readonly number[], others: readonly number[]): readonly Way[] {
   return both(pairsAcross(ones, others));
+}
+
+/** Returns the links between a realm's nodes and all others. */
+export function waysAroundRealm(topology: Topology, realm: RealmPlan): readonly Way[] {
+  const inside = nodesOfRealm(topology, realm).map(({ id }) => id);
+  return acrossOf(
+    inside,
+    topology.nodes.map(({ id }) => id).filter((id) => !inside.includes(id)),
+  );
 }
 
 function both(pairs: readonly Way[]): readonly Way[] {

@@ -12,7 +12,7 @@ import { studioFeatures } from '../../world/core/stock-mark.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { World } from '../cluster/setting.ts';
 import type { SplitOptions } from './growth.ts';
-import type { Region } from './places.ts';
+import type { Realm, Region } from './places.ts';
 
 /** On the Earth, the first zone lies around the centre of Paris. */
 export const FIRST_ZONE_AT: Place = { lat: 488_566_000, lon: 23_522_000 };
@@ -29,10 +29,15 @@ export type Zones = number | readonly SplitOptions[] | 'some';
 type Divided = Pick<World, 'topology' | 'features'>;
 
 /** The seed decides which maps the zones take. Throws `InvalidInputError` for a number that the world can't have. */
-export function splitsOf(world: Divided, zones: Zones, seed: number): readonly (readonly [Region, SplitOptions])[] {
-  return (typeof zones === 'object' ? zones : areasOf(world, zones, seed)).map((area) => {
+export function splitsOf(
+  world: Divided,
+  zones: Zones,
+  seed: number,
+): readonly (readonly [Region | Realm, SplitOptions])[] {
+  return (typeof zones === 'object' ? zones : areasOf(world, zones, seed)).flatMap((area) => {
+    if (world.topology.realms !== undefined) return world.topology.realms.map(({ name }) => [name, area] as const);
     const region = mapsRegionOf(world) ?? regionAt(namedRegions(world.topology), area.at ?? FIRST_ZONE_AT);
-    return [region?.name as Region, area];
+    return [[region?.name as Region, area] as const];
   });
 }
 
@@ -41,6 +46,7 @@ export function withFewCopies(topology: Topology): Topology {
   const globals = topology.nodes.filter(({ kind }) => kind === 'global').map(({ id }) => id);
   if (globals.length <= COPIES) return topology;
   const groups = topology.groups.map((group, place) => {
+    if (!group.members.every((id) => globals.includes(id))) return group;
     // The groups begin with different leaders, so that one fault doesn't stop them all.
     const members = [...globals.slice(place % COPIES, COPIES), ...globals.slice(0, place % COPIES)];
     return { ...group, members, founders: members };

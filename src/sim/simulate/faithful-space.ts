@@ -47,13 +47,14 @@ export class FaithfulSpace extends VirtualSpace {
     const standing = super.standing(log);
     const lingers = (player: number): boolean => {
       const place = this.#lingersAt(player);
-      return place !== undefined && logAt(this.topology, place) === log;
+      return place !== undefined && this.isInRealmOf(log, player) && logAt(this.topology, place, log) === log;
     };
     return { ...standing, has: (player) => standing.has(player) || lingers(player) };
   }
 
   /** A region also sees the players just beyond its edge. */
   override seenAt(log: number, player: PlayerId): Place | undefined {
+    if (!this.isInRealmOf(log, player)) return undefined;
     const inside = super.seenAt(log, player) ?? this.#lingersAt(player);
     if (inside !== undefined) return inside;
     const place = this.placeOf(player);
@@ -63,14 +64,16 @@ export class FaithfulSpace extends VirtualSpace {
 
   quitAt(log: number, player: PlayerId): Place | undefined {
     const place = this.#quitters.placeOf(player, this.nowMs());
-    return place && isInRegionOf(this.topology, log, place) ? place : undefined;
+    return place && this.isInRealmOf(log, player) && isInRegionOf(this.topology, log, place) ? place : undefined;
   }
 
   override near(log: number, place: Place, metres: number): readonly NearPlayer[] {
     const near = super
       .near(log, place, metres)
       .toSorted((a, b) => distanceMm(place, a) - distanceMm(place, b) || a.player - b.player);
-    return this.#quitters.among(near, place, metres, this.nowMs());
+    return this.#quitters
+      .among(near, place, metres, this.nowMs())
+      .filter(({ player }) => this.isInRealmOf(log, player));
   }
 
   override placeIn(row: Pick<ShownRow, 'place'>): Place | undefined {

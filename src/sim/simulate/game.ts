@@ -15,7 +15,10 @@ import { type Carrier, facing, partOf } from '../../client/facing.ts';
 import type { Pending } from '../../client/world-calls.ts';
 import type { CodedFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
-import { mapsRegionOf } from '../../services/topology/maps-region.ts';
+import { findRegion } from '../../services/topology/growth.ts';
+import { findRealm, realmOfLog } from '../../services/topology/realms.ts';
+import { withFirstRealms } from '../../services/changes/first-realms.ts';
+import { waysAroundRealm } from '../nemesis/cuts.ts';
 import { SavedCode } from '../../services/topology/saved-code.ts';
 import { withOlderShards, withShards } from '../../services/topology/shards.ts';
 import {
@@ -59,7 +62,7 @@ import { positionIn } from './position.ts';
 import { describeThinning, finishDueWork, type PassOptions, passTime, passWithWalkers } from './pass-time.ts';
 import { planPublish, type PublishOptions } from './published-code.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
-import { placeOf, type Region, regionOf, type Victim, type Zone } from './places.ts';
+import { placeOf, type Realm, type Region, regionOf, type Victim, type Zone } from './places.ts';
 import { TestPlayer } from './player.ts';
 import { wallMsOf } from './simulated-client.ts';
 import { SanctionWatch } from './sanction-watch.ts';
@@ -94,6 +97,7 @@ export interface GameOptions {
   readonly shards?: number | undefined;
   /** The shards then run the protocol of releases before 0.3.0. Only our own tests set it. */
   readonly hasOlderShards?: boolean | undefined;
+  readonly realms?: readonly string[] | undefined;
   readonly zones?: Zones | undefined;
   /** With it, the game is a twin test, and has shards and zones by default. */
   readonly twin?: TwinOptions | undefined;
@@ -164,7 +168,7 @@ export class SimulatedGame implements Growth {
   #isOver = false;
 
   constructor(features: readonly Feature[], options: GameOptions) {
-    const { seed, regions, twin, shards = twin ? TWIN_SHARDS : 1, walking = false, copy, isDrawn = false } = options;
+    const { seed, regions, twin, walking = false, copy, isDrawn = false } = options;
     const record = twin && new PlayRecord();
     // A copied world may replay real entries.
     const dice = copy === undefined ? new TestDice(seed) : undefined;
@@ -172,7 +176,7 @@ export class SimulatedGame implements Growth {
     this.#rules = new WatchedRules(copy?.states === undefined ? 0 : BEHIND);
     refuseUnsound(features);
     this.#published = { file: 'the first world', features, digest: copy?.digest ?? 'simulated' };
-    const planned = copy?.topology ?? newTopology(features, shards, options);
+    const planned = copy?.topology ?? newTopology(features, options);
     const placed = isDrawn && copy === undefined ? withFewCopies(planned) : planned;
     const made = worldMadeOf(features, { drawDeed: nobodyPlays, made: this.#made, placed });
     // Staff can make gold and items in every world.
@@ -187,9 +191,7 @@ export class SimulatedGame implements Growth {
       standsIn: walking
         ? undefined
         : (player) =>
-            mapsRegionOf(this.#judged.cluster.world)?.name ??
-            this.#space.regionOf(playerId(player)) ??
-            this.#regionNames.get(player),
+            this.#mapsRegionOf(player) ?? this.#space.regionOf(playerId(player)) ?? this.#regionNames.get(player),
       plan: { ...calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }), ...options.plan },
       world: { ...world, studio: this.#codeOf(world.features, copy?.earlier) },
       topology: world.topology,
@@ -230,6 +232,7 @@ export class SimulatedGame implements Growth {
   readonly addShard: Growth['addShard'] = (...words) => this.#growth.addShard(...words);
   readonly moveToShard: Growth['moveToShard'] = (...words) => this.#growth.moveToShard(...words);
   readonly addSite: Growth['addSite'] = (...words) => this.#growth.addSite(...words);
+  readonly addRealm: Growth['addRealm'] = (...words) => this.#growth.addRealm(...words);
   readonly addNode: Growth['addNode'] = (...words) => this.#growth.addNode(...words);
   readonly drainNode: Growth['drainNode'] = (...words) => this.#growth.drainNode(...words);
   readonly setMembers: Growth['setMembers'] = (...words) => this.#growth.setMembers(...words);
@@ -299,7 +302,7 @@ export class SimulatedGame implements Growth {
   }
 
   /** Registers a player with holdings, linked with the gateway of a region. */
-  async player(name: string, at: Region = 'eu'): Promise<object> {
+  async player(name: string, at: Region | Realm = 'eu'): Promise<object> {
     this.#mustLive();
     const region = regionOf(at, this.#judged.cluster.world.topology);
     if (this.#players.get(name)?.isLoggedOut === false) {
@@ -370,6 +373,8 @@ export class SimulatedGame implements Growth {
   async #entered(player: TestPlayer, account: object): Promise<object> {
     const { name, region } = player;
     this.#regionNames.set(player.player, region.name);
+    const realm = realmOfLog(this.#judged.cluster.world.topology, region.number);
+    if (realm !== undefined) this.#space.stays?.settle(playerId(player.player), realm.region);
     this.#space.setLoggedIn(playerId(player.player), true);
     this.#story.happens(name, `enters in ${region.name}`);
     await player.openHoldings();
@@ -390,7 +395,7 @@ export class SimulatedGame implements Growth {
   }
 
   /** A call of an operator, or of a service of the studio's: `feature.call`. */
-  call(name: string, args: unknown = null, at: Region = 'eu'): Pending<unknown, string> {
+  call(name: string, args: unknown = null, at: Region | Realm = 'eu'): Pending<unknown, string> {
     const region = regionOf(at, this.#judged.cluster.world.topology);
     const carrier: Carrier = {
       ask: (_name, asked) => this.#askFromOutside({ name, args: asked, region }),
@@ -424,14 +429,20 @@ export class SimulatedGame implements Growth {
     this.#relink();
   }
 
-  /** Nothing reaches the region's node, and nothing leaves it; its players stay linked with it. */
-  cut(name: Region | Zone): void {
+  /** Nothing reaches a realm's nodes or a region's node, and nothing leaves them. Their players stay connected. */
+  cut(name: Region | Zone | Realm): void {
     this.#mustLive();
     const { topology } = this.#judged.cluster.world;
     const { copies } = topology.regions.find((plan) => plan.name === name) ?? regionOf(name, topology);
     if (this.#cuts.has(name)) return;
     this.#story.happens('world', `${name} is cut off`);
-    this.#cuts.set(name, this.#judged.nemesis.cut(copies[0] ?? 0, 'isolated', BREAKS_MS_MAX));
+    const { nemesis } = this.#judged;
+    const realm = findRealm(topology, name);
+    const ways = realm && waysAroundRealm(topology, realm);
+    this.#cuts.set(
+      name,
+      ways ? nemesis.block(ways, BREAKS_MS_MAX) : nemesis.cut(copies[0] ?? 0, 'isolated', BREAKS_MS_MAX),
+    );
     this.#time.noteFault();
   }
 
@@ -559,6 +570,10 @@ export class SimulatedGame implements Growth {
     this.#mustLive();
     this.#mustBeServed(words[0]);
     return player.ask(...words);
+  }
+
+  #mapsRegionOf(player: number): string | undefined {
+    return findRegion(this.#judged.cluster.world.topology, this.#space.stays?.regionOf(playerId(player)) ?? 0)?.name;
   }
 
   #logOut(player: TestPlayer): void {
@@ -695,7 +710,17 @@ function nobodyPlays(): never {
   throw new InvalidInputError('nobody plays by himself in a test');
 }
 
-function newTopology(features: readonly Feature[], shards: number, { hasOlderShards, isDrawn }: GameOptions): Topology {
+function newTopology(features: readonly Feature[], options: GameOptions): Topology {
+  const { twin, realms, shards = twin && realms === undefined ? TWIN_SHARDS : 1 } = options;
+  const sharded = shardedTopology(features, shards, options);
+  return realms === undefined ? sharded : withFirstRealms(sharded, realms, worldFeatures(features));
+}
+
+function shardedTopology(
+  features: readonly Feature[],
+  shards: number,
+  { hasOlderShards, isDrawn }: GameOptions,
+): Topology {
   if (!Number.isSafeInteger(shards) || shards < 1)
     throw new InvalidInputError(`shards must be a whole number from 1, such as 3, and not ${String(shards)}`);
   const forbidden = shards > 1 ? shardsForbidden(features) : undefined;

@@ -9,7 +9,7 @@ import { confirmedOf, logsOf, unfinishedChanges } from '../../services/changes/u
 import { SPLIT_SERIALS, splitNonce } from '../../services/changes/split-nonce.ts';
 import { splitFault, ZONE_COPIES, zoneOfSplit, type ZoneSplit } from '../../services/changes/zone-edits.ts';
 import { freeNodes, usableNodes } from '../../services/topology/free-nodes.ts';
-import { isZone } from '../../services/topology/growth.ts';
+import { findRegion, isZone } from '../../services/topology/growth.ts';
 import { nextShardOf, shardsOf } from '../../services/topology/shards.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -18,9 +18,12 @@ import { SHARDS } from '../../wire/economy/journeys.ts';
 import { auditShards, movePlayers, whereLives } from '../../wire/economy/shard-calls.ts';
 import type { JudgedWorld } from '../judged-world.ts';
 import { ChangeError, HEAL_AND_REPEAT } from './change-error.ts';
-import type { Group, Region, Zone } from './places.ts';
+import type { Group, Realm, Region, Zone } from './places.ts';
 import type { Story } from './story.ts';
 import type { VirtualTime } from './virtual-time.ts';
+import { realmsRefusal } from '../../services/changes/added-realm.ts';
+import { nodesForRealm } from '../../services/changes/first-realms.ts';
+import { findRealm, realmsOf } from '../../services/topology/realms.ts';
 
 /** A change that makes no progress for this long is reported. A split waits up to 20 s for players. */
 const STALLED_MS = 30_000;
@@ -65,6 +68,14 @@ export interface ShardOptions {
   readonly acceptMissingSpends?: boolean;
 }
 
+/** The options of `game.addRealm`. */
+export interface RealmOptions {
+  /** The realm's nodes. By default, it gets three new combined nodes. */
+  readonly nodes?: readonly string[];
+  /** With this many players online, the realm is full. The default is 5,000. */
+  readonly playersMax?: number;
+}
+
 /** The layout of a simulated world, as `game.topology` shows it. */
 export interface SeenTopology {
   /** The names of all nodes. */
@@ -82,8 +93,8 @@ export interface SeenTopology {
  * To play or cause faults during a change, await it later.
  */
 export interface Growth {
-  /** Moves a part of a region into a new zone, and returns the zone's name. The default region is `eu`. */
-  split(region?: Region | Zone, options?: SplitOptions): Promise<Zone>;
+  /** Moves a part of a region or realm into a new zone, and returns the zone's name. The default region is `eu`. */
+  split(region?: Region | Zone | Realm, options?: SplitOptions): Promise<Zone>;
   /** Gives all of a zone back to its region. */
   merge(zone: string): Promise<void>;
   /** Adds a shard to the economy, and returns its name. It takes some of the new players. */
@@ -96,6 +107,8 @@ export interface Growth {
   moveToShard(player: { readonly session: { readonly player: number } }, shard: Group): Promise<void>;
   /** Makes a site of these nodes, of which three must be global. It gets each region whose copies all lie in it. */
   addSite(name: string, nodes: readonly string[]): Promise<void>;
+  /** Adds a realm, and waits until it takes players. For a realm that is there, it only changes `playersMax`. */
+  addRealm(name: Realm, options?: RealmOptions): Promise<void>;
   /** Adds a node, and starts it. */
   addNode(name: string, options: NodeOptions): Promise<void>;
   /** Moves a node's logs and players to other nodes, and removes it. */
@@ -139,7 +152,8 @@ export class GameGrowth implements Growth {
     };
   }
 
-  async split(from: Region | Zone = 'eu', { at, km, map, on }: SplitOptions = {}): Promise<Zone> {
+  async split(name: Region | Zone | Realm = 'eu', { at, km, map, on }: SplitOptions = {}): Promise<Zone> {
+    const from = findRegion(this.#now, findRealm(this.#now, name)?.region ?? 0)?.name ?? name;
     if (at === undefined && km !== undefined) throw this.#error('bad-arguments', 'The option `km` needs `at`.');
     this.#mustHaveRegions();
     const around =
@@ -254,6 +268,15 @@ export class GameGrowth implements Growth {
   async addSite(name: string, nodes: readonly string[]): Promise<void> {
     this.#mustHaveRegions();
     await this.#make(`adds the site ${name}`, { kind: 'add-site', name, nodes });
+  }
+
+  async addRealm(name: Realm, { nodes = [], playersMax }: RealmOptions = {}): Promise<void> {
+    const change = this.#parsed({ kind: 'add-realm', name, nodes, playersMax: playersMax ?? null });
+    const refusal = realmsRefusal(this.#now, this.#o.judged.cluster.world.features);
+    if (refusal !== undefined) throw this.#error('refused', refusal);
+    if (nodes.length === 0 && realmsOf(this.#now).every((realm) => realm.name !== name))
+      await this.#make(`adds nodes for ${name}`, nodesForRealm(name));
+    await this.#make(`adds the realm ${name}`, change);
   }
 
   async addNode(name: string, options: NodeOptions): Promise<void> {

@@ -17,7 +17,7 @@ import type { TwinOptions } from './game-twin.ts';
 import { SimulatedGame } from './game.ts';
 import type { Growth, SplitOptions } from './growth.ts';
 import type { PassOptions } from './pass-time.ts';
-import type { Region, Victim, Zone } from './places.ts';
+import type { Realm, Region, Victim, Zone } from './places.ts';
 import type { Position, SeenThing } from './position.ts';
 import type { PublishOptions } from './published-code.ts';
 import type { Span } from './virtual-time.ts';
@@ -30,10 +30,10 @@ export type { EffectStandIns } from './effect-stand-ins.ts';
 export type { TestEmail } from './email.ts';
 export { ChangeError } from './change-error.ts';
 export type { TwinOptions } from './game-twin.ts';
-export type { Growth, NodeOptions, SeenTopology, ShardOptions, SplitOptions } from './growth.ts';
+export type { Growth, NodeOptions, RealmOptions, SeenTopology, ShardOptions, SplitOptions } from './growth.ts';
 export type { PublishOptions } from './published-code.ts';
 export type { PassOptions } from './pass-time.ts';
-export type { Group, Region, Victim, Zone } from './places.ts';
+export type { Group, Realm, Region, Victim, Zone } from './places.ts';
 export type { Position, SeenMap, SeenThing } from './position.ts';
 export type { Span } from './virtual-time.ts';
 export type { ZoningReport } from './zone-check.ts';
@@ -76,21 +76,21 @@ export type Player<World, Where = Position> = WorldCalls<World> & {
  */
 export interface Game<World, Where = Position> extends Growth {
   /**
-   * Registers a player with holdings, and connects them to the gateway of a region. The default is `eu`. For features
+   * Registers a player with holdings, and connects them to the gateway of a region or realm. The default is `eu`. For features
    * that weren't made with `feature()`, pass your own type, or write `game.player<AnyCalls>('ann')`.
    */
-  player<Face = Player<World, Where>>(name: string, at?: Region): Promise<Face>;
+  player<Face = Player<World, Where>>(name: string, at?: Region | Realm): Promise<Face>;
   /**
    * Makes an operator's or a service's call, such as `game.call('shop.close')`. A regional call goes to the region
-   * `at`.
+   * or realm `at`.
    */
-  call(name: string, args?: unknown, at?: Region): Pending<unknown, string>;
+  call(name: string, args?: unknown, at?: Region | Realm): Pending<unknown, string>;
   /** Signs players up by e-mail, and has the world's mails. The world's mailer never runs. */
   readonly email: TestEmail<Player<World, Where>>;
   /** Cuts the power of the machine that leads a group, or is the primary of a region. `heal` restarts it. */
   kill(victim: Victim): void;
-  /** Cuts the node of a region or zone off from all other nodes. Its players stay connected to it. */
-  cut(region: Region | Zone): void;
+  /** Cuts a realm, or the node of a region or zone, off from all other nodes. Its players stay connected. */
+  cut(region: Region | Zone | Realm): void;
   /** Ends all faults from `kill` and `cut`, and waits until all copies have caught up. */
   heal(): Promise<void>;
   /**
@@ -126,6 +126,8 @@ export interface SimulateOptions {
   readonly regions?: boolean;
   /** Splits the economy into this many shards, as `up --shards` does. The default is 1, or 3 with `twin`. */
   readonly shards?: number;
+  /** Begins with these realms, as `up --realms` does. Each gets the `zones`. It needs `realms: true` in `tilemaps`. */
+  readonly realms?: readonly string[];
   /**
    * Begins with this many zones, or with one for each of these splits. Zones take whole maps, or on the Earth areas from
    * the centre of Paris northwards. The default is none. With `twin`, a world gets zones if its features can run in them.
@@ -186,6 +188,7 @@ export async function simulate<World extends readonly Feature[], Result>(
     seed = 1,
     regions = false,
     shards,
+    realms,
     zones,
     twin = false,
     walking,
@@ -198,7 +201,7 @@ export async function simulate<World extends readonly Feature[], Result>(
 ): Promise<Game<World, never> | Result> {
   if (!Number.isSafeInteger(seed))
     throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
-  const divided = { shards, hasOlderShards, zones, twin: twin === true ? {} : twin || undefined };
+  const divided = { shards, realms, hasOlderShards, zones, twin: twin === true ? {} : twin || undefined };
   const simulated = new SimulatedGame(world, {
     seed,
     regions,

@@ -2,17 +2,24 @@
 //
 // `game.ts` finds by it whom to kill and whom to cut off. A world of a test begins with the groups and regions of a new world.
 import { InvalidInputError } from '../../base/errors.ts';
-import { namedRegions } from '../../services/topology/growth.ts';
+import { findRegion, namedRegions } from '../../services/topology/growth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
+import { shardsOf } from '../../services/topology/homes.ts';
+import { findRealm, realmsOf } from '../../services/topology/realms.ts';
 
 /** The name of a group in a simulated world. */
 export type Group = 'auth' | 'economy' | `economy-${number}` | 'guild' | 'world' | `site-${string}`;
 /** The name of a region in a simulated world. */
 export type Region = 'na-west' | 'na-east' | 'eu' | 'asia';
+/** The name of a realm, as the option `realms` or `game.addRealm` has it. */
+export type Realm = string & {};
 /** The name of a zone, as `game.split` returns it. */
-export type Zone = `${Region}-${number}`;
-/** The node that `game.kill` stops: the current leader of a group, or the current primary of a region or zone. */
-export type Victim = `leader of ${Group}` | `primary of ${Region | Zone}`;
+export type Zone = `${Region | `realm-${string}`}-${number}`;
+/** The node that `game.kill` stops: the current leader of a group, or the current primary of a region or zone. A realm has both. */
+export type Victim =
+  | `leader of ${Group}`
+  | `primary of ${Region | Zone}`
+  | `${'leader' | 'primary'} of realm ${string}`;
 
 export interface NamedLog {
   readonly kind: 'group' | 'region';
@@ -21,7 +28,8 @@ export interface NamedLog {
 }
 
 /** Throws `InvalidInputError` for any other text than a `Victim`. */
-export function placeOf(victim: string, { groups, regions }: Topology): NamedLog {
+export function placeOf(victim: string, topology: Topology): NamedLog {
+  const { groups, regions } = topology;
   const [, role, name = ''] = /^(leader|primary) of (.+)$/.exec(String(victim)) ?? [];
   if (role === undefined) {
     throw new InvalidInputError(
@@ -29,18 +37,23 @@ export function placeOf(victim: string, { groups, regions }: Topology): NamedLog
     );
   }
   const [kind, plans] = role === 'leader' ? (['group', groups] as const) : (['region', regions] as const);
-  const plan = plans.find((each) => each.name === name);
+  const realm = realmsOf(topology).find((each) => `realm ${each.name}` === name);
+  const ofRealm = realm && (kind === 'region' ? realm.region : (realm.shard ?? shardsOf(topology)[0]?.number));
+  const plan = plans.find((each) => each.name === name || each.number === ofRealm);
   if (plan !== undefined) return { kind, name, number: plan.number };
   throw new InvalidInputError(
     `there is no ${kind} "${name}" in this world: write '${role} of ' and one of ${namesOf(plans)}`,
   );
 }
 
-/** Throws `InvalidInputError` for any other text than a `Region`. */
+/** Throws `InvalidInputError` for any other text than a `Region` or a `Realm`. */
 export function regionOf(name: string, topology: Topology): RegionPlan {
   const regions = namedRegions(topology);
-  const region = regions.find((each) => each.name === name);
+  const region =
+    findRegion(topology, findRealm(topology, name)?.region ?? 0) ?? regions.find((each) => each.name === name);
   if (region !== undefined) return region;
+  if (topology.realms !== undefined)
+    throw new InvalidInputError(`there is no realm "${name}" in this world: write one of ${namesOf(topology.realms)}`);
   throw new InvalidInputError(`there is no region "${name}" in this world: write one of ${namesOf(regions)}`);
 }
 

@@ -4,7 +4,7 @@
 // differences. It keeps its gateway for as long as that one runs. And it doesn't pause before it reconnects, so that a
 // test's player misses no push.
 import type { Outcome } from '../../base/errors.ts';
-import { playerId } from '../../base/id.ts';
+import { nodeId, playerId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
 import type { BookLimits, Request } from '../../client/calls.ts';
 import { readFrames } from '../../client/gateway-socket.ts';
@@ -15,6 +15,7 @@ import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Scheduled } from '../machine/queue.ts';
 import { type Delay, type GatewayEnd, GatewayLink } from './gateway-link.ts';
+import { gatewaysBeside } from '../../services/topology/realms.ts';
 
 /** The defaults of `connect` in `bluemarble/client`. */
 const LIMITS: BookLimits = { deadlineMs: 15_000, unavailableMs: 5_000, outstandingMax: 64, waitingMax: 1_024 };
@@ -176,7 +177,7 @@ export class SimulatedClient {
 
   #runningGateway(): (GatewayEnd & { readonly node: number }) | undefined {
     const { regions, world } = this.#o.cluster;
-    for (const node of [this.#gateway, ...regions.keys()]) {
+    for (const node of [this.#gateway, ...gatewaysBeside(world.topology, nodeId(this.#gateway))]) {
       // A draining gateway turns every player away, and a real client then tries the next one.
       if (world.topology.nodes.some(({ id, isDraining }) => id === node && isDraining === true)) continue;
       const { life, running } = regions.get(node) ?? {};

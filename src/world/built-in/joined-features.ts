@@ -22,6 +22,7 @@ import { zonesFeature } from '../zones/zones-feature.ts';
 import { issuedKeysFeature } from './issued-keys-feature.ts';
 import { homesFeature } from '../homes/homes-feature.ts';
 import { routesFeature } from '../homes/routes-feature.ts';
+import { realmsFeature } from '../realms/realms-feature.ts';
 
 export const joinedFeatures: readonly Feature[] = [
   hubMark,
@@ -30,6 +31,7 @@ export const joinedFeatures: readonly Feature[] = [
   issuedKeysFeature as Feature,
   homesFeature as Feature,
   routesFeature as Feature,
+  realmsFeature as Feature,
 ];
 
 /** Returns the rules that a `rules.change` or a `rules.join` asks for. */

@@ -64,6 +64,8 @@ export interface Surroundings {
   readonly shard?: number;
   /** The log number of the first shard, which knows the shard of every player. Only shards have it. */
   readonly hub?: number;
+  /** The realm of this region, zone or shard, if that realm has a shard of its own. It never changes. */
+  readonly realm?: { readonly name: string; readonly region: number; readonly shard: number };
 }
 
 /**

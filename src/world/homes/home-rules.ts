@@ -10,9 +10,10 @@ import { type RunningFeature, type RunningFeatures, RulesRefused } from '../core
 import { guardedFeatures, unguardedAdvice, unguardedFeatures } from './home-features.ts';
 import type { HomeState } from './home-state.ts';
 import { type FeatureRegistry, JOIN } from '../core/feature-versions.ts';
+import type { RealmRegistry } from '../realms/realm-lessons.ts';
 
 /** A node tells a shard's log these facts besides its rules. */
-export interface HomeRegistry extends FeatureRegistry {
+export interface HomeRegistry extends FeatureRegistry, RealmRegistry {
   /** A further shard wants these instead, once its log has homes on. */
   atHome?(): Pick<FeatureRegistry, 'wanted' | 'coming'>;
   /** Returns the shards of the log's site, if the log is a shard whose leader must turn homes on. */

@@ -49,6 +49,8 @@ export interface Atlas {
   readonly usesEdges?: boolean;
   /** Whether rules may allow dashes. */
   readonly hasDashes?: boolean;
+  /** Whether the world may have several realms. */
+  readonly hasRealms?: boolean;
   /** Says why a map's walls may be wrong. Kept code has no doubts. */
   readonly doubt?: string | undefined;
 }

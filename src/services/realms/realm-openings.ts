@@ -1,0 +1,41 @@
+// Opens a new realm for players, once its logs run and the world's groups know of it.
+//
+// The reconciler of the leader of `world` runs it. It asks no other realm, so one that is cut off holds nothing up.
+import { KNOWN_REALMS, type RealmPlan } from '../../wire/topology/realms.ts';
+import { askService } from '../calls/ask-service.ts';
+import type { AskingRoute } from '../calls/group-calls.ts';
+import type { NodeSetting } from '../core/node-role.ts';
+import type { Task, TaskSource } from '../core/reconciler.ts';
+import type { HeldGroups } from '../groups/held-groups.ts';
+import { completeSanctions } from '../groups/shard-sanctions.ts';
+import { openShards, shardsOf } from '../topology/homes.ts';
+import { findRealm, withRealm } from '../topology/realms.ts';
+import { worldGroupOf } from '../topology/sites.ts';
+
+export function realmOpenings(setting: NodeSetting, held: HeldGroups, route: AskingRoute): TaskSource {
+  const taskFor = (realm: RealmPlan): Task => {
+    const about = `opening of ${realm.name}`;
+    // This node may be elected before the realm is open.
+    if (held.groups.get(worldGroupOf(setting.topology)?.number ?? 0)?.status().role !== 'leader')
+      return { about, isIdle: true };
+    const waiting = `the realm ${realm.name} hasn't opened, so it gets no players. Start the nodes that \`bluemarble status\` lists as down`;
+    return { about, waiting, step: () => open(setting, route, realm) };
+  };
+  return { tasks: () => (setting.topology.realms ?? []).filter(({ state }) => state === 'opening').map(taskFor) };
+}
+
+async function open(setting: NodeSetting, route: AskingRoute, { name, region, shard }: RealmPlan): Promise<void> {
+  const { topology } = setting;
+  if (shard === null || !openShards(topology).includes(shard)) return;
+  const homes = shardsOf(topology).slice(1);
+  const central = topology.groups.filter((plan) => plan.site === undefined && !homes.includes(plan));
+  const knows = async (group: number): Promise<boolean> => {
+    const known = await askService(route, { group, mode: 'query' }, KNOWN_REALMS, null);
+    return known.kind === 'done' && known.value.some((realm) => realm.name === name);
+  };
+  const answers = await Promise.all([region, shard, ...central.map(({ number }) => number)].map(knows));
+  if (answers.includes(false) || !(await completeSanctions(route, topology, region))) return;
+  await setting.topologyLog?.change((now) =>
+    findRealm(now, name)?.state === 'opening' ? withRealm(now, name, { state: 'open' }) : now,
+  );
+}
