@@ -31,6 +31,7 @@ import { doubtOrdered, namesIn, pursueCosts, rejectionOf, takeKeptReply, takeRes
 import { costsPlan, OrdersState } from './orders-state.ts';
 import { type NotedRule, withNoteMarks } from './personal-notes.ts';
 import type { HasOrderAlerts, OrderAlerts } from '../../world/findings/order-alerts.ts';
+import type { EndingCalls } from './ending-bags.ts';
 
 export interface ReportRule extends ReportedRun, NotedRule {
   readonly options: RuleOptions;
@@ -41,7 +42,11 @@ export interface ReportRule extends ReportedRun, NotedRule {
 /** `settling-calls.ts` expects these counts. No job of a player waits here. */
 const wentBack = shape(nothing, object({ asked: integer(0, 0), unasked: integer(0, 0) }), []);
 
-export function ordersFeature(rules: readonly ReportRule[], alerts: OrderAlerts): Feature<OrdersState> {
+export function ordersFeature(
+  rules: readonly ReportRule[],
+  alerts: OrderAlerts,
+  ending?: EndingCalls,
+): Feature<OrdersState> {
   return vouched<Feature<OrdersState> & HasOrderAlerts>({
     ...withLaterTables(
       ofTables(() => new OrdersState(alerts)),
@@ -55,13 +60,14 @@ export function ordersFeature(rules: readonly ReportRule[], alerts: OrderAlerts)
     zoning: new TableZoning([playerTable(costsPlan.name, costsPlan)]),
     tables: ({ whole }) => whole.tables,
     commands: {
+      ...ending?.commands,
       wentBack: command('service', wentBack, (state: OrdersState, _none, { nowMs }) => {
         state.doubts.put({ id: 0, beforeMs: nowMs + 1 });
         doubtOrdered(state);
         return done({ asked: 0, unasked: 0 });
       }),
     },
-    queries: {},
+    queries: { ...ending?.queries },
     events: [
       taker(contentsSent, (state: OrdersState, piece, context) => {
         state.zoned.follow(context);

@@ -13,6 +13,7 @@ import { ordersFeature } from '../orders-feature.ts';
 import { hasBags, listsGoods } from '../region-part.ts';
 import { OrderAlerts } from '../../../world/findings/order-alerts.ts';
 import { refuseEconomyHabits } from '../economy-habits.ts';
+import { endingCalls } from '../ending-bags.ts';
 
 const REPORT_NAME = /^\w{1,32}$/;
 
@@ -37,7 +38,7 @@ export function regionGoodsFeatures(
   const isLevel4 = using.some(({ plan }) => supports(plan, 'bag-heirs'));
   const alerts = new OrderAlerts();
   return {
-    first: [ordersFeature(rules, alerts) as Feature],
+    first: [ordersFeature(rules, alerts, isLevel4 ? endingCalls(using) : undefined) as Feature],
     last: [contentsFeature(), goodsFeature(catalogue, rules, alerts, { isLevel4, assemble })] as readonly Feature[],
   };
 }
