@@ -47,7 +47,7 @@ import { keepForgetting } from './audit/forgetting.ts';
 import { NodeSkips } from './hangs/node-skips.ts';
 import type { NodeAddresses } from './invites/node-addresses.ts';
 import { landWhenAsked, type NodeCredentials } from './machines/booting.ts';
-import { readWorld } from './node/node-code.ts';
+import { publishAtStart, readWorld } from './node/node-code.ts';
 import { archivingTask, enginesOf } from './node/node-engines.ts';
 import { portsOf } from './node/node-http.ts';
 import type { NodeOptions } from './node/node-options.ts';
@@ -76,6 +76,7 @@ export async function startNode(options: NodeOptions, parent: ParentLink | undef
   const skips = new NodeSkips({ ...options, worldFolder, live, logger }, topology);
   const peers = await openLinks({ topology, plan, proofs, logger, gate, incarnations, skips });
   const folders = { ...options, worldFolder, isSupervised: isSupervisedIn(worldFolder, parent) };
+  if (folders.isSupervised) live.publish = publishAtStart(worldFolder, live.digest);
   const nodePorts: NodePorts = {
     clock: systemClock,
     entropy: systemEntropy,
@@ -98,7 +99,7 @@ export async function startNode(options: NodeOptions, parent: ParentLink | undef
   const isApart = parent === undefined || options.isApart;
   const setting = { topology, topologyFile: written, ...code, node: plan.id, ports: nodePorts, isApart, mayOpen: true };
   const node: WorldNode = startWorldNode(setting, release);
-  const more = (): object => ({ code: live.taken, ...loader.status });
+  const more = (): object => ({ code: live.taken, publish: live.publish?.number, ...loader.status });
   const ports = portsOf(node, { options: folders, plan, proofs, logger, peers, history }, more);
   const published = { folder: worldFolder, live, node };
   const loader: CodeLoader = new CodeLoader({ ...published, clock: systemClock, ports, peers });

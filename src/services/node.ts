@@ -54,6 +54,7 @@ import { undrainedShards } from './topology/homes.ts';
 
 const READY_POLL_MS = 10;
 const LATENESS_PERIOD_MS = 100;
+const OUTDATED = 'this node has missed a publish. It serves nobody until its supervisor has fetched the code';
 
 /** A running node. `startWorldNode` returns it. */
 export interface WorldNode {
@@ -61,7 +62,7 @@ export interface WorldNode {
   readonly players: PlayerListener | undefined;
   /** Returns whether the node is ready to serve. */
   isReady(): boolean;
-  /** Resolves when the node is ready for the first time. */
+  /** Resolves when the node is ready for the first time, or needs published code from its supervisor. */
   whenReady(): Promise<void>;
   /** Names the logs that haven't applied the world's first `count` erasures. */
   unerasedLogs(count: number): Promise<readonly string[]>;
@@ -179,8 +180,8 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
   const changeTopology: WorldNode['changeTopology'] = (edit, author) => topologyLog.change(edit, author);
   return {
     players: role.players,
-    isReady: () => role.isReady(),
-    whenReady: () => pollUntilReady(setting, role),
+    isReady: () => isReady(setting, role),
+    whenReady: () => pollUntilReady(parts, role),
     unerasedLogs: (count) => unerasedLogs(count, role.route, known.now),
     status,
     metrics: () => metricsText(status(), known.now),
@@ -291,10 +292,10 @@ function sharedParts(
     troubles.end(`link ${other}`);
     releases?.lost(other);
   };
-  const { links, common, moment } = linksAndClocks(given, troubles, { known, closed, adopt: later.adopt });
-  const { peers, requests } = links;
+  const { links, common, moment } = linksAndClocks(given, troubles, { known, live, closed, adopt: later.adopt });
+  const { peers, requests, fence } = links;
   const ports = { ...given.ports, peers, clock: trustsOwnClock === true ? own : common.clock };
-  const releases = releasesFor(given, { peers, known, troubles, release: version });
+  const releases = releasesFor(given, { peers, fence, known, troubles, release: version });
   const preparations = preparationsFor(ports, { self: node, known, releases });
   const outcomeChecks = outcomeChecksFor(ports, { self: node, known, troubles });
   // Only groups hold what every new player adds to.
@@ -375,7 +376,7 @@ function statusOf(
     version: o.version,
     pid: machine.pid,
     uptimeMs: clock.monotonicMs() - o.startedAtMs,
-    ready: role.isReady(),
+    ready: isReady(setting, role),
     residentBytes: machine.residentBytes(),
     processorMs: machine.processorMs?.(),
     findings: findingsIn(featuresNow(setting)),
@@ -411,7 +412,7 @@ function statusOf(
 function linksAndClocks(
   { node: self, ports }: GivenSetting,
   troubles: Troubles,
-  o: Pick<NodeLinksOptions, 'known' | 'closed' | 'adopt'>,
+  o: Pick<NodeLinksOptions, 'known' | 'live' | 'closed' | 'adopt'>,
 ): Pick<SharedParts, 'links' | 'common' | 'moment'> {
   const isGateway = (node: NodeId): boolean => findNode(o.known.now, node)?.isGateway === true;
   const moment: MomentClock = new MomentClock({
@@ -445,7 +446,10 @@ function settingOf(setting: LinkedSetting, known: KnownTopology): LinkedSetting 
 /** Nodes that are started together have the same rules. */
 function releasesFor(
   given: GivenSetting,
-  { known, ...parts }: Pick<ReleasesOptions, 'peers' | 'release' | 'troubles'> & { readonly known: KnownTopology },
+  {
+    known,
+    ...parts
+  }: Pick<ReleasesOptions, 'peers' | 'fence' | 'release' | 'troubles'> & { readonly known: KnownTopology },
 ): Releases | undefined {
   if (given.isApart !== true && given.mayOpen !== true) return undefined;
   return new Releases({
@@ -488,15 +492,22 @@ function holdersIn({ groups, regions }: Topology, log: number): readonly NodeId[
 function troublesOf(setting: NodeSetting): NodeStatus['troubles'] {
   const { machine, historyTrouble } = setting.ports;
   const effects = missingSecrets(setting);
-  return Object.entries({ machine: machine.trouble?.(), 'backup history': historyTrouble?.(), effects }).flatMap(
+  const code = setting.releases?.isOutdated === true ? OUTDATED : undefined;
+  return Object.entries({ code, machine: machine.trouble?.(), 'backup history': historyTrouble?.(), effects }).flatMap(
     ([about, text]) => (text === undefined ? [] : [{ about, text, times: 1, lastsMs: 0 }]),
   );
 }
 
-function pollUntilReady({ ports: { clock } }: NodeSetting, role: NodeRole): Promise<void> {
+function isReady({ releases }: NodeSetting, role: NodeRole): boolean {
+  return role.isReady() && releases?.isOutdated !== true;
+}
+
+/** A supervisor gives no code to a starting node, and a fenced node can't get ready without that code. */
+function pollUntilReady({ setting, links }: SharedParts, role: NodeRole): Promise<void> {
+  const { clock } = setting.ports;
   return new Promise((resolve) => {
     const poll = (): void => {
-      if (role.isReady()) resolve();
+      if (role.isReady() || (links.fence?.ahead.length ?? 0) > 0) resolve();
       else clock.wakeAt(clock.monotonicMs() + READY_POLL_MS, poll);
     };
     poll();

@@ -95,14 +95,6 @@ function unlessFailed<Value>(command: Promise<Said>, awaited: Promise<Value>): P
 const isSettled = (view: WorldView): boolean =>
   allUp(view) && !view.troubles.some(isOfRules) && view.inHand === undefined;
 
-async function publishWhenSettled(played: Played, worlds: readonly Up[]): Promise<Said> {
-  for (const world of worlds) await until(world, isSettled);
-  return publish(played, 1, rules('third'));
-}
-
-const waitsForThird = ({ troubles }: WorldView): boolean =>
-  troubles.some((trouble) => isOfRules(trouble) && /global-3 \(unreachable\)/.test(trouble.text));
-
 test(
   'a published file is in force on all machines, whoever is killed meanwhile, and a player plays on',
   { skip: whyNoMachines() || untilNight },
@@ -122,13 +114,11 @@ test(
     const { nodes } = await until(third, allUp);
     third.process.kill('SIGKILL');
     for (const { name, pid } of nodes) if (pid !== undefined && ONLY[3]?.includes(name)) process.kill(pid, 'SIGKILL');
-    const waiting = publish(played, 1, rules('third'));
-    await unlessFailed(waiting, until(first, waitsForThird));
-    assert.equal(await write(2), 'second note', 'the former rules are in force until then');
+    const without = await publish(played, 1, rules('third'));
+    assert.equal(without.code, 0, without.err + without.out);
+    assert.equal(await write(2), 'third note');
     const again = await start(3);
-    // The command waits for a minute, which a slow machine may need to start. An operator then repeats it.
-    const late = (await waiting).code === 0 ? await waiting : await publishWhenSettled(played, [first, again]);
-    assert.equal(late.code, 0, late.err + late.out);
+    await until(again, isSettled);
     assert.equal(await write(3), 'third note');
 
     // The machine of the command is killed in its middle.

@@ -21,7 +21,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { DESCRIPTION_BYTES_MAX } from '../../services/calls/described-world.ts';
 import type { WorldNode } from '../../services/node.ts';
 import type { LiveFeatures } from '../../services/topology/live-features.ts';
-import type { StudioCode } from '../../services/topology/log-rules.ts';
+import type { KnownPublish, StudioCode } from '../../services/topology/log-rules.ts';
 import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
 import type { CallAnswers, WorldDescription } from '../../wire/calls/world-description.ts';
 import { findFeature, findOtherVersion, worldFeatures } from '../../presets/registry.ts';
@@ -35,6 +35,7 @@ import type { FormerWorld, OwnFeatures } from '../../presets/changes/former-worl
 import type { WorldFile } from './world-file.ts';
 import { keptSkips } from './kept-skips.ts';
 import { startLoadTimer } from '../../adapters/node/code/load-time.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
 
 /** How many earlier versions of the code a world remembers. Nobody rolls back further. */
 export const FORMER_MAX = 100;
@@ -206,13 +207,32 @@ export function nextMissingCode(
 
 /** The last published code in a world on several machines. All machines use it, whatever their own files contain. */
 export interface PublishedCode {
-  /** Grows by one with each publish. The higher number wins. */
+  /** Grows with each publish. The higher number wins. */
   readonly number: number;
   readonly own: OwnFeatures;
   /** The digests of the code that it replaced. A file with one of them is outdated, and doesn't request a change. */
   readonly former: readonly string[];
   /** The mark of its description, or `undefined` if it has no description. */
   readonly described?: string | undefined;
+  /** See `KnownPublish`. */
+  readonly isFenced?: true;
+}
+
+/** Returns what a node needs to know about its machine's last publish. */
+export function knownPublish(published: PublishedCode | undefined): KnownPublish {
+  return {
+    number: published?.number ?? 0,
+    digest: published?.own.digest ?? '',
+    isFenced: published?.isFenced === true,
+  };
+}
+
+/** Whether a node has missed its machine's code or publish. After a rollback, only the number shows that. */
+export function hasMissedPublish(
+  { code, publish = Infinity }: Pick<NodeStatus, 'code' | 'publish'>,
+  { own, published }: Pick<FormerWorld, 'own'> & { readonly published?: PublishedCode | undefined },
+): boolean {
+  return own !== undefined && ((code ?? own.digest) !== own.digest || publish < (published?.number ?? 0));
 }
 
 /** Whether `one` was published after `other`. All machines break a tie in the same way. */
@@ -256,6 +276,8 @@ export interface PublishStep {
   readonly digest: string;
   /** The code takes long to load, so a node that has missed its turn hands over its work first. */
   readonly isSlow?: boolean;
+  /** It's absent until the machine has recorded the publish. */
+  readonly publish?: KnownPublish;
   /** Maps each log's number to the names of its features under the new code. */
   readonly logs: readonly (readonly [number, readonly string[]])[];
 }
@@ -268,7 +290,7 @@ export interface PublishedTo {
 
 /** Performs one step. Returns why it failed, or `undefined` on success. A step is safe to repeat. */
 export async function takePublished(
-  { step, digest, logs }: PublishStep,
+  { step, digest, logs, publish }: PublishStep,
   { folder, live, node }: PublishedTo,
 ): Promise<string | undefined> {
   try {
@@ -278,8 +300,10 @@ export async function takePublished(
       await settleCode(folder);
       if (live.expect(next)) await node.prepare();
     } else if (step === 'hold') await node.hold?.(next);
-    else if (step === 'decide') live.want(next);
-    else {
+    else if (step === 'decide') {
+      live.publish = publish ?? live.publish;
+      live.want(next);
+    } else {
       node.become?.();
       live.take();
     }

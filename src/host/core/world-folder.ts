@@ -508,10 +508,16 @@ function versionsOf(value: unknown): World['stock'] {
 /** Throws `InvalidInputError`, as `ownOf` does. */
 function publishedOf(value: unknown): PublishedCode | undefined {
   if (value === undefined) return undefined;
-  const { number, own, former, described } = isObject(value) ? value : {};
+  const { number, own, former, described, isFenced } = isObject(value) ? value : {};
   const [features, digests] = [ownOf(own), namesOf(former, 'former')];
   if (typeof number === 'number' && features !== undefined && digests !== undefined) {
-    return { number, own: features, former: digests, ...(typeof described === 'string' ? { described } : {}) };
+    return {
+      number,
+      own: features,
+      former: digests,
+      ...(typeof described === 'string' ? { described } : {}),
+      ...(isFenced === true && { isFenced }),
+    };
   }
   throw new InvalidInputError('published must be a number, features, and the digests of former ones');
 }

@@ -4,7 +4,7 @@
 // does for every command. All catching up and repairing starts from such a full poll.
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { ageOf, lostIn } from '../../services/topology/topology.ts';
-import { isLater } from '../core/kept-code.ts';
+import { hasMissedPublish, isLater } from '../core/kept-code.ts';
 import type { Machines } from '../machines/machines.ts';
 import { nodesWithOldTopology } from '../status/awaited-members.ts';
 import type { Watch } from '../status/watch.ts';
@@ -46,14 +46,13 @@ export class NearWatch {
       () => true,
       () => false,
     );
-    const { topology, published, own: code } = local.now;
+    const { topology, published } = local.now;
     const isMachineBehind =
       report !== undefined &&
       (lineageOf(topology, report.topology).kind === 'earlier' ||
         isLater(report.published, published) ||
         missingSkips(this.#o.skips?.all ?? [], report.skips ?? []).length > 0);
-    const hasOtherCode =
-      code !== undefined && [...statuses.values()].some((status) => (status.code ?? code.digest) !== code.digest);
+    const hasOtherCode = statuses.values().some((status) => hasMissedPublish(status, local.now));
     return isSaved && !isMachineBehind && !hasOtherCode && nodesWithOldTopology(topology, statuses).length === 0;
   }
 

@@ -8,7 +8,15 @@ import { isAcrossRestore, lineageOf, withEnginesOf, withHistory } from '../../se
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
-import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock } from '../core/kept-code.ts';
+import {
+  codeFolder,
+  hasMissedPublish,
+  isCodeKept,
+  isLater,
+  keptFeatures,
+  knownCode,
+  todaysStock,
+} from '../core/kept-code.ts';
 import type { MachineAnswer, MachineReport, TakeOverStep } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
 import { removalRefusals } from '../code/pending-removal.ts';
@@ -53,6 +61,8 @@ export async function catchUp(world: ChangeableWorld, learner: TopologyAdopter):
   const later = [...trustedReports(mine, world.machines?.reports).values()].find(
     ({ topology }) => lineageOf(mine, topology).kind === 'earlier' && !isAcrossRestore(mine, topology),
   );
+  // New logs may have features that this machine lacks. `takeOver` then brings the topology with the code.
+  if (later?.published?.isFenced === true && isLater(later.published, world.home?.world().published)) return;
   if (later !== undefined) await learner.learn(later.topology);
 }
 
@@ -87,8 +97,8 @@ export async function takeOver(
   if (startingAt(world, home).length > 0) return false;
   const hasTaken = await inHand.during('this machine takes over a published file', async () => {
     const { own } = published;
-    await fetchCode(home.folder, machines, host);
-    if (!isCodeKept(home.folder, own.digest)) return false;
+    // The logs may have entries of every version that this machine has missed.
+    if (!(await fetchCode(home.folder, machines, host)) || !isCodeKept(home.folder, own.digest)) return false;
     const stock = todaysStock(keptFeatures(home.folder, own.digest));
     const mine = home.world().topology;
     home.publish(withEnginesOf(mine, withHistory(mine, topology)), { own, stock, published });
@@ -98,15 +108,22 @@ export async function takeOver(
   return hasTaken === true;
 }
 
-/** Fetches each kept version of the code that this machine lacks. Throws `StartError` if one can't be stored. */
-export async function fetchCode(worldFolder: string, machines: Pick<Machines, 'askOne'>, host: string): Promise<void> {
+/**
+ * Fetches each kept version of the code that this machine lacks. Returns false if the host stops answering. Throws
+ * `StartError` if a version can't be stored.
+ */
+export async function fetchCode(
+  worldFolder: string,
+  machines: Pick<Machines, 'askOne'>,
+  host: string,
+): Promise<boolean> {
   for (;;) {
     const files = recentFiles(codeFolder(worldFolder));
     const has = [...files.keys()].slice(0, HASHES_MAX);
     const found = (await machines.askOne(host, { kind: 'code', known: knownCode(worldFolder), has }, CODE_MS_MAX)) as
       | MachineAnswer
       | undefined;
-    if (found?.kind !== 'code' || found.code === undefined) return;
+    if (found?.kind !== 'code' || found.code === undefined) return found?.kind === 'code';
     unpackKept(codeFolder(worldFolder), found.code, files);
   }
 }
@@ -124,13 +141,13 @@ export async function keepUp(world: ChangeableWorld): Promise<void> {
   // Gateways keep the previous calls on purpose while a log refuses to remove a stock feature.
   if (latest !== undefined && removalRefusals(latest.view, home.world()).length > 0) return;
   const statuses = latest?.statuses ?? new Map();
-  if (own === undefined || !areBehind(statuses, home, own.digest) || startingAt(world, home).length > 0) return;
+  if (own === undefined || !areBehind(statuses, home) || startingAt(world, home).length > 0) return;
   await inHand.during('nodes take a published file', () => giveToNodes(world, home, own.digest));
 }
 
 /** Whether a running node on this machine missed the code because it was stalled. */
-function areBehind(statuses: Statuses, home: WorldHome, digest: string): boolean {
-  return [...statuses].some(([name, { code }]) => {
-    return code !== undefined && code !== digest && home.nodeControl(name)?.facts.condition === 'up';
+function areBehind(statuses: Statuses, home: WorldHome): boolean {
+  return [...statuses].some(([name, status]) => {
+    return hasMissedPublish(status, home.world()) && home.nodeControl(name)?.facts.condition === 'up';
   });
 }

@@ -193,10 +193,12 @@ export function askOthers(folder: string, note?: (line: string) => void): AskOth
       await completeWorldKey(folder, machines, heard);
       // Logs need the code that decided their entries for as long as they exist.
       const isNews = found === undefined || isLater(known?.published, found.published);
-      for (const host of isNews ? heard.keys() : []) await fetchCode(folder, machines, host);
+      let hasAllCode = !isNews;
+      for (const [host, { published }] of isNews ? heard : [])
+        if ((await fetchCode(folder, machines, host)) && !isLater(known?.published, published)) hasAllCode = true;
       keepSkips(codeFolder(folder), storedSkips(known?.topology ?? topology, [...heard.values()]).decided);
       const digest = known?.published?.own.digest;
-      if (digest === undefined || isCodeKept(folder, digest))
+      if (digest === undefined || (hasAllCode && isCodeKept(folder, digest)))
         return known && { ...known, outOfReach: machines.outOfReach };
       throw new StartError(CODE_UNSENT, { mayPass: true });
     } finally {

@@ -105,11 +105,11 @@ export class Machines {
     return undefined;
   }
 
-  /** Returns a clause for each machine that doesn't have the published code yet. */
+  /** Returns a clause for each machine that doesn't have the published code yet, and that the publish waits for. */
   lacking(published: PublishedCode): readonly string[] {
     return this.#others().flatMap(({ host }) => {
       const report = this.#reports.get(host);
-      if (report === undefined) return `no supervisor answers at ${host}`;
+      if (report === undefined) return published.isFenced === true ? [] : `no supervisor answers at ${host}`;
       return isLater(published, report.published) ? `${host} has not got the file yet` : [];
     });
   }

@@ -4,15 +4,16 @@ import { trackedLogIns } from '../../adapters/node/processes/stray-faults.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { stockFeatures, worldFeatures } from '../../presets/registry.ts';
 import { LiveFeatures } from '../../services/topology/live-features.ts';
-import type { WorldCode } from '../../services/topology/log-rules.ts';
+import type { KnownPublish, WorldCode } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { LogIns } from '../../wire/accounts/log-ins.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import type { NodeFactsOptions } from '../backup/node-facts.ts';
 import { readAsDigest, readAsKept } from '../code/code-levels.ts';
-import { isCodeKept, keptFeatures, settleCode, studioCode } from '../core/kept-code.ts';
+import { isCodeKept, keptFeatures, knownPublish, settleCode, studioCode } from '../core/kept-code.ts';
 import type { NodeOptions } from './node-options.ts';
 import { readTopology } from '../core/topology-file.ts';
+import { findWorld } from '../core/world-folder.ts';
 
 /**
  * All that the nodes of a world must have alike. The code of a studio's features is that which the world keeps
@@ -55,4 +56,10 @@ export async function readWorld({
     file: own,
     ...known(worldFeatures(own.features), own.digest, own.logIns),
   };
+}
+
+/** Returns the publish that a supervised node starts with. If the code has just changed, the supervisor sends it later. */
+export function publishAtStart(worldFolder: string, digest: string): KnownPublish {
+  const world = findWorld(worldFolder);
+  return knownPublish(world?.own?.digest === digest ? world.published : undefined);
 }

@@ -31,7 +31,11 @@ export function heard(
   }
   if (message.kind === 'load') return void o.loader.load(message as LoadOrder);
   if (message.kind === 'skips') return o.takeSkips();
-  if (message.kind === 'topology' && 'topology' in message) return void node.adopt(message.topology);
+  if (message.kind === 'topology' && 'topology' in message) {
+    // New logs may have features that this node lacks. The supervisor repeats the message.
+    const isEarly = 'publish' in message && Number(message.publish) > (published.live.publish?.number ?? Infinity);
+    return void (isEarly || node.adopt(message.topology));
+  }
   if (message.kind === 'wish')
     return void changeTopology(node, o, message as ChangeMessage & { readonly number: number });
   if (message.kind === 'log-step') return void stepLog(node, parent, message as LogStep & { readonly number: number });

@@ -5,7 +5,7 @@
 //
 // On several machines, each supervisor switches its own nodes. The supervisor that the operator asked notifies the
 // others. One that misses the message notices at its next poll (`catching-up.ts`). The nodes wait for each other
-// (`releases.ts`).
+// (`releases.ts`), but not for those that are down (`absent-nodes.ts`).
 import { isOfRules, isRefusedRules } from '../../services/core/open-rules.ts';
 import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
 import { changeOf, logsOf } from '../../services/changes/unfinished-changes.ts';
@@ -19,6 +19,7 @@ import {
   isLater,
   keptFeatures,
   keptFile,
+  knownPublish,
   loadTimeMs,
   markOfDescription,
   PUBLISH_STEPS,
@@ -44,6 +45,7 @@ import { type HeldCode, zonedChangeFault } from './zoned-change.ts';
 import type { TakeOverStep } from '../machines/machine-questions.ts';
 import { loadInTurns, QUICK_LOAD_MS_MAX } from './load-turns.ts';
 import type { Published } from '../supervisor/questions.ts';
+import { absentNodes, awaitedNodes, fenced, laterNote, mayFence, whyCutOff } from './absent-nodes.ts';
 
 /** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;
@@ -193,7 +195,7 @@ export function prepareNodes(world: ChangeableWorld, home: WorldHome, digest: st
   return askNodes(world, home, stepWith(topology, { step: 'prepare', digest }));
 }
 
-function stepWith(topology: Topology, step: Pick<PublishStep, 'step' | 'digest'>): PublishStep {
+function stepWith(topology: Topology, step: Pick<PublishStep, 'step' | 'digest' | 'publish'>): PublishStep {
   return {
     kind: 'publish',
     ...step,
@@ -238,7 +240,12 @@ export async function giveToNodes(
   for (const step of PUBLISH_STEPS) {
     const refusal = step === 'call' ? await refusedRemoval(world, home) : undefined;
     if (refusal !== undefined) return { kind: 'refused', text: refusal };
-    const hindrance = await askNodes(world, home, stepWith(home.world().topology, { step, digest }));
+    const { topology, published } = home.world();
+    const hindrance = await askNodes(
+      world,
+      home,
+      stepWith(topology, { step, digest, publish: knownPublish(published) }),
+    );
     if (hindrance !== undefined) return hindrance;
   }
   return undefined;
@@ -272,14 +279,17 @@ async function whyOtherMachinesBlock(
   if (elsewhere !== undefined) return elsewhere;
   const later = [...(world.machines?.reports ?? [])].find(([, report]) => isLater(report.published, published));
   if (later !== undefined) return `this machine takes over what was published at ${later[0]}`;
-  const away = nodes.filter(({ condition }) => condition !== 'up').map(({ name }) => name);
+  const isFenced = mayFence(world);
+  const cutOff = isFenced ? whyCutOff(topology, nodes) : undefined;
+  if (cutOff !== undefined) return cutOff;
+  const away = isFenced ? awaitedNodes(topology, nodes) : absentNodes(nodes);
   // During an unfinished change these calls already wait, and publishing the former file is how to roll back.
   if (away.length === 0 || troubles.some(isOfRules)) return undefined;
   const calls = (of: HeldCode): ReturnType<typeof groupCalls> => groupCalls(of.topology, worldFeatures(of.features));
   const former = calls({ topology, features: formerFeaturesOf(home.world()) });
   const held = misreadCalls(former, calls(next)).filter((name) => former.get(name)?.by === 'player');
   if (held.length === 0) return undefined;
-  return `logs change when all nodes are there, and players could not call ${held.join(', ')} until ${away.join(', ')} is back or replaced`;
+  return `logs change when ${isFenced ? 'enough' : 'all'} nodes are there, and players could not call ${held.join(', ')} until ${away.join(', ')} is back or replaced`;
 }
 
 /** Returns the record to publish. A repeated command reuses the last record, unless a machine now runs other code. */
@@ -296,7 +306,9 @@ function publishedNow(world: ChangeableWorld, home: WorldHome, own: OwnFeatures)
     published?.own.digest === own.digest &&
     published.described === described &&
     goBy.every((each) => each?.digest === own.digest);
-  return isRepeated ? published : { ...publishedAfter(published, own, before), described };
+  if (isRepeated) return published;
+  const next = { ...publishedAfter(published, own, before), described };
+  return mayFence(world) ? fenced(next, world) : next;
 }
 
 export function formerFeaturesOf({ folder, own }: FormerWorld): readonly Feature[] {
@@ -335,18 +347,20 @@ async function inForce(world: ChangeableWorld, home: WorldHome): Promise<Publish
   await pollUntil(world, IN_FORCE_MS_MAX, async () => {
     const { groups, nodes, troubles } = await world.view();
     const refused = troubles.filter(isRefusedRules);
-    const coming = nodes.filter(({ condition }) => condition === 'starting' || condition === 'restarting');
-    const { published } = home.world();
+    const { published, topology } = home.world();
+    const isFenced = published?.isFenced === true;
+    const coming = nodes.filter(({ condition }) => !isFenced && ['starting', 'restarting'].includes(condition));
     const awaited = [
       ...(published === undefined ? [] : (world.machines?.lacking(published) ?? [])),
       ...[world.inHandElsewhere?.() ?? []].flat(),
       ...troubles.filter(isOfRules).map(({ text }) => text),
+      ...(isFenced ? awaitedNodes(topology, nodes) : []).map((name) => `${name} is down, and its logs need it`),
       ...coming.map(({ name }) => `${name} is starting`),
       ...groups.filter(({ leader }) => leader === undefined).map(({ group }) => `nobody leads ${group}`),
     ];
     if (refused.length > 0) found = { kind: 'refused', text: [...new Set(refused.map(({ text }) => text))].join('\n') };
     else if (awaited.length > 0) found = { kind: 'later', text: [...new Set(awaited)].join('\n') };
-    else found = { kind: 'in-force', text: 'All logs are decided by the published file.' };
+    else found = { kind: 'in-force', text: `All logs are decided by the published file.${laterNote(nodes)}` };
     return found.kind !== 'later';
   });
   return found;

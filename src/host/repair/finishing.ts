@@ -25,8 +25,9 @@ export class ReplacementDriver {
     if (world.isEnding()) return;
     const topology = world.topology();
     const { statuses } = world.latest();
+    const published = world.home?.world().published;
     for (const name of nodesWithOldTopology(topology, statuses))
-      world.nodeControl(name)?.notify({ kind: 'topology', topology });
+      world.nodeControl(name)?.notify({ kind: 'topology', topology, ...(published && { publish: published.number }) });
     for (const { group, node, lost } of takeOversIn(topology, statuses))
       notify(world, node, { kind: 'take-over', group, nodes: lost });
     const running = [...statuses.values()].map(({ node }) => node);

@@ -146,7 +146,7 @@ export interface GroupCallsOptions {
   readonly logger: Logger;
   readonly topology: Topology;
   readonly features: readonly Feature[];
-  readonly releases?: { isMisread(call: string, log: number): boolean } | undefined;
+  readonly releases?: { readonly isOutdated?: boolean; isMisread(call: string, log: number): boolean } | undefined;
 }
 
 export interface CallAsk<Value> {
@@ -241,7 +241,8 @@ export class GroupCalls {
       o.settle({ kind: 'unavailable', retryAfterMs: HELD_RETRY_MS });
       return;
     }
-    if (this.#o.releases?.isMisread(runs, call.inHomes === undefined ? log : (call.group ?? log)) === true) {
+    const { releases } = this.#o;
+    if (releases?.isOutdated || releases?.isMisread(runs, call.inHomes === undefined ? log : (call.group ?? log))) {
       o.settle({ kind: 'unavailable', retryAfterMs: UPGRADING_RETRY_MS });
       return;
     }

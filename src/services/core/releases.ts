@@ -1,9 +1,9 @@
-// Tracks the rules that each node can decide by. No log changes its rules before every node knows the new ones.
+// Tracks the rules that each node can decide by. No log changes its rules before every running node knows the new ones.
 //
 // `node.ts` has one where machines are upgraded one by one. Nodes that one supervisor starts together announce nothing.
 // A node announces the rules for every log over each new link, and again after a publish. Leaders keep the current
 // rules until all nodes announce the same. An announcement ends with its link, because a node may come back with 0.3.0.
-// `release-survey.ts` asks the unlinked nodes.
+// `release-survey.ts` asks the unlinked nodes. Only a publish goes on without nodes that are down (`needed-nodes.ts`).
 import type { NodeId } from '../../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
 import { decodeCommand, decodeQuery } from '../../wire/calls/command.ts';
@@ -19,6 +19,8 @@ import { logRules, type WorldCode } from '../topology/log-rules.ts';
 import { findNode, type NodePlan, type Topology } from '../topology/topology.ts';
 import { WorldUpgrade, type WorldUpgradeOptions } from './world-upgrade.ts';
 import { listed } from '../../base/listed.ts';
+import { neededNodes } from '../topology/needed-nodes.ts';
+import { homeGroupOf } from '../topology/sites.ts';
 
 const UPGRADING_RETRY_MS = 1_000;
 
@@ -32,6 +34,8 @@ export interface ReleasesOptions extends WorldCode, Pick<WorldUpgradeOptions, 't
   readonly isTogether?: boolean;
   readonly clock: Clock;
   readonly peers: Pick<Peers, 'send' | 'flush' | 'connected' | 'linked'>;
+  /** See `links/publish-fence.ts`. */
+  readonly fence?: { readonly ahead: readonly NodeId[]; raise(): void } | undefined;
 }
 
 interface Announcement {
@@ -77,7 +81,26 @@ export class Releases {
   }
 
   get #differences(): readonly string[] {
-    return this.#others.flatMap((node) => this.#difference(node) ?? []);
+    const excused = this.#excused;
+    return this.#others.flatMap((node) => (excused.has(node.id) ? [] : (this.#difference(node) ?? [])));
+  }
+
+  /** These nodes are down, and get the published code when they return. A node that is being dialled isn't down. */
+  get #excused(): ReadonlySet<NodeId> {
+    const { studio, peers, topology } = this.#o;
+    const { publish, digest } = studio?.live ?? {};
+    if (publish?.isFenced !== true || publish.digest !== digest || this.upgrade.common < REVISION) return new Set();
+    const down = new Set(this.#others.flatMap(({ id }) => (peers.connected(id) ? [] : id)));
+    return down.difference(neededNodes(topology, down));
+  }
+
+  /** Whether the world has gone on to code that this node lacks. A single node may merely have restarted early. */
+  get isOutdated(): boolean {
+    const { fence, topology, self } = this.#o;
+    const ahead = fence?.ahead ?? [];
+    if (ahead.length === 0) return false;
+    const { members = [] } = homeGroupOf(topology, self) ?? {};
+    return members.filter((id) => ahead.includes(id)).length * 2 > members.length;
   }
 
   /** Whether a node decides by the same rules. An unlinked node counts as alike. */
@@ -85,9 +108,11 @@ export class Releases {
     return this.#said.get(node)?.rules.isLike(this.#rules) !== false;
   }
 
-  /** Whether all nodes can be reached and decide alike. This may start a survey, so ask only at need. */
+  /** Whether all needed nodes decide alike. This may start a survey, or fence the other nodes, so ask only at need. */
   get areAlike(): boolean {
-    return this.awaited === '';
+    if (this.awaited !== '') return false;
+    this.#o.fence?.raise();
+    return true;
   }
 
   /** The clause that says who is waited for, and why; empty where nobody is. It may start a survey like `areAlike`. */

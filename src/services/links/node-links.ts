@@ -21,6 +21,8 @@ import { Relay } from './relay.ts';
 import { Subscriptions } from './subscriptions.ts';
 import { NodeRequests } from './node-requests.ts';
 import type { NodeSetting } from '../core/node-role.ts';
+import type { LiveCode } from '../topology/log-rules.ts';
+import { PublishFence } from './publish-fence.ts';
 
 export interface NodeLinksOptions {
   readonly self: NodeId;
@@ -30,6 +32,7 @@ export interface NodeLinksOptions {
   readonly known: Pick<KnownTopology, 'now' | 'others'>;
   /** It's absent only in tests of single parts. */
   readonly moments?: MomentLinksOptions;
+  readonly live?: Pick<LiveCode, 'publish'> | undefined;
   adopt(later: Topology): void;
   /** Called when an unused link has closed. That is no failure. */
   closed(node: NodeId): void;
@@ -44,6 +47,8 @@ export interface LinkedSetting extends NodeSetting {
 export class NodeLinks {
   /** All parts of the node send through this. */
   readonly peers: Peers;
+  /** It's `undefined` if the node's code never changes. */
+  readonly fence: PublishFence | undefined;
   readonly pushes: Pushes;
   readonly subscriptions: Subscriptions;
   readonly search: GatewaySearch;
@@ -57,9 +62,11 @@ export class NodeLinks {
 
   constructor(options: NodeLinksOptions) {
     this.#o = options;
-    const { self, clock, known, moments } = options;
+    const { self, clock, known, moments, live } = options;
     this.#links = new OnDemandLinks({ clock, peers: options.peers, closed: (node) => this.#closed(node) });
-    const peers = withOwnLink({ self, clock, peers: moments ? withMoments(this.#links, moments) : this.#links });
+    const unfenced = moments ? withMoments(this.#links, moments) : this.#links;
+    this.fence = live && new PublishFence({ clock, peers: unfenced, live });
+    const peers = withOwnLink({ self, clock, peers: this.fence ?? unfenced });
     const sender = new BatchedSender(clock, peers);
     const relay = new Relay({ self, clock, sender });
     [this.peers, this.#sender, this.#relay] = [peers, sender, relay];
@@ -153,6 +160,7 @@ export class NodeLinks {
 
   #closed(node: NodeId): void {
     this.#relay.forget(node);
+    this.fence?.forget(node);
     this.#o.closed(node);
   }
 }

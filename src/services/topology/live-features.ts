@@ -4,7 +4,7 @@
 import type { Skip } from '../../wire/status/hangs.ts';
 import type { FeatureVersions } from '../../world/core/feature-versions.ts';
 import type { Feature } from '../../world/core/feature.ts';
-import { featureVersionsOf, type LiveCode, type PlannedLog } from './log-rules.ts';
+import { featureVersionsOf, type KnownPublish, type LiveCode, type PlannedLog } from './log-rules.ts';
 import { featuresNamed } from './surroundings.ts';
 import type { LogFeatures } from './topology.ts';
 import { zoneFeatureNames } from './zone-features.ts';
@@ -19,6 +19,8 @@ export interface CodedFeatures {
 }
 
 export class LiveFeatures implements LiveCode {
+  /** Set it just before `want`. */
+  publish: KnownPublish | undefined;
   #now: CodedFeatures;
   /** By the number of the log. */
   readonly #versionsByLog = new Map<number, FeatureVersions>();

@@ -53,12 +53,23 @@ export function familyOf(plan: PlannedLog): number {
   return 'copies' in plan ? (plan.zoneOf ?? plan.number) : 0;
 }
 
+/** The last publish that a node has. Its machine keeps the code of all earlier ones too. */
+export interface KnownPublish {
+  /** Later publishes have higher numbers. It's 0 before the first one. */
+  readonly number: number;
+  readonly digest: string;
+  /** Logs may take it while nodes are down, because `publish-fence.ts` keeps those apart. */
+  readonly isFenced: boolean;
+}
+
 /** Code that changes while nodes run with it. */
 export interface LiveCode {
   /** All features of the world at this moment. */
   readonly features: readonly Feature[];
   /** Of the studio's code. */
   readonly digest: string;
+  /** It's `undefined` on a node without a supervisor. */
+  readonly publish?: KnownPublish | undefined;
   /** Of the logs that have others than their plans name. */
   readonly logs: LogFeatures;
   /** What a log is to be decided by at this moment. The same object until that changes. */

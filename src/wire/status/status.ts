@@ -349,6 +349,8 @@ export interface NodeStatus {
    * 0.2.0.
    */
   readonly code?: string | undefined;
+  /** The number of the last publish that the node has. */
+  readonly publish?: number | undefined;
   /** The digests of all code that the node has loaded. It's absent before 0.3.0. */
   readonly loadedCode?: readonly string[] | undefined;
   /** The node is handing over its work, to load published code. */
