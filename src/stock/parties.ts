@@ -110,6 +110,7 @@ function partyMirror(made: SomeFeature): MirrorSource<PartyMirror> {
   const source = mirroredTable(made, 'members');
   return {
     ...source,
+    companionsIn: (row) => (row as { readonly party: readonly number[] }).party,
     methods(valueOf) {
       const rows = source.methods(valueOf);
       return { of: (player) => (rows.get(player)?.['party'] as readonly number[] | undefined) ?? [player] };

@@ -51,6 +51,8 @@ export interface AccessWatch {
 
 export class ReadRows {
   declare watch: AccessWatch | undefined;
+  /** Throws if no row can stand at this place. */
+  declare checkPlace: ((place: unknown) => void) | undefined;
   protected readonly table: Table<Row>;
   protected readonly keys: readonly string[];
   /** Explains to an author why a write fails. */
@@ -299,6 +301,7 @@ export class WrittenRows extends ReadRows {
   near(place: Spot, metres: number): readonly Row[] {
     if (this.#place === undefined)
       throw new InvalidInputError(`rows of ${this.table.name} stand nowhere: add a column t.place`);
+    this.checkPlace?.(place);
     this.watch?.looksAround(placeAt(place, this.#following.nowMs()), metres);
     return this.listed(rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() }));
   }
@@ -310,6 +313,7 @@ export class WrittenRows extends ReadRows {
 
   override insert(row: Row): Row {
     const whole = this.#whole(row, this.#id);
+    this.checkPlace?.(whole[this.#place ?? '']);
     this.watch?.writes(whole);
     return this.#written(undefined, this.table.insert(this.#following.filler?.filled(whole, undefined) ?? whole));
   }
@@ -320,6 +324,7 @@ export class WrittenRows extends ReadRows {
 
   #update(found: Value, changes: Row): Row {
     addSteps(STEPS_OF.write);
+    this.checkPlace?.(changes[this.#place ?? '']);
     this.watch?.writes(changes);
     // An exception would end this try at its first absent player, and the log would fetch them one by one.
     if (this.watch?.isGathering === true && !this.table.has(found)) return changes;
@@ -340,6 +345,7 @@ export class WrittenRows extends ReadRows {
     }
     const whole = this.#whole(row, row[id ?? ''] === undefined ? id : undefined);
     if (this.#following.needsWholeKey === true && !hasAll(whole, this.keys)) throw this.noKey(whole);
+    this.checkPlace?.(whole[this.#place ?? '']);
     this.watch?.writes(whole);
     const former = this.#following.written === undefined ? undefined : this.get(whole);
     return this.#written(former, this.table.put(this.#following.filler?.filled(whole, this.get(whole)) ?? whole));

@@ -1,6 +1,6 @@
 // Checks the option `channels` of `tilemaps()`.
 import { InvalidInputError } from '../../base/errors.ts';
-import { type Atlas, CHANNEL_SIZE_MAX } from '../../world/terrain/atlas.ts';
+import { type Atlas, CHANNEL_SIZE_MAX, MAPS_MAX } from '../../world/terrain/atlas.ts';
 import { MAP_METRES_MAX } from '../../world/terrain/plot-grid.ts';
 
 /** Returns each listed map's size. Node runs world files without checking their types. */
@@ -21,6 +21,8 @@ export function checkedChannels(
     if (!Number.isInteger(size) || size < 1 || size > CHANNEL_SIZE_MAX)
       refuse({ [name]: size }, `pass a whole number of players, from 1 to ${CHANNEL_SIZE_MAX}`);
   }
+  if (blueprints.size + sizes.size > MAPS_MAX)
+    refuse(`${sizes.size} maps`, `each counts twice towards the ${MAPS_MAX} maps of a world, so list fewer`);
   return sizes.size === 0 ? undefined : sizes;
 }
 

@@ -13,6 +13,7 @@ import { command, type EntryContext, type Feature } from '../../world/core/featu
 import { isIdle, vouched } from '../../world/core/idle-promise.ts';
 import { describeLayer } from '../../world/layers/region-layers.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
+import { seatingOf } from '../../world/maps/channel-choice.ts';
 import { IMPULSES } from '../../world/maps/impulses.ts';
 import { momentOf } from '../../world/maps/instances.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
@@ -21,6 +22,7 @@ import { PlotZoning } from '../../world/maps/plot-zoning.ts';
 import { holdsMaps, Plots, type WorldMaps } from '../../world/maps/plots.ts';
 import type { ResetRows } from '../../world/terrain/reset-rows.ts';
 import { savedPlots } from '../../world/maps/saved-plots.ts';
+import { SEATS } from '../../world/maps/seats.ts';
 import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS, saveStays } from '../../world/terrain/terrain.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
@@ -49,6 +51,7 @@ export interface OpenedRules {
 export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): Feature<Plots> {
   // Released code has no impulses, and its logs must replay alike.
   const impulses = supports(maps, 'action') && { [IMPULSES]: { areDeleted: true as const } };
+  const seats = maps.atlas.channels && { [SEATS]: { areDeleted: true as const } };
   return vouched<PlotsFeature<Plots>>({
     ...savedPlots((needed) => new Plots(maps, needed.get(REGION_VISITS) as Visitors, new ZonedRules(PLOTS))),
     name: PLOTS,
@@ -58,7 +61,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     version: 1,
     needs: [REGION_VISITS],
     zoning: new PlotZoning(),
-    stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true }, ...impulses } } },
+    stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true }, ...impulses, ...seats } } },
     commands: {
       save: command('service', saveStays, ({ stays }: Plots, saved, context) => {
         for (const each of saved.filter(({ player }) => player > 0)) {
@@ -98,9 +101,10 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
 
 function cameOrWent(how: 'came' | 'went') {
   const heard = { args: visitor, value: nothing, refusals: [] };
-  return command('service', heard, ({ instances, stays, channels, copies }: Plots, { player }, context) => {
+  return command('service', heard, ({ instances, stays, seats, channels, copies }: Plots, { player }, context) => {
     copies.link = zoneHooksOf(context)?.link;
-    if (how === 'came') channels?.admit(player, momentOf(context));
+    if (how === 'came') channels?.seat(player, seatingOf(context));
+    else seats.rows.delete(player);
     instances.review(stays.of(player).map.id, context.nowMs);
     return done(null);
   });
@@ -111,11 +115,11 @@ function advanceMaps({ register, copies, instances, channels }: Plots, nowMs: nu
   if (!register.isSettled) {
     register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
     copies.tellMaps();
-    channels?.sweepSoon();
+    channels?.recountAll();
   }
   const moment = momentOf({ nowMs, here: context.here });
-  instances.advance(moment, channels && (() => channels.sweepSoon()));
-  if (channels?.isSweepDue === true) channels.sweep(moment);
+  instances.advance(moment, channels && ((id) => channels.closes(id)));
+  if (channels?.isSweepDue === true) channels.sweep(seatingOf(context));
 }
 
 function openMaps({ register, copies, resets }: Plots, hearers: readonly OpenedRules[], context: EntryContext): void {
@@ -125,7 +129,7 @@ function openMaps({ register, copies, resets }: Plots, hearers: readonly OpenedR
     register.rows.update(row.id, { opensAtMs: null });
     // Another zone has the map, or has newer code. The move of its plot, or that code, makes it due again.
     const map = copies.serves(row.plot) ? register.withId(row.id) : undefined;
-    if (map === undefined) continue;
+    if (map === undefined || map.isOriginal) continue;
     room -= 1;
     const wasTold = ({ feature, formerly }: OpenedRules): boolean =>
       row.told.some((name) => name === feature || name === formerly);

@@ -8,6 +8,8 @@ import { reach } from '../../world/findings/rule-reach.ts';
 import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/terrain/atlas.ts';
 import { isLargePlot, plotAt } from '../../world/terrain/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
+import { seatingOf } from '../../world/maps/channel-choice.ts';
+import type { LaidMap } from '../../world/maps/laid-map.ts';
 import { momentOf } from '../../world/maps/instances.ts';
 import type { LaidStay } from '../../world/maps/stays.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
@@ -18,6 +20,7 @@ import { mustBeUncovered, needCover } from '../layers/rule-layers.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
+import { mustBeOnChannel } from './original-places.ts';
 import { castRay } from './rays.ts';
 import { impulseMethods } from './rule-impulses.ts';
 import { groundsOf, isDoorInWay } from './rule-doors.ts';
@@ -33,7 +36,7 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
   const { register, maps } = plots;
   return {
     get(name) {
-      const map = register.named(name);
+      const map = register.originalOf(name) ?? register.named(name);
       if (map !== undefined) return gameMapOf(map);
       if (maps.atlas.blueprints.has(name))
         throw new InvalidInputError(`the map "${name}" is instanced: make an instance with maps.open('${name}')`);
@@ -52,7 +55,11 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
       return map && objectsOf(map).get(id);
     },
     distance(from, to) {
-      if (!from || !to || plotAt(from) < 0 || plotAt(from) !== plotAt(to)) return Infinity;
+      if (!from || !to || plotAt(from) < 0) return Infinity;
+      if (plotAt(from) !== plotAt(to)) {
+        if (plots.channels !== undefined) mustBeOnChannel(plots, 'maps.distance()', from, to);
+        return Infinity;
+      }
       // Release 0.2.0 had no large plots, and its entries must replay alike.
       if (isLargePlot(plotAt(from)) && register.at(from) === undefined) return Infinity;
       const start = placeNow(from);
@@ -69,7 +76,8 @@ export function mapsApi(plots: Plots, call: Call): Maps {
   const { register, instances, stays } = plots;
   // Doors and edited tiles are rows, which only the zone of their map has.
   const needDoors = (from: Spot | null | undefined, to: Spot | null | undefined): void => {
-    if (!from || !to || plotAt(from) !== plotAt(to)) return;
+    if (!from || !to) return;
+    if (plotAt(from) !== plotAt(to)) return plots.channels && mustBeOnChannel(plots, 'a method of maps', from, to);
     if (plots.maps.doorColumns.length > 0) ground.usesTiles("a map's doors", from);
     if (register.layers.all.length > 0) needCover(register.at(from));
   };
@@ -91,7 +99,7 @@ export function mapsApi(plots: Plots, call: Call): Maps {
       const place = placeAt(spot.parse(at, 'the place of maps.isFree()'), call.nowMs);
       const map = register.open(register.at(place)?.id ?? 0);
       if (map === undefined) return false;
-      needDoors(place, place);
+      if (!map.isOriginal) needDoors(place, place);
       return map.tiles.isFree(map.tiles.tileAt(place), map.closed);
     },
     open: (name, options) => openInstance(plots, call, name, options),
@@ -165,7 +173,7 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
   const { instances, stays } = plots;
   return (player, to) => {
     beginChange(plots, call, 'move');
-    const { map, place } = destinationOf(plots, call, player, to);
+    const { map, place, named } = destinationOf(plots, call, player, to);
     if (!map.isGround(place)) {
       const { x, y } = map.tiles.pointOf(place);
       throw new InvalidInputError(
@@ -184,20 +192,26 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
     stays.move(player, { map, place }, call.movesFrom(player));
     call.moved(player, place, true);
     if (left === map) return;
+    plots.channels?.moved(player, named);
     instances.review(left.id, call.nowMs);
     instances.review(map.id, call.nowMs);
   };
 }
 
 /** A place on a map with channels leads to the same spot of one of them. */
-function destinationOf(plots: Plots, call: Call, player: number, to: Spot): Pick<LaidStay, 'map' | 'place'> {
+function destinationOf(
+  plots: Plots,
+  call: Call,
+  player: number,
+  to: Spot,
+): Pick<LaidStay, 'map' | 'place'> & { named: LaidMap } {
   const { register, channels } = plots;
   const place = placeAt(spot.parse(to, 'the place of move()'), call.nowMs);
   const named = register.open(register.at(place)?.id ?? 0);
   if (named === undefined)
     throw new InvalidInputError('the place of move() is on no open map: pass a place such as maps.get(name).spawn');
-  const map = channels?.targetOf(named, playerOf(plots, player, 'move'), momentOf(call)) ?? named;
-  return { map, place: map === named ? place : map.sameSpot(named, place) };
+  const map = channels?.targetOf(named, playerOf(plots, player, 'move'), seatingOf(call.entry)) ?? named;
+  return { map, named, place: map === named ? place : map.sameSpot(named, place) };
 }
 
 /** The primary notes places before earlier entries apply. So an entry behind a portal may have those of the old map. */

@@ -14,6 +14,7 @@ import { layersOf } from '../layers/world-layers.ts';
 import type { SomeFeature } from '../core/plan.ts';
 import { type Table, having, isTable } from '../core/table.ts';
 import { digestOf } from './blueprint.ts';
+import { refuseOriginals } from './original-places.ts';
 import { placedColumnsOf } from './placed-columns.ts';
 import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
 import type { StateExtension } from '../core/state-extension.ts';
@@ -73,7 +74,8 @@ export interface WithPlots {
 
 /** Shows `$plots` the tables of a feature's new state, and lets its rules move players on maps. */
 export const tablesOnMaps: StateExtension = {
-  open({ feature, needed, tables, undoLog, call, members }): WithPlots {
+  open(state): WithPlots {
+    const { feature, needed, tables, undoLog, call, members } = state;
     const { maps } = feature.plan;
     const plots = needed.get(PLOTS) as Plots | undefined;
     // An export loads removed features with their former code. Their rows stand on no map.
@@ -86,6 +88,7 @@ export const tablesOnMaps: StateExtension = {
     if (zoned !== undefined) zoned.plots = plots;
     call.placed = (entry) => onMapOfStay(plots, entry);
     members['move'] = moveOnMaps(plots, call);
+    if (plots.channels !== undefined) refuseOriginals(plots, state, atlasesIn(feature.plan.parts).length > 0);
     return { plots };
   },
 };

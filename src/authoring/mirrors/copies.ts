@@ -5,6 +5,7 @@ import { invariant } from '../../base/errors.ts';
 import { contentFields, MIRRORS } from '../../wire/events/mirrors.ts';
 import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import { type Infer, integer, list, nullable, object, text } from '../../wire/schema.ts';
+import type { Companions } from '../../world/maps/channel-choice.ts';
 import type { Visitors } from '../../world/visits/region-visits.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
@@ -47,7 +48,7 @@ export const playersPlan = {
   personal,
 } as const;
 
-export class Copies {
+export class Copies implements Companions {
   readonly undoLog: UndoLog = new UndoLog();
   /** The oldest row is the next to be renewed. */
   readonly players: Table<MirroredPlayer, number>;
@@ -79,6 +80,15 @@ export class Copies {
   hasAll(player: number, sources: Iterable<MirrorSource> = this.#senders.keys()): boolean {
     for (const source of sources) if (this.copyOf(player, this.#senderOf(source)) === undefined) return false;
     return true;
+  }
+
+  companionsOf(player: number): readonly number[] {
+    for (const [source, sender] of this.#senders) {
+      if (source.companionsIn === undefined) continue;
+      const json = this.copyOf(player, sender)?.json;
+      if (json) return source.companionsIn(source.read(JSON.parse(json)));
+    }
+    return [];
   }
 
   /** Returns the methods that rules get for a mirror. */

@@ -5,9 +5,10 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import type { Names } from '../core/names.ts';
 import type { SomeFeature } from '../core/plan.ts';
+import { atlasesIn } from '../maps/world-maps.ts';
 import { copiesFeature } from './copies-feature.ts';
 import { SOURCES_MAX } from './copies.ts';
-import { mirroredIn } from './mirror-source.ts';
+import { type Mirrorable, mirroredIn, type MirrorSource } from './mirror-source.ts';
 import { senderFeature } from './sender-feature.ts';
 
 export interface MirrorFeatures {
@@ -25,6 +26,8 @@ export function mirrorFeatures(features: Readonly<Record<string, SomeFeature>>, 
       throw new InvalidInputError(`"${name}" is ${guarantee} and has a mirror: only regional features have mirrors`);
     }),
   );
+  for (const source of sourcesForChannels(Object.values(features)))
+    mirrors.push({ source, sender: source.senderIn(names, 'channels') });
   if (mirrors.length === 0) return { copies: [], senders: [] };
   const senders = new Map(mirrors.map(({ sender }) => [sender.name, sender]));
   if (senders.size > SOURCES_MAX)
@@ -32,4 +35,12 @@ export function mirrorFeatures(features: Readonly<Record<string, SomeFeature>>, 
   const owned = mirrors.flatMap(({ sender }) => (sender.isOwned === true ? [sender.name] : []));
   const copies = copiesFeature(new Map(mirrors.map(({ source, sender }) => [source, sender.name])), owned);
   return { copies: [copies as Feature], senders: Array.from(senders.values(), senderFeature) as readonly Feature[] };
+}
+
+/** Channels keep companions together, even if no rule reads their mirror. */
+function sourcesForChannels(
+  features: readonly (SomeFeature & Partial<Mirrorable<unknown>>)[],
+): readonly MirrorSource[] {
+  if (!features.some(({ parts }) => atlasesIn(parts).some(({ channels }) => channels !== undefined))) return [];
+  return features.flatMap(({ '~mirror': source }) => (source?.companionsIn === undefined ? [] : [source]));
 }

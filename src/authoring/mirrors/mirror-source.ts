@@ -42,6 +42,8 @@ export interface MirrorSource<Api = unknown> {
   understands(data: unknown): boolean;
   /** `valueOf` returns the result of `read`, or `undefined` if the region has no rows of the player. */
   methods(valueOf: (player: number) => unknown): Api;
+  /** Returns the players in a result of `read` who should share a channel. A world with channels mirrors such a source. */
+  companionsIn?(value: unknown): readonly number[];
 }
 
 /** A part that you can pass to `mirror()` by itself, such as the result of `holdings.with()`. */

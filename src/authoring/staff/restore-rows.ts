@@ -133,7 +133,7 @@ class TableRestore {
       this.#home?.kind === 'object'
         ? [placeOfObject?.(Number(row[this.#home.column]))]
         : having(this.#table, 'place').flatMap((name) => (row[name] as Spot | null) ?? []);
-    const lasts = (map: LaidMap | undefined): boolean => map?.isInstance === false && !map.isChannel;
+    const lasts = (map: LaidMap | undefined): boolean => map?.isInstance === false && !map.isFurtherChannel;
     const isLasting = places.every((place) => place && (plotAt(place) < 0 || lasts(plots.mapAt(place))));
     return isLasting ? undefined : 'it lies in an instance, or on a map that is gone';
   }

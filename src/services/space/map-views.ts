@@ -81,8 +81,8 @@ export function mapViewsOf(watched: WatchedMaps, { wantsList, requests }: MapsQu
 /** Counts the instances on the plots that a log serves. */
 export function instancesIn(terrain: Terrain, isServed: (place: Place) => boolean = () => true): InstanceCount {
   let open = 0;
-  for (const { isInstance, isChannel = false, tiles } of terrain.all())
-    if ((isInstance || isChannel) && isServed(tiles.plot.origin)) open += 1;
+  for (const { isInstance, isFurtherChannel = false, tiles } of terrain.all())
+    if ((isInstance || isFurtherChannel) && isServed(tiles.plot.origin)) open += 1;
   return { open, max: INSTANCES_MAX };
 }
 

@@ -17,28 +17,24 @@ import {
 import type { OpenMap } from '../../world/terrain/terrain.ts';
 import { type Ground, shareOf } from '../changes/tile-choice.ts';
 import { namesJoinedWith } from '../../world/maps/joined-maps.ts';
-
-/** The plots of a map and of those joined with it, or a tile with plots for instances. */
-interface Piece {
-  readonly tiles: readonly ZoneTile[];
-  readonly players: number;
-  readonly instancePlots: number;
-}
+import { countIn, equalShare, type Piece, sumOf } from './equal-share.ts';
 
 /**
  * Returns the plots of the named map and of those joined with it.
- * For an instanced map or one with channels, it returns half of the log's plots for instances. Without a
- * name, it returns those, and maps with about half of the players.
+ * For an instanced map, it returns half of the log's plots for instances. Without a name, it returns those, and maps
+ * with about half of the players. In a world with channels, an equal share replaces the half.
  */
 export function choosePlots(
   ground: Ground,
   world: { readonly atlas: Atlas; readonly open: Iterable<OpenMap> },
   name: string | null,
 ): readonly ZoneTile[] {
-  const maps = [...world.open].filter(({ isInstance, isChannel }) => !isInstance && isChannel !== true);
+  const { maps = [], copies = [] } = Object.groupBy(world.open, ({ isInstance, isFurtherChannel }) =>
+    isInstance || isFurtherChannel === true ? 'copies' : 'maps',
+  );
   const hasCopies = (each: string): boolean =>
     world.atlas.blueprints.get(each)?.isInstanced === true || world.atlas.channels?.has(each) === true;
-  // The region keeps the originals of channels, because it spreads their players.
+  // The region keeps each first channel, because it spreads the players who enter there.
   const lists = joinedMaps(
     world.atlas,
     maps.filter((map) => !hasCopies(map.name)),
@@ -48,10 +44,11 @@ export function choosePlots(
     return (lists.find((list) => list.some((map) => map.name === name)) ?? []).map(plotOf).filter(isOwn);
   const hasInstances = world.atlas.blueprints.keys().some(hasCopies);
   const ofMaps = name === null ? lists.map((list) => list.map(plotOf)).filter((tiles) => tiles.every(isOwn)) : [];
-  return half([
-    ...ofMaps.map((tiles) => ({ tiles, players: playersIn(tiles, ground), instancePlots: 0 })),
-    ...(hasInstances ? instancePieces(ground, maps.map(plotOf)) : []),
-  ]);
+  const offered = ofMaps.map((tiles) => ({ tiles, players: countIn(tiles, ground.places), instancePlots: 0 }));
+  const lasting = maps.map(plotOf);
+  if (world.atlas.channels !== undefined)
+    return equalShare(ground, { lasting, offered, copies: copies.map(({ tiles }) => tiles.plot.origin) });
+  return half([...offered, ...(hasInstances ? instancePieces(ground, lasting) : [])]);
 }
 
 /**
@@ -95,13 +92,11 @@ function plotOf({ tiles }: OpenMap): ZoneTile {
 /** Takes pieces with players while that evens out the players, and then empty ones while that evens out the plots. */
 function half(pieces: readonly Piece[]): readonly ZoneTile[] {
   const chosen: Piece[] = [];
-  const sum = (some: readonly Piece[], what: 'players' | 'instancePlots'): number =>
-    some.reduce((total, piece) => total + piece[what], 0);
   for (const what of ['players', 'instancePlots'] as const) {
-    const all = sum(pieces, what);
+    const all = sumOf(pieces, what);
     const offered = pieces.filter((piece) => piece[what] > 0 && (what === 'players' || piece.players === 0));
     for (const piece of offered.toSorted((one, other) => other[what] - one[what]))
-      if (2 * sum(chosen, what) + piece[what] < all) chosen.push(piece);
+      if (2 * sumOf(chosen, what) + piece[what] < all) chosen.push(piece);
   }
   return chosen.flatMap(({ tiles }) => tiles);
 }
@@ -115,7 +110,7 @@ function instancePieces(ground: Ground, maps: readonly ZoneTile[]): readonly Pie
     const inside = around.filter((plot) => isInside(plot, tile));
     const share = inside.length === 0 ? 'none' : shareOf(tile, ground);
     if (share === 'all' && !maps.some((map) => isInside(map, tile)))
-      return [{ tiles: [tile], players: playersIn([tile], ground), instancePlots: inside.length }];
+      return [{ tiles: [tile], players: countIn([tile], ground.places), instancePlots: inside.length }];
     return share === 'none' || tile.shift === PLOT_SHIFT
       ? []
       : quartersOf(tile).flatMap((each) => piecesIn(each, inside));
@@ -123,8 +118,4 @@ function instancePieces(ground: Ground, maps: readonly ZoneTile[]): readonly Pie
   const blocks = new Map(plots.map((plot) => tileAround(plot, BLOCK_SHIFT)).map((block) => [tileName(block), block]));
   // Maps fill the north first. So the southern blocks come first, and the region keeps the plots for later maps.
   return [...blocks.values()].toReversed().flatMap((block) => piecesIn(block, plots));
-}
-
-function playersIn(tiles: readonly ZoneTile[], { places }: Ground): number {
-  return places.filter((place) => tiles.some((tile) => isInside(tileAt(place, tile.shift), tile))).length;
 }

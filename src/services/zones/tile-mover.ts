@@ -172,7 +172,9 @@ export class TileMover implements TaskSource {
     const moves = (topology.moves ?? []).filter((move) => move.region === region && move.to !== plan.number);
     const move = moves.find((each) => shareOf(each, { owners, log: plan.number }) !== 'none');
     if (move === undefined) return this.#rejoin(turn);
-    const { shift, x, y, to } = move;
+    const { shift, x, y } = move;
+    // News of maps passes through the region's own log, and a plot must not overtake it.
+    const to = plan.number !== region && atlasIn(featuresNow(this.#setting)) !== undefined ? region : move.to;
     const isWhole = shareOf(move, { owners, log: plan.number }) === 'all';
     const waiting = isWhole ? await this.#seal(turn, { shift, x, y }, to) : TOO_LARGE;
     if (waiting !== TOO_LARGE) return waiting;

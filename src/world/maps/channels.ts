@@ -1,160 +1,151 @@
 // Seats the players of a busy map on its channels: copies that open as players come, and close like instances.
 //
-// The map itself is the original. It gives its channels their address, and players only pass through it.
-// 1. Only online players count. One in an instance keeps their seat, and the others get one when they enter.
-// 2. A log can count only its own players, so it fills only the channels that it serves.
-// 3. A log may send a player to any channel of another log. That log then gives them their seat.
+// The first channel is the ordinary map, and never closes. A place on the map's original means "any channel".
+// 1. Only online players have a seat. One in an instance keeps theirs, and the others get one when they enter.
+// 2. No stay is on an original.
+// 3. A log may send a player to any channel of another log. That log then checks if the channel has room.
+import type { ZoneGuard } from '../partitions/zoning.ts';
 import type { Visitors } from '../visits/region-visits.ts';
-import type { Instances, Moment } from './instances.ts';
+import { ChannelChoice, type ChoiceParts, type Seating } from './channel-choice.ts';
 import type { LaidMap } from './laid-map.ts';
-import type { PlotCopies } from './plot-copies.ts';
-import type { PlotRegister } from './plot-register.ts';
+import { WAITING } from './seats.ts';
 import type { Stays } from './stays.ts';
 
 // Logs are replayed to what they came to, so this figure stays as it is.
-/** A channel takes its own players back until it has this many times its size. */
-const RETURN_SHARE = 1.25;
-/** This row of the register's totals says that a sweep is due. Maps, zones and floors have the rows before it. */
-const SWEEP = { key: 3, code: '', lastId: 0, lastPlot: 0, stamp: 0, settled: 0 };
+/** A move looks for this many companions in other zones. Fetching a whole raid would pause all of its members. */
+const FETCHED_MAX = 5;
 
-interface Parts {
-  readonly register: PlotRegister;
+interface Parts extends ChoiceParts {
   readonly stays: Stays;
-  readonly instances: Instances;
-  readonly copies: PlotCopies;
+  readonly zoned: { readonly guard: Pick<ZoneGuard, 'touches'> | undefined } | undefined;
 }
-
-/** Counts online players by the IDs of their maps. */
-type Seats = Map<number, number>;
 
 export class Channels {
   readonly #plots: Parts;
   readonly #visitors: Visitors;
+  readonly #choice: ChannelChoice;
 
   constructor(plots: Parts, visitors: Visitors) {
     this.#plots = plots;
     this.#visitors = visitors;
+    this.#choice = new ChannelChoice(plots);
   }
 
   get isSweepDue(): boolean {
-    return this.#plots.register.totals.has(SWEEP.key);
+    return this.#plots.register.isMarked('sweep');
   }
 
   /** Returns where a move to this map leads. Only an original leads elsewhere. */
-  targetOf(map: LaidMap, player: number, moment: Moment): LaidMap {
+  targetOf(map: LaidMap, player: number, seating: Seating): LaidMap {
     if (!map.isOriginal) return map;
-    const { map: own } = this.#plots.stays.outside(player);
-    if (own.isChannel && own.name === map.name) return own;
-    if (!this.#visitors.players.has(player)) return map;
-    const channel = this.#withRoom(map, this.#seats(), moment);
-    if (channel === undefined) this.sweepSoon();
-    return channel ?? map;
+    const { register, stays, zoned } = this.#plots;
+    const { map: last } = stays.outside(player);
+    const own = last.name === map.name ? last : undefined;
+    if (!this.#visitors.players.has(player) || stays.of(player).map === own) return own ?? register.firstChannelOf(map);
+    for (const companion of seating.companionsOf(player).slice(0, FETCHED_MAX)) zoned?.guard?.touches(companion);
+    return this.#choice.withCompanion(map, player, seating) ?? own ?? this.#choice.withRoom(map, player, seating);
+  }
+
+  /** Call it after a rule has moved a player to another map. `named` has the place that the rule gave. */
+  moved(player: number, named: LaidMap): void {
+    const { stays, seats, copies } = this.#plots;
+    const { map } = stays.outside(player);
+    if (named.isInstance || seats.rows.get(player)?.map === map.id) return;
+    this.#count(player, map, named.isOriginal && !copies.serves(map.plot));
   }
 
   /** Spreads entering players over the zones. Returns whether this one enters in another log. */
-  sendsOn(player: number, moment: Moment): boolean {
-    const { stays, copies } = this.#plots;
+  sendsOn(player: number, seating: Seating): boolean {
+    const { stays, seats, copies } = this.#plots;
     const { map } = stays.of(player);
-    if (map.isOriginal) this.#send(player, copies.logsWithPlots(), moment);
-    return stays.isSent(player) && !copies.serves(stays.of(player).map.plot);
+    if (map.channelSize === undefined) return false;
+    if (seats.isSent(player)) return !copies.serves(map.plot);
+    if (this.#mayKeep(map, player, seating) || this.#withNearCompanion(map, player, seating)) return false;
+    const channel = this.#choice.inEmptierLog(map, player, seating);
+    if (channel !== undefined) this.#lead(player, channel);
+    return channel !== undefined;
   }
 
-  /** Seats a player who enters the world. */
-  admit(player: number, moment: Moment): void {
-    const { stays, instances } = this.#plots;
+  /** Seats a player who enters the world, or who waits for a sweep. */
+  seat(player: number, seating: Seating): void {
+    const { stays, seats, copies, instances } = this.#plots;
     const { map } = stays.outside(player);
-    if (map.channelSize === undefined) return;
-    this.#seat(player, this.#seats(), moment);
-    instances.review(map.id, moment.nowMs);
+    if (map.channelSize === undefined) return this.#count(player, map, false);
+    if (!this.#visitors.players.has(player)) return this.#count(player, map, seats.isSent(player));
+    if (this.#mayKeep(map, player, seating)) this.#count(player, map, seats.isSent(player) && !copies.serves(map.plot));
+    else
+      this.#lead(player, this.#withNearCompanion(map, player, seating) ?? this.#choice.withRoom(map, player, seating));
+    instances.review(stays.outside(player).map.id, seating.nowMs);
   }
 
-  /** Returns whether the player is on an original, or another log has sent them. */
-  lacksSeat(player: number): boolean {
-    const { stays } = this.#plots;
-    return stays.isSent(player) || stays.outside(player).map.isOriginal;
+  /** Call it when a player's stay has come from another log. */
+  recount(player: number): void {
+    const { stays, seats } = this.#plots;
+    if (!this.#visitors.players.has(player)) return;
+    const { map } = stays.outside(player);
+    const known = seats.rows.get(player)?.map ?? stays.rows.get(player)?.map ?? map.id;
+    if (known === map.id && !seats.isSent(player)) this.#count(player, map, false);
+    else this.#unseat(player);
   }
 
-  /** Call it when online players may lack seats, or the log's plots have changed. */
+  /** Call it after a publish, which may have brought channels or removed a map. */
+  recountAll(): void {
+    for (const { player } of this.#visitors.players) this.recount(player);
+    this.sweepSoon();
+  }
+
+  /** A closing channel may have players in the instances of another log. */
+  closes(id: number): void {
+    for (const { player } of this.#plots.seats.rows.by('map', id)) this.#unseat(player);
+    this.sweepSoon();
+  }
+
+  /** Call it when the log's plots have changed. */
   sweepSoon(): void {
-    this.#plots.register.totals.put(SWEEP);
+    this.#plots.register.mark('sweep');
   }
 
-  sweep(moment: Moment): void {
-    const { register, copies } = this.#plots;
-    register.totals.delete(SWEEP.key);
+  sweep(seating: Seating): void {
+    const { register, stays, seats, copies } = this.#plots;
+    register.unmark('sweep');
     copies.askForOwnPlots();
-    const seats = this.#seats();
-    for (const { player } of this.#visitors.players) if (this.lacksSeat(player)) this.#seat(player, seats, moment);
-  }
-
-  /** `seats` counts this player too. */
-  #seat(player: number, seats: Seats, moment: Moment): void {
-    const { stays, instances, copies } = this.#plots;
-    const { map, place } = stays.outside(player);
-    if (map.isChannel && !copies.serves(map.plot)) return;
-    const max = (map.channelSize ?? 0) * (stays.isSent(player) ? 1 : RETURN_SHARE);
-    if (map.isChannel && (seats.get(map.id) ?? 0) <= max) return stays.markSent(player, false);
-    count(seats, map.id, -1);
-    const channel = this.#withRoom(map, seats, moment);
-    if (channel === undefined) {
-      const others = copies.logsWithPlots().filter((log) => log !== copies.link?.number);
-      return stays.of(player).map.isInstance ? undefined : this.#send(player, others, moment);
+    for (const { player } of seats.rows.by('map', WAITING)) {
+      const isStayUnderWay = copies.link?.has(player) === false && !stays.rows.has(player);
+      if (!isStayUnderWay) this.seat(player, seating);
     }
-    count(seats, channel.id, 1);
-    if (channel === map) return stays.markSent(player, false);
-    stays.seat(player, { map: channel, place: channel.sameSpot(map, place) });
-    instances.review(channel.id, moment.nowMs);
   }
 
-  /** The oldest channels fill first, so the newest ones empty. Without a free plot, the emptiest takes the player. */
-  #withRoom(map: LaidMap, seats: Seats, moment: Moment): LaidMap | undefined {
-    const { register, copies } = this.#plots;
-    const taken = ({ id }: LaidMap): number => seats.get(id) ?? 0;
-    const channels = register.channelsOf(map.name).filter(({ plot }) => copies.serves(plot));
-    return (
-      channels.find((channel) => taken(channel) < (map.channelSize ?? 0)) ??
-      this.#open(map, copies.link?.number, moment) ??
-      channels.toSorted((one, other) => taken(one) - taken(other))[0]
-    );
+  /** A new player, and one whose channel has closed, only waits on the first channel. */
+  #mayKeep(channel: LaidMap, player: number, seating: Seating): boolean {
+    const { stays, seats, copies } = this.#plots;
+    if (stays.rows.get(player)?.map !== channel.id) return false;
+    if (!copies.serves(channel.plot)) return true;
+    const isStranger = seats.isSent(player) && seating.companionsOf(player).length === 0;
+    return isStranger ? this.#choice.hasRoom(channel) : this.#choice.hasSpareRoom(channel);
   }
 
-  /** Sends a player to one of the emptiest of these logs, unless that is this one. */
-  #send(player: number, logs: readonly number[], moment: Moment): void {
-    const { register, stays, copies } = this.#plots;
-    const open = Map.groupBy(register.rows.by('isInstance', true), ({ plot }) => copies.logOf(plot));
-    const loadOf = (log: number): number => open.get(log)?.length ?? 0;
-    // News of further channels takes a moment, so a burst of players must not go to one log.
-    const least = Math.min(...logs.map(loadOf));
-    const emptiest = logs.filter((log) => loadOf(log) <= least + 1);
-    const log = emptiest[player % emptiest.length];
-    if (log === undefined || log === copies.link?.number) return;
-    const { map, place } = stays.outside(player);
-    const channels = register.channelsOf(map.name);
-    // A zone has only some plots of other logs, so it takes what it can get.
-    const channel =
-      channels.find(({ plot }) => copies.logOf(plot) === log) ??
-      this.#open(map, log, moment) ??
-      channels[0] ??
-      this.#open(map, undefined, moment);
-    if (channel === undefined) return;
-    stays.seat(player, { map: channel, place: channel.sameSpot(map, place) });
-    stays.markSent(player, true);
+  /** Two logs with full channels would otherwise send a player back and forth. */
+  #withNearCompanion(map: LaidMap, player: number, seating: Seating): LaidMap | undefined {
+    const channel = this.#choice.withCompanion(map, player, seating);
+    return channel !== undefined && this.#plots.copies.serves(channel.plot) ? channel : undefined;
   }
 
-  #open({ blueprint }: LaidMap, log: number | undefined, moment: Moment): LaidMap | undefined {
-    const { register, instances, copies } = this.#plots;
-    const beside = log === undefined ? undefined : copies.freePlotIn(log);
-    if (log !== undefined && beside === undefined) return undefined;
-    return register.withId(instances.open(blueprint, moment, { beside }) ?? 0);
+  #lead(player: number, channel: LaidMap): void {
+    const { stays, copies } = this.#plots;
+    stays.seat(player, channel);
+    this.#count(player, channel, !copies.serves(channel.plot));
   }
 
-  #seats(): Seats {
-    const seats: Seats = new Map();
-    for (const { player } of this.#visitors.players) count(seats, this.#plots.stays.rows.get(player)?.map ?? 0, 1);
-    return seats;
+  #count(player: number, { id }: LaidMap, isSent: boolean): void {
+    const { seats } = this.#plots;
+    const isOnline = this.#visitors.players.has(player);
+    if (isOnline || isSent) seats.put({ player, map: isOnline ? id : null, isSent });
+    else seats.rows.delete(player);
   }
-}
 
-function count(seats: Seats, id: number, more: number): void {
-  seats.set(id, (seats.get(id) ?? 0) + more);
+  #unseat(player: number): void {
+    const { seats } = this.#plots;
+    seats.put({ player, map: WAITING, isSent: seats.isSent(player) });
+    this.sweepSoon();
+  }
 }

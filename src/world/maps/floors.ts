@@ -9,9 +9,6 @@ import type { UndoLog } from '../tables/undo-log.ts';
 import type { PlotRegister } from './plot-register.ts';
 import { PLOTS } from '../terrain/terrain.ts';
 
-/** This row of the register's totals says that the saved state has floors. Maps count in row 0, and zones in row 1. */
-const IN_USE = { key: 2, code: '', lastId: 0, lastPlot: 0, stamp: 0, settled: 0 };
-
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 /** `first` is the ID of the dungeon's first floor, which may have closed. */
 const columns = { id: count, first: count };
@@ -29,12 +26,8 @@ export class Floors {
     );
   }
 
-  get isInUse(): boolean {
-    return this.#plots.totals.has(IN_USE.key);
-  }
-
   add(floor: Floor): void {
-    this.#plots.totals.put(IN_USE);
+    this.#plots.mark('floors');
     this.rows.put(floor);
   }
 

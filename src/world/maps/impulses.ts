@@ -20,8 +20,6 @@ const ENDS_EVERY_MS = 500;
 const ENDED_MAX = 256;
 /** Further players get their news with the next tick. */
 const CHANGED_MAX = 64;
-/** This row of the register's totals says that the saved state has impulses. */
-const IN_USE = { key: 3, code: '', lastId: 0, lastPlot: 0, stamp: 0, settled: 0 };
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 /** Each `UntilMs` is 0 while the player has no such impulse. */
@@ -70,12 +68,12 @@ export class Impulses {
   }
 
   get isInUse(): boolean {
-    return this.#plots.totals.has(IN_USE.key);
+    return this.#plots.isMarked('impulses');
   }
 
   /** Call it before the first row comes. */
   use(): void {
-    if (!this.isInUse) this.#plots.totals.put(IN_USE);
+    if (!this.isInUse) this.#plots.mark('impulses');
     this.mayHaveRows = true;
   }
 

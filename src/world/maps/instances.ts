@@ -11,6 +11,7 @@ import type { Blueprint } from '../terrain/atlas.ts';
 import type { Floor, Floors } from './floors.ts';
 import type { PlotCopies } from './plot-copies.ts';
 import type { PlotRegister, PlotRow } from './plot-register.ts';
+import type { Seats } from './seats.ts';
 import type { Stays } from './stays.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
@@ -50,14 +51,16 @@ export class Instances {
   readonly #visitors: Visitors;
   readonly #copies: PlotCopies;
   readonly #floors: Floors;
+  readonly #seats: Seats;
 
   constructor(
     plots: PlotRegister,
     stays: Stays,
     visitors: Visitors,
-    { copies, floors }: { copies: PlotCopies; floors: Floors },
+    { copies, floors, seats }: { copies: PlotCopies; floors: Floors; seats: Seats },
   ) {
     this.#floors = floors;
+    this.#seats = seats;
     this.#copies = copies;
     this.#plots = plots;
     this.#stays = stays;
@@ -143,12 +146,12 @@ export class Instances {
   }
 
   /** Does one slice of the work that is due. */
-  advance(moment: Moment, onClosing?: () => void): void {
+  advance(moment: Moment, onClosing?: (id: number) => void): void {
     const { nowMs } = moment;
     for (let room = SLICE_MAX; room > 0; room--) {
       const row = this.#plots.rows.first('dueAtMs');
       if (row === undefined || (row.dueAtMs ?? Infinity) > nowMs) return;
-      if (row.isClosing) onClosing?.();
+      if (row.isClosing) onClosing?.(row.id);
       if (!row.isClosing) this.review(row.id, nowMs);
       else if (!row.isInstance || this.#copies.serves(row.plot)) room -= this.#clear(row, room, moment);
       else this.#plots.rows.update(row.id, { dueAtMs: null });
@@ -158,10 +161,7 @@ export class Instances {
   /** A player in an instance keeps open the channel that they go back to. */
   #hasPlayers(id: number): boolean {
     const { players } = this.#visitors;
-    if (!this.#plots.hasChannels || this.#plots.withId(id)?.isChannel !== true)
-      return this.#stays.playersIn(id).some((player) => players.has(player));
-    for (const { player } of players) if (this.#stays.rows.get(player)?.map === id) return true;
-    return false;
+    return this.#seats.takenOn(id) > 0 || this.#stays.playersIn(id).some((player) => players.has(player));
   }
 
   /** After an outage, a floor waits for the news of floors in other zones. */

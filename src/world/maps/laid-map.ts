@@ -26,9 +26,9 @@ export class LaidMap implements OpenMap {
   readonly blueprint: Blueprint;
   readonly name: string;
   readonly isInstance: boolean;
-  /** A channel has the row of an instance, but rules and players take it for an ordinary map. */
-  readonly isChannel: boolean;
-  /** Whether the map has channels, and is none of them. */
+  /** Each channel but the first has the row of an instance. Rules and players take it for an ordinary map. */
+  readonly isFurtherChannel: boolean;
+  /** An original has neither players nor things. Its places stand for the same spot of any channel. */
   readonly isOriginal: boolean;
   /** How many players fill a channel. Only an original and its channels have it. */
   readonly channelSize: number | undefined;
@@ -46,7 +46,7 @@ export class LaidMap implements OpenMap {
   #doorCommits = -1;
 
   constructor(
-    { id, plot, isInstance }: Pick<LaidMap, 'id' | 'plot' | 'isInstance'>,
+    { id, plot, isInstance, isOriginal }: Pick<LaidMap, 'id' | 'plot' | 'isInstance' | 'isOriginal'>,
     blueprint: Blueprint,
     atlas: Atlas,
     { placed: rows, layers }: { readonly placed: PlacedRows; readonly layers: RegionLayers },
@@ -58,9 +58,9 @@ export class LaidMap implements OpenMap {
     this.blueprint = blueprint;
     this.name = blueprint.name;
     this.isInstance = blueprint.isInstanced;
-    this.isChannel = isInstance && !blueprint.isInstanced;
+    this.isFurtherChannel = isInstance && !blueprint.isInstanced;
     this.channelSize = atlas.channels?.get(blueprint.name);
-    this.isOriginal = this.channelSize !== undefined && !isInstance;
+    this.isOriginal = isOriginal;
     this.hash = blueprint.hash;
     this.metresPerTile = atlas.metresPerTile;
     this.layers = layers.over({ id, plot, blueprint });

@@ -78,12 +78,6 @@ function mapFault(name: string, isInstanced: boolean, before: Atlas, after: Atla
       `To send all players to one channel, write channels: { ${heir.name}: ${CHANNEL_SIZE_MAX} } in tilemaps()`
     );
   }
-  if (before.blueprints.has(name) && before.channels?.has(name) !== true && after.channels?.has(heir.name) === true) {
-    return (
-      `the map "${name}" can't gain channels, because no player could reach its rows any more. ` +
-      `To delete them, give the map a new name, and add removed: ['${name}'] to the options of tilemaps()`
-    );
-  }
   if (heir.name === name || !before.blueprints.has(heir.name) || before.renamed.get(name) === heir.name)
     return undefined;
   return `the map "${name}" can't be renamed to "${heir.name}", because the world has both: choose another name`;

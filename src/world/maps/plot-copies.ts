@@ -46,7 +46,7 @@ export type PlotNews =
   | { readonly kind: 'told'; readonly rows: readonly Pick<PlotRow, 'id' | 'edition' | 'told'>[] }
   /** A zone of a world with channels needs reservations among its own plots. */
   | { readonly kind: 'wants'; readonly log: number }
-  | { readonly kind: 'reserved'; readonly rows: readonly Reservation[] };
+  | { readonly kind: 'reserved' | 'returned'; readonly rows: readonly Reservation[] };
 
 export class PlotCopies {
   /** The region's own log lists the reservations of all zones, and a zone its own. */
@@ -93,7 +93,7 @@ export class PlotCopies {
     if (!this.logsWithPlots().includes(log)) return undefined;
     const free =
       this.link?.number === this.link?.region
-        ? this.#freeAfter(this.#plots.totals.get(FIRST_TOTALS.key)?.lastId ?? 0)
+        ? this.#freeAfter((this.#plots.totals.get(FIRST_TOTALS.key)?.lastId ?? 0) * STRIDE)
         : Array.from(this.reserved, ({ plot }) => plot).values();
     return free.find((plot) => this.logOf(plot) === log);
   }
@@ -128,8 +128,12 @@ export class PlotCopies {
   /** Returns `undefined` if this log has no plot left. If it can, it takes a plot in the same log as the plot `beside`. */
   addInstance(blueprint: Blueprint, nowMs: number, beside?: number): PlotRow | undefined {
     const { link } = this;
-    if (link === undefined)
-      return this.#plots.addInstance(blueprint, nowMs, this.#freeBeside(beside, this.#plots.lastId));
+    if (link === undefined) {
+      const { lastId, hasChannels } = this.#plots;
+      // A split takes whole tiles, so it can divide only channels that are scattered.
+      const [scattered] = hasChannels ? this.#freeAfter(lastId * STRIDE) : [];
+      return this.#plots.addInstance(blueprint, nowMs, this.#freeBeside(beside, lastId) ?? scattered);
+    }
     const near =
       beside ?? (this.#plots.hasChannels && blueprint.isInstanced ? this.freePlotIn(link.number) : undefined);
     const free = link.number === link.region ? this.#nextFree(near, this.#logInTurn()) : this.#nextReserved(near);
@@ -144,10 +148,18 @@ export class PlotCopies {
     this.#reserve(log, RESERVED_PER_ZONE - held, () => this.#nextFor(log, beside));
   }
 
-  /** A zone takes what its region has reserved for it. */
+  /** A zone takes what its region has reserved for it. With channels, its own plots replace those of other logs. */
   take(rows: readonly Reservation[]): void {
     this.#plots.totals.put(FIRST_TOTALS);
     for (const row of rows) this.reserved.put(row);
+    const surplus = this.#plots.hasChannels ? Math.max(0, this.reserved.size - RESERVED_PER_ZONE) : 0;
+    const returned = [...this.reserved].filter(({ plot }) => !this.serves(plot)).slice(0, surplus);
+    this.release(returned);
+    if (returned.length > 0) this.tell({ kind: 'returned', rows: returned });
+  }
+
+  release(rows: readonly Reservation[]): void {
+    for (const { plot, id } of rows) if (this.reserved.get(plot)?.id === id) this.reserved.delete(plot);
   }
 
   #reserve(log: number, max: number, next: () => Free | undefined): void {

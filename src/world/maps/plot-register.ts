@@ -33,7 +33,7 @@ const plotColumns = {
   id: count,
   plot: count,
   name,
-  /** The name by which `maps.get` finds it. Instances and removed maps have none. */
+  /** The name by which `maps.get` finds it. Instances, originals and removed maps have none. */
   listedAs: nullable(name),
   isInstance: boolean(),
   /** A closing map has sent its players away, and its rows are being deleted. */
@@ -57,6 +57,12 @@ export type PlotRow = RowOf<typeof plotColumns>;
 const totalColumns = { key: count, code: name, lastId: count, lastPlot: count, stamp: count, settled: count };
 type Totals = RowOf<typeof totalColumns>;
 const NO_TOTALS: Totals = { key: 0, code: '', lastId: 0, lastPlot: PLOT_COUNT - 1, stamp: 0, settled: 0 };
+/**
+ * Maps count in row 0 of the totals, and zones in row 1. Each further row is a mark. `sweep` says that channels have
+ * work to do, and the others say that the saved state has that table.
+ */
+const MARKS = { floors: 2, impulses: 3, seats: 4, sweep: 5 };
+type Mark = keyof typeof MARKS;
 
 /** What one version of a world's code says about maps. */
 export interface MapsCode {
@@ -114,8 +120,21 @@ export class PlotRegister {
     return map;
   }
 
+  /** For a map with channels, it returns the first. */
   named(listedAs: string): LaidMap | undefined {
-    return this.#lay(this.#listed(listedAs) ?? this.#coming().find((row) => row.name === listedAs));
+    return this.#lay(this.#listed(listedAs) ?? this.#coming().find((row) => row.listedAs === listedAs));
+  }
+
+  /** Returns `undefined` for a map without channels. */
+  originalOf(mapName: string): LaidMap | undefined {
+    if (this.#code.atlas.channels?.has(mapName) !== true) return undefined;
+    return this.#lay(this.#originalIn([...this.rows.by('isInstance', false), ...this.#coming()], mapName));
+  }
+
+  firstChannelOf(map: LaidMap): LaidMap {
+    const first = this.named(map.name);
+    invariant(first !== undefined, 'a map with channels has a first one');
+    return first;
   }
 
   /** Also finds a map that is closing. */
@@ -136,7 +155,7 @@ export class PlotRegister {
 
   allOpen(): readonly LaidMap[] {
     const rows = [...this.rows.by('isInstance', false), ...this.#coming(), ...this.rows.by('isInstance', true)];
-    return rows.flatMap((row) => (row.isClosing ? [] : (this.#lay(row) ?? [])));
+    return rows.flatMap((row) => (row.isClosing || isOriginal(row) ? [] : (this.#lay(row) ?? [])));
   }
 
   get hasChannels(): boolean {
@@ -146,7 +165,20 @@ export class PlotRegister {
   /** Lists a map's open channels, the oldest first. */
   channelsOf(mapName: string): readonly LaidMap[] {
     const rows = this.rows.by('isInstance', true).filter((row) => this.#blueprintOf(row)?.name === mapName);
-    return rows.flatMap(({ id }) => this.open(id) ?? []).sort((one, other) => one.id - other.id);
+    const further = rows.flatMap(({ id }) => this.open(id) ?? []).sort((one, other) => one.id - other.id);
+    return [this.named(mapName) ?? [], further].flat();
+  }
+
+  isMarked(mark: Mark): boolean {
+    return this.totals.has(MARKS[mark]);
+  }
+
+  mark(mark: Mark): void {
+    this.totals.put({ ...NO_TOTALS, key: MARKS[mark], lastPlot: 0 });
+  }
+
+  unmark(mark: Mark): void {
+    this.totals.delete(MARKS[mark]);
   }
 
   /** Returns the stamp of the closing or the removal of a map, or else 0. */
@@ -172,7 +204,7 @@ export class PlotRegister {
       }
       const { hash, edition } = blueprint;
       const told = edition === row.edition ? row.told : [];
-      this.rows.update(row.id, { ...namesOf(blueprint, row.isInstance), hash, edition, told, opensAtMs });
+      this.rows.update(row.id, { ...namesOf(blueprint, row.listedAs !== null), hash, edition, told, opensAtMs });
     }
     for (const row of coming) this.rows.insert({ ...row, opensAtMs });
     const lastId = this.#totals.lastId + coming.length;
@@ -197,7 +229,7 @@ export class PlotRegister {
   addCopy(copied: PlotRow, nowMs: number): void {
     const blueprint = copied.isClosing ? undefined : this.#blueprintOf(copied);
     const own = blueprint && {
-      ...namesOf(blueprint, copied.isInstance),
+      ...namesOf(blueprint, copied.listedAs !== null),
       hash: blueprint.hash,
       edition: blueprint.edition,
     };
@@ -270,13 +302,22 @@ export class PlotRegister {
     if (this.isSettled) return [];
     const rows: PlotRow[] = [];
     const next = { usual: 0, large: PLOT_COUNT };
-    for (const blueprint of this.#code.atlas.blueprints.values()) {
-      if (blueprint.isInstanced || this.#listed(blueprint.name) !== undefined) continue;
+    const add = (blueprint: Blueprint, listedAs: string | null): void => {
       const size = blueprint.isLarge === true ? 'large' : 'usual';
       while (this.rows.count('plot', next[size]) > 0) next[size] += 1;
-      rows.push(newRow(blueprint, this.#totals.lastId + rows.length + 1, next[size]++));
-    }
+      rows.push({ ...newRow(blueprint, this.#totals.lastId + rows.length + 1, next[size]++), listedAs });
+    };
+    const { blueprints, channels } = this.#code.atlas;
+    for (const [mapName, blueprint] of blueprints)
+      if (!blueprint.isInstanced && this.#listed(mapName) === undefined) add(blueprint, mapName);
+    for (const [mapName, blueprint] of blueprints)
+      if (channels?.has(mapName) === true && !this.#originalIn(this.rows.by('isInstance', false), mapName))
+        add(blueprint, null);
     return rows;
+  }
+
+  #originalIn(rows: readonly PlotRow[], mapName: string): PlotRow | undefined {
+    return rows.find((row) => isOriginal(row) && this.#blueprintOf(row)?.name === mapName);
   }
 
   #blueprintOf(row: PlotRow): Blueprint | undefined {
@@ -291,14 +332,18 @@ export class PlotRegister {
     const known = this.#laid.get(row.plot);
     // After a rollback, another instance may have the same ID and plot.
     if (known?.id === row.id && known.blueprint === blueprint) return known;
-    const laid = new LaidMap(row, blueprint, this.#code.atlas, this);
+    const laid = new LaidMap({ ...row, isOriginal: isOriginal(row) }, blueprint, this.#code.atlas, this);
     this.#laid.set(row.plot, laid);
     return laid;
   }
 }
 
-function namesOf({ name: mapName }: Blueprint, isInstance: boolean): Pick<PlotRow, 'name' | 'listedAs'> {
-  return { name: mapName, listedAs: isInstance ? null : mapName };
+function isOriginal({ listedAs, isInstance, isClosing }: PlotRow): boolean {
+  return listedAs === null && !isInstance && !isClosing;
+}
+
+function namesOf({ name: mapName }: Blueprint, isListed: boolean): Pick<PlotRow, 'name' | 'listedAs'> {
+  return { name: mapName, listedAs: isListed ? mapName : null };
 }
 
 function newRow(blueprint: Blueprint, id: number, plot: number, isInstance = blueprint.isInstanced): PlotRow {
@@ -306,7 +351,7 @@ function newRow(blueprint: Blueprint, id: number, plot: number, isInstance = blu
   return {
     id,
     plot,
-    ...namesOf(blueprint, isInstance),
+    ...namesOf(blueprint, !isInstance),
     isInstance,
     isClosing: false,
     hash,

@@ -12,6 +12,7 @@ import { type PlotNews, ZONED_IDS } from './plot-copies.ts';
 import { isPlotIn } from '../terrain/plot-grid.ts';
 import type { PlotRow } from './plot-register.ts';
 import type { Plots } from './plots.ts';
+import { SEATS, seatsPlan } from './seats.ts';
 import { type StayRow, STAYS, staysPlan } from './stays.ts';
 
 const copying: Copying<Plots> = {
@@ -26,7 +27,8 @@ const copying: Copying<Plots> = {
     plots.copies.link = link;
     takeNews(plots, JSON.parse(news) as PlotNews, link);
   },
-  seals({ copies, register }, tile, link) {
+  seals({ copies, register, channels }, tile, link) {
+    channels?.sweepSoon();
     copies.link = link;
     const moving = [...register.rows].filter(({ plot }) => isPlotIn(plot, tile));
     const rows = moving.map(({ id, edition, told }) => ({ id, edition, told }));
@@ -46,7 +48,8 @@ export class PlotZoning extends TableZoning<Plots> {
   readonly copying: Copying<Plots> = copying;
 
   constructor() {
-    super([playerTable(STAYS, staysPlan), playerTable(IMPULSES, impulsesPlan)]);
+    // A seat arrives before its stay, which then checks it.
+    super([playerTable(SEATS, seatsPlan), playerTable(STAYS, staysPlan), playerTable(IMPULSES, impulsesPlan)]);
   }
 
   override take(plots: Plots, partition: Partition): readonly CarriedRow[] {
@@ -62,6 +65,12 @@ export class PlotZoning extends TableZoning<Plots> {
       return super.put(plots, carried);
     }
     const { register } = plots;
+    if (carried.table === SEATS) {
+      register.mark('seats');
+      // A publish counts a visitor whose other rows are still under way.
+      plots.seats.rows.delete(Number(carried.key));
+      return super.put(plots, carried);
+    }
     const stay = decodeCarried(carried.bytes)?.row ?? {};
     const map = Number(stay['map']);
     // Otherwise this log would take the map for removed, and send the player to the start.
@@ -70,7 +79,7 @@ export class PlotZoning extends TableZoning<Plots> {
       return `player ${carried.key} is on a map that this log's code lacks`;
     reviewSoon(plots, { map, instance: Number(stay['instance']) });
     const fault = super.put(plots, carried);
-    if (plots.channels?.lacksSeat(Number(stay['player'])) === true) plots.channels.sweepSoon();
+    if (fault === undefined) plots.channels?.recount(Number(carried.key));
     return fault;
   }
 }
@@ -79,7 +88,7 @@ export class PlotZoning extends TableZoning<Plots> {
 function reviewSoon({ register }: Plots, stay: Pick<StayRow, 'map' | 'instance'> | undefined): void {
   const { map = 0, instance = 0 } = stay ?? {};
   if (register.rows.get(instance)?.isClosing === false) register.rows.update(instance, { dueAtMs: 0 });
-  if (register.hasChannels && register.open(map)?.isChannel === true) register.rows.update(map, { dueAtMs: 0 });
+  if (register.hasChannels && register.open(map)?.isFurtherChannel === true) register.rows.update(map, { dueAtMs: 0 });
 }
 
 function takeNews(plots: Plots, news: PlotNews, moment: Moment): void {
@@ -98,7 +107,7 @@ function takeNews(plots: Plots, news: PlotNews, moment: Moment): void {
     case 'visited':
       return instances.noteVisit(news.first, nowMs);
     case 'freed':
-      plots.channels?.sweepSoon();
+      plots.channels?.closes(news.id);
       return instances.forget(news.id, moment);
     case 'told':
       for (const { id, edition, told } of news.rows)
@@ -108,6 +117,8 @@ function takeNews(plots: Plots, news: PlotNews, moment: Moment): void {
       return copies.reserveOwn(news.log);
     case 'reserved':
       return copies.take(news.rows);
+    case 'returned':
+      return copies.release(news.rows);
   }
 }
 

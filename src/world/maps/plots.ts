@@ -12,16 +12,18 @@ import type { Visitors } from '../visits/region-visits.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneGuard } from '../partitions/zoning.ts';
+import { seatingOf } from './channel-choice.ts';
 import { Channels } from './channels.ts';
 import { Floors } from './floors.ts';
 import { Impulses } from './impulses.ts';
-import { Instances, momentOf } from './instances.ts';
+import { Instances } from './instances.ts';
 import { allJoinedPlots } from './joined-maps.ts';
 import type { LaidMap } from './laid-map.ts';
 import type { PlotsFeature } from './maps-change.ts';
 import { PlotCopies } from './plot-copies.ts';
 import { type MapsCode, PlotRegister } from './plot-register.ts';
 import type { ResetRows } from '../terrain/reset-rows.ts';
+import { Seats } from './seats.ts';
 import { type LaidStay, Stays } from './stays.ts';
 import { type ChunkChanges, MAPS_ORIGIN, PLOTS, type Terrain } from '../terrain/terrain.ts';
 
@@ -40,6 +42,7 @@ export class Plots implements Terrain {
   readonly instances: Instances;
   /** A world without the option lacks it. */
   readonly channels: Channels | undefined;
+  readonly seats: Seats;
   readonly copies: PlotCopies;
   readonly floors: Floors;
   readonly impulses: Impulses;
@@ -57,6 +60,7 @@ export class Plots implements Terrain {
     this.copies = new PlotCopies(this.register, this.undoLog);
     this.floors = new Floors(this.register, this.undoLog);
     this.impulses = new Impulses(this.register, this.undoLog);
+    this.seats = new Seats(this.register, this.undoLog);
     this.hasDashes = maps.atlas.hasDashes === true;
     this.instances = new Instances(this.register, this.stays, visitors, this);
     this.channels = this.register.hasChannels ? new Channels(this, visitors) : undefined;
@@ -67,6 +71,7 @@ export class Plots implements Terrain {
       this.copies.reserved,
       this.floors.rows,
       this.impulses.rows,
+      this.seats.rows,
     ];
     this.tables = tables as readonly unknown[] as readonly Table[];
   }
@@ -84,7 +89,7 @@ export class Plots implements Terrain {
   sendsOn(player: number, context: EntryContext): boolean {
     if (this.channels === undefined) return false;
     this.copies.link = zoneHooksOf(context)?.link;
-    return this.channels.sendsOn(player, momentOf(context));
+    return this.channels.sendsOn(player, seatingOf(context));
   }
 
   stayOf(player: number): LaidStay {

@@ -1,6 +1,6 @@
 // Saves and loads the tables of `$plots`.
 //
-// A region leaves out the reservations of zones, the floors and the impulses until it has any. The first table says so.
+// A region leaves out the reservations of zones, floors, impulses and seats until it has any. The first table says so.
 import type { Feature, NeededStates } from '../core/feature.ts';
 import { ofTables, type TablesState } from '../tables/of-tables.ts';
 import type { Plots } from './plots.ts';
@@ -28,7 +28,8 @@ function tablesInUse(plots: Plots): TablesState {
   return { undoLog: plots.undoLog, tables: plots.tables.filter((table) => isInUse(plots, table)) };
 }
 
-function isInUse({ copies, floors, impulses }: Plots, table: unknown): boolean {
+function isInUse({ register, copies, floors, impulses, seats }: Plots, table: unknown): boolean {
   if (table === impulses.rows) return impulses.isInUse;
-  return table === copies.reserved ? copies.isInUse : table !== floors.rows || floors.isInUse;
+  if (table === seats.rows) return register.isMarked('seats');
+  return table === copies.reserved ? copies.isInUse : table !== floors.rows || register.isMarked('floors');
 }

@@ -6,7 +6,6 @@
 // 2. `moves` never falls, and rises with each move, closing or removal. After new tiles, the primary decides who moves.
 // 3. A saved place never undoes a move, and never changes the map.
 import type { LatLon } from '../../base/earth.ts';
-import { invariant } from '../../base/errors.ts';
 import { integer, nullable } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Plan, RowOf } from '../tables/plan.ts';
@@ -26,7 +25,7 @@ const coordinate = integer(-1_800_000_000, 1_800_000_000);
 
 const columns = {
   player: count,
-  /** The map that the player is on, or goes back to. For a channel, the place lies on its original, which outlasts it. */
+  /** The map that the player is on, or goes back to. For a channel, the place lies on the first, which outlasts it. */
   map: count,
   lat: coordinate,
   lon: coordinate,
@@ -35,7 +34,7 @@ const columns = {
   instanceLat: coordinate,
   instanceLon: coordinate,
   moves: count,
-  /** The `moves` before the player entered the instance, if the entry didn't know where they stood. See also `isSent`. */
+  /** The `moves` before the player entered the instance, if the entry didn't know where they stood. */
   movesBefore: nullable(count),
   /** In millimetres per second. It's `null` while the world's speed applies. */
   speed: nullable(count),
@@ -98,31 +97,23 @@ export class Stays {
     return map.isGround(place) ? place : map.spawn;
   }
 
-  /** As `wayBack`, with the map. The place may be walled up. A closed channel gives way to its original. */
+  /** As `wayBack`, with the map. The place may be walled up. A closed channel gives way to the first. */
   outside(player: number): Pick<LaidStay, 'map' | 'place'> {
     const plots = this.#plots;
     const row = this.rows.get(player);
-    const map = row && (plots.open(row.map) ?? this.#originalAt(row));
+    const map = row && (plots.open(row.map) ?? this.#firstChannelAt(row));
     if (row === undefined || map === undefined) return { map: plots.start, place: plots.start.spawn };
     const place = { lat: row.lat, lon: row.lon };
-    return { map, place: map.isChannel ? map.sameSpot(this.#originalOf(map), place) : place };
+    return { map, place: map.isFurtherChannel ? map.sameSpot(plots.firstChannelOf(map), place) : place };
   }
 
-  /** Puts a player on another channel. A player in an instance stays there, and goes back to that channel. */
-  seat(player: number, to: Pick<LaidStay, 'map' | 'place'>): void {
-    if (this.of(player).map.isInstance) this.rows.update(player, { map: to.map.id, ...this.#stored(to) });
+  /** Puts a player on the same spot of this channel. A player in an instance stays there, and goes back to the channel. */
+  seat(player: number, channel: LaidMap): void {
+    const [stay, { map, place }] = [this.of(player), this.outside(player)];
+    const to = { map: channel, place: channel.sameSpot(map, place) };
+    if (stay.map.isInstance) this.rows.update(player, { map: channel.id, ...this.#stored(to) });
+    else if (map === channel) this.#write(player, stay);
     else this.move(player, to, undefined);
-  }
-
-  /** Returns whether a log has put the player on a channel without knowing if it has room. */
-  isSent(player: number): boolean {
-    const row = this.rows.get(player);
-    return row?.instance === 0 && row.movesBefore !== null;
-  }
-
-  /** Outside instances, `movesBefore` is free to hold this mark. */
-  markSent(player: number, isSent: boolean): void {
-    if (this.isSent(player) !== isSent) this.rows.update(player, { movesBefore: isSent ? 0 : null });
   }
 
   /** The place must be on the ground of an open map. `from` is where the player stands, if the entry knows that. */
@@ -172,19 +163,13 @@ export class Stays {
     if (map?.isGround({ lat, lon }) === true) this.rows.update(player, this.#stored({ map, place: { lat, lon } }));
   }
 
-  #originalAt(place: LatLon): LaidMap | undefined {
+  #firstChannelAt(place: LatLon): LaidMap | undefined {
     const map = this.#plots.hasChannels ? this.#plots.at(place) : undefined;
     return map?.channelSize === undefined ? undefined : this.#plots.open(map.id);
   }
 
-  #originalOf({ name }: LaidMap): LaidMap {
-    const original = this.#plots.named(name);
-    invariant(original !== undefined, 'an open channel has an original');
-    return original;
-  }
-
   #stored({ map, place }: Pick<LaidStay, 'map' | 'place'>): LatLon {
-    return map.isChannel ? this.#originalOf(map).sameSpot(map, place) : place;
+    return map.isFurtherChannel ? this.#plots.firstChannelOf(map).sameSpot(map, place) : place;
   }
 
   #write(player: number, { map, place, moves }: Omit<LaidStay, 'speed'>): void {

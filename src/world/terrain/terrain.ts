@@ -21,8 +21,8 @@ export interface OpenMap {
   readonly id: number;
   readonly name: string;
   readonly isInstance: boolean;
-  /** A channel lies on a plot for instances, and closes like one. */
-  readonly isChannel?: boolean;
+  /** Each channel but the first lies on a plot for instances, and closes like one. */
+  readonly isFurtherChannel?: boolean;
   /** Names the grid. It changes when a publish changes the tiles. */
   readonly hash: string;
   readonly metresPerTile: number;

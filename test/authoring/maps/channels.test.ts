@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, layer, reject, t, table, takes, tilemaps, world } from 'bluemarble';
+import { parties } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
 
 const objects = [
@@ -17,6 +18,7 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
     maps,
     doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }).zonedBy('place'),
     marks: table({ id: t.id, place: t.place }),
+    homes: table({ player: t.player.key, place: t.place }).zonedBy('player'),
     greetings: table({ player: t.player.key, map: t.int }),
   })
     .joined(({ maps: all, doors, greetings, player }) => {
@@ -34,7 +36,30 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
       log: ({ marks, standsAt }) =>
         standsAt ? Math.floor(marks.insert({ place: standsAt }).id / 2 ** 40) : reject('away'),
       greeted: (call) => call.greetings.get(call.player)?.map === call.maps.of(call.player).id,
-      isOriginal: (call) => ['town', 'meadow'].some((name) => call.maps.get(name).id === call.maps.of(call.player).id),
+      marksHere: ({ marks, standsAt }) => (standsAt ? marks.near(standsAt, 9).length : reject('away')),
+      misuse: takes(
+        { how: t.word('insert', 'put', 'update', 'near', 'isNear', 'distance', 'walk') },
+        (call, { how }) => {
+          const [place, own] = [call.maps.get('town').spawn, call.maps.of(call.player).spawn];
+          const uses = {
+            insert: () => call.marks.insert({ place }),
+            put: () => call.doors.put({ id: 1, place, isClosed: true }),
+            update: () => call.marks.update(call.marks.insert({ place: own }).id, { place }),
+            near: () => call.marks.near(place, 5),
+            isNear: () => call.isNear(place, 5),
+            distance: () => call.maps.distance(own, place),
+            walk: () => call.maps.walk(own, place, 1),
+          };
+          try {
+            return JSON.stringify(uses[how]());
+          } catch (error) {
+            return String(error);
+          }
+        },
+      ),
+      goHome({ homes, maps: all, move, player }) {
+        move(player, homes.put({ player, place: all.get('meadow').spawn }).place);
+      },
       fill(call) {
         for (let count = 0; count < 500; count++) call.maps.open('vault');
       },
@@ -47,7 +72,7 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
       }),
       isOpen: takes({ map: t.int }, (call, { map }) => call.maps.object(map * 2 ** 20 + 1) !== undefined),
     });
-  return world({ field }, { apiLevel, topology: 'small', stock: [] });
+  return world({ field }, { apiLevel, topology: 'small', stock: [parties({ max: 4 })] });
 }
 
 const maps = tilemaps(
@@ -143,16 +168,96 @@ test('without a free plot, a map takes players beyond its size', async () => {
   assert.deepEqual([ann.position.map?.name, seating(all)], ['meadow', [0, 0, 0]]);
 });
 
-test('a stored map gains no channels, which would hide its rows, but a new map may replace it', async () => {
-  const game = await start(mapsWith({}));
-  const all = await crowd(game);
-  await assert.rejects(game.publish(worldOn(maps)), /"town" can't gain channels/);
-  const options = { start: 'city', instanced: ['vault'], channels: { city: 2 } } as const;
-  const cityWith = (more: object) => worldOn(tilemaps({ city: town, meadow, vault }, { ...options, ...more }));
-  await assert.rejects(game.publish(cityWith({ formerly: { city: 'town' } })), /"town" can't gain channels/);
-  await game.publish(cityWith({ removed: ['town'] }));
+for (const where of ['its region', 'a zone']) {
+  test(`a stored map in ${where} becomes the first channel, and keeps its players and rows for good`, async () => {
+    const game = await start(mapsWith({}));
+    if (where === 'a zone') await game.split('eu', { map: 'town' });
+    const all = await crowd(game);
+    const stored = idOf(all[0]);
+    await all[0].field.unlock().orThrow();
+    await logsOf(all);
+    await game.publish(worldOn(maps));
+    const dee = await enter(game, 'dee');
+    assert.deepEqual(
+      [all.map(idOf), seating([...all, dee])],
+      [
+        [stored, stored, stored],
+        [0, 0, 0, 1],
+      ],
+    );
+    assert.equal(await dee.field.marksHere().orThrow(), 0);
+    for (const { session } of [...all, dee]) session.close();
+    await game.pass('330 s');
+    const back = await enter(game, 'ann');
+    assert.deepEqual([idOf(back), await back.field.marksHere().orThrow()], [stored, 3]);
+    assert.equal(back.position.map?.isClosed({ x: 3.5, y: 0.5 }), false);
+  });
+}
+
+test("a rule can't put a row on maps.get() of a map with channels, or measure from there, but may keep it as a target", async () => {
+  const game = await start();
+  const ann = await enter(game, 'ann');
+  for (const how of ['insert', 'put', 'update', 'near', 'isNear', 'distance', 'walk'] as const)
+    assert.match(await ann.field.misuse({ how }).orThrow(), /maps\.get\('town'\), but that map has channels/, how);
+  await ann.field.goHome().orThrow();
   await game.pass('1 s');
-  assert.deepEqual([all[0].position.map?.name, seating(all)], ['city', [0, 0, 1]]);
+  assert.equal(ann.position.map?.name, 'meadow');
+});
+
+async function formParty(leader: Player, members: readonly Player[]): Promise<void> {
+  for (const member of members) {
+    await leader.parties.invite({ player: member.session.player }).orThrow();
+    await member.parties.accept({ from: leader.session.player }).orThrow();
+  }
+}
+
+async function goInTurn(game: Game, players: readonly Player[], to: string): Promise<void> {
+  for (const { field } of players) {
+    await field.go({ to }).orThrow();
+    await game.pass('1 s');
+  }
+}
+
+test("a party member follows onto a full channel, until that is a quarter above its size, and a stranger doesn't", async () => {
+  const game = await start(mapsWith({ channels: { meadow: 4 } }));
+  const strangers = await crowd(game);
+  const [dee, eve, fay] = [await enter(game, 'dee'), await enter(game, 'eve'), await enter(game, 'fay')];
+  await formParty(dee, [eve, fay]);
+  const all = [...strangers, dee, await enter(game, 'gus'), eve, fay];
+  await goInTurn(game, all, 'meadow');
+  assert.deepEqual(seating(all), [0, 0, 0, 0, 1, 0, 1]);
+});
+
+test('a party from two zones meets on the next map, also on a full channel, and stays together afterwards', async () => {
+  const game = await start(mapsWith({ channels: { town: 4, meadow: 4 } }));
+  await game.split('eu');
+  const all = [];
+  for (let count = 0; count < 6; count++) all.push(await enter(game, `hero${count}`));
+  const logs = await logsOf(all);
+  const [leader, far] = [all[0], all[logs.findIndex((log) => log !== logs[0])]] as [Player, Player];
+  await formParty(leader, [far]);
+  const hunters = [...all.slice(0, 4), far];
+  await goInTurn(game, hunters, 'meadow');
+  assert.deepEqual(seating(hunters), [0, 0, 0, 0, 0]);
+  await Promise.all([far, leader].map(({ field }) => field.go({ to: 'town' }).orThrow()));
+  await game.pass('1 s');
+  assert.deepEqual([far.position.map?.name, seating([far, leader])], ['town', [0, 0]]);
+});
+
+test('each split takes an equal share of the players from all logs, and nobody changes channels', async () => {
+  const game = await start(mapsWith({ channels: { town: 1 } }));
+  const all = [];
+  for (let count = 0; count < 12; count++) all.push(await enter(game, `hero${count}`));
+  const ids = all.map(idOf);
+  for (const shares of [
+    [6, 6],
+    [4, 4, 4],
+    [3, 3, 3, 3],
+  ]) {
+    await game.split('eu');
+    await game.pass('1 s');
+    assert.deepEqual([sizesOf(await logsOf(all)), all.map(idOf)], [shares, ids]);
+  }
 });
 
 test('a publish may resize channels and rename their map, but not take them away', async () => {
@@ -180,16 +285,17 @@ test('zones share the newcomers, and keep those who change maps', async () => {
   const game = await start();
   const zones = [await game.split('eu', { map: 'town' }), await game.split('eu')] as const;
   const all = [];
-  for (let count = 0; count < 12; count++) all.push(await game.player(`hero${count}`));
+  for (let count = 0; count < 14; count++) all.push(await game.player(`hero${count}`));
   for (const { position } of all) position.enter();
   await game.pass('2 s');
   const logs = await logsOf(all);
-  assert.deepEqual(sizesOf(logs), [4, 4, 4]);
-  assert.deepEqual(sizesOf(all.map(idOf)), [2, 2, 2, 2, 2, 2]);
+  // The first channel fills before the logs take turns.
+  assert.deepEqual(sizesOf(logs), [4, 4, 6]);
+  assert.deepEqual(sizesOf(all.map(idOf)), [2, 2, 2, 2, 2, 2, 2]);
   for (const { field } of all) assert.equal(await field.greeted().orThrow(), true);
   for (const { field } of all) await field.go({ to: 'meadow' }).orThrow();
   await game.pass('1 s');
-  assert.deepEqual([await logsOf(all), sizesOf(all.map(idOf))], [logs, [2, 2, 2, 2, 2, 2]]);
+  assert.deepEqual([await logsOf(all), sizesOf(all.map(idOf))], [logs, [2, 2, 2, 2, 2, 2, 2]]);
 
   const [ann, bob] = [all[0], all[logs.findIndex((log) => log !== logs[0])]] as [Player, Player];
   await ann.field.join({ friend: bob.session.player }).orThrow();
@@ -211,12 +317,11 @@ test('a zone without plots for channels hands its players on, and they return af
   await game.pass('2 s');
   assert.deepEqual(sizesOf(all.map(idOf)), [1, 2]);
   await game.split('eu', { map: 'meadow' });
-  const closing = idOf(all[0]);
+  const closing = idOf(all[2]);
   for (const { session } of all) session.close();
   await game.pass('330 s');
-  const back = await enter(game, 'ann');
+  const back = await enter(game, 'cid');
   assert.equal(await back.field.isOpen({ map: closing }).orThrow(), false);
-  assert.equal(await back.field.isOriginal().orThrow(), false);
   assert.deepEqual([back.position.map?.name, back.position.point], ['meadow', SPOT]);
 });
 
@@ -224,6 +329,7 @@ test('the twin test finds no difference, although each zone chooses its own chan
   await simulate(worldOn(maps), { seed: 1, twin: true, shards: 1 }, async (game) => {
     const all = [...(await crowd(game)), await enter(game, 'dee')];
     assert.ok(new Set(await logsOf(all)).size > 1);
+    await formParty(all[0] as Player, all.slice(1));
     for (const { field } of all) await field.go({ to: 'meadow' }).orThrow();
     for (const { field } of all) await field.descend({ lastsMs: 1_000 }).orThrow();
     await game.pass('3 s');
