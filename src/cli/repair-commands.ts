@@ -13,6 +13,7 @@ NODE is one of
   follower:GROUP      one of its followers that runs
   primary:REGION      the primary of the region: primary:eu
   replica:REGION      one of its other copies that runs; replicas:REGION all of them
+  realm:NAME          all nodes of a realm
   all                 every node
 `;
 

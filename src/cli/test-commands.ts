@@ -53,6 +53,7 @@ export function partitionCommands(program: Command): void {
       'after',
       `
 Name nodes, or use leader:GROUP, follower:GROUP, primary:REGION, replica:REGION (one) or replicas:REGION (all).
+realm:NAME means all nodes of a realm.
 \`rest\` is every node that you didn't name. Without \`rest\`, other nodes still reach everybody.
 Faults add up until \`bluemarble fault heal\` removes them.
 

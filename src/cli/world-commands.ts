@@ -62,6 +62,7 @@ interface UpOptions extends AskOptions, PageOptions {
   readonly world?: string;
   readonly defaultWorld?: string;
   readonly keepPublished?: true;
+  readonly realms?: readonly string[];
   readonly shards?: number;
   readonly acceptMissingSpends?: true;
   readonly for?: number;
@@ -118,6 +119,7 @@ export function upCommand(program: Command, script: string): void {
       [],
     )
     .addOption(new Option('--service <slot=address>').argParser(collected).default([]).hideHelp())
+    .option('--realms <names>', 'create the world with these realms: eu,asia', names)
     .option('--shards <n>', 'split the economy into this many logs', wholeNumber(1, SHARDS_MAX))
     .option('--accept-missing-spends', 'with --shards: add older ones although rules without `spends` may fail')
     .option('--accept-loss <nodes>', "give these nodes up if they can't start, with all data that only they had", names)
@@ -165,6 +167,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     checkNewFile,
     defaultFile: options.defaultWorld,
     basePort: options.port,
+    realms: options.realms,
     shards: options.shards,
     acceptsMissingSpends: options.acceptMissingSpends,
     only,

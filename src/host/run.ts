@@ -149,7 +149,10 @@ export class Run {
       get topology() {
         return now();
       },
-      base: options.isWan ? wanDelays(world.topology) : [],
+      get base() {
+        // Without realms, a node's place depends on its logs, and must not follow them.
+        return options.isWan ? wanDelays(now().realms === undefined ? world.topology : now()) : [];
+      },
       notify: (node, faults) => this.#supervisor.nodeControl(node)?.notify(faults),
     });
     const { folder } = world;

@@ -239,6 +239,8 @@ export interface UpPlanOptions extends DefaultWorldOptions {
   readonly engines?: Readonly<Record<string, string>> | undefined;
   /** How many shards the economy is to have; `undefined`: those that it has. */
   readonly shards?: number | undefined;
+  /** The realms of a new world. */
+  readonly realms?: readonly string[] | undefined;
   readonly acceptsMissingSpends?: boolean | undefined;
   /** The nodes of this machine, where the world has others; `undefined`: as before, or all. */
   readonly only?: readonly string[] | undefined;

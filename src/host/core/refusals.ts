@@ -55,7 +55,7 @@ function misplacedNode(
   return undefined;
 }
 
-export function notThere(kind: Named, name: string, known: readonly string[]): string {
+export function notThere(kind: Named | 'realm', name: string, known: readonly string[]): string {
   return `There is no ${kind} "${name}": name one of ${known.length > NAMED_MAX ? listed(known) : known.join(', ')}.`;
 }
 

@@ -9,12 +9,12 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { isLoopback } from '../../base/host.ts';
 import {
   contradictionsOf,
+  hasOutgrownFile,
   withAdditionsOf,
   withAddressesOf,
   withGatewaysOf,
   withSettingsOf,
 } from '../../services/topology/file-edits.ts';
-import { wasChanged } from '../../services/topology/growth.ts';
 import { predatesRestore, withHistory } from '../../services/topology/lineage.ts';
 import { withAllFeatures } from '../../presets/world-topology.ts';
 import { addressFaults, soundTopology, validateTopology } from '../../services/topology/topology-rules.ts';
@@ -240,7 +240,7 @@ export function asGrown(before: { folder: string; topology: Topology }, own: Own
   const by = shared(file, now).length === 0 ? 0 : basePortOf(shared(file, now)) - basePortOf(shared(now, file));
   const grown = withGatewaysOf(file, withSettingsOf(file, withAddressesOf(file, movedBy(now, by))));
   const { engines, ...rest } = grown;
-  if (wasChanged(now)) return parseTopology({ ...rest, engines: { ...engines, ...file.engines } });
+  if (hasOutgrownFile(now)) return parseTopology({ ...rest, engines: { ...engines, ...file.engines } });
   // Nothing has changed this world yet, so the file can't merely be old.
   const contradictions = contradictionsOf(own.file, file, grown);
   if (contradictions.length > 0) refuse(contradictions.join(' '));

@@ -35,6 +35,8 @@ import type { WorldFile } from './world-file.ts';
 import { missingSpendsRefusal } from '../../world/shards/older/missing-spends.ts';
 import type { TopologyName } from '../../wire/topology/topology-names.ts';
 import { wantsHomes } from '../../services/topology/homes.ts';
+import { withFirstRealms } from '../../services/changes/first-realms.ts';
+import { realmsOf } from '../../services/topology/realms.ts';
 
 export const TOPOLOGY_FILE = 'topology.json';
 export const KEY_FILE = 'world.key';
@@ -102,6 +104,8 @@ export interface WorldPlanOptions {
   readonly engines?: Readonly<Record<string, string>> | undefined;
   /** Of the economy; `undefined`: those that it has. */
   readonly shards?: number | undefined;
+  /** The realms of a new world. A stored one must have them already. */
+  readonly realms?: readonly string[] | undefined;
   /** A stored world gets further shards although rules without `spends` may fail there. */
   readonly acceptsMissingSpends?: boolean | undefined;
   /** How much of its regions' audit logs each node keeps from now on. `Infinity` means all. */
@@ -133,7 +137,8 @@ export function planWorld(o: WorldPlanOptions): World {
   if (there !== undefined) refuseEdited(there);
   const former = o.former ?? there;
   const found = former === undefined ? newWorld(o) : grownWorld(changedWorld(former, o.file), o);
-  const grown = withEngines(moved(sharded(found, o), o.basePort ?? found.basePort), o.engines);
+  const divided = withRealms(sharded(found, o), { ...o, former });
+  const grown = withEngines(moved(divided, o.basePort ?? found.basePort), o.engines);
   const world = former === undefined ? withLogsOutside(grown) : asEdited(former, grown, o);
   const fault = validateTopology(world.topology, worldFeatures(o.file?.features ?? [])).join(' ');
   if (fault !== '') throw new StartError(o.own === undefined ? ofFile(fault, o.file) : fault);
@@ -378,7 +383,7 @@ function grownWorld(former: World, { own, here }: WorldPlanOptions): World {
 
 function sharded(world: World, { shards: count, file }: WorldPlanOptions): World {
   if (count === undefined) return world;
-  if (shardsOf(world.topology).some(({ isAdded }) => isAdded)) {
+  if (world.topology.realms !== undefined || shardsOf(world.topology).some(({ isAdded }) => isAdded)) {
     // A service file may keep its --shards after `bluemarble shard add`.
     if (count <= Math.max(1, shardsOf(world.topology).length)) return world;
     throw new StartError('This world adds shards while it runs. Start it without --shards, and run `shard add`.');
@@ -390,6 +395,22 @@ function sharded(world: World, { shards: count, file }: WorldPlanOptions): World
       (why) => why,
     ),
   };
+}
+
+function withRealms(world: World, { realms: names, former, here, file }: WorldPlanOptions): World {
+  if (names === undefined) return world;
+  const { topology } = world;
+  if (former === undefined && here === undefined && topology.realms === undefined) {
+    const found = (): Topology => parseTopology(withFirstRealms(topology, names, worldFeatures(file?.features ?? [])));
+    return { ...world, topology: orRefuse(found, (why) => why) };
+  }
+  // A service file may keep its --realms after further realms were added or merged.
+  const missing = names.find((name) => realmsOf(topology).every((realm) => realm.name !== name));
+  if (missing === undefined) return world;
+  throw new StartError(
+    `This world has no realm ${missing}, and --realms only creates a new world on one machine. ` +
+      `Start it without --realms, and run \`bluemarble realm add ${missing}\`.`,
+  );
 }
 
 export function addsShards(former: World, next: World): boolean {

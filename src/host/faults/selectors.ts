@@ -2,7 +2,7 @@
 //
 // `bluemarble fault kill leader:economy` must hit whoever leads now, so the running supervisor resolves it
 // against its latest view. `all` is every node; `follower:GROUP` and `replica:REGION` are the first one
-// that is up, `replicas:REGION` all nodes that hold a copy besides the primary.
+// that is up, `replicas:REGION` all nodes that hold a copy besides the primary. `realm:NAME` is all nodes of a realm.
 import { notThere } from '../core/refusals.ts';
 import type { WorldView } from '../status/view.ts';
 
@@ -33,8 +33,17 @@ function selectOne(view: WorldView, selector: string): Selection {
   if (selector === 'all') return { kind: 'nodes', names: all };
   if (all.includes(selector)) return { kind: 'nodes', names: [selector] };
   const [role = '', whose, ...rest] = selector.split(':');
+  if (role === 'realm' && whose !== undefined && rest.length === 0) return selectRealm(view, whose);
   const isPart = whose !== undefined && rest.length === 0 && ROLES.includes(role);
   return isPart ? selectPart(view, role, whose) : unknown(notThere('node', selector, all));
+}
+
+function selectRealm({ realms }: WorldView, name: string): Selection {
+  if (realms === undefined) return unknown('This world has no further realms. To name all its nodes, write all.');
+  const known = realms.map(({ realm }) => realm);
+  const names = realms.find(({ realm }) => realm === name)?.nodes;
+  if (names === undefined) return unknown(notThere('realm', name, known));
+  return names.length === 0 ? nobody(`The realm ${name} has no nodes any more.`) : { kind: 'nodes', names };
 }
 
 /** Who leads a group or is primary of a region, and who are the others. */

@@ -4,10 +4,12 @@
 // Oregon, Frankfurt and Tokyo. Each is half the round trip in public measurements of cloud providers, rounded. A region
 // node is placed in the centre nearest to its region, by longitude. Global nodes and pure gateways have no region. They
 // are placed with a region of their site, or else spread over the centres.
+// In a world with realms, all nodes of a realm share the centre that its name starts with.
 // Players get no added latency, because they are assumed to be near their region.
 import { type LatLon, LON_TURN, normalLon } from '../../base/earth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { type DirectedFault, HEALTHY } from './network.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
 
 const DATA_CENTRES = ['na-east', 'na-west', 'eu', 'asia'] as const;
 type DataCentre = (typeof DATA_CENTRES)[number];
@@ -51,7 +53,11 @@ export function centresOf(topology: Topology): ReadonlyMap<string, LatLon> {
 }
 
 /** Assigns each node to a data centre. */
-export function placesOf({ nodes, regions }: Topology): ReadonlyMap<string, DataCentre> {
+export function placesOf({ nodes, regions, realms }: Topology): ReadonlyMap<string, DataCentre> {
+  if (realms !== undefined) {
+    const bySite = new Map(realms.map((realm, at) => [realm.site, placeOfRealm(realm, at)]));
+    return new Map(nodes.map(({ name, site = null }) => [name, bySite.get(site) ?? bySite.get(null) ?? 'eu']));
+  }
   let turn = 0;
   return new Map(
     nodes.map(({ id, name, site }) => {
@@ -63,6 +69,13 @@ export function placesOf({ nodes, regions }: Topology): ReadonlyMap<string, Data
       return [name, region === undefined ? inTurn() : placeOf(region)];
     }),
   );
+}
+
+/** Realms with other names take turns, starting in Europe. `at` is the realm's place in the list. */
+function placeOfRealm({ name }: RealmPlan, at: number): DataCentre {
+  const named = DATA_CENTRES.find((centre) => name.replace(/^us\b/, 'na').startsWith(centre));
+  const inTurn = DATA_CENTRES[(DATA_CENTRES.indexOf('eu') + at) % DATA_CENTRES.length] ?? 'eu';
+  return named ?? (/^(?:na|us)\b/.test(name) ? 'na-east' : inTurn);
 }
 
 /** Returns the data centre nearest to the middle of the region. */

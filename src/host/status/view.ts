@@ -47,6 +47,7 @@ import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import { homesIn, homeTroubles } from './homes-view.ts';
 import { hasOlderShards } from '../../services/topology/homes.ts';
 import { ordersView } from './orders-view.ts';
+import { withRealmViews } from './realm-view.ts';
 
 export type * from '../../wire/status/world-view.ts';
 
@@ -90,7 +91,7 @@ export function viewOf(
     const load = loadView(topology, plan, now.statuses);
     return { ...regionView(plan.name, home, now, before), ...placed, ...zoneView(topology, plan), ...load };
   });
-  return {
+  return withRealmViews(topology, {
     world: topology.world,
     upMs: around.upMs,
     nodes,
@@ -130,7 +131,7 @@ export function viewOf(
     crowd: around.crowd,
     holdings: holdingsTotals(now),
     ...(homes.length === 0 ? {} : { homes }),
-  };
+  });
 }
 
 /** A node that is still catching up or filling a copy can't make up for the loss of another. */

@@ -105,10 +105,11 @@ export function withAddressesOf(file: Topology, now: Topology): Topology {
   return { ...now, nodes: now.nodes.map((node) => taken(node, sameNode(file, node), ADDRESS)) };
 }
 
-/** Zones follow their regions. */
+/** Zones follow their regions, and realms follow the first one. */
 export function withSettingsOf(file: Topology, now: Topology): Topology {
+  const models = new Map(now.realms?.map(({ region }) => [region, now.realms?.[0]?.region]));
   const regionOf = ({ number, zoneOf = number }: RegionPlan): RegionPlan | undefined =>
-    file.regions.find((region) => region.number === zoneOf);
+    file.regions.find((region) => region.number === (models.get(zoneOf) ?? zoneOf));
   return {
     ...taken(now, file, OF_WORLD),
     groups: now.groups.map((group) => taken(group, sameLog(file.groups, group), OF_GROUP)),
@@ -144,6 +145,11 @@ export function withReplacementsOf(file: Topology, now: Topology): Topology {
     : withRevocationsOf(file, { ...topology, retired: all });
 }
 
+/** Whether commands or `up --realms` may have given the world nodes and logs that its file lacks. */
+export function hasOutgrownFile(world: Topology): boolean {
+  return wasChanged(world) || world.realms !== undefined;
+}
+
 /** Returns a sentence for each way in which the file, called `name`, contradicts the world. Each says what to do. */
 export function contradictionsOf(name: string, file: Topology, world: Topology): readonly string[] {
   const logs = [...world.groups, ...world.regions];
@@ -151,7 +157,7 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
   const namesIn = (topology: Topology, log: GroupPlan | RegionPlan): string =>
     (log.wanted ?? holdersOf(log)).map((id) => findNode(topology, id)?.name).join();
   // Commands may have made these differences, and the advice must not undo their work.
-  const mayBeOld = wasChanged(world);
+  const mayBeOld = hasOutgrownFile(world);
   const toApply = (command: string): string =>
     `${mayBeOld ? "That's fine if the file is only old. Otherwise" : 'To apply the file,'} run \`bluemarble ${command}\`.`;
   const namesDrained = (log: GroupPlan | RegionPlan): boolean =>

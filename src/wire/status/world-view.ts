@@ -7,6 +7,7 @@ import type { ArchivedStatus, InstanceCount, LoadStage, NodeStatus, OutcomeCount
 import type { Hang } from './hangs.ts';
 import type { HomesStanding } from '../economy/homes.ts';
 import type { RefusedOrders } from './order-counts.ts';
+import type { RealmPlan } from '../topology/realms.ts';
 
 /**
  * `silent`: the process is there and does not answer. `restarting`: it ended by itself and is started
@@ -173,6 +174,27 @@ export interface WorldView {
   readonly holdings: HoldingsTotals | undefined;
   /** Only an economy with homes has it. */
   readonly homes?: readonly HomeView[];
+  /** It's absent while the world is one realm. */
+  readonly realms?: readonly RealmView[];
+}
+
+/** Sums one realm up. The view's other lists have the details of its nodes and logs. */
+export interface RealmView extends Pick<RealmPlan, 'state' | 'playersMax'> {
+  readonly realm: string;
+  /** The realm that gets its players. It's absent unless the realm is merging or merged. */
+  readonly into?: string;
+  /** How many players stand on its maps. */
+  readonly players: number;
+  /** The share of a core that its busiest primary uses, from 0 to 1. */
+  readonly load: number;
+  readonly region: string;
+  /** The zones that are in use. */
+  readonly zones: readonly string[];
+  /** Its players' shards, and the group that appoints its primaries if it has its own. */
+  readonly groups: readonly string[];
+  readonly nodes: readonly string[];
+  /** Its logs that have no leader or primary now. */
+  readonly silentLogs: readonly string[];
 }
 
 /** The nodes with one `host`. */

@@ -1,0 +1,50 @@
+// Sums each realm of a running world up: its players, its nodes, and the logs without which nobody plays there.
+//
+// `view.ts` calls it. It's pure.
+import { findRegion } from '../../services/topology/growth.ts';
+import { shardsOf } from '../../services/topology/homes.ts';
+import { realmOfLog, realmOfSite } from '../../services/topology/realms.ts';
+import { groupOfSite } from '../../services/topology/sites.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { RealmView, WorldView } from '../../wire/status/world-view.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
+
+type Logs = Pick<WorldView, 'groups' | 'regions'>;
+
+/** `realms` are those of the topology, or the only realm of a world that lists none. */
+export function realmViews(given: Topology, realms: readonly RealmPlan[], view: Logs): readonly RealmView[] {
+  const topology = { ...given, realms };
+  const nodes = Map.groupBy(topology.nodes, ({ site }) => realmOfSite(topology, site));
+  const shards = Map.groupBy(shardsOf(topology), ({ number }) => realmOfLog(topology, number));
+  const regions = Map.groupBy(view.regions, ({ region, zone }) => zone?.of ?? region);
+  const isLed = new Map(view.groups.map((each) => [each.group, each.leader !== undefined || each.mayHaveLeader]));
+  return realms.map((realm) => {
+    const { name, state, into, playersMax, site } = realm;
+    const region = findRegion(topology, realm.region)?.name ?? '';
+    const logs = (regions.get(region) ?? []).filter(({ zone }) => zone?.isSpare !== true);
+    const homes = (shards.get(realm) ?? []).filter(({ number }) => number === (realm.shard ?? number));
+    const witnesses = site === null ? [] : (groupOfSite(topology, site) ?? []);
+    const groups = homes.concat(witnesses).map((plan) => plan.name);
+    return {
+      realm: name,
+      state,
+      ...(into !== null && { into }),
+      players: logs.reduce((sum, { players }) => sum + players, 0),
+      playersMax,
+      load: Math.max(0, ...logs.map(({ load = 0 }) => load)),
+      region,
+      zones: logs.flatMap((log) => (log.zone === undefined ? [] : log.region)),
+      groups,
+      nodes: (nodes.get(realm) ?? []).map((node) => node.name),
+      silentLogs: [
+        ...logs.flatMap((log) => (log.isAnswering ? [] : log.region)),
+        ...groups.filter((group) => isLed.get(group) !== true),
+      ],
+    };
+  });
+}
+
+/** A world that is one realm shows none. */
+export function withRealmViews(topology: Topology, view: WorldView): WorldView {
+  return topology.realms === undefined ? view : { ...view, realms: realmViews(topology, topology.realms, view) };
+}
