@@ -111,7 +111,7 @@ export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable
     ...staff.rules,
     removed,
     ...timedWork(o),
-    ...(guarantee === 'linearizable' ? { slots: tableSlots(name, tables.authored, removed) } : {}),
+    ...(guarantee === 'linearizable' ? { slots: tableSlots(o, tables, removed) } : {}),
     due: ({ due: rows }) => rows.nextMs,
     [isIdle]: () => true,
     ...sightHooks(name, plan, entryEnd.after),

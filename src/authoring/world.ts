@@ -46,6 +46,7 @@ import type { Assembled } from './logged-calls.ts';
 import { actingFeature } from './acting-feature.ts';
 import { BAG_STAFF } from '../wire/economy/bags.ts';
 import { kindsOf } from './core/part-kind.ts';
+import { withChangeHandler } from './changed/changed-in-realm.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -192,7 +193,7 @@ function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld
   const { names, requests, isAmongBags } = o;
   const extended = kindsOf(plan).reduce(
     (former, kind) => kind.extendPlan?.(name, former, o.features) ?? former,
-    placed,
+    withChangeHandler(name, placed),
   );
   return { name, plan: extended, names, requests, isAmongBags, routeOf: (event) => routeTo(takersOf(event), plan) };
 }

@@ -110,6 +110,8 @@ export const FIRST_LEVELS = {
   'guarded-trade': 4,
   /** Tables and event handlers may name an owner. */
   owners: 3,
+  /** Rules may have `perRealm`. A feature with owned tables records the goods that it holds in their owners' slots. */
+  'realm-lists': 4,
   /** Rows and players may be shown only to some groups. */
   audiences: 3,
   /** Rows may own goods, regions order them, rules have `move` and `try`, and kinds may be untradeable. */

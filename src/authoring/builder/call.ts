@@ -85,6 +85,7 @@ export function call<
     {
       written: run,
       perZone: shape.perZone,
+      perRealm: shape.perRealm,
       steps: shape.steps,
       costs: shape.costs,
       sees,

@@ -65,6 +65,7 @@ import type { InputOfEffect, OutcomeOfEffect } from '../effects/effect.ts';
 import type { PartKind } from '../core/part-kind.ts';
 import type { SomePart, SomeParts } from '../core/some-part.ts';
 import { capabilityKind, removedKind, tableKind } from '../core/basic-kinds.ts';
+import { allWithPerRealm, type PerRealm } from '../homes/per-realm.ts';
 
 /**
  * The functions that you pass to `.commands()` or `.queries()`, by the name of the call.
@@ -182,6 +183,7 @@ export interface Feature<
    */
   requests<More extends Calls<CommandContext<K, P>>>(
     calls: K extends 'linearizable' ? More : 'only a linearizable feature answers requests',
+    options?: PerRealm,
   ): Feature<K, P & Answering<{ [Name in keyof More]: RequestOf<More[Name]> }>, C, Q, O>;
   /**
    * Adds a rule that runs once for each reply to a request of this feature, before the player gets the answer. Use it
@@ -408,7 +410,7 @@ function inRegion(parts: SomeParts): SomeParts {
 interface Steps extends SomeFeature {
   commands(more: Runs, options?: PerZone): Steps;
   queries(more: Runs, options?: { readonly maxAgeMs?: number } & PerZone): Steps;
-  requests(more: Runs): Steps;
+  requests(more: Runs, options?: PerRealm): Steps;
   replied(from: SomeFeature, request: string, run: RepliedRun['run'], options?: PerZone): Steps;
   reported(name: string, values: Columns, run: ReportedRun['run'], options?: PerZone): Steps;
   finished(effect: string, run: FinishedRun, options?: PerZone): Steps;
@@ -466,7 +468,8 @@ function built(plan: FeaturePlan): Steps {
         ...by('player', more),
         queries: { ...queries, ...allWithPerZone(more, options) },
       }),
-    requests: (more) => built({ ...plan, requests: { ...plan.requests, ...allWithSteps(more) } }),
+    requests: (more, options) =>
+      built({ ...plan, requests: { ...plan.requests, ...allWithPerRealm(allWithSteps(more), options) } }),
     replied: (from, request, run, options) =>
       built({ ...plan, replied: [...(plan.replied ?? []), { from, request, run: withPerZone(run, options) }] }),
     reported: (name, values, run, options) =>

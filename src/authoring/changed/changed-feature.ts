@@ -19,10 +19,11 @@ import type { FeatureState } from '../core/feature-state.ts';
 import { type Described, optionsOf } from '../core/described.ts';
 import { playersPlan } from '../mirrors/copies.ts';
 import { mirroredIn } from '../mirrors/mirror-source.ts';
-import type { ChangedRun } from '../core/plan.ts';
+import { type ChangedRun, isPerRealm } from '../core/plan.ts';
 import { playerStatus } from '../players/player-status.ts';
 import { type Feed, mirrorFeed, statusFeed } from './feed.ts';
 import { SeenValues, SeenZoning } from './seen-values.ts';
+import { sendChange } from './changed-in-realm.ts';
 
 // Logs replay by these figures, so they must stay.
 const PLAYERS_PER_ENTRY_MAX = 256;
@@ -30,6 +31,7 @@ const PLAYERS_PER_ENTRY_MAX = 256;
 const AGAIN_MS = 60_000;
 
 interface Rules {
+  readonly feature: string;
   readonly runs: readonly ChangedRun[];
   readonly options: RuleOptions;
 }
@@ -40,7 +42,7 @@ export function changedFeatures(o: Described): readonly Feature[] {
   return Array.from(byFeed.values(), (runs) => {
     const { part } = runs[0] as ChangedRun;
     const options = { ...optionsOf(o, `${o.name} changed ${part}`), staysHere: true } as const;
-    return changedFeature(o, feedOf(o, part), { runs, options }) as Feature;
+    return changedFeature(o, feedOf(o, part), { feature: o.name, runs, options }) as Feature;
   });
 }
 
@@ -109,13 +111,20 @@ function runFor(state: SeenValues, rules: Rules, entry: PlayersEntry): void {
 }
 
 /** Returns `false` if another zone has a player whom the rules need. The caller then undoes them. */
-function tryRules(state: SeenValues, { runs, options }: Rules, entry: PlayersEntry, guard?: FollowedRule): boolean {
+function tryRules(
+  state: SeenValues,
+  { feature, runs, options }: Rules,
+  entry: PlayersEntry,
+  guard?: FollowedRule,
+): boolean {
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
   let isDone = false;
   noteCall(options.at, entry.player);
   try {
-    isDone = runs.every(({ run }) => runRule(state.owner, entry, options, (given) => run(given)).kind === 'done');
+    isDone = isPerRealm(runs[0]?.run)
+      ? sendChange(feature, entry.player, entry)
+      : runs.every(({ run }) => runRule(state.owner, entry, options, (given) => run(given)).kind === 'done');
   } catch (cause) {
     takeBack();
     if (guard?.wasAbsent() === true) return false;

@@ -18,6 +18,8 @@ export interface DueColumn {
   readonly formerNames?: readonly string[];
   readonly table: Table<Row>;
   readonly column: string;
+  /** Its rule runs only in the owner's home. A row that has rested elsewhere is due when it arrives. */
+  readonly isPerRealm?: boolean;
 }
 
 export interface AgainRow {
@@ -148,7 +150,7 @@ export class DueRows implements DueWork, MovingTimers {
 
   arrive(table: Table<Row>, row: Row, timers: CarriedTimers): void {
     const key = table.keyOf(row);
-    for (const [place, { names, table: own, column }] of this.#columns.entries()) {
+    for (const [place, { names, table: own, column, isPerRealm }] of this.#columns.entries()) {
       const forMs = row[column] as number | null;
       if (own !== table || forMs === null) continue;
       const atMs = timers[column];
@@ -158,7 +160,7 @@ export class DueRows implements DueWork, MovingTimers {
         if (passed.key !== key) this.postpone(passed, passed.forMs);
       }
       if (atMs !== null && this.#reached.isPast(names, forMs, key))
-        this.postpone({ at: names[0] as string, key, row, forMs }, atMs ?? forMs);
+        this.postpone({ at: names[0] as string, key, row, forMs }, isPerRealm ? forMs : (atMs ?? forMs));
     }
   }
 

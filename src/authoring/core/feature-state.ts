@@ -27,7 +27,7 @@ import {
 } from './due-rows.ts';
 import { Call } from './entry.ts';
 import type { HiddenTables } from './hidden-names.ts';
-import type { FeaturePlan, SavedTable, SavedState } from './plan.ts';
+import { type FeaturePlan, isPerRealm, type SavedTable, type SavedState } from './plan.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { lostNumbers } from '../../world/rewinds/lost-numbers.ts';
 import type { Described } from './described.ts';
@@ -72,7 +72,7 @@ export function createState(feature: Described, needed: NeededStates, o: StateOp
   const { name, plan } = feature;
   const undoLog = new UndoLog();
   const call = new Call();
-  const held = o.plans.recordsGoods ? createHeldTable(name, undoLog) : undefined;
+  const held = o.plans.recordsGoods ? createHeldTable(name, undoLog, o.plans.recordsInSlots) : undefined;
   const contexts = { parts: emptyContext(plan), reading: emptyContext(plan), beside: emptyContext(plan) };
   const { parts, reading, beside } = contexts;
   const created = o.plans.planned.map(({ part, table, plan: planned }) => {
@@ -249,12 +249,18 @@ function aliasesOf(plan: FeaturePlan, tables: readonly PlannedTable[]): HiddenTa
 /** Returns the columns of the timers that look around, or of those that don't. */
 function dueColumns(plan: FeaturePlan, tables: readonly OwnTable[], isSeeing: boolean): readonly DueColumn[] {
   const timed = plan.due.filter(({ sees, metres }) => metres === undefined && (sees !== undefined) === isSeeing);
-  return timed.map(({ at }) => {
+  return timed.map(({ at, run }) => {
     const [part = '', column = ''] = at.split('.');
     const { table, stored } = tables.find((each) => each.part === part) as OwnTable;
     const [tableWas = part, columnWas = column] = [table.formerly, table.columns[column]?.['~column'].formerly];
     const formerNames = [`${tableWas}.${columnWas}`, `${tableWas}.${column}`, `${part}.${columnWas}`];
-    return { names: columnNames(plan, { part, table }, column), formerNames, table: stored, column };
+    return {
+      names: columnNames(plan, { part, table }, column),
+      formerNames,
+      table: stored,
+      column,
+      isPerRealm: isPerRealm(run),
+    };
   });
 }
 

@@ -24,6 +24,11 @@ export interface Run extends LookOptions {
 }
 export type Runs = Readonly<Record<string, Run>>;
 
+/** Returns whether a rule has `{ perRealm: true }`. */
+export function isPerRealm(run: object | undefined): boolean {
+  return (run as { readonly perRealm?: boolean } | undefined)?.perRealm === true;
+}
+
 /** Names the callers other than players. */
 export type OutsideCaller = 'operator' | 'service';
 

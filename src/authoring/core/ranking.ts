@@ -12,7 +12,7 @@ import { compoundName, keysOf } from '../../world/tables/plan.ts';
 import { shown } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { ReadRange } from '../../world/tables/table-reader.ts';
-import type { Table } from '../../world/tables/table.ts';
+import type { ListedRows } from '../../world/partitions/realm-rows.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -61,13 +61,13 @@ export function needsRanking({ where, offset, around }: RangeOptions): boolean {
 export class Ranking {
   /** The name under which the table keeps the index. */
   readonly index: string;
-  readonly #table: Table<Row>;
+  readonly #table: ListedRows;
   readonly #path: string;
   readonly #columns: readonly string[];
   readonly #isCompound: boolean;
 
   /** `name` is that of a compound index or of an indexed column. Throws `InvalidInputError` for any other. */
-  constructor(table: Table<Row>, name: string) {
+  constructor(table: ListedRows, name: string) {
     const compound = table.plan.compound?.get(name);
     this.index = compound === undefined ? name : compoundName(compound);
     this.#table = table;

@@ -11,6 +11,8 @@ export function ranksOf(table: Table<Row>, row: Row): readonly RowRank[] {
   return [...(table.plan.compound ?? [])].flatMap(([index, columns]) => {
     // No row with `null` is in the index.
     if (columns.some((name) => row[name] === null)) return [];
+    // A shard has only a part of an index that crosses owners.
+    if (table.onUse !== undefined && (table.plan.owner ?? columns[0]) !== columns[0]) return [];
     const ranking = new Ranking(table, index);
     const among = ranking.count(Object.fromEntries(columns.slice(0, -1).map((name) => [name, row[name]])));
     const [descending, ascending] = [ranking.rank(row, { descending: true }), ranking.rank(row, {})];

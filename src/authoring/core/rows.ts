@@ -19,6 +19,7 @@ import { rowsNear } from './near-rows.ts';
 import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ranking.ts';
 import { nullKeyError } from './table.ts';
 import type { LatLon } from '../../base/earth.ts';
+import type { ListedRows } from '../../world/partitions/realm-rows.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 /** The value of the only key column, or an object with all key columns. */
@@ -40,10 +41,11 @@ export interface AccessWatch {
   /** The rule is a timer of this row. */
   startsAt(row: Row): void;
   finds(key: Key): void;
-  searches(index: string, value: unknown): void;
+  /** This and `scans` may return the rows to read in place of the table's. */
+  searches(index: string, value: unknown): ListedRows | void;
   counts(index?: string, value?: unknown): void;
   /** `how` completes a message, as in "by age". */
-  scans(how: string): void;
+  scans(how: string): ListedRows | void;
   looksAround(place: LatLon, metres: number): void;
   lists(rows: readonly Row[]): void;
   writes(values: Row): void;
@@ -81,9 +83,9 @@ export class ReadRows {
   }
 
   get count(): number {
-    this.watch?.scans('by count');
+    const rows = this.watch?.scans('by count') ?? this.table;
     this.watch?.counts();
-    return this.table.size;
+    return rows.size;
   }
 
   get(key: Key): Row | undefined {
@@ -91,54 +93,54 @@ export class ReadRows {
   }
 
   all(after?: Key, max?: number): readonly Row[] {
-    this.watch?.scans('as a whole');
-    if (after === undefined) return this.read(undefined, { max });
+    const rows = this.watch?.scans('as a whole') ?? this.table;
+    if (after === undefined) return this.read(rows, undefined, { max });
     const from = this.keyOf(after, false);
-    return this.read(undefined, { from, afterKey: from, max });
+    return this.read(rows, undefined, { from, afterKey: from, max });
   }
 
   by(column: string, value: Value, part?: PartOfRows<Row>): readonly Row[] {
     if (this.#hasDecimals) value = this.#sought(column, value);
-    this.watch?.searches(column, value);
-    if (this.table.plan.compound?.has(column) !== true) return this.listed(this.table.by(column, value, part));
+    const rows = this.watch?.searches(column, value) ?? this.table;
+    if (this.table.plan.compound?.has(column) !== true) return this.listed(rows.by(column, value, part));
     throw new InvalidInputError(`${this.table.name}.${column} is a compound index: use range('${column}', { where })`);
   }
 
   countBy(column: string, value: Value | Row): number {
     addReadSteps(STEPS_OF.read);
     if (this.#hasDecimals) value = this.#sought(column, value);
-    this.watch?.searches(column, value);
+    const rows = this.watch?.searches(column, value) ?? this.table;
     this.watch?.counts(column, value);
-    if (this.table.plan.compound?.has(column) === true) return new Ranking(this.table, column).count(value as Row);
-    return this.table.count(column, value as Value);
+    if (this.table.plan.compound?.has(column) === true) return new Ranking(rows, column).count(value as Row);
+    return rows.count(column, value as Value);
   }
 
   range(column: string, options: RangeOptions = {}): readonly Row[] {
     const { from, below, max, descending } = this.#hasDecimals ? this.#soughtRange(column, options) : options;
-    this.watch?.searches(column, options.where);
+    const rows = this.watch?.searches(column, options.where) ?? this.table;
     if (this.#canRank && (this.table.plan.compound?.has(column) === true || needsRanking(options))) {
-      const ranking = new Ranking(this.table, column);
-      return this.read(ranking.index, ranking.bounds(options));
+      const ranking = new Ranking(rows, column);
+      return this.read(rows, ranking.index, ranking.bounds(options));
     }
-    return this.read(column, { from, below, max, isDescending: descending });
+    return this.read(rows, column, { from, below, max, isDescending: descending });
   }
 
   rank(index: string, row: Row, options: RankOptions = {}): number {
     addReadSteps(STEPS_OF.read);
-    this.watch?.searches(index, options.where ?? row);
+    const rows = this.watch?.searches(index, options.where ?? row) ?? this.table;
     this.watch?.counts(index, options.where ?? row);
-    return new Ranking(this.table, index).rank(row, options);
+    return new Ranking(rows, index).rank(row, options);
   }
 
   top(index: string, options: TopOptions = {}): readonly Row[] {
     const { where, offset, max = TOP_ROWS, descending = true } = options;
-    this.watch?.searches(index, where);
+    const all = this.watch?.searches(index, where) ?? this.table;
     if (Object.hasOwn(this.table.plan.columns, 'rank'))
       throw new InvalidInputError(`top would hide the column ${this.table.name}.rank: use range and rank instead`);
-    const ranking = new Ranking(this.table, index);
+    const ranking = new Ranking(all, index);
     const around = options.around === undefined ? undefined : this.get(options.around);
     if (options.around !== undefined && (around === undefined || !ranking.has(around, where))) return [];
-    const rows = this.table.inOrder(ranking.index, ranking.bounds({ where, offset, around, max, descending }));
+    const rows = all.inOrder(ranking.index, ranking.bounds({ where, offset, around, max, descending }));
     // Without `where` and `around`, the list has the whole index, so all rows compete.
     const rivals = { where: around === undefined ? (where ?? {}) : where, descending };
     return this.listed(rows).map((row) => ({ ...row, rank: ranking.rank(row, rivals) }));
@@ -183,15 +185,12 @@ export class ReadRows {
     throw this.#refused();
   }
 
-  protected read(column: string | undefined, bounds: FoundBounds): readonly Row[] {
+  protected read(rows: ListedRows, column: string | undefined, bounds: FoundBounds): readonly Row[] {
     const { max = this.table.unwatchedSize } = bounds;
-    if (Math.min(max, this.table.unwatchedSize) <= ANSWER_ROWS_MAX)
-      return this.listed(this.table.inOrder(column, bounds));
+    if (Math.min(max, this.table.unwatchedSize) <= ANSWER_ROWS_MAX) return this.listed(rows.inOrder(column, bounds));
     // Without `max`, a watch also depends on rows that come behind the last one.
-    const most = bounds.max ?? (watching.reader === undefined ? max : Infinity);
-    return longList(ANSWER_ROWS_MAX, (first = most) =>
-      this.listed(this.table.inOrder(column, { ...bounds, max: first })),
-    );
+    const most = bounds.max ?? (watching.reader === undefined && rows === this.table ? max : Infinity);
+    return longList(ANSWER_ROWS_MAX, (first = most) => this.listed(rows.inOrder(column, { ...bounds, max: first })));
   }
 
   /** Counts the rows as steps of the running rule. */
@@ -307,8 +306,8 @@ export class WrittenRows extends ReadRows {
   }
 
   /** A command may change rows that it goes through. */
-  protected override read(column: string | undefined, bounds: FoundBounds): readonly Row[] {
-    return this.listed(this.table.inOrder(column, bounds));
+  protected override read(rows: ListedRows, column: string | undefined, bounds: FoundBounds): readonly Row[] {
+    return this.listed(rows.inOrder(column, bounds));
   }
 
   override insert(row: Row): Row {

@@ -91,6 +91,12 @@ export class TablePlans {
     return supports({ apiLevel }, 'held-goods') && saved === undefined && setsAside;
   }
 
+  /** Says whether that record lies in the players' slots, so that their homes can set goods aside. */
+  get recordsInSlots(): boolean {
+    const hasOwners = this.planned.some(({ table }) => table.owner !== undefined);
+    return hasOwners && this.recordsGoods && supports(this.#plan, 'realm-lists');
+  }
+
   /** Lists the plans of the author's tables. */
   get authored(): readonly Plan<Fields>[] {
     return this.planned.map(({ plan }) => plan);

@@ -15,6 +15,7 @@ import type { Call } from '../core/entry.ts';
 import type { FeaturePlan, FinishedRun, SomeFeature, TakenRun } from '../core/plan.ts';
 import { canRead, type Finished, finished, outcomeMark, started, type Values } from './effect-events.ts';
 import type { DescribedEffect, Effects, EffectStarter, Effect } from './effect.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
 
 const DRAW_MAX: number = 2 ** 40 - 1;
 /** An event has this much room beside the largest input, its names and its key. */
@@ -49,7 +50,7 @@ export function starterOf(name: string, effect: DescribedEffect, call: Call): Ef
     if (!call.isRunning) throw new InvalidInputError(`only a running rule of its own feature can start ${name}`);
     const { entry, heedsOwners } = call;
     addSteps(STEPS_OF.message);
-    homeHooksOf(entry)?.guard.needsHub(`the effect ${name}`);
+    (reach.realm ?? homeHooksOf(entry)?.guard)?.needsHub(`the effect ${name}`);
     const input = effect.readComputedInput(given) as Values;
     fittingJson(input, `the input of ${name} has`, INPUT_BYTES_MAX);
     const to = entry.here.homeOf(EFFECTS);

@@ -18,6 +18,7 @@ import { tradeLimitsOf } from '../../world/ledger/trade-limits.ts';
 import { endStudioHolds } from './studio-holds.ts';
 import type { CallUnderWay, DroppedBag } from '../core/capability.ts';
 import type { Stacks } from '../../wire/economy/goods.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
 
 /** A player's number, or a row's bag. */
 export type Owner = number | Bag;
@@ -140,7 +141,7 @@ export function endOffers(tools: Tools, taking: Taking): (() => void) | undefine
   mustBeMovable(tools, 'the option endOffers');
   const { ledger, call } = tools;
   const [holder, takeBack] = [ledger.holder(player) as Holder, nestedContextOf(call.entry).mark()];
-  if (isAll) ledger.guard?.needsHub("endOffers: 'all'");
+  if (isAll) (reach.realm ?? ledger.guard)?.needsHub("endOffers: 'all'");
   const endsBids = isAll && tradeLimitsOf(call.here) !== null;
   const asked = { player: holder.player, isAll, endsBids, tell: call.entry.tell };
   const locks = runningFeaturesOf(call).flatMap(

@@ -8,7 +8,7 @@ import { AbsentGoods } from './absent-goods.ts';
 import type { CallUnderWay } from '../core/capability.ts';
 import { noteHeld } from './held-record.ts';
 import { kindsBy } from './item-owners.ts';
-import { mustOwnLocks, takeOffRecords, type Unlocking } from './own-locks.ts';
+import { mustOwnLocks, needRecord, takeOffRecords, type Unlocking } from './own-locks.ts';
 import { mustBeStake } from './goods-arguments.ts';
 
 /** Names the gold and items that you pass to a method of `holdings`. The method handles all of them or none. */
@@ -78,9 +78,6 @@ export interface Holdings {
   make(player: number, kind: string): number;
 }
 
-/** The records of these goods are in the hub. */
-const SET_ASIDE = 'goods that are set aside';
-
 type Reason =
   | 'not-open'
   | 'no-such-player'
@@ -130,7 +127,7 @@ export class LedgerHoldings {
     if (holder === undefined) return this.#call.refuse('holdings.hold', 'not-open');
     const refusal = this.#ledger.stakeRefusal(holder, { gold, items });
     if (refusal !== undefined) return this.#absent.refuse('holdings.hold', refusal, player, gold);
-    this.#ledger.guard?.needsHub(SET_ASIDE);
+    needRecord(this.#unlocking);
     if (gold + items.length > 0) this.#call.takesFrom(player, 'given');
     this.#ledger.move(holder.gold, holder.goldLocked, gold);
     for (const id of items) this.#ledger.lock(id, this.#call.order);
@@ -231,7 +228,7 @@ export class LedgerHoldings {
 
   /** Throws for goods that aren't set aside, or whose lock belongs to another feature. */
   #heldAside(player: number, { gold, items }: Required<Stake>): Holder {
-    this.#ledger.guard?.needsHub(SET_ASIDE);
+    needRecord(this.#unlocking);
     const holder = this.#ledger.holder(player);
     if (holder === undefined)
       throw new InvalidInputError(`player ${player} has no holdings, so nothing of theirs is set aside`);

@@ -15,6 +15,7 @@ import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import type { CallUnderWay } from '../core/capability.ts';
 import { lockedAmount, noteFreed } from './held-record.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
 
 export interface Unlocking {
   readonly ledger: Ledger;
@@ -38,12 +39,22 @@ interface RecordedClaim extends Claim {
   readonly isListed: boolean;
 }
 
+/** Reports that the rule uses its feature's record. Unless that lies in the slots, only the hub has it. */
+export function needRecord({ ledger, held }: Unlocking): void {
+  if (held?.plan.isInSlots !== true) (reach.realm ?? ledger.guard)?.needsHub('goods that are set aside');
+}
+
 /** Throws if the goods are another feature's. They must be locked. */
 export function mustOwnLocks(unlocking: Unlocking, player: number, stake: Stake): void {
   const { ledger, call, held } = unlocking;
   if (call.author === undefined || !isRevised(call.here, 'lock-owners')) return;
   for (const wanted of wantedIn(ledger, player, stake)) {
     const { item, amount, text } = wanted;
+    if (held?.plan.isInSlots === true) {
+      if (onRecord(ledger, held, wanted) >= amount) continue;
+      // Only the hub knows the claims of all features.
+      (reach.realm ?? ledger.guard)?.needsHub('goods that another feature has set aside');
+    }
     const locked = isAmount(wanted) ? lockedAmount(ledger, wanted) : 1;
     const others = recordedClaims(unlocking, wanted);
     const own = onRecord(ledger, held, wanted) + claimedBy(others.filter(({ isListed }) => isListed));

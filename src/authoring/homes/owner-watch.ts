@@ -1,4 +1,5 @@
 // Makes each access to an owned table name the owner, and reports them to the guard of a shard.
+// Only a rule with `perRealm` may cross owners, and it gets its realm's rows.
 //
 // `rows.ts` calls it before each access, at any size. So a rule that would miss other shards' rows fails in `dev` too.
 import { InvalidInputError } from '../../base/errors.ts';
@@ -9,11 +10,20 @@ import type { Table } from '../../world/tables/table.ts';
 import type { AnyRow as Row } from '../../world/tables/row-form.ts';
 import type { AccessWatch } from '../core/rows.ts';
 import type { StateExtension } from '../core/state-extension.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
+import type { ListedRows } from '../../world/partitions/realm-rows.ts';
+import { RealmLists } from './realm-lists.ts';
+import { supports } from '../../base/api-level.ts';
 
 export const ownedTables: StateExtension = {
-  open({ tables }) {
-    for (const { table, stored, views } of tables)
-      if (table.owner !== undefined) for (const view of views) view.watch = new OwnerWatch(stored, table.owner);
+  open({ feature, tables }) {
+    const canList = supports(feature.plan, 'realm-lists');
+    const names = tables.flatMap(({ table, stored }) => (table.owner === undefined ? [] : stored.name));
+    for (const { table, stored, views } of tables) {
+      if (table.owner === undefined) continue;
+      const lists = new RealmLists(stored, table.owner, names);
+      for (const view of views) view.watch = new OwnerWatch(stored, table.owner, lists, canList);
+    }
   },
 };
 
@@ -23,8 +33,13 @@ export class OwnerWatch implements AccessWatch {
   readonly #table: Table<Row>;
   readonly #owner: string;
   readonly #hasMany: boolean;
+  readonly #lists: RealmLists;
+  /** Older code keeps its messages, because its logs replay them. */
+  readonly #canList: boolean;
 
-  constructor(table: Table<Row>, owner: string) {
+  constructor(table: Table<Row>, owner: string, lists: RealmLists, canList: boolean) {
+    this.#lists = lists;
+    this.#canList = canList;
     this.#table = table;
     this.#owner = owner;
     this.#hasMany = keysOf(table.plan).length > 1;
@@ -45,19 +60,27 @@ export class OwnerWatch implements AccessWatch {
     );
   }
 
-  searches(index: string, value: unknown): void {
-    const isCompound = this.#table.plan.compound?.has(index) === true;
+  searches(index: string, value: unknown): ListedRows | void {
+    const [first, second] = this.#table.plan.compound?.get(index) ?? [];
+    const isCompound = first === this.#owner && second !== undefined;
     const player = isCompound ? (Object(value) as Row)[this.#owner] : index === this.#owner ? value : undefined;
-    if (typeof player !== 'number') this.scans(`by "${index}" without naming one`);
+    if (typeof player !== 'number') return this.scans(`by "${index}" without naming one`);
     this.#needs(player);
   }
 
-  scans(how: string): never {
+  scans(how: string): ListedRows {
+    if (reach.realm !== undefined) {
+      if (how !== 'by age' && how !== 'by place') return this.#lists.rowsOf(reach.realm.residents);
+      throw new InvalidInputError(
+        `the rows of ${this.#table.name} move with their owners, so a rule can't read them ${how}: use range() with an index`,
+      );
+    }
     const owner = this.#owner;
     const ways = this.#hasMany ? `get(key), by('${owner}', player) or { where: { ${owner} } }` : 'get(player)';
     throw new InvalidInputError(
       `the rows of ${this.#table.name} live with their owners, so a rule can't read them ${how}: ` +
-        `use ${ways}. For a list of all players, keep a table without .ownedBy`,
+        `use ${ways}. For a list of all players, keep a table without .ownedBy` +
+        (this.#canList ? ". For a list of one realm's players, give the rule { perRealm: true }" : ''),
     );
   }
 
@@ -72,6 +95,7 @@ export class OwnerWatch implements AccessWatch {
   startsAt(): void {}
 
   #needs(player: unknown): void {
+    reach.realm?.touches(player as number);
     this.isGathering = this.#table.onUse?.(this.#owner, player as Value) === true;
   }
 }

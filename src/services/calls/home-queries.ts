@@ -59,6 +59,10 @@ export class HomeQueries {
   next(call: GroupCall, place: QueryPlace, { log, lacks }: QueryWay): QueryPlace {
     const hub = hubOf(call);
     const passed = { steps: place.steps + 1, silent: place.silent };
+    if (lacks === 'realm') {
+      this.#shared.delete(call.name);
+      return { ...passed, log };
+    }
     if (log === place.log || place.mustGather === true) return { ...place, ...passed };
     if (lacks === 'shared') this.#shared.add(call.name);
     if (lacks !== 'slot') return { ...passed, log: hub, mustGather: true };

@@ -45,7 +45,7 @@ export class SlotQueries {
   /** Hands `first` to `answer`, unless the query has to wait. `sinceMs` is the time of its first run. */
   answered(ask: AskMessage, first: GroupAnswer, answer: Answer, sinceMs?: number): void {
     const way = first.kind === 'answered' ? wayOf(decodeReply(first.reply)) : undefined;
-    const mustGather = ask.bound?.kind === GATHERED.kind;
+    const mustGather = ask.bound?.kind === GATHERED.kind && way?.lacks !== 'realm';
     if (way === undefined || (way.log !== ask.group && !mustGather)) return answer(first);
     if (way.lacks === 'away') return answer(AWAY);
     const { clock, groups } = this.#o;

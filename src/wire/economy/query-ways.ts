@@ -17,8 +17,9 @@ export interface QueryWay {
    * - `shared`: it has needed something that only the hub has.
    * - `slots`: it has needed slots that only the hub can gather.
    * - `away`: it has needed a slot whose home doesn't answer the hub.
+   * - `realm`: only its player's home can answer, so nobody gathers for it.
    */
-  readonly lacks: 'slot' | 'shared' | 'slots' | 'away';
+  readonly lacks: 'slot' | 'shared' | 'slots' | 'away' | 'realm';
   /** The query has touched these players. Absent ones come first, because a refusal may have room for only 29. */
   readonly players: readonly number[];
 }

@@ -5,10 +5,11 @@ import type { Decision } from '../../base/errors.ts';
 import type { LATER } from '../../wire/economy/journeys.ts';
 import type { EventTaker, Feature, Surroundings } from '../core/feature.ts';
 import type { NestedCommand } from '../core/nested-context.ts';
-import type { SlotGuard } from '../partitions/slot-part.ts';
+import type { Residents, SlotGuard } from '../partitions/slot-part.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { ShardsAudit } from '../../wire/economy/shard-calls.ts';
 import { type Served, SERVICES } from '../core/engine-services.ts';
+import { type FeaturesService, runningFeaturesOf } from '../core/log-features.ts';
 
 export interface DueTimer {
   readonly feature: string;
@@ -58,6 +59,10 @@ export interface HomeHooks {
   traffic(nowMs: number): HomeTraffic;
   /** Returns the log to ask for a player's slot, which may be this one. Returns `undefined` if the caller must wait. */
   seek(player: number): number | undefined;
+  /** Returns the realm of the rule under way. Throws unless this log is the home of the rule's player. */
+  residents(): Residents;
+  /** Undoes the rule with `perRealm` that is under way, and tries it again soon. */
+  tryLater(): void;
   /** Gives a player another home. Only the hub can. */
   move(player: number, to: number): void;
 }
@@ -75,4 +80,22 @@ export function homeHooksOf(context: {
   readonly here?: (Surroundings & Served<HomesService>) | undefined;
 }): HomeHooks | undefined {
   return context.here?.[SERVICES]?.homes?.hooks;
+}
+
+/** The twin test tells its whole log who lives in a rule's realm. */
+export interface ResidentsService {
+  readonly residents: () => Residents | undefined;
+}
+
+const EVERYBODY: Residents = { has: () => true, lent: () => [], guests: () => [], follow() {} };
+
+/** Returns the realm of a rule with `perRealm`. One log is one realm, and watches its shared tables from then on. */
+export function residentsIn(
+  here: (Surroundings & Served<HomesService & FeaturesService & ResidentsService>) | undefined,
+): Residents {
+  const homes = homeHooksOf({ here });
+  if (homes !== undefined) return homes.residents();
+  for (const { feature, state } of here === undefined ? [] : runningFeaturesOf({ here }))
+    if (feature.isEverywhere !== true) feature.slots?.watchShared?.(state);
+  return here?.[SERVICES]?.residents?.() ?? EVERYBODY;
 }

@@ -5,9 +5,10 @@
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { ACROSS_ZONES } from '../../wire/zones/zones.ts';
 import type { Surroundings } from '../core/feature.ts';
-import { homeHooksOf } from '../division/home-hooks.ts';
+import { homeHooksOf, residentsIn } from '../division/home-hooks.ts';
 import { zoneHooksOf } from '../division/zone-guard.ts';
 import { describeFinding, divisionOf, type FindingKind, type Findings, withWayOut } from './findings.ts';
+import { RealmBounds } from './realm-bounds.ts';
 
 /** One rule may touch this many players at any size of the world. */
 export const RULE_PLAYERS_MAX = 256;
@@ -44,6 +45,11 @@ class RuleReach {
   isPerZone = false;
   /** Counts the runs of such rules. The twin test learns from it which rules may differ. */
   perZoneRuns = 0;
+  /** It's set while a rule with `perRealm` runs. */
+  realm: RealmBounds | undefined;
+  /** Counts the runs of such rules, for the twin test. */
+  perRealmRuns = 0;
+  #begun: CheckedRule | undefined;
   #rule: CheckedRule | undefined;
   #log: Log | undefined;
   #first: Access | undefined;
@@ -59,7 +65,9 @@ class RuleReach {
   /** Rules don't nest. A time limit may cut one off, so this forgets everything of the last one. */
   begin(rule: CheckedRule, log: Log | undefined): void {
     this.#rule = rule.findings === undefined ? undefined : rule;
+    this.#begun = rule;
     this.#log = log;
+    this.realm = undefined;
     this.#playerCount = 0;
     this.#playersMax = RULE_PLAYERS_MAX;
     this.isZoned = false;
@@ -73,9 +81,21 @@ class RuleReach {
     this.#playersMax = playersMax;
   }
 
+  /** The rule has `perRealm`. */
+  enterRealm(): void {
+    this.perRealmRuns += 1;
+    this.realm ??= new RealmBounds(residentsIn(this.#log));
+  }
+
+  /** Describes the log of the rule that has begun. */
+  get log(): Surroundings | undefined {
+    return this.#log;
+  }
+
   /** Nothing is checked until the next rule begins. */
   stop(): void {
     this.#rule = undefined;
+    this.realm = undefined;
     this.isZoned = false;
     this.isPerZone = false;
   }
@@ -126,6 +146,7 @@ class RuleReach {
 
   /** The rule uses a player's goods, or their rows in a zoned table. */
   touches(player: number): void {
+    this.realm?.touches(player);
     if (this.#rule === undefined || this.hasTouched(player) || !(player > 0)) return;
     this.#players[this.#playerCount++] = player;
     if (this.#playerCount <= this.#playersMax) return;
@@ -146,7 +167,9 @@ class RuleReach {
    */
   end(): Decision<never> | undefined {
     const rule = this.#rule;
+    const { realm } = this;
     this.stop();
+    if (realm?.isExceeded === true) return realm.refusalOf(this.#begun?.at ?? '', this.#begun?.hasCaller === true);
     if (rule === undefined) return undefined;
     if (this.#first !== undefined && !runsAgain(this.#log))
       rule.findings?.count(rule.at, this.#first.kind, this.#first.access);

@@ -60,8 +60,8 @@ export function heldKey(player: number, item: number): Value {
   return compoundKey({ player, item }, KEY) as Value;
 }
 
-export function createHeldTable(feature: string, undoLog: UndoLog = new UndoLog()): HeldTable {
-  return new Table<HeldRow>(heldPlan(feature), undoLog);
+export function createHeldTable(feature: string, undoLog: UndoLog = new UndoLog(), isInSlots = false): HeldTable {
+  return new Table<HeldRow>({ ...heldPlan(feature), isInSlots }, undoLog);
 }
 
 /** `state`: the bytes of a whole feature. */

@@ -14,6 +14,7 @@ import type { RunningFeature } from '../core/running-features.ts';
 import { ShardDivision } from '../shards/older/shard-division.ts';
 import type { HomeHolder } from './home-holder.ts';
 import type { HomeLog } from './home-log.ts';
+import { reach } from '../findings/rule-reach.ts';
 
 export class HomeDivision extends ShardDivision {
   readonly #holder: HomeHolder;
@@ -78,9 +79,9 @@ export class HomeDivision extends ShardDivision {
     return false;
   }
 
-  /** The economy's events keep one order, because only the hub sends them. */
+  /** The economy's events keep one order, because only the hub sends them. With `perRealm`, each realm has its own. */
   override sends(event: string): void {
-    this.#holder.hooks?.guard.needsHub(`send('${event}')`);
+    if (reach.realm === undefined) this.#holder.hooks?.guard.needsHub(`send('${event}')`);
   }
 
   /** Letters between shards wait only until homes are on. */

@@ -1,7 +1,7 @@
 // Turns the calls, events and timers of a shard into jobs, and ends each entry with the work of `$homes`.
 //
 // `home-division.ts` and the features call it. docs/internals/homes.md explains the protocol.
-import { type Decision, done, rejected } from '../../base/errors.ts';
+import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { type CommandEnvelope, encodeReply, type QueryEnvelope } from '../../wire/calls/command.ts';
 import { RELEASE_GOODS } from '../../wire/economy/held-goods.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
@@ -31,6 +31,8 @@ import { searchOverdue } from './losses.ts';
 import { sweepSlots } from './sweeps.ts';
 import { blankErased } from './edits.ts';
 import { forgetSeeds, withKeptSeed } from './draws.ts';
+import { residentsOf } from './residents.ts';
+import type { Residents } from '../partitions/slot-part.ts';
 
 /** Features with owned rows run no further timers while this many wait for slots. */
 const OWNED_TIMERS_MAX = 1_024;
@@ -198,6 +200,18 @@ export class HomeLog implements HomeHooks {
 
   seek(player: number): number | undefined {
     return seek(this.shard, player);
+  }
+
+  residents(): Residents {
+    const { caller } = this.guard;
+    if (caller > 0 && this.shard.isResident(caller)) return residentsOf(this.shard);
+    throw new InvalidInputError(
+      "a rule with perRealm runs only in its player's realm, so only that player can call it",
+    );
+  }
+
+  tryLater(): void {
+    this.guard.needs?.absent.add(this.guard.caller);
   }
 
   move(player: number, to: number): void {

@@ -6,7 +6,7 @@ import { decodeLetter, type JobAnswer, type Letter, type LetterBody } from '../.
 import { CHANGES_MAX } from '../tables/undo-log.ts';
 import { finish } from './answers.ts';
 import { firstDue, firstIn, type Job, type Peer } from './home-state.ts';
-import { isCall, JOBS_MAX, type Outcome, UNDONE } from './jobs.ts';
+import { isCall, JOBS_MAX, LACKING, type Outcome, UNDONE } from './jobs.ts';
 import { post } from './letters.ts';
 import { newJob, park, wakeAll } from './lines.ts';
 import { followMove, forgetResident, noteWanted, postSlot, receive } from './loans.ts';
@@ -23,7 +23,6 @@ import { doubt } from './doubts.ts';
 /** A letter waits for its sender's time, so that a player's time never goes back. It doesn't wait for a wrong clock. */
 export const SKEW_MS_MAX = 500;
 const AGAIN_MS_MAX = 500;
-const LACKING: Outcome = { result: 'lacking', reply: NO_REPLY };
 
 export function readLetters(shard: Shard): void {
   for (let peer; (peer = firstDue(shard.state.peers, shard.nowMs)) && shard.canDecide && shard.takesStep();)
@@ -83,7 +82,8 @@ function takeJob(shard: Shard, sender: number, { job: sendersJob, work, guest }:
   const made = newJob(shard, work);
   // The sender keeps the order of its jobs. A timer's line also holds back the hub's other work.
   const job = { ...made, sender, sendersJob, line: work.kind === 'timer' ? made.line : '' };
-  if (!shard.isHub) return finish(shard, job, host(shard, job, guest));
+  const mayWait = shard.isHub || (guest === null && shard.perRealm.has(work.rule));
+  if (!mayWait) return finish(shard, job, host(shard, job, guest));
   if (isCall(work) && shard.state.jobs.size >= JOBS_MAX) return finish(shard, job, UNDONE);
   park(shard, job, { dueMs: 0, needs: shard.has(work.player) ? [work.player] : job.needs });
 }

@@ -3,6 +3,7 @@
 // 1. The log that got the work keeps its job until the answer is back. Only the first job of a line is under way.
 // 2. Work that was sent away is never given up, so it's decided once.
 // 3. If a visit fails, the hub gathers for the job.
+// 4. Work with `perRealm` goes to its player's home, and waits there for lent slots.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { JobAnswer, Work } from '../../wire/economy/home-letters.ts';
 import { SHARD_AWAY } from '../../wire/economy/homes.ts';
@@ -14,7 +15,7 @@ import { refused } from '../shards/state.ts';
 import type { Job } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
 import { isBehind, NEW_JOB, park, timerBefore, waitingTimers } from './lines.ts';
-import { borrow, lend, notePartners, OVERDUE_MS, sendAway } from './loans.ts';
+import { borrow, lend, notePartners, noteWanted, OVERDUE_MS, sendAway } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { countSent } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
@@ -28,6 +29,8 @@ export const JOBS_MAX = 65_536;
 const LOANS_MAX = 32_768;
 /** A waiting job checks this often whether a shard is away. */
 const CHECK_MS = 1_000;
+/** Work with `perRealm` looks again this soon, if no arriving slot will wake it. */
+const SOON_MS = 100;
 /** The hub keeps slots this long after a call on shared rows. The next bid on a lot then finds the last bidder. */
 export const KEEP_MS = 500;
 
@@ -39,6 +42,7 @@ export interface Outcome extends Pick<JobAnswer, 'result' | 'reply'> {
 }
 
 export const UNDONE: Outcome = { result: 'undone', reply: NO_REPLY };
+export const LACKING: Outcome = { result: 'lacking', reply: NO_REPLY };
 
 export function isCall({ kind }: Work): boolean {
   return kind === 'call' || kind === 'carried';
@@ -57,6 +61,7 @@ export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | unde
   const isRefused = job.id === NEW_JOB && isCall(work) && shard.state.jobs.size >= JOBS_MAX;
   if (isBehind(shard, job)) return isRefused ? UNDONE : waitInLine(shard, job, run);
   if (!shard.canDecide) return void park(shard, job, { dueMs: 0 });
+  if (shard.perRealm.has(work.rule) && !shard.isResident(work.player)) return isRefused ? UNDONE : sendHome(shard, job);
   if (shard.isHub && !job.needs.every((player) => shard.has(player))) return gather(shard, job, job.needs);
   const tried = tryJob(shard, job, { run });
   if (tried.isKept) return decided(shard, tried);
@@ -76,9 +81,45 @@ function seekMissing(shard: Shard, job: Job, tried: Try): Outcome | undefined {
   const fault = crowdFault(shard, needs);
   if (fault !== undefined) return refuse(shard, job, fault);
   if (timer !== undefined) return void park(shard, job, { awaitedJob: timer.id, needs });
+  if (shard.perRealm.has(job.work.rule)) return awaitResidents(shard, job, tried);
   const host = hostFor(shard, tried);
   if (host !== undefined && reach(shard, host) !== 'away') return sendOff(shard, job, tried, host);
   return shard.isHub ? gather(shard, job, needs) : sendOff(shard, job, tried, shard.hub);
+}
+
+/** Only the hub knows each player's home, so the work goes by way of it. */
+function sendHome(shard: Shard, job: Job): Outcome | undefined {
+  const { kind, player } = job.work;
+  // The row is due again once its slot is home.
+  if (kind === 'timer') return UNDONE;
+  if (!shard.isHub) return job.sender === 0 ? sendOff(shard, job, { players: new Set() }, shard.hub) : LACKING;
+  const loan = shard.state.loans.get(player);
+  // A new home knows nothing of the player until their slot has arrived.
+  if (loan?.isHere === true && loan.ticket === 0) return lookAgain(shard, job);
+  return sendOff(
+    shard,
+    job.needs.length > 0 ? park(shard, job, { needs: [] }) : job,
+    { players: new Set() },
+    shard.homeOf(player),
+  );
+}
+
+function awaitResidents(shard: Shard, job: Job, { absent }: Try): Outcome | undefined {
+  const { nowMs, state } = shard;
+  const lacking = [...absent].filter((player) => !shard.has(player));
+  if (lacking.length === 0) return lookAgain(shard, job);
+  // A slot with an outdated layout must pass the hub.
+  for (const player of lacking) if (shard.holds(player)) noteWanted(shard, player);
+  const isStranded = lacking.some((player) => reach(shard, state.away.get(player)?.log ?? shard.hub) === 'away');
+  const needs = [...new Set([...lacking, job.work.player])];
+  if (isStranded || nowMs - job.sinceMs >= OVERDUE_MS) return giveUp(shard, job, { needs });
+  return void park(shard, job, { needs, dueMs: nowMs + CHECK_MS });
+}
+
+function lookAgain(shard: Shard, job: Job): Outcome | undefined {
+  const { nowMs } = shard;
+  if (nowMs - job.sinceMs >= CHECK_MS) return giveUp(shard, job, { needs: [], dueMs: nowMs + CHECK_MS });
+  return void park(shard, job, { needs: [], dueMs: nowMs + SOON_MS });
 }
 
 /** Pursues a job that has waited. If that throws, as with a full list of skipped events, the other jobs go on. */
@@ -171,7 +212,7 @@ function hostFor(shard: Shard, { job, players, absent, cause }: Try): number | u
   return others.length === 0 && host !== shard.number && host !== shard.hub ? host : undefined;
 }
 
-function sendOff(shard: Shard, job: Job, { players }: Try, to: number): Outcome | undefined {
+function sendOff(shard: Shard, job: Job, { players }: Pick<Try, 'players'>, to: number): Outcome | undefined {
   const { nowMs, state, hub } = shard;
   const { work } = job;
   const { player } = work;

@@ -55,7 +55,7 @@ export function isBehind({ state: { jobs } }: Shard, { id, line }: Job): boolean
 
 /** Lists the timers of a player's rows that wait in this log. */
 export function waitingTimers({ state: { jobs } }: Shard, player: number): readonly Job[] {
-  return jobs.by('needing', player).filter(({ work }) => work.kind === 'timer');
+  return jobs.by('needing', player).filter(({ work }) => work.kind === 'timer' && work.player === player);
 }
 
 /** Returns a due timer that must run before the job: an older one of a touched feature, or one of its rows or owners. */

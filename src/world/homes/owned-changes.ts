@@ -12,9 +12,14 @@ import { keysOf } from '../tables/plan.ts';
 import type { AnyRow } from '../tables/row-form.ts';
 import type { Table } from '../tables/table.ts';
 import { OWNED_ROWS_MAX } from '../partitions/slot-part.ts';
+import { isRevised } from '../core/revision.ts';
+import { homeHooksOf } from '../division/home-hooks.ts';
+import type { HomeLog } from './home-log.ts';
+import type { Shard } from './shard.ts';
 
 /** Throws `RulesRefused` with all reasons why the log can't change from `before` to `next`. */
-export function checkOwnedChange(before: RunningFeatures, next: RunningFeatures, { shard = 0 }: Surroundings): void {
+export function checkOwnedChange(before: RunningFeatures, next: RunningFeatures, here: Surroundings): void {
+  const { shard = 0 } = here;
   const known = before.all.flatMap(ownedTables).map(ownerPath);
   const reasons = next.all
     .flatMap(ownedTables)
@@ -25,11 +30,49 @@ export function checkOwnedChange(before: RunningFeatures, next: RunningFeatures,
     const successor = next.all.find(({ feature }) => feature.name === former.feature.name);
     if (successor !== former) reasons.push(...spread.flatMap((table) => stranded(table, former, successor)));
   }
+  const homes = homeHooksOf({ here }) as HomeLog | undefined;
+  if (homes?.shard.isHub === true) reasons.push(...unlistable(homes.shard, before, next));
+  if (homes !== undefined && reasons.length === 0) reasons.push(...lostRecords(homes.shard, before, next));
   if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
 }
 
 function ownedTables({ feature, state }: RunningFeature): readonly Table[] {
   return isOwnFeature(feature) ? (feature.tables?.(state).filter(({ plan }) => plan.owner !== undefined) ?? []) : [];
+}
+
+/** Returns the owned tables that rules with `perRealm` can read. */
+function listedTables({ all }: RunningFeatures): readonly Table[] {
+  const names = all.flatMap(({ feature: { name, needs, slots } }) => (slots?.perRealm?.length ? [name, ...needs] : []));
+  return all.filter(({ feature }) => names.includes(feature.name)).flatMap(ownedTables);
+}
+
+/** Newly owned rows reach their homes one by one, and a realm's lists would lack them meanwhile. */
+function unlistable(hub: Shard, before: RunningFeatures, next: RunningFeatures): readonly string[] {
+  const known = listedTables(before).map(ownerPath);
+  return listedTables(next).flatMap((table) => {
+    const isHere = (row: AnyRow): boolean => hub.holds(row[table.plan.owner ?? ''] as number);
+    if (known.includes(ownerPath(table)) || Iterator.from(table as Iterable<AnyRow>).every(isHere)) return [];
+    return (
+      `${table.name} has rows that haven't reached their owners' realms, so rules with perRealm would miss them. ` +
+      'Publish .ownedBy first, and perRealm once the rows have moved. Or add another table, and let your rules fill it'
+    );
+  });
+}
+
+/** Only the hub can release the goods of a removed feature. So it must have the whole record by then. */
+function lostRecords({ isHub, state, layout, here }: Shard, before: RunningFeatures, next: RunningFeatures): string[] {
+  const sweep = state.sweep.get();
+  const isSweeping = (sweep.isOfAll || sweep.layout !== layout) && isRevised(here, 'api-level-4');
+  const carries = ({ feature }: RunningFeature): boolean =>
+    feature.goods !== undefined && feature.slots?.take !== undefined;
+  return before.all.filter(carries).flatMap(({ feature: { name, goods }, state: own }) => {
+    if (next.all.some((each) => each.feature.name === name && carries(each))) return [];
+    const record = goods?.rowsOf(own);
+    if (isHub && record?.plan.isInSlots === true)
+      return `"${name}" records held goods in all shards, so it must keep its holdings while it has owned tables`;
+    if (isHub ? !isSweeping : record?.size === 0) return [];
+    return `other shards may still record goods that "${name}" holds. Keep its parts for now, and publish again later`;
+  });
 }
 
 function ownerPath({ name, plan }: Table): string {

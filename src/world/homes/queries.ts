@@ -11,6 +11,7 @@ import { Needs } from './slot-watch.ts';
 import { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
 import { FIND_PERSONAL, findPersonal } from '../../wire/personal.ts';
 import { argsOf } from '../core/replies.ts';
+import { OVERDUE_MS } from './loans.ts';
 
 export function readGuarded(
   shard: Shard,
@@ -22,14 +23,30 @@ export function readGuarded(
   const searched = shard.isHub ? searchedBy(query) : [];
   if (feature === undefined && query.call !== PREVIEW && searched.length === 0) return read();
   const needs = new Needs();
-  const caller = callerOf(query).player;
+  const { player: caller, call } = callerOf(query);
+  const isPerRealm = caller > 0 && shard.perRealm.has(call);
+  if (isPerRealm && !shard.isResident(caller))
+    return wayReply({ log: shard.isHub ? shard.homeOf(caller) : shard.hub, lacks: 'realm', players: [caller] }, order);
   if (caller > 0 && feature !== undefined && !shard.atHome.has(feature)) needs.cause = feature.name;
   for (const player of searched) shard.watch.during(needs, caller, () => shard.watch.touches(player));
   // A search reads whatever rows are here, so it needs no other slots.
   const reply = shard.watch.during(searched.length > 0 ? undefined : needs, caller, read);
   if (!shard.watch.lacks(needs)) return reply;
+  if (isPerRealm) return awaitingResidents(shard, needs, { order, nowMs }) ?? reply;
   const way = shard.isHub ? wayFromHub(shard, needs, caller, nowMs) : wayFromHome(shard, needs);
   return wayReply({ ...way, players: [...new Set([...needs.absent, ...needs.players])] }, order);
+}
+
+/** A slot with an outdated layout has all rows that such a query can read (`owned-changes.ts`). */
+function awaitingResidents(
+  { state, number }: Shard,
+  { absent }: Needs,
+  { order, nowMs }: { readonly order: number; readonly nowMs: number },
+): Uint8Array | undefined {
+  const lent = [...absent].flatMap((player) => state.away.get(player) ?? []);
+  if (lent.length === 0) return undefined;
+  const lacks = lent.some(({ sinceMs }) => nowMs - sinceMs >= OVERDUE_MS) ? 'away' : 'realm';
+  return wayReply({ log: number, lacks, players: [...absent] }, order);
 }
 
 /** A search of one log after the other could miss a slot that is under way. So the hub gathers these players. */

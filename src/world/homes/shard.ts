@@ -37,6 +37,8 @@ export class Shard {
   readonly owning: readonly RunningFeature[];
   /** Every home has these features, and may try their rules. */
   readonly atHome: ReadonlySet<Feature>;
+  /** These rules run only in their player's home. */
+  readonly perRealm: ReadonlySet<string>;
   /** Names the code that runs in every shard. */
   readonly rules: number;
   /** Names the set of owned tables. */
@@ -69,6 +71,7 @@ export class Shard {
     for (const { name } of guarded) this.#guarded.set(name, named(name));
     this.owning = parts.filter(({ feature }) => feature.slots?.take !== undefined);
     this.atHome = new Set(homeFeatures(features).filter(runsAtHome));
+    this.perRealm = new Set(features.flatMap(({ slots }) => slots?.perRealm ?? []));
     const versions = homeFeatures(features)
       .filter(({ slots }) => slots !== undefined)
       .map(({ name }) => named(name).featureVersion);

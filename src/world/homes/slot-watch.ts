@@ -3,6 +3,7 @@
 // It is the guard of a log with homes. It never throws, so a rule's `try` can't hide a miss.
 import { rowName, type SlotGuard } from '../partitions/slot-part.ts';
 import { FIRST_BAG } from '../../wire/economy/bags.ts';
+import { reach } from '../findings/rule-reach.ts';
 
 /** Says what one run of a rule has needed. */
 export class Needs {
@@ -61,6 +62,11 @@ export class SlotWatch implements SlotGuard {
     return this.#needs;
   }
 
+  /** Names the player of the rule under way. It's 0 if there is none. */
+  get caller(): number {
+    return this.#caller;
+  }
+
   /** Notes in `needs` what `run` touches. With `undefined`, it notes nothing. */
   during<Result>(needs: Needs | undefined, caller: number, run: () => Result): Result {
     const [outer, outerCaller] = [this.#needs, this.#caller];
@@ -76,6 +82,7 @@ export class SlotWatch implements SlotGuard {
 
   /** A time limit may end a query without `finally`. So each entry and each query begins with this. */
   reset(): void {
+    reach.realm = undefined;
     this.#needs = undefined;
   }
 
@@ -88,6 +95,9 @@ export class SlotWatch implements SlotGuard {
     const needs = this.#needs;
     // Arguments may hold any value. No log has rows of an invalid player.
     if (needs === undefined || !Number.isSafeInteger(player) || player < 0) return false;
+    reach.realm?.touches(player);
+    // The rule will be refused, so it needs no further slot.
+    if (reach.realm?.isExceeded === true) return false;
     if (player === 0 || player >= FIRST_BAG) {
       this.needsHub(player === 0 ? 'player 0' : 'a bag');
       return false;
@@ -101,12 +111,14 @@ export class SlotWatch implements SlotGuard {
   }
 
   needsHub(cause: string): void {
-    if (this.#needs !== undefined) this.#needs.cause ??= cause;
+    if (reach.realm !== undefined) reach.realm.needsHub(cause);
+    else if (this.#needs !== undefined) this.#needs.cause ??= cause;
   }
 
   shares(feature: string, table: string, key?: unknown): void {
     const needs = this.#needs;
     if (needs === undefined) return;
+    if (reach.realm !== undefined) return reach.realm.needsHub(table);
     needs.cause ??= table;
     needs.usesSharedTable = true;
     needs.timers?.lines.add(timerLine(feature, 0));
@@ -115,7 +127,8 @@ export class SlotWatch implements SlotGuard {
 
   /** The item may be the caller's. Or it's set aside, and then the hub has a copy. */
   missesItem(): void {
-    if (this.#needs === undefined) return;
+    // A rule with `perRealm` names each item's owner.
+    if (this.#needs === undefined || reach.realm !== undefined) return;
     this.#needs.missesItem = true;
     if (this.#caller > 0) this.touches(this.#caller);
   }

@@ -18,7 +18,7 @@ export function takeSlot(shard: Shard, player: number, ticket: number): Slot {
   // The hub's features may show items that they have set aside.
   if (shard.isHub) shard.ledger.copyLocked(player);
   const parts = shard.owning.flatMap(({ feature, state }) => {
-    const bytes = feature.slots?.take?.(state, player);
+    const bytes = feature.slots?.take?.(state, player, shard.isHub);
     return bytes === undefined ? [] : [{ feature: feature.name, bytes }];
   });
   shard.shards.tables.standings.delete(player);

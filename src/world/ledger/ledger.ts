@@ -174,6 +174,7 @@ export class Ledger {
   }
 
   isFilled(bag: number): boolean {
+    reach.realm?.touches(bag);
     this.guard?.touches(bag);
     return this.#bags.has(bag);
   }
@@ -192,6 +193,7 @@ export class Ledger {
 
   /** Reports a finding, unless the item is set aside or the rule has touched its owner. */
   checkWithoutOwner(id: number, access: string): void {
+    reach.realm?.needsHub('the search for an item without its owner');
     if (!reach.isChecking) return;
     // This read fetches nobody. The hub has a copy of each item that is set aside.
     const item = this.copyOf(id);

@@ -1,4 +1,7 @@
 // Describes how a feature takes part in an economy with homes: its rows in players' slots, and its timers.
+import type { Slot } from '../../wire/economy/home-letters.ts';
+import type { AnyRow } from '../tables/row-form.ts';
+import type { Table } from '../tables/table.ts';
 
 /** A player owns at most this many rows of one table, so that one entry can move their slot. */
 export const OWNED_ROWS_MAX = 1_000;
@@ -23,14 +26,29 @@ export interface SlotGuard {
   readonly mayHaveLost: boolean;
 }
 
+/** Says who lives in the realm of a rule with `perRealm`. */
+export interface Residents {
+  has(player: number): boolean;
+  /** Returns the residents' slots that are away, as they left. */
+  lent(): readonly Slot[];
+  /** Returns the players whose rows in this table don't count. */
+  guests(table: Table<AnyRow>): readonly number[];
+  /** Makes a watched query run again when this lent or borrowed slot moves. */
+  follow(player: number): void;
+}
+
 /** A feature with this part can run in every shard. */
 export interface SlotPart<State = unknown> {
   /** Names the tables whose rows belong to players. A slot that was packed with other names must pass the hub again. */
   readonly owned: readonly string[];
+  /** Names the rules that run only in their player's home. */
+  readonly perRealm?: readonly string[];
+  /** Makes the state of a log without homes report each use of a shared table. */
+  watchShared?(state: State): void;
   /** Makes the state report to the guard from now on. */
   watch(state: State, guard: SlotGuard): void;
   /** Removes a player's rows, and returns them. Returns `undefined` if there are none. */
-  take?(state: State, player: number): Uint8Array | undefined;
+  take?(state: State, player: number, isInHub?: boolean): Uint8Array | undefined;
   /** Stores the rows of an arriving player, also if older code wrote them. Throws if they don't fit. */
   put?(state: State, player: number, rows: Uint8Array | undefined): void;
 }

@@ -30,6 +30,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   readonly key: Key | readonly Key[];
   /** Each row belongs to the player in this column, and moves between shards with their slot. */
   readonly owner?: NameIn<Columns>;
+  /** It's a record of held goods whose rows move with their players' slots. */
+  readonly isInSlots?: boolean;
   /** These columns hold the bags of each row. */
   readonly bags?: readonly NameIn<Columns>[];
   /** No two rows have the same value; any number may have `null`. */

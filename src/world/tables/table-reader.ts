@@ -40,3 +40,14 @@ export function readWith<Result>(reader: TableReader, read: () => Result): Resul
     watching.reader = undefined;
   }
 }
+
+/** Runs reads on which the watched query doesn't depend. */
+export function unwatched<Result>(read: () => Result): Result {
+  const { reader } = watching;
+  watching.reader = undefined;
+  try {
+    return read();
+  } finally {
+    watching.reader = reader;
+  }
+}

@@ -216,6 +216,12 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     return all.slice(low, low + max).map(this.#rowIn);
   }
 
+  /** Returns the rows with this value in the key or an index. Neither a guard nor a watched query hears of it. */
+  peek(index: string, value: Value): Row[] {
+    const slots = index === this.#keyName ? [this.#keys.get(value)] : this.#indexes.slots(index, value, this.#pages);
+    return slots.filter((slot) => slot >= 0).map(this.#rowIn);
+  }
+
   count(index: string, value: Value): number {
     this.onUse?.(index, value);
     const count = this.#indexes.count(index, value, this.#pages);
