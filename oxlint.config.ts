@@ -86,6 +86,7 @@ const AUTHORING_FOLDERS = [
   'players',
   'changed',
   'visits',
+  'travel',
   'places',
   'queries',
   'audiences',

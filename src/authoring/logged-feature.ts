@@ -54,6 +54,7 @@ import { economyLedger, goodsRecordOf } from './goods/held-record.ts';
 import { bagColumns } from './goods/row-bags.ts';
 import { regionOrders } from './region-goods/orders-state.ts';
 import type { StateExtension } from './core/state-extension.ts';
+import { departingHook, hasTravelRules, travelledCommands } from './travel/travel-rules.ts';
 
 const NONE: readonly Fact[] = [];
 
@@ -92,6 +93,7 @@ export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable
     commands: {
       ...writtenCommands(o),
       ...staff.commands,
+      ...travelledCommands(o),
       ...(looking === undefined ? {} : turnCommands(o)),
       ...hearing(plan, (at) => optionsOf(o, `${name} ${at}`)),
     },
@@ -103,7 +105,7 @@ export function loggedFeature(o: Assembled): Feature<FeatureState> & Correctable
     ...(hasEvents(plan) ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
     keeping: rowKeeping,
-    ...(plan.isStock === true ? {} : { ...ofStudios(o, tables), ...tradeHooks(o) }),
+    ...(plan.isStock === true ? {} : { ...ofStudios(o, tables), ...tradeHooks(o), ...departingHook(o) }),
     rulesWithoutSpends: () => rulesWithoutSpends(name, plan),
     uncheckedRules: () => uncheckedRules(name, plan),
     pushes: pushesOf(parts),
@@ -257,7 +259,7 @@ function needsOf(o: Described): readonly string[] {
   const { plan } = o;
   const needed = Object.values(plan.parts).flatMap((part) => kindOf(plan, part).needs?.(part, o) ?? []);
   if (plan.maps !== undefined) needed.push(PLOTS);
-  if (hasTradeRules(plan)) needed.push(HOLDINGS);
+  if (hasTradeRules(plan) || hasTravelRules(plan)) needed.push(HOLDINGS);
   return [...new Set(needed), ...visitNeeds(plan)];
 }
 

@@ -47,6 +47,8 @@ import { actingFeature } from './acting-feature.ts';
 import { BAG_STAFF } from '../wire/economy/bags.ts';
 import { kindsOf } from './core/part-kind.ts';
 import { withChangeHandler } from './changed/changed-in-realm.ts';
+import { travelFeature } from './travel/travel-feature.ts';
+import { refuseTravelRules } from './travel/travel-rules.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -115,6 +117,7 @@ function worldFrom(
   all.push(...Object.entries(features).flatMap(([name, each]) => changedFeatures(describedIn(name, each, whole))));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
   all.push(...helpers);
+  if (maps?.atlas.hasRealms === true) all.push(travelFeature as Feature);
   if (whole.isAmongBags) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);
   const added = [...visitFeatures(plans, maps !== undefined), ...(maps === undefined ? [] : [plotsOf(maps, whole)])];
@@ -169,6 +172,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseHearing(name, plan);
   refuseLooks(name, plan);
   refuseTradeRules(name, plan);
+  refuseTravelRules(name, plan);
   refuseKindTables(name, plan);
   refuseOwners(name, plan);
   refuseDecimals(name, plan);

@@ -66,6 +66,8 @@ import { IssuedKeys } from './outside/issued-keys.ts';
 import { isWorldRevised } from './core/releases.ts';
 import type { LinkedSetting } from './links/node-links.ts';
 import { gatewaysBeside, regionsServedBy } from './topology/realms.ts';
+import { Residence } from './gateway/residence.ts';
+import { Travels } from './gateway/travels.ts';
 
 type IsLand = ReturnType<NodeSetting['ports']['loadLand']>;
 
@@ -351,6 +353,8 @@ function openGateway(
     visits,
     subscriptions: setting.links?.subscriptions,
     sanctions,
+    residence: new Residence(setting, asked, clock),
+    travels: new Travels(setting, { route: asked }),
   });
   const call = withForwardedCalls(setting, (asked) => outside.ask(asked));
   return { gateway, identities, fromOutside: { call, logInPages: (request) => browser.answer(request) } };

@@ -66,6 +66,7 @@ import type { PartKind } from '../core/part-kind.ts';
 import type { SomePart, SomeParts } from '../core/some-part.ts';
 import { capabilityKind, removedKind, tableKind } from '../core/basic-kinds.ts';
 import { allWithPerRealm, type PerRealm } from '../homes/per-realm.ts';
+import type { Trip } from '../travel/travel-rules.ts';
 
 /**
  * The functions that you pass to `.commands()` or `.queries()`, by the name of the call.
@@ -300,6 +301,21 @@ export interface Feature<
       ? (context: CommandContext<K, P>) => Answer
       : 'only a linearizable feature holds goods',
   ): Feature<K, P, C, Q, O>;
+  /**
+   * Adds a rule that runs as a part of a player's travel to another realm, and may charge for it. If it rejects, nothing
+   * changes, and the player gets `travel-refused`, with your reason as its `detail`. It needs API level 4.
+   */
+  departing(
+    run: K extends 'linearizable'
+      ? (context: CommandContext<K, P>, trip: Trip) => Rejection<string> | undefined | void
+      : 'travel runs in the economy: make the feature linearizable',
+  ): Feature<K, P, C, Q, O>;
+  /** Adds a rule that runs once after `player` has changed realms, also by a merge. It needs API level 4. */
+  travelled(
+    run: K extends 'linearizable'
+      ? (context: CommandContext<K, P>, trip: Trip) => Answer
+      : 'travel runs in the economy: make the feature linearizable',
+  ): Feature<K, P, C, Q, O>;
   /** Names the feature's former name. The feature keeps its tables, and calls under the former name still work. */
   was(
     name: K extends Merging ? 'copies that change apart find a feature by its name alone' : string,
@@ -423,6 +439,8 @@ interface Steps extends SomeFeature {
   sight(run: Run): Steps;
   trading(run: Run): Steps;
   endOffers(run: Run): Steps;
+  departing(run: Run): Steps;
+  travelled(run: Run): Steps;
   was(name: string): Steps;
   savedAs(version: number, tables: SavedState['tables'], duePerEntry?: number): Steps;
   at(at: string, run: DueRun['run'], options?: LookOptions & PerZone): Steps;
@@ -487,6 +505,8 @@ function built(plan: FeaturePlan): Steps {
     sight: (run) => built({ ...plan, sight: [...(plan.sight ?? []), run], joined: [...plan.joined, () => {}] }),
     trading: (run) => built({ ...plan, trading: [...(plan.trading ?? []), run] }),
     endOffers: (run) => built({ ...plan, endOffers: [...(plan.endOffers ?? []), run] }),
+    departing: (run) => built({ ...plan, departing: [...(plan.departing ?? []), run] }),
+    travelled: (run) => built({ ...plan, travelled: [...(plan.travelled ?? []), run] }),
     was: (formerly) => built({ ...plan, formerly }),
     savedAs: (version, tables, duePerEntry) => built({ ...plan, saved: { version, tables, duePerEntry } }),
     at: (at, run, options = {}) =>

@@ -146,6 +146,8 @@ export interface FeaturePlan {
   readonly opened?: readonly OpenedRun[];
   readonly trading?: readonly Run[];
   readonly endOffers?: readonly Run[];
+  readonly departing?: readonly Run[];
+  readonly travelled?: readonly Run[];
   /** It holds the rules of `.sight`. `world()` refuses more than one. */
   readonly sight?: readonly Run[];
   /** `world()` sets it for the regional features of a world with maps. */

@@ -14,6 +14,8 @@ import type { LiveQueries } from './live-queries.ts';
 import type { Profiles } from './profiles.ts';
 import type { Sanctions } from './sanctions.ts';
 import type { Survey } from './survey.ts';
+import type { Residence } from './residence.ts';
+import type { Travels } from './travels.ts';
 
 /** All sessions of a gateway share these parts. */
 export interface GatewayParts {
@@ -37,6 +39,9 @@ export interface GatewayParts {
   /** Brings watches up to date with their player's commands. It's absent only in tests of single parts. */
   readonly catchUps?: CatchUps | undefined;
   readonly sanctions: Sanctions;
+  /** These two are absent only in tests of single parts. */
+  readonly residence?: Residence | undefined;
+  readonly travels?: Travels | undefined;
   /** Puts the parcel into the arguments of a call about a place; throws `InvalidInputError` where they name none. */
   readonly survey: Survey;
   /** Learns what other nodes know of a session, then calls `welcome`. */

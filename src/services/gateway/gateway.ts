@@ -22,6 +22,7 @@ import { type GatewayParts, PlayerSession } from './player-session.ts';
 import type { SessionGateway } from './session-gateway.ts';
 import { type BucketLimits, motionLimits } from './token-bucket.ts';
 import type { Visits } from './visits.ts';
+import { TRAVELLED_PUSH, type Traveller, travellerSchema } from '../../wire/accounts/travel.ts';
 
 /** WebSocket's own code for an error of the server. */
 const INTERNAL_ERROR_CODE = 1011;
@@ -104,6 +105,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
       const { place, stamp } = parseMove(value);
       return this.parts.presences.put(playerId(player), place, stamp);
     }
+    if (push === TRAVELLED_PUSH) return this.#sendOn(travellerSchema.parse(JSON.parse(value), push));
     if (push === NEAR_PUSH) return this.parts.nearPushes?.passOn(playerId(player), value);
     if (push === FOUND_PUSH) return this.#notifyNear(region, value);
     const frame = formatPush(push, value);
@@ -127,6 +129,11 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
 
   appointed(region: string): AppointedRegion | undefined {
     return this.#appointed.get(region);
+  }
+
+  /** A late push costs the player only a reconnection, because each resume asks where they live. */
+  #sendOn({ player, from }: Traveller): void {
+    if (from === this.parts.residence?.realm?.name) this.#players.get(playerId(player))?.depart();
   }
 
   #notifyRegion(region: number, frame: string): void {
@@ -163,6 +170,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.isDraining = this.parts.isDraining?.() === true;
     if (this.isDraining) this.reconnectAll();
     this.parts.live.reviewAll();
+    this.parts.residence?.watch(this.#players);
     const { guard } = this.parts.accounts;
     if (guard.rewind?.id === this.#rewind) return;
     this.#rewind = guard.rewind?.id;
@@ -181,6 +189,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.parts.profiles.stop();
     this.parts.visits?.stop();
     this.parts.live.stop();
+    this.parts.residence?.stop();
     this.parts.sanctions.stop();
     this.parts.accounts.guard.stop();
     this.reconnectAll();
@@ -191,6 +200,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.#players.set(player, session);
     this.parts.subscriptions?.entered(player);
     this.parts.sanctions.entered(player);
+    this.parts.residence?.watch(this.#players);
     this.#visited(player);
   }
 

@@ -47,6 +47,7 @@ import { answerPositionCall } from './position-calls.ts';
 import { NAMING_CALLS } from './profiles.ts';
 import { SeenPlaces } from '../calls/region-calls.ts';
 import { SHARD_UNKNOWN, withoutPlace } from '../calls/shard-calls.ts';
+import { DEPART, TRAVEL_CALL, travelCall, type TravelRefusal } from '../../wire/accounts/travel.ts';
 
 /** A person needs a few calls a second and a busy tool hundreds; neither may starve the others. */
 const CALL_LIMITS: BucketLimits = { perSecond: 1_000, burst: 2_000, debtMax: 4_000 };
@@ -99,6 +100,7 @@ export class PlayerSession implements Viewer {
   #timed = 0;
   #timedSinceMs = 0;
   #isEnded = false;
+  #hasDeparted = false;
 
   constructor(link: PlayerLink, gateway: SessionGateway<PlayerSession>) {
     const nowMs = gateway.parts.clock.monotonicMs();
@@ -138,7 +140,7 @@ export class PlayerSession implements Viewer {
     }
     if (this.#outstanding >= OUTSTANDING_CALLS_MAX) return this.close('too-many-calls');
     this.#outstanding += 1;
-    if (admission === 'over') {
+    if (admission === 'over' || this.#hasDeparted) {
       this.#answer(frame.id, { kind: 'unavailable', retryAfterMs: OVER_RATE_RETRY_MS });
     } else {
       this.#call(frame);
@@ -146,7 +148,7 @@ export class PlayerSession implements Viewer {
   }
 
   binary(bytes: Uint8Array): void {
-    if (this.#isEnded) return;
+    if (this.#isEnded || this.#hasDeparted) return;
     const { presences, clock } = this.#gateway.parts;
     const admission = this.#motionBucket.take(clock.monotonicMs());
     if (admission === 'flood') return this.close('too-many-calls');
@@ -204,6 +206,22 @@ export class PlayerSession implements Viewer {
     if (why !== undefined && (why !== 'signed-out' || this.#ownCalls === 0)) this.close(why);
   }
 
+  /** Whether the player has moved to another realm. */
+  get hasDeparted(): boolean {
+    return this.#hasDeparted;
+  }
+
+  /** Takes no further calls, and closes the link once the earlier ones have their answers. Only this realm has those. */
+  depart(): void {
+    this.#hasDeparted = true;
+    this.#leaveIfAnswered();
+  }
+
+  /** The client then resumes, and learns of its realm. */
+  #leaveIfAnswered(): void {
+    if (this.#hasDeparted && this.#outstanding === 0) this.close('node-leaving');
+  }
+
   close(why: CloseName): void {
     if (this.#isEnded) return;
     const { code, reason } = closings[why];
@@ -245,6 +263,8 @@ export class PlayerSession implements Viewer {
         return this.#watch(frame);
       case CATCH_UP:
         return this.#catchUp(frame);
+      case TRAVEL_CALL:
+        return this.#travel(frame);
       default: {
         const call = this.#gateway.parts.calls.find(frame.call);
         const refusal = refusedToPlayers(call);
@@ -254,7 +274,7 @@ export class PlayerSession implements Viewer {
     }
   }
 
-  #ask(frame: PlayerFrame, call: GroupCall): void {
+  #ask(frame: PlayerFrame, call: GroupCall, decided?: (outcome: Outcome<unknown>) => void): void {
     const identity = this.#identity;
     if (identity === undefined) return this.#refuse(frame.id, 'not-logged-in');
     if (this.#timed === 0) {
@@ -284,8 +304,10 @@ export class PlayerSession implements Viewer {
     if (tooFast !== undefined) return this.#answer(frame.id, tooFast);
     const { id } = frame;
     const isOfHomes = call.inHomes !== undefined && (goesHome || known?.calls?.hasHomes === true);
-    const settle = (outcome: Outcome<unknown>): void =>
+    const settle = (outcome: Outcome<unknown>): void => {
       this.#settled(id, call, isOfHomes ? withoutPlace(outcome) : outcome);
+      decided?.(outcome);
+    };
     if (isOfStore(call)) this.#askStore(call, frame, body, settle);
     else if (shards !== undefined) shards.ask({ call, body, shard: this.#shard, settle });
     else if (call.mode === 'query' && call.inHomes !== undefined && known !== undefined)
@@ -293,6 +315,22 @@ export class PlayerSession implements Viewer {
     else if (goesHome) calls.ask({ call, value: call.value, body, log: this.homeFor(call), settle });
     else if (call.group !== undefined) calls.ask({ call, value: call.value, body, settle });
     else this.#askRegion(call, frame, frame.step === undefined ? body : this.#fromStep(call, frame.step, body));
+  }
+
+  #travel(frame: PlayerFrame): void {
+    const { calls, travels } = this.#gateway.parts;
+    if (this.#identity === undefined) return this.#refuse(frame.id, 'not-logged-in');
+    const given = this.#args(frame, travelCall.args);
+    if (given === undefined) return;
+    const call = calls.find(DEPART.name);
+    if (call === undefined || travels === undefined)
+      return this.#answer(frame.id, rejected<TravelRefusal>('unknown-realm', 'this world has no realms'));
+    void travels.plan(this.player, given.value.realm).then((args) => {
+      if (this.#isEnded) return;
+      this.#ask({ ...frame, call: call.name, args }, call, ({ kind }) => {
+        if (kind === 'done' && args.shard !== 0) this.depart();
+      });
+    });
   }
 
   homeFor(call: GroupCall): number {
@@ -548,6 +586,7 @@ export class PlayerSession implements Viewer {
     if (bytes >= LONG_ANSWER_BYTES) this.#link.sendText(formatPush(LONG_ANSWER_PUSH, JSON.stringify({ id, bytes })));
     this.#gateway.sent(bytes);
     this.#link.sendText(text);
+    if (this.#hasDeparted) this.#leaveIfAnswered();
   }
 
   #malformed(cause: unknown): void {

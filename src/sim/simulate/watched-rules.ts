@@ -13,6 +13,7 @@ import type { GuardsTrade } from '../../world/ledger/trade-limits.ts';
 import type { Fault } from '../../world/core/entry-work.ts';
 import { isError } from './story.ts';
 import { guarded } from './this-process.ts';
+import { DEPART, TRAVEL_CALL, TRAVELLED } from '../../wire/accounts/travel.ts';
 
 /** The latest are asked for, right after they were thrown. */
 const KEPT_MAX = 1_000;
@@ -127,6 +128,7 @@ export class WatchedRules {
   /** What the rule of a call threw; `undefined` for a call that ended otherwise. */
   thrownBy(call: string, outcome: Outcome<unknown>, player?: number): Error | undefined {
     if (outcome.kind !== 'rejected' || outcome.reason !== ('faulty-call' satisfies GroupRefusal)) return undefined;
+    if (call === TRAVEL_CALL) return this.thrownBy(DEPART.name, outcome, player);
     const thrown =
       this.#thrown.get(`${call} ${outcome.order ?? LATEST}`) ??
       this.#takePaidFault(call, player) ??
@@ -175,9 +177,9 @@ export class WatchedRules {
   }
 }
 
-/** `joined` and `left` are commands, but the log calls them itself. */
+/** `joined`, `left` and `travelled` are commands, but the log calls them itself. */
 export function isVisitRule(at: string): boolean {
-  return at.endsWith(`.${JOINED}`) || at.endsWith(`.${LEFT}`);
+  return [JOINED, LEFT, TRAVELLED].some((rule) => at.endsWith(`.${rule}`));
 }
 
 export function mapped<Call>(

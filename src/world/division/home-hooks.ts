@@ -55,6 +55,10 @@ export interface HomeHooks {
   isPaused(feature: Feature): boolean;
   /** Returns whether a player has holdings in any shard. Only the hub knows. */
   hasHoldings(player: number): boolean;
+  /** Returns a player's home. Only the hub always knows it, and other shards guess. */
+  homeOf(player: number): number;
+  /** Returns whether a shard takes no more players. Only the hub knows. */
+  isDrained(log: number): boolean;
   /** Returns the counts of `shards.audit` that `$homes` keeps. */
   traffic(nowMs: number): HomeTraffic;
   /** Returns the log to ask for a player's slot, which may be this one. Returns `undefined` if the caller must wait. */

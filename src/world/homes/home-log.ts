@@ -194,6 +194,14 @@ export class HomeLog implements HomeHooks {
     return shard.has(player) ? shard.shards.hasHoldings(player) : !shard.state.unopened.has(player);
   }
 
+  homeOf(player: number): number {
+    return this.shard.homeOf(player);
+  }
+
+  isDrained(log: number): boolean {
+    return this.shard.state.sweep.get().drains.some((drain) => drain.log === log);
+  }
+
   traffic(nowMs: number): HomeTraffic {
     return trafficOf(this.shard, nowMs);
   }

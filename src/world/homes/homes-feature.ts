@@ -22,6 +22,8 @@ import { DRAIN_SHARDS, SWITCH_SHARDS, switchReport, switchStep } from '../../wir
 import { beginComparing } from './deals.ts';
 import { closeDoubts } from './doubts.ts';
 import { guardedFeatures } from './home-features.ts';
+import { LOCATE_PLAYERS } from '../../wire/accounts/travel.ts';
+import { locate } from './realm-moves.ts';
 
 const { create, save, slices, load, undoLog } = ofTables<HomeState>(createHomeState);
 
@@ -72,6 +74,10 @@ export const homesFeature: Feature<HomeState> = {
       const [log, { nowMs }] = [logOf(context), context];
       if (log === undefined) return rejected('unknown-call');
       return done({ ...countsOf(log.shard, nowMs), standing: standingOf(state, nowMs) });
+    }),
+    locate: query('service', LOCATE_PLAYERS.shape, (_state, players, context) => {
+      const shard = logOf(context)?.shard;
+      return shard === undefined ? rejected('unknown-call') : done(locate(shard, players));
     }),
     standing: query('service', calls.homesStanding, (state: HomeState, _none, { nowMs }) =>
       done(standingOf(state, nowMs)),

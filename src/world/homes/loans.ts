@@ -15,6 +15,7 @@ import { firstHomeOf } from '../../wire/economy/journeys.ts';
 import { keepIfInHub, noteDeparture, orCopyIfLost, reviewCopy } from './moved-slots.ts';
 import { makeDeal, type Terms, termsOf, withPartners } from './deals.ts';
 import { doubt, noteRepair } from './doubts.ts';
+import { announceMove } from './realm-moves.ts';
 
 /** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
 export const OVERDUE_MS: number = 2 * AWAY_MS;
@@ -167,6 +168,7 @@ export function move(shard: Shard, player: number, wanted: number): void {
   if (from === hub) keepInHub(shard, player, null);
   else post(shard, from, { kind: 'moved', body: { player, log: to, deal: makeDeal(shard, from, terms) } });
   state.loans.update(player, { ticket: 0, arrived: null });
+  announceMove(shard, player, [from, to]);
   if (to !== hub) return shards.livesIn(player, to);
   shards.tables.homes.delete(player);
   state.loans.delete(player);

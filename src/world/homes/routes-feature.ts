@@ -3,6 +3,7 @@
 // It joins once the economy has homes: `services/events/route-lessons.ts`.
 // 1. Any shard can take any player's work. So a wrong route costs time, and never changes an answer.
 // 2. A route changes only when its shard has finished all that it got for the player. So their work keeps its order.
+// 3. No route leads into another realm. It would be wrong when the traveller returns, and strand their work in a cut.
 import { done } from '../../base/errors.ts';
 import {
   type FoundHome,
@@ -15,7 +16,7 @@ import {
 import { firstHomeOf } from '../../wire/economy/journeys.ts';
 import { integer } from '../../wire/schema.ts';
 import { type EventState, eventStateIn } from '../core/events.ts';
-import { command, type EntryContext, type Feature, taker } from '../core/feature.ts';
+import { command, type EntryContext, type Feature, type Surroundings, taker } from '../core/feature.ts';
 import { isIdle } from '../core/idle-promise.ts';
 import { runningFeaturesOf } from '../core/log-features.ts';
 import type { Outboxes } from '../core/outboxes.ts';
@@ -27,6 +28,7 @@ import { UndoLog } from '../tables/undo-log.ts';
 import { HOLDINGS } from '../../wire/economy/goods.ts';
 import { AWAY_MS } from './letters.ts';
 import { serialAfter, serialMs } from '../core/serials.ts';
+import { realmsIn } from '../realms/realms-feature.ts';
 
 /** Work that a shard has taken is decided after this time, or has left its line. */
 const FINISHED_MS = 30_000;
@@ -76,8 +78,13 @@ export const routesFeature: Feature<State> = {
   [isIdle]: () => true,
 };
 
-function adopt({ routes }: State, { player, log, serial }: FoundHome): void {
-  if (routes.get(player)?.serial === serial) routes.update(player, { log });
+function adopt({ routes }: State, { player, log, serial }: FoundHome, { here }: EntryContext): void {
+  if (routes.get(player)?.serial === serial && mayRouteTo(log, here)) routes.update(player, { log });
+}
+
+/** Only a first realm without a shard of its own has a choice of shards. */
+function mayRouteTo(log: number, here: Surroundings): boolean {
+  return here.realm === undefined && realmsIn(here).every(({ shard }) => shard !== log);
 }
 
 /** Returns the shards that a log has learned, or `undefined` if it lacks `$routes`. */
@@ -117,6 +124,8 @@ export class Routes {
 
   /** Returns the shard that gets a player's work now. */
   logOf(player: number): number {
+    const { realm } = this.#context.here;
+    if (realm !== undefined) return realm.shard;
     const { routes, head } = this.#state;
     const { nearby, unroutedMs } = head.get();
     const route = routes.get(player);
@@ -139,7 +148,8 @@ export class Routes {
 
   /** Notes that a shard has had these players' slots. The hub may only have borrowed them. */
   metIn(log: number, players: readonly Pick<Route, 'player'>[]): void {
-    for (const { player } of log === this.hub ? [] : players) {
+    if (log === this.hub || !mayRouteTo(log, this.#context.here)) return;
+    for (const { player } of players) {
       const route = this.#state.routes.get(player);
       if (route === undefined || this.#isIdle(route)) this.#keep({ player, log, serial: 0 });
     }

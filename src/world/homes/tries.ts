@@ -88,7 +88,13 @@ function runWork(shard: Shard, work: Work, tried: Try): void {
   } else if (part === undefined) {
     tried.reply = refusal('unknown-call', shard.step.index);
   } else if (kind === 'handler') {
-    means.answer({ session: 0, number: 0, player: 0, call, args: encodeWith(visitor, { player }) });
+    means.answer({
+      session: 0,
+      number: 0,
+      player: 0,
+      call,
+      args: body.length > 0 ? body : encodeWith(visitor, { player }),
+    });
   } else {
     tried.reply = means.answer({ session, number, player, call, args: body });
   }
