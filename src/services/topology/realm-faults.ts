@@ -10,16 +10,17 @@ import { findRegion, holdersOf } from './growth.ts';
 import { shardsOf, siteOfShard } from './homes.ts';
 import { findRealm, realmOfLog, realmOfSite } from './realms.ts';
 import { findNode, nodeName, type Topology } from './topology.ts';
+import { listFaults } from './list-faults.ts';
 
 export const NO_REALMS_OPTION = 'Realms need the option `realms: true` in tilemaps(). Add it to the world file';
 
 export function realmFaults(topology: Topology, features: readonly Feature[]): readonly string[] {
   const { realms } = topology;
-  if (realms === undefined) return [];
+  if (realms === undefined) return listFaults(topology, features);
   if (!allowsRealms(features)) return [`This world has realms. ${NO_REALMS_OPTION}.`];
   if (!isSoundList(topology, realms))
     return ['The list "realms" doesn\'t fit the world\'s logs. Leave it to `bluemarble realm add` and `up --realms`.'];
-  return [...regionFaults(topology, realms), ...shardFaults(topology)];
+  return [...regionFaults(topology, realms), ...shardFaults(topology), ...listFaults(topology, features)];
 }
 
 function isSoundList(topology: Topology, realms: readonly RealmPlan[]): boolean {

@@ -42,8 +42,9 @@ export class GameTwin {
     this.record = options.record;
   }
 
-  /** Gives new players the shards in turn, and the hub last. */
+  /** Gives new players the shards in turn, and the hub last. With realms, they stay where they log in. */
   async house(player: number): Promise<void> {
+    if (this.#o.judged.cluster.world.topology.realms !== undefined) return;
     const shards = shardsOf(this.#o.judged.cluster.world.topology).filter(
       ({ isOpening, drainedPercent }) => isOpening !== true && drainedPercent === undefined,
     );

@@ -77,6 +77,7 @@ import { type NamedQuery, readShardTotals } from '../../services/outside/shard-t
 import { openHomes, openShards } from '../../services/topology/homes.ts';
 import { type AnyStandIns, useStandIns } from './effect-stand-ins.ts';
 import type { OrderAlert } from '../../world/findings/order-alerts.ts';
+import { ruleWithPerRealm } from '../../services/topology/list-faults.ts';
 
 /** Long after even a region has its first primary. */
 const SERVE_MS_MAX = 30_000;
@@ -711,7 +712,8 @@ function nobodyPlays(): never {
 }
 
 function newTopology(features: readonly Feature[], options: GameOptions): Topology {
-  const { twin, realms, shards = twin && realms === undefined ? TWIN_SHARDS : 1 } = options;
+  const { twin, realms } = options;
+  const { shards = twin && realms === undefined && !ruleWithPerRealm(features) ? TWIN_SHARDS : 1 } = options;
   const sharded = shardedTopology(features, shards, options);
   return realms === undefined ? sharded : withFirstRealms(sharded, realms, worldFeatures(features));
 }

@@ -24,6 +24,7 @@ import type { VirtualTime } from './virtual-time.ts';
 import { realmsRefusal } from '../../services/changes/added-realm.ts';
 import { nodesForRealm } from '../../services/changes/first-realms.ts';
 import { findRealm, realmsOf } from '../../services/topology/realms.ts';
+import { homeFault } from '../../services/topology/list-faults.ts';
 
 /** A change that makes no progress for this long is reported. A split waits up to 20 s for players. */
 const STALLED_MS = 30_000;
@@ -245,6 +246,8 @@ export class GameGrowth implements Growth {
       throw this.#error('refused', `There is no shard "${shard}". Name one that \`game.addShard()\` has returned.`);
     if (shards.some(({ number, drainedPercent }) => number === to && drainedPercent !== undefined))
       throw this.#error('refused', `${shard} is drained, and takes no players. Cancel its drain first.`);
+    const fault = homeFault(this.#now, shard);
+    if (fault !== undefined) throw this.#error('refused', fault);
     this.#begin(`moves player ${player} to ${shard}`);
     const hasArrived = (): boolean => {
       const home = this.#readLeader(to, WHERE, { player });

@@ -16,8 +16,12 @@ import { FIRST_ZONE_AT } from './division.ts';
 import { type GameOptions, SimulatedGame } from './game.ts';
 import type { Group, Region, Victim } from './places.ts';
 import type { Position } from './position.ts';
+import { allowsRealms } from '../../world/maps/realms-option.ts';
+import { homeFault } from '../../services/topology/list-faults.ts';
 
 const PLAYERS = 5;
+/** A world with `realms: true` gets these in place of shards. */
+const REALMS = ['eu', 'asia'] as const;
 /** Each player has this many calls under way at once. */
 const HANDS = 2;
 const DEFAULT_CALLS = 300;
@@ -55,11 +59,16 @@ export interface Face {
 /** Throws if the world can't be divided like this, or breaks a guarantee. */
 export async function playTwin(options: TwinSeed): Promise<TwinReport> {
   const { features, accept = [] } = options;
-  const game = new SimulatedGame(features, { ...options, regions: false, twin: { accept }, isDrawn: true });
+  const hasRealms = allowsRealms(features) && options.shards === undefined;
+  // With an even seed, the world grows like a stored one, whose first realm lives in the hub.
+  const isGrown = hasRealms && options.seed % 2 === 0;
+  const shape = isGrown ? { shards: 1 } : hasRealms && { realms: REALMS };
+  const game = new SimulatedGame(features, { ...options, ...shape, regions: false, twin: { accept }, isDrawn: true });
   // A rule that throws at any size is no difference.
   game.onUnasked = () => {};
   try {
     await game.start();
+    if (isGrown) await game.addRealm(REALMS[1]);
     const unended = await new TwinPlay(game, options).play();
     const report = await game.twin();
     game.finish();
@@ -109,7 +118,8 @@ class TwinPlay {
 
   async #enter(place: number): Promise<Face> {
     const { workload } = this.#game.judged;
-    const player = (await this.#game.player(`twin-${place + 1}`, this.#region)) as Face;
+    const realm = this.#topology.realms?.[(place + 1) % REALMS.length]?.name;
+    const player = (await this.#game.player(`twin-${place + 1}`, realm ?? this.#region)) as Face;
     if (workload.regions.length > 0) player.position.enter(hasMaps(this.#o.features) ? undefined : this.#place());
     workload.known.players.push(player.session.player);
     await this.#call(player, { call: 'holdings.mine', args: null });
@@ -142,7 +152,8 @@ class TwinPlay {
 
   /** Moves a player to another shard while they call. */
   async #move(): Promise<void> {
-    const [player, shard] = [this.#random.pick(this.#players), this.#random.pick(shardsOf(this.#topology))];
+    const homes = shardsOf(this.#topology).filter(({ name }) => homeFault(this.#topology, name) === undefined);
+    const [player, shard] = [this.#random.pick(this.#players), this.#random.pick(homes)];
     await this.#game.wait(this.#random.integer(0, 2 * THINK_MS_MAX));
     // Nobody waits for the move. A later one may replace it, or the game may end first.
     if (player !== undefined) this.#game.moveToShard(player, shard?.name as Group).catch(() => undefined);

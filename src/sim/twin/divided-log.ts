@@ -28,6 +28,7 @@ import { intercept } from './intercept.ts';
 import type { RecordedEntry } from './play-record.ts';
 import { chanceBy, type Choices, noChoices, type Rule, type RuleContext, type RuleRun } from './rule-run.ts';
 import { type FeatureWatcher, watchedFeature } from './watched-feature.ts';
+import { recordedRealm } from './realm-record.ts';
 
 const TRIED_PUSH = '$tried';
 
@@ -128,13 +129,14 @@ export class DividedLog implements FeatureWatcher {
     };
     const heard = rule.kind === 'query' ? context : this.#watch.heard(choosing(context, choices));
     [this.#now, this.#inner, this.#isWaiting, this.#tell] = [tried, undefined, false, given.tell ?? this.#tell];
-    const { perZoneRuns } = reach;
+    const { perZoneRuns, perRealmRuns } = reach;
     this.#watch.run(effects, () => {
       const decision = rule.run(state, heard);
       return rule.kind === 'event' ? (this.#inner ?? decision) : decision;
     });
     this.#now = undefined;
     tried.isPerZone = reach.perZoneRuns > perZoneRuns;
+    if (reach.perRealmRuns > perRealmRuns) choices.realm = recordedRealm(context);
     const guard = this.#watch.ledger?.guard;
     if (guard instanceof SlotWatch) tried.keptBy = guard.needs?.cause;
     if (rule.kind === 'event' && this.#isWaiting && this.#inner === undefined) return done(null);

@@ -44,11 +44,13 @@ export interface Effects {
   goods: string[];
   /** Has the rows that the rule found, for each table that it used. */
   readonly found: Map<Table, Set<object>>;
+  /** Has those of them that it asked for by key. */
+  readonly foundByKey: Set<object>;
 }
 
 export function noEffects(): Effects {
   const lists = { pushes: [], events: [], rows: [], goods: [] };
-  return { decision: undefined, answer: THROWS, cause: undefined, ...lists, found: new Map() };
+  return { decision: undefined, answer: THROWS, cause: undefined, ...lists, found: new Map(), foundByKey: new Set() };
 }
 
 export class EffectWatch {
@@ -66,7 +68,7 @@ export class EffectWatch {
       return remove();
     });
     for (const name of ['get', 'has', 'count', 'by', 'inOrder', 'first', 'newest'] as const)
-      intercept(table, name, (read, ..._words) => this.#found(table, read()));
+      intercept(table, name, (read, ..._words) => this.#found(table, read(), name === 'get'));
   }
 
   /** Returns a context that also notes pushes and events. */
@@ -119,8 +121,9 @@ export class EffectWatch {
     return row;
   }
 
-  #found<Result>(table: Table, result: Result): Result {
+  #found<Result>(table: Table, result: Result, isByKey = false): Result {
     if (this.#now === undefined) return result;
+    if (isByKey && result !== undefined) this.#now.foundByKey.add(result as object);
     const rows = this.#now.found.get(table) ?? new Set<object>();
     for (const row of [result].flat()) if (typeof row === 'object' && row !== null) rows.add(row);
     this.#now.found.set(table, rows);

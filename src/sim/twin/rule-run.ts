@@ -6,6 +6,7 @@ import { type Chance, EntryChance } from '../../world/core/chance.ts';
 import type { EventContext, CommandContext } from '../../world/core/feature.ts';
 import type { PlotRow } from '../../world/maps/plot-register.ts';
 import type { Effects } from './effects.ts';
+import type { Residents } from '../../world/partitions/slot-part.ts';
 
 /** Each kind of rule gets only some of these fields. */
 export type RuleContext = CommandContext & EventContext;
@@ -40,6 +41,8 @@ export interface Choices {
   /** The IDs of the maps to which moves have led, in a world with channels. */
   readonly channels: number[];
   readonly restrictions: Map<number, Restriction | undefined>;
+  /** Only a rule with `perRealm` has it. */
+  realm?: Residents | undefined;
 }
 
 export function noChoices(): Choices {

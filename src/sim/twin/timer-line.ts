@@ -23,8 +23,10 @@ interface Waiting extends DueRow {
 export class TimerLine {
   readonly #whole: WholeLog;
   readonly #due = new Map<string, Waiting>();
+  readonly #perRealm: ReadonlySet<string>;
 
   constructor(whole: WholeLog) {
+    this.#perRealm = new Set(whole.features.all.flatMap(({ feature }) => feature.slots?.perRealm ?? []));
     this.#whole = whole;
   }
 
@@ -55,13 +57,15 @@ export class TimerLine {
   }
 
   /** Checks a call by the rows that it has found in the whole log. */
-  overtaken({ kind, context }: RuleRun, { found }: Effects): Contrast | undefined {
+  overtaken({ kind, context, choices }: RuleRun, { found, foundByKey }: Effects): Contrast | undefined {
     if (kind !== 'command' && kind !== 'request') return undefined;
     for (const { rule, table: name, column, key, forMs, isResting } of this.#due.values()) {
       const table = this.#whole.tables.get(name);
       if (isResting || forMs >= context.nowMs || table === undefined) continue;
-      const rows = [...(found.get(table) ?? [])] as Row[];
-      if (!rows.some((row) => table.keyOf(row) === key && row[column] === forMs)) continue;
+      // A timer with `perRealm` waits for its slot to come home. A realm's list waits for no timer.
+      if (choices.realm === undefined && this.#perRealm.has(rule)) continue;
+      const rows = [...(choices.realm === undefined ? (found.get(table) ?? []) : foundByKey)] as Row[];
+      if (!rows.some((row) => found.get(table)?.has(row) && table.keyOf(row) === key && row[column] === forMs)) continue;
       const divided = `it finds row ${key}, although ${rule} was due ${context.nowMs - forMs} ms earlier`;
       return { kind: 'order', divided, whole: `${rule} runs first` };
     }

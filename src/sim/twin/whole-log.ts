@@ -26,6 +26,7 @@ import type { SanctionsService } from '../../world/core/player-status.ts';
 import type { SanctionList } from '../../world/core/sanctions.ts';
 import { foundedFeatures } from '../../world/changes/next-features.ts';
 import { withServices } from '../../world/core/engine-services.ts';
+import type { ResidentsService } from '../../world/division/home-hooks.ts';
 
 /** A rule that makes more rows than its divided run gets IDs from here on, which no log of a test reaches. */
 const SPARE_IDS = 1_000_000;
@@ -47,10 +48,11 @@ export class WholeLog {
     this.features = foundedFeatures(onlyThese(features), here.number);
     const { all } = this.features;
     const sanctions = all.find(({ feature }) => feature.stockName === SANCTIONS)?.state as SanctionList | undefined;
-    this.#here = withServices<Surroundings, RevisionService & FeaturesService & SanctionsService>(here, {
+    this.#here = withServices<Surroundings, RevisionService & FeaturesService & SanctionsService & ResidentsService>(here, {
       revision: () => REVISION,
       features: () => all,
       sanctions: () => sanctions,
+      residents: () => this.#left.realm,
     });
     this.tables = new Map(all.flatMap(writtenTables).map((table) => [table.name, table]));
     this.#undoLogs = [...new Set(all.flatMap((part) => undoLogOf(part) ?? []))];
