@@ -247,7 +247,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       run: benchOneHome,
     },
     'quest-shards': {
-      measures: "each log's share of quest's economy on eight shards",
+      measures: "each log's share of quest's economy in seven realms",
       rounds: 3,
       run: async (rounds) => (await import('./quest-shards.ts')).benchQuestShards(rounds),
     },

@@ -1,6 +1,7 @@
-// Plays the economy of `examples/quest` on one log and on eight shards, and counts each log's processor time.
+// Plays the economy of `examples/quest` on one log and in seven realms, and counts each log's processor time.
 //
 // It's simulated: the logs are bare state machines, without disks or links. `quest-shards/heroes.ts` stands in for bots.
+// A realm is only its home here, and one region serves all. In the second case, each hero bids in the next realm.
 // Logs exchange events in rounds. A round has about as many as a fully loaded log gets in one batch.
 import { Random } from '../src/base/random.ts';
 import { LinkedHomes, type WatchedLog } from '../test/support/linked-homes.ts';
@@ -8,7 +9,7 @@ import { mustEqual } from './proof.ts';
 import { game, Hero } from './quest-shards/heroes.ts';
 import { type Row, spread, table } from './spread.ts';
 
-const [PLAYERS, SHARDS, ROUND_MS] = [800, 8, 1_000];
+const [PLAYERS, REALMS, ROUND_MS] = [800, 7, 1_000];
 /** The first lots end after five minutes. */
 const [WARM_MS, COUNTED_MS] = [360_000, 180_000];
 /** The page watches the leaderboard, whose queries run again this often. */
@@ -35,20 +36,32 @@ class BusyHomes extends LinkedHomes {
   }
 }
 
+interface Played {
+  /** The hub comes first. */
+  readonly spent: readonly Spent[];
+  readonly bids: number;
+  readonly hubEntries: number;
+}
+
 export async function benchQuestShards(rounds: number): Promise<void> {
   const rows: Row[] = [];
-  for (const usesAuction of [true, false]) {
-    const runs = Array.from({ length: rounds }, (_, seed) => [SHARDS, 1].map((logs) => play(logs, seed, usesAuction)));
-    const share = (kind: keyof Spent, from: number, below: number) =>
-      spread(
-        runs.map(
-          ([divided = [], whole = []]) =>
-            (100 * Math.max(...divided.slice(from, below).map((log) => log[kind]))) / (whole[0]?.[kind] ?? NaN),
-        ),
-      );
+  const wholes = Array.from({ length: rounds }, (_, seed) => play(1, seed, false));
+  for (const isCrossing of [false, true]) {
+    const runs = wholes.map((_, seed) => play(REALMS + 1, seed, isCrossing));
     for (const kind of ['entries', 'all'] as const) {
-      const what = `${usesAuction ? 'with' : 'without'} auctions, ${kind === 'all' ? 'entries and live queries' : kind}`;
-      rows.push({ what, 'hub, % of one log': share(kind, 0, 1), 'busiest home, %': share(kind, 1, SHARDS) });
+      const most = (logs: readonly Spent[] = []): number => Math.max(...logs.map((log) => log[kind]));
+      const share = (from: number, below?: number) =>
+        spread(runs.map(({ spent }, at) => (100 * most(spent.slice(from, below))) / most(wholes[at]?.spent)));
+      rows.push({
+        what: `bids ${isCrossing ? 'in another' : 'in the own'} realm, ${kind === 'all' ? 'with live queries' : kind}`,
+        bids: spread(runs.map(({ bids }) => bids)),
+        'hub, entries': spread(runs.map(({ hubEntries }) => hubEntries)),
+        'hub, % of one log': share(0, 1),
+        "hub, µs for a player's second": spread(
+          runs.map(({ spent }) => most(spent.slice(0, 1)) / PLAYERS / (COUNTED_MS / 1_000)),
+        ),
+        'busiest home, %': share(1),
+      });
     }
   }
   process.stdout.write(
@@ -56,22 +69,24 @@ export async function benchQuestShards(rounds: number): Promise<void> {
   );
 }
 
-function play(shards: number, seed: number, usesAuction: boolean): readonly Spent[] {
+function play(shards: number, seed: number, isCrossing: boolean): Played {
   const homes = new BusyHomes(game, shards);
   if (shards > 1) homes.teachRoutes();
-  const heroes = Array.from(
-    { length: PLAYERS },
-    (_, at) => new Hero(homes, at + 1, new Random(`${seed} ${at}`), usesAuction),
-  );
+  // A realm's home knows of no other shard nearby.
+  for (const home of homes.shards.slice(1)) home.serve('$homes.learn', [home.number]);
+  const heroes = Array.from({ length: PLAYERS }, (_, at) => new Hero(homes, at + 1, new Random(`${seed} ${at}`)));
   const playFor = (ms: number): void => {
-    for (let atMs = 0; atMs < ms; atMs += ROUND_MS) playRound(homes, heroes, atMs);
+    for (let atMs = 0; atMs < ms; atMs += ROUND_MS) playRound(homes, heroes, atMs, isCrossing);
   };
   playFor(WARM_MS);
   const meters = homes.shards.map(meter);
+  const { index } = homes.hub;
+  for (const hero of heroes) hero.bids = 0;
   playFor(COUNTED_MS);
-  const spent = structuredClone(meters);
+  const bids = heroes.reduce((sum, hero) => sum + hero.bids, 0);
+  const played = { spent: structuredClone(meters), bids, hubEntries: homes.hub.index - index };
   check(homes, heroes);
-  return spent;
+  return played;
 }
 
 /** It counts this thread alone, because the others collect the garbage of all logs. */
@@ -89,14 +104,18 @@ function meter({ machine }: WatchedLog): Spent {
   return spent;
 }
 
-function playRound(homes: LinkedHomes, heroes: readonly Hero[], atMs: number): void {
+function playRound(homes: LinkedHomes, heroes: readonly Hero[], atMs: number, isCrossing: boolean): void {
   homes.wait(ROUND_MS);
   // A gateway asks once for all its players, unless the query reads `player`.
-  const lots = homes.hub.query(1, 'market.lots').value;
-  if (atMs % BEST_MS === 0) homes.hub.query(1, 'ladder.best');
+  const lots = homes.nearby.map((home, at) => {
+    const resident = at + homes.nearby.length;
+    if (atMs % BEST_MS === 0) home.query(resident, 'ladder.best');
+    return home.query(resident, 'market.lots').value;
+  });
   for (const hero of heroes) {
-    hero.act(lots);
-    if ((atMs + hero.player * ROUND_MS) % AROUND_MS === 0) homes.hub.query(hero.player, 'ladder.around');
+    hero.act(lots[(hero.player + Number(isCrossing)) % lots.length]);
+    if ((atMs + hero.player * ROUND_MS) % AROUND_MS === 0)
+      homes.routes.get(hero.player).query(hero.player, 'ladder.around');
   }
   homes.settle();
   for (const hero of heroes) hero.takeAnswer();

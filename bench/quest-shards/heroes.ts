@@ -45,7 +45,7 @@ const hands = feature('regional', {}).commands({
 });
 export const game = world(
   { heroes, shop, market, ladder, field, hands, dungeon: quest.dungeon },
-  { apiLevel: 3, stock: [quest.party], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
+  { apiLevel: 4, stock: [quest.party], newPlayers: { gold: 60, items: ['dagger', 'flask'] } },
 );
 
 type Steps = Generator<number, void>;
@@ -54,6 +54,9 @@ type Amounts = Record<string, number>;
 
 export class Hero {
   readonly player: number;
+  /** Counts the bids that succeeded. */
+  bids = 0;
+  #wasDone = false;
   readonly #homes: LinkedHomes;
   readonly #random: Random;
   readonly #life: Steps;
@@ -64,8 +67,8 @@ export class Hero {
   #xp = 0;
   #wakesAtMs = 0;
 
-  constructor(homes: LinkedHomes, player: number, random: Random, usesAuction: boolean) {
-    this.#life = this.#live(usesAuction);
+  constructor(homes: LinkedHomes, player: number, random: Random) {
+    this.#life = this.#live();
     [this.#homes, this.player, this.#random] = [homes, player, random];
     homes.enter(player);
     homes.region.serve(`$mirrors.${JOINED}`, { player });
@@ -85,7 +88,7 @@ export class Hero {
 
   /** Throws unless the hero has what their answers and pushes say. */
   check(): void {
-    const [{ player }, { hub, region }] = [this, this.#homes];
+    const [{ player }, { routes, region }] = [this, this.#homes];
     mustEqual('the last answer', Number(this.takeAnswer()), 1);
     const { gold, goldLocked, items, stacks } = this.#homes.goodsOf(player);
     const rest: Amounts = { ...this.#expected };
@@ -93,19 +96,22 @@ export class Hero {
       rest[kind] = (rest[kind] ?? 0) - count;
     for (const [kind, count] of Object.entries(rest)) mustEqual(`the missing ${kind} of hero ${player}`, count, 0);
     const sheet = region.query(0, 'field.sheet', { player }).value;
-    const score = hub.query(player, 'ladder.around').value.rows.find((row: Loose) => row.player === player);
+    const score = routes
+      .get(player)
+      .query(player, 'ladder.around')
+      .value.rows.find((row: Loose) => row.player === player);
     mustEqual('the mirrored experience', sheet.xp, this.#xp);
     mustEqual('the mirrored armor', sheet.armor, this.#wornPower('armor'));
     mustEqual('the score', score?.points ?? 0, this.#xp);
   }
 
-  *#live(usesAuction: boolean): Steps {
+  *#live(): Steps {
     const random = this.#random;
     for (yield random.integer(0, 60_000); ; yield CHORE_MS) {
       yield 2 * CHORE_MS;
       yield* this.#visitVendor();
       yield* this.#equipBest();
-      if (random.chance(2, 3)) yield* usesAuction ? this.#visitAuction() : [3 * CHORE_MS];
+      if (random.chance(2, 3)) yield* this.#visitAuction();
       if (this.player % 3 === 2 && random.chance(9, 10)) continue;
       for (let leftMs = random.integer(30_000, 90_000); leftMs > 0; leftMs -= KILL_MS) yield* this.#slay();
     }
@@ -166,7 +172,9 @@ export class Hero {
     const lot = this.#random.pick(others.filter(({ kind, bonus }) => this.#isUpgrade(kind, bonus)));
     if (lot === undefined) return;
     const gold = this.#goods.gold >= lot.buyout ? lot.buyout : Math.max(lot.bid + 5, Math.ceil(lot.buyout / 3));
-    if (gold <= this.#goods.gold) yield this.#call('market.bid', { lot: lot.lot, gold });
+    if (gold > this.#goods.gold) return;
+    yield this.#call('market.bid', { seller: lot.seller, lot: lot.lot, gold });
+    this.bids += Number(this.#wasDone);
   }
 
   #spareItems(): Loose[] {
@@ -201,7 +209,7 @@ export class Hero {
   takeAnswer(): boolean {
     const answer = this.#asked?.answer();
     if (answer?.kind === 'done') this.#book(this.#asked?.change ?? {});
-    if (answer !== undefined) this.#asked = undefined;
+    if (answer !== undefined) [this.#asked, this.#wasDone] = [undefined, answer.kind === 'done'];
     return this.#asked === undefined;
   }
 

@@ -49,7 +49,7 @@ export function testCommand(program: Command): void {
     .option('--seeds <n>', 'with --twin: how many seeds to play', wholeNumber(1, SEED_MAX), 10)
     .option('--from <n>', 'with --twin: the first seed', wholeNumber(0, SEED_MAX), 1)
     .option('--calls <n>', 'with --twin: about how many calls each seed makes (default: 300)', wholeNumber(30, 10_000))
-    .option('--shards <n>', "with --twin: the economy's shards (default: 3)", wholeNumber(1, SHARDS_MAX))
+    .option('--shards <n>', "with --twin: the economy's shards (default: 3, or two realms)", wholeNumber(1, SHARDS_MAX))
     .option('--zones <n>', 'with --twin: the zones (default: 1 or 2, if your features can have any)', wholeNumber(0, 8))
     .option('--accept <rules>', 'with --twin: these rules may differ', names)
     .option('--json', 'with --twin: print the result as JSON', false)

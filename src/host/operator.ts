@@ -31,6 +31,7 @@ import { missingStock } from './core/stock-in-world.ts';
 import { pauseUntil } from './core/waits.ts';
 import { EFFECTS } from '../world/sagas/effects.ts';
 import type { Answer, Deed, ChangeResult } from './supervisor/questions.ts';
+import { homeFault } from '../services/topology/list-faults.ts';
 
 /** For a leader to decide it. */
 const SKIP_MS_MAX = 5_000;
@@ -231,6 +232,8 @@ async function move(world: Operated, { from, upTo, shard }: Asked): Promise<Answ
     return refused(
       `${shard} is drained, and takes no players. Run \`bluemarble shard drain ${shard} --cancel\` first.`,
     );
+  const fault = world.changeable && homeFault(world.changeable.topology(), shard);
+  if (fault !== undefined) return refused(fault);
   const movesOf = (shards: readonly ShardView[]): number => shards.reduce((all, { moves }) => all + moves, 0);
   await notifyNodes(world, { kind: 'move-players', from, upTo, shard });
   const hasBegun = await pauseUntil(world.clock, BEGIN_MS_MAX, async () => movesOf(await look()) > movesOf(before));

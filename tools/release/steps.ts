@@ -18,7 +18,7 @@ const TEST_PARTS = 12;
 const PLANTED_IN_STEP = 40;
 const NEMESES_IN_STEP = 8;
 const LOOT = '--world examples/loot.ts --shards 3';
-const QUEST = '--world examples/quest/world.ts --shards 2';
+const QUEST = '--world examples/quest/world.ts';
 
 /** `scale` multiplies the seeds and the length of the drills. It's 1 for a release, and 10 at most. */
 export function stepsFrom(seed: number, scale: number): readonly Step[] {

@@ -65,7 +65,8 @@ export class TimerLine {
       // A timer with `perRealm` waits for its slot to come home. A realm's list waits for no timer.
       if (choices.realm === undefined && this.#perRealm.has(rule)) continue;
       const rows = [...(choices.realm === undefined ? (found.get(table) ?? []) : foundByKey)] as Row[];
-      if (!rows.some((row) => found.get(table)?.has(row) && table.keyOf(row) === key && row[column] === forMs)) continue;
+      if (!rows.some((row) => found.get(table)?.has(row) && table.keyOf(row) === key && row[column] === forMs))
+        continue;
       const divided = `it finds row ${key}, although ${rule} was due ${context.nowMs - forMs} ms earlier`;
       return { kind: 'order', divided, whole: `${rule} runs first` };
     }

@@ -48,12 +48,15 @@ export class WholeLog {
     this.features = foundedFeatures(onlyThese(features), here.number);
     const { all } = this.features;
     const sanctions = all.find(({ feature }) => feature.stockName === SANCTIONS)?.state as SanctionList | undefined;
-    this.#here = withServices<Surroundings, RevisionService & FeaturesService & SanctionsService & ResidentsService>(here, {
-      revision: () => REVISION,
-      features: () => all,
-      sanctions: () => sanctions,
-      residents: () => this.#left.realm,
-    });
+    this.#here = withServices<Surroundings, RevisionService & FeaturesService & SanctionsService & ResidentsService>(
+      here,
+      {
+        revision: () => REVISION,
+        features: () => all,
+        sanctions: () => sanctions,
+        residents: () => this.#left.realm,
+      },
+    );
     this.tables = new Map(all.flatMap(writtenTables).map((table) => [table.name, table]));
     this.#undoLogs = [...new Set(all.flatMap((part) => undoLogOf(part) ?? []))];
     for (const table of this.tables.values()) this.#watch.follow(table);

@@ -1,4 +1,4 @@
-// The auction house, as a live list of lots. Players offer items from the bag, which opens beside this window.
+// The auction house, as a live list of the realm's lots. Players offer items from the bag, which opens beside this window.
 import { liveStore } from 'bluemarble/stores';
 import type { AnswerOf, Game, Me } from '../play/game.ts';
 import { button, coins, element, fill, keyed, part } from './elements.ts';
@@ -32,7 +32,7 @@ function rowOf(game: Game, { lot, kind, bonus, crit, seller, buyout, bid, bidder
   const offer = (verb: string, gold: number) =>
     button(
       `${verb} ${titleOf(game, kind)} for ${gold} gold`,
-      () => game.act(market.bid({ lot, gold })),
+      () => game.act(market.bid({ seller, lot, gold })),
       `${verb} `,
       coins(gold),
     );

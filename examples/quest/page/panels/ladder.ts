@@ -1,4 +1,4 @@
-// The leaderboard of the season: its best heroes, and the player's own place.
+// The leaderboard of the season: the realm's best heroes, and the player's own place.
 import { liveStore } from 'bluemarble/stores';
 import type { AnswerOf, Game, Me } from '../play/game.ts';
 import { element, fill, part } from './elements.ts';
@@ -16,7 +16,7 @@ export function showLadder(game: Game): void {
   const draw = () => {
     const days = Math.ceil(((best.get().value?.endsAt ?? 0) - session.now) / DAY_MS);
     const end = days > 1 ? `in ${days} days` : 'within a day';
-    part('season').textContent = `The season ends ${end}. Its best three win gold.`;
+    part('season').textContent = `The season ends ${end}. The best three of all realms win gold.`;
     fill(part('best'), ...(best.get().value?.rows ?? []).map(rowOf));
     const own = around.get().value?.rows.find(({ player }) => player === session.player);
     fill(part('own-rank'), own ? rowOf(own) : element('p', 'quiet', 'Defeat a monster to get on the board.'));
