@@ -12,6 +12,7 @@ import { Sanctions, type SanctionsOptions } from './gateway/sanctions.ts';
 import { isLimitedGateway } from './gateway/gateway-rights.ts';
 import { openHomes } from './topology/homes.ts';
 import { regionsServedBy } from './topology/realms.ts';
+import { shardsWithBags } from './topology/keepers.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
   let { topology } = setting;
@@ -54,6 +55,7 @@ export function openOutsideCalls(
     ...options,
     secrets: isLimitedGateway(setting, setting.node) ? { ...secrets, staff: null } : secrets,
     salts: () => setting.topology.salts,
+    shardsWithBags: () => shardsWithBags(setting.topology),
     homes: () => openHomes(setting.topology),
     isFenced: () => isFenced(setting.topology),
     logger,

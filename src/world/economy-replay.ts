@@ -131,7 +131,7 @@ export class EconomyReplay {
     const value = feature.events?.map((taker): EventTaker => ({
       ...taker,
       take: (state, args, context) => {
-        const { by, isAwaited = true } = args as Partial<SentOrder>;
+        const { by, isAwaited = true } = [args].flat()[0] as Partial<SentOrder>;
         if (by !== undefined && isAwaited) this.#requests.ordered(by);
         taker.take(state, args, context);
       },

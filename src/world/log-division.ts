@@ -30,6 +30,8 @@ import type { ZonesService } from './division/zone-guard.ts';
 import { withZonesFounded, ZoneHolder, type ZoneLog } from './zones/zone-log.ts';
 import { checkZonedChange, prepareZones } from './zones/zoned-rule-changes.ts';
 import { RealmLessons } from './realms/realm-lessons.ts';
+import { keepersOpening } from './homes/kept-bags.ts';
+import { GOODS } from '../wire/economy/orders.ts';
 
 type Call = LocatedCall<Command>;
 
@@ -114,7 +116,16 @@ export class LogDivision {
   /** Returns the next command that the leader must append for the division. */
   opening(): Uint8Array | undefined {
     const nearby = this.#nearbyHomes;
-    return (nearby && homesOpening(this.#here, this.#homes.part, nearby)) ?? this.#realms.opening();
+    return (
+      (nearby && homesOpening(this.#here, this.#homes.part, nearby)) ?? this.#realms.opening() ?? this.#keepersOpening()
+    );
+  }
+
+  /** A world whose regions order no goods needs no keepers. */
+  #keepersOpening(): Uint8Array | undefined {
+    const shard = this.#homes.hooks?.shard;
+    const keepers = shard?.guarded(GOODS) && this.#rules.keepers?.();
+    return shard && keepers && keepersOpening(shard, keepers);
   }
 
   /** Returns the command that tells the division of lost entries. */

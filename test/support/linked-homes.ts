@@ -118,14 +118,17 @@ export class LinkedHomes extends LogLinks {
   #replies = new Map();
   #numbers = new Map();
 
-  constructor(own: readonly Feature[], count = 3, { isOlder = false } = {}) {
+  /** With `isRealm`, the region and the second shard form a realm. */
+  constructor(own: readonly Feature[], count = 3, { isOlder = false, isRealm = false } = {}) {
     const [all, faults] = [worldFeatures(own), new Array<Fault>()];
     const topology = withShards(withAllFeatures(seedTopology({ world: 'homes' }), own), count);
     const numbers = shardsOf(topology).map(({ number }) => number);
     const named = (log?: { features: readonly string[] }) => featuresNamed(log?.features ?? [], all);
     const inHub = named(topology.groups.find(({ number }) => number === numbers[0]));
+    const realm = { name: 'asia', region: topology.regions[0]?.number ?? 0, shard: numbers[1] ?? 0 };
+    const realmOf = (log: number) => isRealm && (log === realm.region || log === realm.shard) && { realm };
     const open = (features: readonly Feature[], number = 0) =>
-      new WatchedLog(features, surroundingsOf(topology, number), faults);
+      new WatchedLog(features, { ...surroundingsOf(topology, number), ...realmOf(number) }, faults);
     // One log has no homes.
     const joined = count > 1 ? [homesFeature] : [];
     const shards = numbers.map((log, at) => open([...(at === 0 ? inHub : homeFeatures(inHub)), ...joined], log));

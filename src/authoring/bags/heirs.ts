@@ -1,6 +1,6 @@
 // Hands the goods of a bag whose row has ended to its heir, or destroys them.
 //
-// `$goods` has this table and its timer in the economy's hub, from API level 4 on. Regions name heirs in `copied-bags.ts`.
+// `$goods` has this table and its timer from API level 4 on. Regions name heirs in `copied-bags.ts`.
 // 1. Goods that don't fit stay in the bag, and the timer tries again. So do goods that staff hold.
 // 2. A bag is listed as abandoned while its heir waits. So staff can reach it, also after a return to API level 3.
 // 3. A bag leaves that list when its row comes back. Its heir then gets nothing more.

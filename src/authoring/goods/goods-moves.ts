@@ -15,7 +15,7 @@ import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { traitsOf } from '../../world/core/stock-mark.ts';
 import { tradeLimitsOf } from '../../world/ledger/trade-limits.ts';
-import { endStudioHolds } from './studio-holds.ts';
+import { ALL_OFFERS, endStudioHolds } from './studio-holds.ts';
 import type { CallUnderWay, DroppedBag } from '../core/capability.ts';
 import type { Stacks } from '../../wire/economy/goods.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
@@ -141,7 +141,8 @@ export function endOffers(tools: Tools, taking: Taking): (() => void) | undefine
   mustBeMovable(tools, 'the option endOffers');
   const { ledger, call } = tools;
   const [holder, takeBack] = [ledger.holder(player) as Holder, nestedContextOf(call.entry).mark()];
-  if (isAll) (reach.realm ?? ledger.guard)?.needsHub("endOffers: 'all'");
+  // A realm's shard asks afterwards whether the hub's features hold anything (`studio-holds.ts`).
+  if (isAll) (reach.realm ?? (ledger.guard?.isKeeper ? undefined : ledger.guard))?.needsHub(ALL_OFFERS);
   const endsBids = isAll && tradeLimitsOf(call.here) !== null;
   const asked = { player: holder.player, isAll, endsBids, tell: call.entry.tell };
   const locks = runningFeaturesOf(call).flatMap(

@@ -16,6 +16,7 @@ import { isRevised } from '../../world/core/revision.ts';
 import type { CallUnderWay } from '../core/capability.ts';
 import { lockedAmount, noteFreed } from './held-record.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
+import { GOODS } from '../../wire/economy/orders.ts';
 
 export interface Unlocking {
   readonly ledger: Ledger;
@@ -40,7 +41,9 @@ interface RecordedClaim extends Claim {
 }
 
 /** Reports that the rule uses its feature's record. Unless that lies in the slots, only the hub has it. */
-export function needRecord({ ledger, held }: Unlocking): void {
+export function needRecord({ ledger, call, held }: Unlocking): void {
+  // The costs of a realm travel in slots, with their record.
+  if (ledger.guard?.isKeeper === true && call.author?.feature === GOODS) return;
   if (held?.plan.isInSlots !== true) (reach.realm ?? ledger.guard)?.needsHub('goods that are set aside');
 }
 

@@ -12,9 +12,9 @@ import {
   BAG_SPAN,
   bagNumber,
   bagOf,
-  FIRST_BAG,
   isBag,
   playerOfBag,
+  spanOfBags,
   withPlayer,
   BAG_NOT_EMPTY,
 } from '../../wire/economy/bags.ts';
@@ -58,9 +58,10 @@ export function bagFactsOf(columns: Columns): ReadonlyMap<string, ColumnFacts> {
 
 /** Returns the next bag's count, which the feature must keep, and its number. */
 function nextBag(here: Surroundings, nowMs: number): { readonly count: number; readonly number: number } {
-  const count = Math.max(nowMs, lastBagCount(runningFeaturesOf({ here })) + 1);
-  if (count >= BAG_SPAN) throw new InvalidInputError('this log has no numbers left for bags: check its clock');
-  return { count, number: FIRST_BAG + here.number * BAG_SPAN + count };
+  const { first, size } = spanOfBags(here.number);
+  const count = Math.max(Math.floor(nowMs / (BAG_SPAN / size)), lastBagCount(runningFeaturesOf({ here })) + 1);
+  if (count >= size) throw new InvalidInputError('this log has no numbers left for bags: check its clock');
+  return { count, number: first + count };
 }
 
 export const bagColumns: StateExtension = {

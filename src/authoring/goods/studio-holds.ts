@@ -9,23 +9,27 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import { ruleUnderWay } from '../../base/rule-guard.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { FAILS_EARLY } from '../../world/findings/rule-reach.ts';
-import { GOLD, STACKS } from '../../world/goods/held-rows.ts';
+import { GOLD, isAmount, STACKS } from '../../world/goods/held-rows.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import type { CallUnderWay } from '../core/capability.ts';
 import { onRecord } from './own-locks.ts';
+import { lockedAmount } from './held-record.ts';
 
 /** A feature with `.endOffers` rules has this method. It runs them inside the rule that takes the goods. */
 export interface EndsOffers<State = unknown> {
   '~endOffers'?(state: State, player: number, outer: CallUnderWay): void;
 }
 
+export const ALL_OFFERS = "endOffers: 'all'";
+
 type Holder = Feature & EndsOffers & { readonly authoredLevel?: number };
 
 export function endStudioHolds(ledger: ItemLedger, call: CallUnderWay, player: number): void {
   const parts: readonly { readonly feature: Holder; readonly state: unknown }[] = runningFeaturesOf(call);
   for (const { feature, state } of parts) feature['~endOffers']?.(state, player, call);
+  if (ledger.guard?.isKeeper === true && hasLocksInHub(ledger, call, player)) ledger.guard.needsHub(ALL_OFFERS);
   // This run will be undone, and the next one sees all goods.
   if (homeHooksOf(call)?.isLacking === true) return;
   const locked = lockedGoods(ledger, player);
@@ -35,6 +39,15 @@ export function endStudioHolds(ledger: ItemLedger, call: CallUnderWay, player: n
     const rows = feature.goods?.rowsOf(state);
     if (locked.some((item) => onRecord(ledger, rows, { player, item }) > 0)) reportKept(feature, call);
   }
+}
+
+/** Returns whether more is locked than this home has on record, such as the goods in a letter. */
+function hasLocksInHub(ledger: ItemLedger, call: CallUnderWay, player: number): boolean {
+  const records = runningFeaturesOf(call).map(({ feature, state }) => feature.goods?.rowsOf(state));
+  return lockedGoods(ledger, player).some((item) => {
+    const recorded = records.reduce((sum, rows) => sum + onRecord(ledger, rows, { player, item }), 0);
+    return recorded < (isAmount({ item }) ? lockedAmount(ledger, { player, item }) : 1);
+  });
 }
 
 /** Names them as the column of `HeldRow` does. */

@@ -21,7 +21,12 @@ export interface TimersAtHome extends Omit<RowTimers<FeatureState>, 'advance'> {
   submit(state: FeatureState, entry: EntryContext, homes: HomeHooks): void;
 }
 
-export function rowTimers(o: Described): TimersAtHome {
+export interface WithCarriedRows extends Described {
+  /** Returns whose slot has a row of a table without an owner, or 0. Only the engine's own features have such rows. */
+  readonly carrierOf?: (row: DueRow['row'], guard: HomeHooks['guard']) => number;
+}
+
+export function rowTimers(o: WithCarriedRows): TimersAtHome {
   const rules = dueRules(o);
   const runRow = (state: FeatureState, entry: EntryContext, due: DueRow | undefined): void => {
     const rule = due && rules.get(due.at);
@@ -29,7 +34,8 @@ export function rowTimers(o: Described): TimersAtHome {
   };
   const runs = (state: FeatureState, homes: HomeHooks, due: DueRow, run: () => void): boolean => {
     const { name, plan } = state.due.tableOf(due.at);
-    const player = plan.owner === undefined ? 0 : (due.row[plan.owner] as number);
+    const player =
+      plan.owner === undefined ? (o.carrierOf?.(due.row, homes.guard) ?? 0) : (due.row[plan.owner] as number);
     const timer = {
       feature: o.name,
       rule: `${o.name}.${due.at}`,

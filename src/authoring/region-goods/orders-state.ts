@@ -248,8 +248,9 @@ export function isEmpty(copy: Copy): boolean {
   return copy.json === '' && !isBusy(copy);
 }
 
+/** Returns the shard that keeps this log's bags. It never changes. */
 export function economyOf({ here }: Pick<EntryContext, 'here'>): number {
-  const log = here.homeOf(GOODS);
+  const log = here.realm?.shard ?? here.homeOf(GOODS);
   if (log === undefined) throw new InvalidInputError('this world has no economy that could move goods');
   return log;
 }

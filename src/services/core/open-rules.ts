@@ -15,6 +15,7 @@ import { featuresNow, logRules } from '../topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from '../topology/homes.ts';
 import type { HomeRegistry } from '../../world/homes/home-rules.ts';
+import { keepersOf } from '../topology/keepers.ts';
 
 /** What the troubles are about, before the log's name. */
 const RULES_OF = 'rules of ';
@@ -70,6 +71,7 @@ export function openRules(
     ...engineGoals(setting, plan.number),
     // A site's group only appoints primaries.
     realms: () => ('members' in plan && plan.site !== undefined ? undefined : setting.topology.realms),
+    keepers: () => keepersOf(setting.topology),
     revised: (revision) => releases?.upgrade.reach(revision),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     watchSkips: (skipped) => setting.studio?.live?.watchSkips(opening.whileOpen(skipped)),

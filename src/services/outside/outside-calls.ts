@@ -41,7 +41,7 @@ import { followConfirmed, followRow, type Hop, withZoneNamed } from './zone-hops
 import type { Salts } from '../topology/salts.ts';
 import { NOTE_KEY } from '../../wire/staff/issued-keys.ts';
 import type { IssuedKeys } from './issued-keys.ts';
-import { readOwnedRows } from './owned-rows.ts';
+import { readBagLists, readOwnedRows } from './owned-rows.ts';
 import { type NamedQuery, readShardTotals } from './shard-totals.ts';
 import { FIND_ROWS, findRows, RESTORE, type RowSearch } from '../../wire/staff/row-search.ts';
 import { listed } from '../../base/listed.ts';
@@ -86,6 +86,7 @@ export interface OutsideCallsOptions {
   readonly logger: Logger;
   readonly survey: GatewayParts['survey'];
   readonly shards?: KnownShards | undefined;
+  readonly shardsWithBags?: () => readonly number[];
   /** Returns the open shards, if they are homes. */
   readonly homes?: () => readonly number[];
   readonly isFenced?: () => boolean;
@@ -314,6 +315,7 @@ export class OutsideCalls {
       this.#send({ ...call, name: FIND_ROWS, value: findRows.value }, of, body);
     const ofAllShards =
       readShardTotals(call, { shards: this.#o.shards?.calls?.opened ?? [], ask }) ??
+      readBagLists(call, { shards: this.#o.shardsWithBags?.() ?? [], ask, search }) ??
       readOwnedRows(call, given, { shards: this.#o.homes?.() ?? [], ask, search });
     const answer = await (ofAllShards ?? ask(log));
     return call.name === WAITING && answer.kind === 'done' ? this.#staff.withWholeArgs(answer.value) : answer;

@@ -1,4 +1,5 @@
-// Answers staff's `rows-of` and `row-counts` from all shards, for a feature with owned tables.
+// Answers staff's `rows-of` and `row-counts` from all shards, for a feature with owned tables. It also joins the
+// lists of bags, which realms keep in their own shards.
 //
 // Gateways and `simulate` ask it. Each shard answers at its own moment, and none has a slot that is between two shards.
 // Invariant: a gateway's answer is exact, or has the field `incomplete`.
@@ -11,9 +12,13 @@ import { compoundKey } from '../../world/tables/compound-key.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { NamedCall } from '../../world/core/named-calls.ts';
 import { awaitsRows, type LogTraffic } from './table-search.ts';
+import { BAGS_PER_PAGE } from '../../wire/economy/bags.ts';
+import { GOODS } from '../../wire/economy/orders.ts';
 
 /** Busy shards never rest, so the answer then comes with a warning. */
 const LOOKS_MAX = 3;
+/** It names both a query and its table. */
+const ABANDONED = `${GOODS}.abandoned`;
 const INCOMPLETE = 'Rows kept moving between shards, so this answer may miss some, or count them twice.';
 
 export interface ShardReads {
@@ -49,6 +54,15 @@ export function readOwnedRows(
       .toSorted()
       .slice(0, max ?? SHOWN_ROWS)
       .map((each) => rows.get(each));
+  });
+}
+
+/** `shards` are those that keep bags. Returns `undefined` if the hub alone has the answer. */
+export function readBagLists({ name }: Pick<NamedCall, 'name'>, reads: ShardReads): Promise<Merged> | undefined {
+  if (reads.shards.length < 2 || (name !== 'holdings.bags' && name !== ABANDONED)) return undefined;
+  return merged(reads, ABANDONED, (looks) => {
+    const rows = new Map((looks as readonly { readonly bag: number }[][][]).flat(2).map((row) => [row.bag, row]));
+    return [...rows.values()].toSorted((one, other) => one.bag - other.bag).slice(0, BAGS_PER_PAGE);
   });
 }
 

@@ -128,6 +128,7 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 export type RulesListener = Pick<
   HomeRegistry,
   | 'nearbyHomes'
+  | 'keepers'
   | 'realms'
   | 'acceptedLoss'
   | 'rewind'

@@ -72,8 +72,9 @@ import { print, sealFor, warn } from './this-process.ts';
 import { bagWarnings } from '../../world/ledger/bag-changes.ts';
 import { isVisitRule, WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
-import { readOwnedRows } from '../../services/outside/owned-rows.ts';
+import { readBagLists, readOwnedRows } from '../../services/outside/owned-rows.ts';
 import { type NamedQuery, readShardTotals } from '../../services/outside/shard-totals.ts';
+import { shardsWithBags } from '../../services/topology/keepers.ts';
 import { openHomes, openShards } from '../../services/topology/homes.ts';
 import { type AnyStandIns, useStandIns } from './effect-stand-ins.ts';
 import type { OrderAlert } from '../../world/findings/order-alerts.ts';
@@ -558,6 +559,7 @@ export class SimulatedGame implements Growth {
     const ofAllShards =
       plan &&
       (readShardTotals(plan, { shards: openShards(topology), ask }) ??
+        readBagLists(plan, { shards: shardsWithBags(topology), ask }) ??
         readOwnedRows(plan, asked.args, { shards: openHomes(topology), ask }));
     const outcome = await (ofAllShards ?? ask());
     const cause = this.#rules.thrownBy(asked.name, outcome);

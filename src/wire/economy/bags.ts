@@ -8,7 +8,6 @@ import { shape } from '../calls/call-shape.ts';
 import { HELD_ITEMS_MAX } from '../calls/calls.ts';
 import { type Column, column, saidSchema, schemaOf, t } from '../columns.ts';
 import { list, type Schema, text } from '../schema.ts';
-import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 
 /** The value of a column from `goods.bag()`. Pass it to `goods.move`, `of`, `give`, `take` or `fits`. */
 export type Bag = string & { readonly brand: 'Bag' };
@@ -27,7 +26,12 @@ export interface BagOptions {
 export const FIRST_BAG: number = 2 ** 52;
 /** Each log numbers its bags in a span of this size. It has room for each Unix millisecond until the year 2109. */
 export const BAG_SPAN: number = 2 ** 42;
-const END_OF_BAGS: number = FIRST_BAG + (LOG_NUMBER_MAX + 1) * BAG_SPAN;
+/** The spans of this many logs fit above `FIRST_BAG`. Further logs have shorter ones, from there downwards. */
+const WIDE_SPANS = 1_024;
+const SHORT_SPAN: number = BAG_SPAN / 4;
+/** Every bag's number has 16 digits. */
+export const BAG_LOG_MAX = 4_200;
+const LOWEST_BAG: number = spanOfBags(BAG_LOG_MAX).first;
 const BAG_IN_TEXT = /bag:\d{16}:[1-9]\d{0,3}/;
 const BAG = new RegExp(`^${BAG_IN_TEXT.source}(?::[1-9][0-9]{0,15})?$`);
 
@@ -47,7 +51,7 @@ export const filledBags = shape(
 );
 
 export function isBagNumber(owner: number): boolean {
-  return owner >= FIRST_BAG && owner < END_OF_BAGS;
+  return owner >= LOWEST_BAG && owner < Number.MAX_SAFE_INTEGER;
 }
 
 export function isBag(value: unknown): value is Bag {
@@ -126,5 +130,12 @@ function refuseBag(path: string): never {
 
 /** Returns the number of the log that made a bag. */
 export function logOfBag(number: number): number {
+  if (number < FIRST_BAG) return WIDE_SPANS + Math.floor((FIRST_BAG - 1 - number) / SHORT_SPAN);
   return Math.floor((number - FIRST_BAG) / BAG_SPAN);
+}
+
+/** Returns the numbers that a log may give to its bags. */
+export function spanOfBags(log: number): { readonly first: number; readonly size: number } {
+  if (log < WIDE_SPANS) return { first: FIRST_BAG + log * BAG_SPAN, size: BAG_SPAN };
+  return { first: FIRST_BAG - (log - WIDE_SPANS + 1) * SHORT_SPAN, size: SHORT_SPAN };
 }

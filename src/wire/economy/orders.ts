@@ -1,6 +1,6 @@
 // The events by which regions order moves of goods, reserve costs, and learn what their bags hold.
 //
-// `authoring/region-goods` sends and takes them. A region sends all of them to the economy's hub, so they keep one order.
+// `authoring/region-goods` sends and takes them. A region sends all of them to one shard: its realm's, or the hub.
 import { DETAIL_MAX } from '../calls/command.ts';
 import type { EventShape } from '../events/events.ts';
 import { boolean, type Infer, integer, list, nullable, object, type Schema, text } from '../schema.ts';
@@ -57,6 +57,8 @@ export const joinedOrder = object({
 });
 export type JoinedOrder = Infer<typeof joinedOrder>;
 export const joined = shapeOf(GOODS, 'joined', joinedOrder);
+/** A realm's shard makes this event of a whole set. It may be far longer than others, so it travels only in letters. */
+export const gatheredSet = shapeOf(GOODS, 'set', list(joinedOrder, Number.MAX_SAFE_INTEGER));
 /** The economy has decided a set. All contents of the bag after this version show its outcome. */
 export const expectedEnded = shapeOf(ORDERS, 'ended', object({ bag: count, id: name, version: count }));
 /** The other orders of a refused set report this reason. Its detail is the reason of the refused order. */
@@ -65,6 +67,10 @@ export const OTHER_REFUSED = 'other-order-refused';
 export const outcome = object({ ...head, refusal });
 export type OrderOutcome = Infer<typeof outcome>;
 export const decided = shapeOf(ORDERS, 'decided', outcome);
+
+/** The hub has decided an order of a realm. The realm's shard passes these on to `log`, in step with the bags' contents. */
+export const decidedInHub = shapeOf(CONTENTS, 'decided', object({ ...head, refusal, log: count }));
+export const endedInHub = shapeOf(CONTENTS, 'ended', object({ bag: count, id: name, log: count }));
 
 const cost = { id: name, by: caller };
 export const reserve = shapeOf(GOODS, 'reserve', object({ ...cost, stake: text(0, GOODS_BYTES_MAX) }));

@@ -308,7 +308,7 @@ export class EntryWork {
     return Object.create(rules, { find: { value: find } }) as FeatureRegistry;
   }
 
-  #guardedTaker({ event, take, spoiled, ownerOf }: EventTaker, feature: Feature): EventTaker {
+  #guardedTaker({ event, take, spoiled, ownerOf, inRealm }: EventTaker, feature: Feature): EventTaker {
     const name = isOwnFeature(feature) ? event.name : '';
     const handler = `${feature.name} on ${event.name}`;
     const failed = (...words: Parameters<typeof take>): TakerFailure | undefined => {
@@ -319,6 +319,7 @@ export class EntryWork {
     return {
       event,
       ...(ownerOf === undefined ? {} : { ownerOf }),
+      ...(inRealm === undefined ? {} : { inRealm }),
       take: (...words) => {
         this.#eventsTaken += 1;
         const [place, outer] = [this.#eventsTaken, this.#blame.taking];

@@ -24,6 +24,7 @@ import type { Chance } from './chance.ts';
 import type { EngineHooks } from '../hooks/engine-hooks.ts';
 import type { WantedPlayers } from '../hooks/looking.ts';
 import type { isIdle } from './idle-promise.ts';
+import type { RealmTaking } from '../partitions/slot-part.ts';
 
 /**
  * The kind of caller that may make a call: a logged-in `player`, the player's `gateway`, a `service` or an `operator`.
@@ -254,6 +255,8 @@ export interface EventTaker<State = unknown, Args = unknown> {
   spoiled?(state: State, args: Args, context: EventContext): void;
   /** Returns the player in whose home the handler runs. BlueMarble fills it in for `{ owner }`. */
   ownerOf?(args: Args): number;
+  /** BlueMarble fills it in for the orders of regions. */
+  readonly inRealm?: RealmTaking<State, Args>;
 }
 
 /** The states of the features that a feature lists in `needs`, by name. */

@@ -3,7 +3,7 @@
 // `rule-reach.ts` has one while such a rule runs, in one log as in many. Only the first step beyond the realm counts,
 // because the rule goes on with whatever its log happens to have.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
-import { FIRST_BAG } from '../../wire/economy/bags.ts';
+import { FIRST_BAG, isBagNumber } from '../../wire/economy/bags.ts';
 import type { Residents } from '../partitions/slot-part.ts';
 
 /** A call with `{ perRealm: true }` is rejected with this reason if it uses a player who lives elsewhere. */
@@ -25,7 +25,7 @@ export class RealmBounds {
   /** Arguments may hold any value, and no log has rows of an invalid player. */
   touches(player: number): void {
     if (this.isExceeded || !Number.isSafeInteger(player) || player < 0) return;
-    if (player >= FIRST_BAG) this.needsHub('a bag');
+    if (player >= FIRST_BAG || isBagNumber(player)) this.needsHub('a bag');
     else if (player === 0 || !this.residents.has(player)) this.#beyond = player;
   }
 

@@ -12,6 +12,7 @@ import { post } from './letters.ts';
 import { NEW_JOB, remove } from './lines.ts';
 import type { Shard } from './shard.ts';
 import { keepSeed } from './draws.ts';
+import { isBagNumber } from '../../wire/economy/bags.ts';
 
 /** An answer names the homes of this many touched players, so that the next call can visit. */
 const HOMES_MAX = 2;
@@ -37,7 +38,7 @@ function answerShard(shard: Shard, { sender, sendersJob, work }: Job, outcome: O
   const { result, reply, players, hasDrawn = false } = outcome;
   const named = new Set([work.player, ...(players?.values().take(HOMES_MAX) ?? [])]);
   const known = [...named].filter((player) => (shard.isHub ? shard.shards.isKnown(player) : shard.isResident(player)));
-  const homes = known.map((player) => ({ player, log: shard.homeOf(player) }));
+  const homes = known.filter((player) => !isBagNumber(player)).map((player) => ({ player, log: shard.homeOf(player) }));
   const neededCaller = players?.has(work.player) === true;
   post(shard, sender, { kind: 'answer', body: { job: sendersJob, result, reply, neededCaller, hasDrawn, homes } });
 }

@@ -8,6 +8,7 @@ import type { HomeTraffic } from '../division/home-hooks.ts';
 import type { Shard } from './shard.ts';
 import { playersOf, REPAIRS_MAX } from './doubts.ts';
 import { oldestCopyMs } from './moved-slots.ts';
+import { isBagNumber } from '../../wire/economy/bags.ts';
 
 const REPORTED_MS: number = 7 * 86_400_000;
 
@@ -42,7 +43,8 @@ function raiseTime({ state: { head, facts }, number, hub }: Shard, toMs: number)
 export function trafficOf({ state, shards }: Shard, nowMs: number): HomeTraffic {
   const calls = [...state.jobs].filter(({ sender, work }) => sender === 0 && work.session > 0);
   return {
-    residents: shards.residents + [...state.away].filter(({ copy }) => copy.goods.isOpen).length,
+    residents:
+      shards.residents + [...state.away].filter(({ player, copy }) => copy.goods.isOpen && !isBagNumber(player)).length,
     openVisits: calls.length,
     oldestVisitMs: calls.reduce((oldest, { sinceMs }) => Math.max(oldest, nowMs - sinceMs), 0),
   };
@@ -66,6 +68,8 @@ export function countsOf(shard: Shard, nowMs: number): Omit<HomesAudit, 'standin
 }
 
 function playersInAll({ state, shards }: Shard): number {
-  const unopened = [...state.loans].filter(({ player, isHere }) => isHere && !shards.hasHoldings(player));
+  const unopened = [...state.loans].filter(
+    ({ player, isHere }) => isHere && !isBagNumber(player) && !shards.hasHoldings(player),
+  );
   return shards.residents + shards.tables.homes.size - state.unopened.size - unopened.length;
 }

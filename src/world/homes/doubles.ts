@@ -7,6 +7,7 @@ import { serialMs } from '../core/serials.ts';
 import type { Shard } from './shard.ts';
 import { takeSlot } from './slots.ts';
 import { noteRepair } from './doubts.ts';
+import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
 
 /** Returns whether an arriving slot counts. If so, the log has no other copy of it any more. */
 export function admits(shard: Shard, origin: number, slot: Slot): boolean {
@@ -20,6 +21,8 @@ function admitsHome(shard: Shard, { player, ticket }: Slot): boolean {
   const known = awaited ?? residents.get(player)?.ticket ?? (shard.isResident(player) ? 0 : undefined);
   if (known === undefined || ticket === awaited) return true;
   noteRepair(shard, player);
+  // A home remembers no ticket of a bag. Its own copy agrees with its players' goods.
+  if (isBagNumber(player) && awaited === undefined) return false;
   if (ticket > known && awaited === undefined) takeSlot(shard, player, known);
   return ticket > known;
 }
@@ -28,11 +31,13 @@ function admitsHome(shard: Shard, { player, ticket }: Slot): boolean {
 function admitsToHub(shard: Shard, origin: number, slot: Slot): boolean {
   const { player, ticket } = slot;
   const { shards, state } = shard;
+  // The hub may have lost the entry that taught it this.
+  if (isBagNumber(player)) state.keepers.put({ log: logOfBag(player), shard: origin });
   const home = shard.homeOf(player);
   const loan = state.loans.get(player);
   if (home === origin && loan?.isHere !== true) return true;
   noteRepair(shard, player);
-  if (!shards.isKnown(player)) {
+  if (!shards.isKnown(player) && !isBagNumber(player)) {
     shards.livesIn(player, origin);
     // A drain must reach this player, too.
     if (player > state.sweep.get().highest) state.sweep.update({ highest: player });

@@ -88,6 +88,8 @@ export class HomeDivision extends ShardDivision {
   override accepts(origin: number, body: Uint8Array, hasRoom: boolean): boolean {
     const homes = this.#holder.hooks;
     if (homes === undefined) return super.accepts(origin, body, hasRoom);
+    // The outcomes of a realm's orders travel between the hub's letters, and must not hold those up.
+    if (homes.guard.isKeeper && origin === homes.shard.hub) return true;
     return (isHomePiece(body) || (hasRoom && homes.takesFrom(origin))) && !isLetterPiece(body);
   }
 

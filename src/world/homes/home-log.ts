@@ -33,6 +33,8 @@ import { blankErased } from './edits.ts';
 import { forgetSeeds, withKeptSeed } from './draws.ts';
 import { residentsOf } from './residents.ts';
 import type { Residents } from '../partitions/slot-part.ts';
+import { gathers, noteOrder } from './kept-bags.ts';
+import { orderLine } from './order-lines.ts';
 
 /** Features with owned rows run no further timers while this many wait for slots. */
 const OWNED_TIMERS_MAX = 1_024;
@@ -127,6 +129,7 @@ export class HomeLog implements HomeHooks {
     // Only the hub has the state of a feature that the guard doesn't watch.
     const isForHub = this.#serial > 0 && !this.shard.isHub;
     if (this.guard.needs !== undefined || !(isForHub || this.watches(feature))) return run();
+    if (this.guard.isKeeper && gathers(this.shard, { feature, taker, origin, body })) return undefined;
     const rule = `${feature} on ${taker.event.name}`;
     const work = this.#work({
       kind: 'event',
@@ -265,7 +268,9 @@ export class HomeLog implements HomeHooks {
   }
 
   #submit(work: Work, run?: () => void, row: string | null = null): Outcome | undefined {
-    const job = newJob(this.shard, work, row);
+    const made = newJob(this.shard, work, row);
+    const owners = this.guard.isKeeper ? noteOrder(this.shard, work, this.shard.number) : undefined;
+    const job = owners === undefined ? made : { ...made, line: orderLine(owners) };
     const outcome = pursue(this.shard, job, run);
     if (outcome !== undefined) finish(this.shard, job, outcome);
     return outcome;

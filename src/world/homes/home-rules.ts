@@ -11,6 +11,8 @@ import { guardedFeatures, unguardedAdvice, unguardedFeatures } from './home-feat
 import type { HomeState } from './home-state.ts';
 import { type FeatureRegistry, JOIN } from '../core/feature-versions.ts';
 import type { RealmRegistry } from '../realms/realm-lessons.ts';
+import type { Keeper } from '../../wire/economy/realm-bags.ts';
+import { GOODS } from '../../wire/economy/orders.ts';
 
 /** A node tells a shard's log these facts besides its rules. */
 export interface HomeRegistry extends FeatureRegistry, RealmRegistry {
@@ -18,6 +20,8 @@ export interface HomeRegistry extends FeatureRegistry, RealmRegistry {
   atHome?(): Pick<FeatureRegistry, 'wanted' | 'coming'>;
   /** Returns the shards of the log's site, if the log is a shard whose leader must turn homes on. */
   nearbyHomes?(): readonly number[] | undefined;
+  /** Lists the shards that keep the bags of realms. It's the same list until the topology changes. */
+  keepers?(): readonly Keeper[];
   /** Returns the world's last accepted loss, unless a restore has followed it. */
   acceptedLoss?(): AcceptedLoss | undefined;
 }
@@ -46,6 +50,7 @@ export function lossOpening({ loss: known }: HomeState, loss: AcceptedLoss | und
 export function checkHomesChange(before: RunningFeatures, next: RunningFeatures): void {
   const [former, coming] = [featuresOf(before), featuresOf(next)];
   if (!coming.some(({ name }) => name === HOMES)) return;
+  mustKeepOrders(before, coming);
   const unguarded = unguardedFeatures(coming).map(({ name }) => name);
   if (unguarded.length > 0)
     throw new RulesRefused(`this world's shards decide their players' calls. ${unguardedAdvice(unguarded)}`);
@@ -58,6 +63,16 @@ export function checkHomesChange(before: RunningFeatures, next: RunningFeatures)
         'Keep the way in which it and the features that it needs save their state, or add a feature with a new name',
     );
   }
+}
+
+/** A slot in a letter may carry a reservation or an heir, which no shard could take afterwards. */
+function mustKeepOrders({ all }: RunningFeatures, coming: readonly Feature[]): void {
+  const homes = all.find(({ feature }) => feature.name === HOMES)?.state as HomeState | undefined;
+  if (!homes?.keepers.size || !all.some(({ feature }) => feature.name === GOODS)) return;
+  if (coming.some(({ name }) => name === GOODS)) return;
+  throw new RulesRefused(
+    "this world's realms may still have bags or reserved costs, so keep the goods among the parts of one regional feature",
+  );
 }
 
 function featuresOf({ all }: RunningFeatures): readonly Feature[] {

@@ -11,6 +11,8 @@ import { UndoLog } from '../tables/undo-log.ts';
 import { RowChanges } from '../tables/row-changes.ts';
 import { drains } from '../../wire/economy/home-changes.ts';
 import { serialAfter } from '../core/serials.ts';
+import { keeperColumns } from '../../wire/economy/realm-bags.ts';
+import { linesOfOrder } from './order-lines.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;
 const count = integer(0, MANY);
@@ -182,8 +184,8 @@ function workTables(undoLog: UndoLog) {
         key: 'id',
         by: ['awaitedLog', 'awaitedJob', 'isLate', 'timerOf', 'row', 'draw'],
         ordered: ['place', 'dueMs'],
-        many: { needing: ({ needs }) => needs },
-        manyOf: ['needs'],
+        many: { needing: ({ needs }) => needs, ordering: ({ line }) => linesOfOrder(line) },
+        manyOf: ['needs', 'line'],
       },
       undoLog,
     ),
@@ -240,6 +242,8 @@ function create() {
     sweep,
     loss,
     ...named,
+    /** It takes no saved bytes while it's empty (`kept-bags.ts`). */
+    keepers: createTable({ ...OWN, name: 'keepers', columns: keeperColumns, key: 'log' }, undoLog),
     singles: [head, switching, sweep, loss],
     tables,
     facts: new RowChanges(undoLog),

@@ -8,7 +8,7 @@ import * as calls from '../../wire/economy/homes.ts';
 import { nothing } from '../../wire/schema.ts';
 import { command, type Feature, query, type QueryContext, taker } from '../core/feature.ts';
 import { isIdle } from '../core/idle-promise.ts';
-import { ofTables } from '../tables/of-tables.ts';
+import { ofTables, withLaterTables } from '../tables/of-tables.ts';
 import { homeHooksOf } from '../division/home-hooks.ts';
 import type { HomeLog } from './home-log.ts';
 import { createHomeState, dueOf, type HomeState } from './home-state.ts';
@@ -24,8 +24,10 @@ import { closeDoubts } from './doubts.ts';
 import { guardedFeatures } from './home-features.ts';
 import { LOCATE_PLAYERS } from '../../wire/accounts/travel.ts';
 import { locate } from './realm-moves.ts';
+import { LEARN_KEEPERS } from '../../wire/economy/realm-bags.ts';
+import { learnKeepers } from './kept-bags.ts';
 
-const { create, save, slices, load, undoLog } = ofTables<HomeState>(createHomeState);
+const { create, save, slices, load, undoLog } = withLaterTables(ofTables(createHomeState), ({ keepers }) => [keepers]);
 
 export const homesFeature: Feature<HomeState> = {
   name: calls.HOMES,
@@ -49,6 +51,11 @@ export const homesFeature: Feature<HomeState> = {
     }),
     learn: command('service', calls.learnShards, ({ head }: HomeState, nearby) => {
       head.update({ nearby });
+      return done(null);
+    }),
+    keep: command('service', LEARN_KEEPERS.shape, (_state, keepers, context) => {
+      const shard = logOf(context)?.shard;
+      if (shard !== undefined) learnKeepers(shard, keepers);
       return done(null);
     }),
     gather: command('service', calls.gatherSlots, (_state, { players, forMs }, context) => {

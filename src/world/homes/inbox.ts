@@ -19,6 +19,7 @@ import { answerSearch, takeMissing } from './losses.ts';
 import { underNewRules, withDraw } from './draws.ts';
 import { compare, reportLost, takeDeal, termsOf, withPartners } from './deals.ts';
 import { doubt } from './doubts.ts';
+import { noteOrder } from './kept-bags.ts';
 
 /** A letter waits for its sender's time, so that a player's time never goes back. It doesn't wait for a wrong clock. */
 export const SKEW_MS_MAX = 500;
@@ -85,6 +86,7 @@ function takeJob(shard: Shard, sender: number, { job: sendersJob, work, guest }:
   const mayWait = shard.isHub || (guest === null && shard.perRealm.has(work.rule));
   if (!mayWait) return finish(shard, job, host(shard, job, guest));
   if (isCall(work) && shard.state.jobs.size >= JOBS_MAX) return finish(shard, job, UNDONE);
+  noteOrder(shard, work, sender);
   park(shard, job, { dueMs: 0, needs: shard.has(work.player) ? [work.player] : job.needs });
 }
 

@@ -22,6 +22,7 @@ import { NO_REPLY, type Try, tryJob } from './tries.ts';
 import { isOwnFeature } from '../core/stock-mark.ts';
 import { followsLateDraw, underNewRules, withDraw } from './draws.ts';
 import { awaitsHold } from './doubts.ts';
+import { isRealmsOrder } from './kept-bags.ts';
 
 /** With this many jobs, a log refuses calls that would have to wait. With half as many, it stops taking events. */
 export const JOBS_MAX = 65_536;
@@ -170,7 +171,8 @@ function decided(shard: Shard, { job: { work }, reply, players, cause: shared, u
   if (shard.isHub && cause !== undefined && shard.guarded(work.feature) !== undefined) {
     const { inHub } = shard.state;
     inHub.put({ rule: work.rule, cause, count: (inHub.get(work.rule)?.count ?? 0) + 1 });
-    if (usesSharedTable && work.kind !== 'timer') for (const player of players) borrow(shard, player, KEEP_MS);
+    if (usesSharedTable && work.kind !== 'timer' && !isRealmsOrder(shard, work))
+      for (const player of players) borrow(shard, player, KEEP_MS);
   }
   notePartners(shard, players);
   return { result: 'decided', reply, players };

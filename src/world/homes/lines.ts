@@ -6,6 +6,7 @@ import type { Work } from '../../wire/economy/home-letters.ts';
 import { firstIn, type Job, nextSerial, placeIn } from './home-state.ts';
 import type { Shard } from './shard.ts';
 import { type Needs, timerLine } from './slot-watch.ts';
+import { linesOfOrder } from './order-lines.ts';
 
 /** A new job has this ID until it's stored, so it comes after all others. */
 export const NEW_JOB: number = Number.MAX_SAFE_INTEGER;
@@ -50,7 +51,15 @@ function lineOf({ kind, player, feature, origin }: Work): string {
 }
 
 export function isBehind({ state: { jobs } }: Shard, { id, line }: Job): boolean {
-  return line !== '' && jobs.size > 0 && (firstIn(jobs, line)?.id ?? id) < id;
+  return line !== '' && jobs.size > 0 && headsOf(jobs, line).some((first) => first.id < id);
+}
+
+/** Returns the first job of a line. A realm's order stands in several lines. */
+function headsOf(jobs: Shard['state']['jobs'], line: string): readonly Job[] {
+  const lines = linesOfOrder(line);
+  if (lines.length === 0) return [firstIn(jobs, line) ?? []].flat();
+  const waiting = lines.map((each) => jobs.by('ordering', each)).filter(({ length }) => length > 0);
+  return waiting.map((all) => all.reduce((first, job) => (job.id < first.id ? job : first)));
 }
 
 /** Lists the timers of a player's rows that wait in this log. */
@@ -103,8 +112,7 @@ export function wakeAll(shard: Shard, index: 'needing' | 'awaitedLog' | 'awaited
 }
 
 function wakeFollowers(shard: Shard, { id, line }: Job): void {
-  const next = firstIn(shard.state.jobs, line);
-  if (next !== undefined) wake(shard, next);
+  for (const next of headsOf(shard.state.jobs, line)) wake(shard, next);
   wakeAll(shard, 'awaitedJob', id);
 }
 

@@ -16,6 +16,7 @@ import { keepIfInHub, noteDeparture, orCopyIfLost, reviewCopy } from './moved-sl
 import { makeDeal, type Terms, termsOf, withPartners } from './deals.ts';
 import { doubt, noteRepair } from './doubts.ts';
 import { announceMove } from './realm-moves.ts';
+import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
 
 /** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
 export const OVERDUE_MS: number = 2 * AWAY_MS;
@@ -26,7 +27,7 @@ const UNFIT_AGAIN_MS = 5_000;
 /** Has the hub get a slot, and keep it for `keepMs`. Returns `false` if the slot is overdue. */
 export function borrow(shard: Shard, player: number, keepMs: number = 0): boolean {
   const { nowMs, state } = shard;
-  const home = shard.shards.homeOf(player);
+  const home = shard.listedHomeOf(player);
   if (home === undefined) return true;
   const loan = state.loans.get(player) ?? {
     player,
@@ -63,7 +64,9 @@ export function notePartners({ state: { loans } }: Shard, players: ReadonlySet<n
 
 /** Notes that the hub wants a slot. One that is lent already is on its way there. */
 export function noteWanted(shard: Shard, player: number): void {
-  const { away, wanted } = shard.state;
+  const { away, wanted, keepers } = shard.state;
+  // The hub may know of a new zone first.
+  if (isBagNumber(player) && shard.watch.isKeeper) keepers.put({ log: logOfBag(player), shard: shard.number });
   const log = shard.isResident(player) ? undefined : shard.shards.tables.hints.get(player)?.log;
   // A hub that has lost a move asks the former home.
   if (log !== undefined && log !== shard.hub) {
@@ -114,7 +117,7 @@ export function receive(shard: Shard, origin: number, arrived: Slot, deal: Deal 
   const { player } = arrived;
   state.unfit.delete(player);
   if (!admits(shard, origin, arrived)) return deal === null ? undefined : doubt(shard, deal);
-  const slot = shard.isHub ? orCopyIfLost(shard, arrived) : arrived;
+  const slot = shard.isHub && !isBagNumber(player) ? orCopyIfLost(shard, arrived) : arrived;
   // The first try may have failed for an item that exists twice.
   const failure = putSlot(shard, slot) && putSlot(shard, withoutDoubles(shard, slot));
   if (failure !== undefined) {
@@ -142,6 +145,7 @@ function keepAtHome(shard: Shard, origin: number, { player, layout, ticket }: Sl
   const { state, shards, hub, nowMs } = shard;
   state.away.delete(player);
   if (state.wanted.has(player)) state.wanted.update(player, { dueMs: nowMs });
+  if (isBagNumber(player)) return;
   // Only the hub can give a slot another layout.
   const number = layout === shard.layout ? shard.layoutNumber : 0;
   state.residents.put({ player, ticket, layout: origin === hub ? number : (state.residents.get(player)?.layout ?? 0) });
@@ -214,6 +218,6 @@ function giveBack(shard: Shard, player: number): void {
   const { ticket = 0, arrived = null, partners = [] } = loans.get(player) ?? {};
   const slot = takeSlot(shard, player, ticket);
   loans.delete(player);
-  noteDeparture(shard, slot);
+  if (!isBagNumber(player)) noteDeparture(shard, slot);
   postSlot(shard, shard.homeOf(player), slot, termsOf(arrived, slot, partners));
 }

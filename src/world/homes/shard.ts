@@ -15,6 +15,7 @@ import { HOLDINGS } from '../../wire/economy/goods.ts';
 import type { HomeState } from './home-state.ts';
 import { SlotWatch } from './slot-watch.ts';
 import type { EntryMeans } from '../core/division.ts';
+import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
 
 /** An entry has 256 numbers for its commands. This leaves some for the `joined` rules of a new player. */
 const COMMANDS_PER_ENTRY_MAX = 224;
@@ -57,6 +58,8 @@ export class Shard {
   guest = 0;
   /** A slot has left in this entry, so the time of its audit line can't change any more. */
   hasSentSlot = false;
+  /** The log has learned all that it needs of this list. */
+  knownKeepers: unknown;
 
   constructor(here: Surroundings, parts: readonly RunningFeature[], means: EntryMeans) {
     [this.here, this.parts, this.means] = [here, parts, means];
@@ -127,7 +130,8 @@ export class Shard {
   /** Returns whether rules can use a player's slot here. With another layout, the hub may still have some of its rows. */
   has(player: number): boolean {
     const { loans, residents, away } = this.state;
-    if (this.isHub) return this.shards.homeOf(player) === undefined || loans.get(player)?.isHere === true;
+    if (this.isHub) return this.listedHomeOf(player) === undefined || loans.get(player)?.isHere === true;
+    if (isBagNumber(player)) return this.holds(player);
     return player === this.guest || (residents.get(player)?.layout === this.layoutNumber && !away.has(player));
   }
 
@@ -143,15 +147,25 @@ export class Shard {
   }
 
   isResident(player: number): boolean {
-    if (this.isHub) return this.shards.homeOf(player) === undefined;
+    if (this.isHub) return this.listedHomeOf(player) === undefined;
+    if (isBagNumber(player)) return this.listedHomeOf(player) === this.number;
     const { residents, away } = this.state;
     return residents.has(player) || away.has(player) || (player !== this.guest && this.shards.isResident(player));
+  }
+
+  keeperOf(log: number): number | undefined {
+    return this.state.keepers.get(log)?.shard;
+  }
+
+  /** Returns the home that the hub lists for a player or a bag, or `undefined` for its own. */
+  listedHomeOf(owner: number): number | undefined {
+    return (isBagNumber(owner) ? this.keeperOf(logOfBag(owner)) : undefined) ?? this.shards.homeOf(owner);
   }
 
   /** Returns a player's home. Only the hub always knows it, and other shards guess. */
   homeOf(player: number): number {
     if (this.isResident(player)) return this.number;
-    if (this.isHub) return this.shards.homeOf(player) as number;
+    if (this.isHub) return this.listedHomeOf(player) as number;
     const guess = this.shards.tables.hints.get(player)?.log ?? firstHomeOf(player, this.state.head.get().nearby);
     return guess === undefined || guess === this.number ? this.hub : guess;
   }

@@ -2,8 +2,10 @@
 //
 // It is the guard of a log with homes. It never throws, so a rule's `try` can't hide a miss.
 import { rowName, type SlotGuard } from '../partitions/slot-part.ts';
-import { FIRST_BAG } from '../../wire/economy/bags.ts';
 import { reach } from '../findings/rule-reach.ts';
+import { FIRST_BAG, isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
+import type { Surroundings } from '../core/feature.ts';
+import { isRevised } from '../core/revision.ts';
 
 /** Says what one run of a rule has needed. */
 export class Needs {
@@ -28,6 +30,8 @@ export interface WatchedShard {
   /** Returns whether rules can use a player's slot here. */
   has(player: number): boolean;
   holds(player: number): boolean;
+  keeperOf(log: number): number | undefined;
+  readonly here: Surroundings;
 }
 
 /** Names the line of a feature's timers for one owner, or for 0. */
@@ -98,7 +102,8 @@ export class SlotWatch implements SlotGuard {
     reach.realm?.touches(player);
     // The rule will be refused, so it needs no further slot.
     if (reach.realm?.isExceeded === true) return false;
-    if (player === 0 || player >= FIRST_BAG) {
+    const isBag = player >= FIRST_BAG || (isBagNumber(player) && isRevised(this.#log.here, 'low-bags'));
+    if (player === 0 || (isBag && this.keeperOf(logOfBag(player)) === undefined)) {
       this.needsHub(player === 0 ? 'player 0' : 'a bag');
       return false;
     }
@@ -107,7 +112,16 @@ export class SlotWatch implements SlotGuard {
       needs.players.add(player);
       if (!this.#log.has(player)) needs.absent.add(player);
     }
-    return needs.absent.has(player);
+    // An absent bag simply looks empty.
+    return !isBag && needs.absent.has(player);
+  }
+
+  keeperOf(log: number): number | undefined {
+    return this.#log.keeperOf(log);
+  }
+
+  get isKeeper(): boolean {
+    return this.#log.here.realm !== undefined;
   }
 
   needsHub(cause: string): void {

@@ -10,6 +10,7 @@ import type { Transfer } from '../shards/events.ts';
 import type { Shard } from './shard.ts';
 import { bookDeparture } from './books.ts';
 import { SENDER_PREFIX } from '../../wire/events/mirrors.ts';
+import { isBagNumber } from '../../wire/economy/bags.ts';
 
 /** A feature's row takes at least about this many bytes in a slot. */
 const ROW_BYTES = 32;
@@ -17,7 +18,7 @@ const ROW_BYTES = 32;
 export function takeSlot(shard: Shard, player: number, ticket: number): Slot {
   // The hub's features may show items that they have set aside.
   if (shard.isHub) shard.ledger.copyLocked(player);
-  const parts = shard.owning.flatMap(({ feature, state }) => {
+  const parts = carriersOf(shard.owning, player).flatMap(({ feature, state }) => {
     const bytes = feature.slots?.take?.(state, player, shard.isHub);
     return bytes === undefined ? [] : [{ feature: feature.name, bytes }];
   });
@@ -44,7 +45,7 @@ export function putSlot(shard: Shard, slot: Slot): { readonly cause: unknown } |
 function putRows({ ledger, owning }: Shard, { player, goods, parts }: Slot): void {
   ledger.putSlot(player, goods);
   const rest = new Map(parts.map(({ feature, bytes }) => [feature, bytes]));
-  for (const { feature, state } of owning) {
+  for (const { feature, state } of carriersOf(owning, player)) {
     const name = rest.has(feature.name) ? feature.name : (feature.formerly ?? '');
     feature.slots?.put?.(state, player, rest.get(name));
     rest.delete(name);
@@ -53,6 +54,10 @@ function putRows({ ledger, owning }: Shard, { player, goods, parts }: Slot): voi
   const unknown = rest.keys().find((name) => !name.startsWith(SENDER_PREFIX));
   if (unknown === undefined) return;
   throw new InvalidInputError(`player ${player} has rows of "${unknown}", which this shard lacks: publish it again`);
+}
+
+function carriersOf(owning: Shard['owning'], owner: number): Shard['owning'] {
+  return isBagNumber(owner) ? owning.filter(({ feature }) => feature.slots?.hasBagRows === true) : owning;
 }
 
 /** Counts a slot's goods as under way to a log. Call it right before the letter is posted. */

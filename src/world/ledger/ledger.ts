@@ -39,7 +39,7 @@ import type { SlotGoods } from '../../wire/economy/home-letters.ts';
 import type { SlotGuard } from '../partitions/slot-part.ts';
 import { CONSECUTIVE_MAX, ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book.ts';
 import { holderWriter, loadKind } from './saved-holders.ts';
-import { type Bag, bagNumber, FIRST_BAG, isBag, isBagNumber } from '../../wire/economy/bags.ts';
+import { type Bag, bagNumber, FIRST_BAG, isBag, isBagNumber, spanOfBags } from '../../wire/economy/bags.ts';
 import { isRevised } from '../core/revision.ts';
 import { ClaimBook } from './claim-book.ts';
 
@@ -181,8 +181,14 @@ export class Ledger {
 
   /** Lists the bags that hold goods, by number. */
   filledBags(after: number = 0, max: number = Infinity): readonly number[] {
-    this.guard?.touches(FIRST_BAG);
+    if (this.guard?.isKeeper === false) this.guard.touches(FIRST_BAG);
     return this.#bags.inOrder(undefined, { from: after + 1, max }).map(({ player }) => player);
+  }
+
+  /** Lists the filled bags of one log that are here. */
+  bagsMadeBy(log: number): readonly number[] {
+    const { first, size } = spanOfBags(log);
+    return this.#bags.inOrder(undefined, { from: first, below: first + size }).map(({ player }) => player);
   }
 
   item(id: number): HeldItem | undefined {
@@ -363,16 +369,17 @@ export class Ledger {
     for (const { id } of items) this.#remove(id, { isElsewhere: true });
   }
 
-  /** Removes all of a player's goods, because their slot leaves this log. */
+  /** Removes all goods of a player or a bag, because their slot leaves this log. An empty bag isn't open. */
   takeSlot(player: number): SlotGoods {
-    const { gold = 0, goldLocked = 0 } = this.#balances.get(player) ?? {};
+    const owners = isBagNumber(player) ? this.#bags : this.#balances;
+    const { gold = 0, goldLocked = 0 } = owners.get(player) ?? {};
     const items = this.#items.by('owner', player).map(({ id, kind, lockedIn }) => {
       this.#items.delete(id);
       return { id, kind, lockedIn, packed: this.packedOf(id) };
     });
     this.#add(this.mint, gold + goldLocked);
     this.slots.add('left', items.length);
-    return { isOpen: this.#balances.delete(player), gold, goldLocked, items, worn: [], stacks: [] };
+    return { isOpen: owners.delete(player), gold, goldLocked, items, worn: [], stacks: [] };
   }
 
   /** Adds the goods of an arriving slot to those that the player has here. */
@@ -380,8 +387,9 @@ export class Ledger {
     if (stacks.length > 0) throw new InvalidInputError(`player ${player} has stacks: publish the catalogue again`);
     for (const { id } of this.slots.copies.by('owner', player)) this.slots.copies.delete(id);
     if (!isOpen) return;
-    const known = this.#balances.get(player);
-    this.#balances.put({ player, gold: gold + (known?.gold ?? 0), goldLocked: goldLocked + (known?.goldLocked ?? 0) });
+    const owners = isBagNumber(player) ? this.#bags : this.#balances;
+    const known = owners.get(player);
+    owners.put({ player, gold: gold + (known?.gold ?? 0), goldLocked: goldLocked + (known?.goldLocked ?? 0) });
     this.#add(this.mint, -gold - goldLocked);
     for (const { id, kind, lockedIn } of items)
       this.#items.insert({ id: itemId(id), kind, owner: playerId(player), lockedIn });
@@ -638,7 +646,7 @@ export class Ledger {
     this.undoLog.begin(this.#movesUndo, this.#moves.length, undefined);
     this.#moves.push(move);
     this.undoLog.end();
-    if (move.from >= FIRST_BAG || move.to >= FIRST_BAG) this.#followBags(move);
+    if (isBagNumber(move.from) || isBagNumber(move.to)) this.#followBags(move);
   }
 
   /** An absent player seems to have empty holdings, in a run that will be undone. So a paying loop names all its players. */

@@ -18,6 +18,10 @@ export interface SlotGuard {
   missesItem(): void;
   /** Returns whether this log has a player's rows now. */
   holds(player: number): boolean;
+  /** Returns the shard that keeps the bags of a realm's region or zone. A home knows only its own. */
+  keeperOf(log: number): number | undefined;
+  /** It's true in the shard of a realm, which keeps that realm's bags. */
+  readonly isKeeper: boolean;
   /** Counts the shards from 0, which is the hub. */
   readonly shard: number;
   /** Has the time of the log's latest entry. */
@@ -45,6 +49,8 @@ export interface SlotPart<State = unknown> {
   readonly perRealm?: readonly string[];
   /** Makes the state of a log without homes report each use of a shared table. */
   watchShared?(state: State): void;
+  /** `take` and `put` also get the numbers of bags. */
+  readonly hasBagRows?: boolean;
   /** Makes the state report to the guard from now on. */
   watch(state: State, guard: SlotGuard): void;
   /** Removes a player's rows, and returns them. Returns `undefined` if there are none. */
@@ -69,3 +75,10 @@ export interface RowTimers<State = unknown> {
 export function rowName(table: string, key: unknown): string {
   return `${table}/${String(key)}`;
 }
+
+/** Says how the shard of a realm takes an event of that realm's regions. */
+export type RealmTaking<State, Args> =
+  /** The event waits only for earlier ones that name one of these players or bags. */
+  | { ownersOf(args: Args): readonly number[] }
+  /** The event is a part of another. The last part returns that event's bytes, so that any shard can decide it. */
+  | { gather(state: State, args: Args): Uint8Array | undefined };

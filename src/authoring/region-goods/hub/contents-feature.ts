@@ -1,15 +1,19 @@
 // The feature `$contents`, which sends regions the contents of their bags, and then the outcomes of their orders.
 //
-// It runs in the economy's hub, which has all bags. `goods-feature.ts` notes here what each region is owed.
+// It runs in the shard that keeps those bags. `goods-feature.ts` notes here what each region is owed.
 // 1. It reads bags at the end of an entry, so many orders for one bag cause one copy.
 // 2. Any other change, such as staff's undo, goes to the log that made the bag. That log knows where the row is.
 // 3. Versions grow with the log's time, so they survive an accepted loss.
+// 4. Only a bag's keeper sends its contents. While the hub has borrowed the bag, its contents and outcomes wait.
 import { asciiEscaped } from '../../../base/ascii-escaped.ts';
 import { bagOf, isBagNumber, logOfBag } from '../../../wire/economy/bags.ts';
 import {
   CONTENTS,
   contentsSent,
   decided,
+  decidedInHub,
+  endedInHub,
+  expectedEnded,
   joinedOrder,
   NAME_CHARACTERS_MAX,
   type OrderOutcome,
@@ -17,7 +21,13 @@ import {
   PIECE_CHARACTERS_MAX,
 } from '../../../wire/economy/orders.ts';
 import { integer, text } from '../../../wire/schema.ts';
-import type { EntryContext, Feature, NeededStates } from '../../../world/core/feature.ts';
+import {
+  type EntryContext,
+  type EventContext,
+  type Feature,
+  type NeededStates,
+  taker,
+} from '../../../world/core/feature.ts';
 import { isIdle, vouched } from '../../../world/core/idle-promise.ts';
 import { type ItemLedger, itemLedgerOf } from '../../../world/ledger/item-ledger.ts';
 import { nestedContextOf } from '../../../world/core/nested-context.ts';
@@ -27,10 +37,13 @@ import type { Table } from '../../../world/tables/table.ts';
 import { readItems } from '../../goods/item-holdings.ts';
 import { homeHooksOf } from '../../../world/division/home-hooks.ts';
 import { serialAfter } from '../../../world/core/serials.ts';
+import type { FeatureState } from '../../core/feature-state.ts';
 
 /** News that nobody waits for is tried again after this time, while the region's outbox is full. */
 const WAIT_MS = 3_000;
 const NEWS_PER_ENTRY_MAX = 256;
+/** Stands for the time of a row that waits for its bag. */
+const ON_RETURN: number = Number.MAX_SAFE_INTEGER;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const HIDDEN = { told: [], isFrozen: false } as const;
@@ -59,11 +72,15 @@ function create(needed: NeededStates) {
     { ...HIDDEN, name: 'gathered', columns: waiting, key: ['id', 'at'], by: ['id'] },
     undoLog,
   );
+  // These outcomes wait for a bag that is on loan. Each belongs to an open order, and regions limit those.
+  const late = { bag: count, at: count, log: count, outcome };
+  const delayed = createTable({ ...HIDDEN, name: 'delayed', columns: late, key: ['bag', 'at'], by: ['bag'] }, undoLog);
   return {
     ledger,
     undoLog,
     gathered,
-    later: [gathered] as readonly unknown[] as readonly Table[],
+    delayed,
+    later: [gathered, delayed] as readonly unknown[] as readonly Table[],
     owed,
     outcomes,
     versions,
@@ -94,14 +111,22 @@ export function contentsFeature(): Feature<Contents> {
     needs: ['holdings'],
     commands: {},
     queries: {},
-    events: [],
+    events: [
+      taker(decidedInHub, (state: Contents, sent, context) =>
+        oweOutcome(state, sent, { ...context, origin: sent.log }),
+      ),
+      taker(endedInHub, (state: Contents, sent, context) => endSet(state, sent, { ...context, origin: sent.log })),
+    ],
     create,
     advance() {},
     after(state, context) {
       markChanged(state, context);
       if (state.owed.size + state.outcomes.size > 0) sendOwed(state, context);
     },
-    due: ({ owed, outcomes }) => (outcomes.size > 0 ? 0 : owed.first('atMs')?.atMs),
+    due({ owed, outcomes }) {
+      const atMs = outcomes.size > 0 ? 0 : owed.first('atMs')?.atMs;
+      return atMs === ON_RETURN ? undefined : atMs;
+    },
     [isIdle]: () => true,
     undoLog: ({ ledger }) => ledger.undoLog,
     tables: ({ tables, later }) => [...tables, ...later],
@@ -110,22 +135,67 @@ export function contentsFeature(): Feature<Contents> {
   });
 }
 
-/** Ends one open order of a bag. The log that sent it gets the bag's contents. */
-export function oweContents({ owed }: Contents, bag: number, log: number): void {
-  const row = { bag, log, finished: 1, atMs: 0 };
-  owed.put({ ...row, finished: 1 + (owed.get(owed.keyOf(row))?.finished ?? 0) });
+/** Takes the state of `$goods`. */
+export function contentsIn({ parts }: FeatureState): Contents {
+  return (parts['regions'] as { readonly contents: Contents }).contents;
 }
 
-export function oweOutcome(state: Contents, { by, isAwaited, report, bags, refusal }: OrderOutcome, log: number): void {
-  for (const bag of bags) oweContents(state, bag, log);
-  if (isAwaited || report !== null)
-    state.outcomes.insert({ id: state.outcomes.size, log, outcome: { by, isAwaited, report, bags, refusal } });
+/** Ends one open order of each bag. The log that sent it gets the bags' contents, and then the outcome. */
+export function oweOutcome(
+  state: Contents,
+  { by, isAwaited, report, bags, refusal }: OrderOutcome,
+  context: EventContext,
+): void {
+  const [{ owed, outcomes }, { origin: log }] = [state, context];
+  const [ended, keeper] = [{ by, isAwaited, report, bags, refusal }, otherKeeperOf(state, log)];
+  if (keeper !== undefined) return nestedContextOf(context).emitSurely(decidedInHub, { ...ended, log }, keeper);
+  for (const bag of bags) {
+    const row = { bag, log, finished: 1, atMs: 0 };
+    owed.put({ ...row, finished: 1 + (owed.get(owed.keyOf(row))?.finished ?? 0) });
+  }
+  if (isAwaited || report !== null) outcomes.insert({ id: outcomes.size, log, outcome: ended });
 }
 
-function markChanged({ ledger, owed }: Contents, { here, nowMs }: EntryContext): void {
+/** Tells the origin that all later contents of the bag show the outcome of this set. */
+export function endSet(
+  state: Contents,
+  { bag, id }: { readonly bag: number; readonly id: string },
+  context: EventContext,
+): void {
+  const [{ emitSurely }, { origin: log }] = [nestedContextOf(context), context];
+  const keeper = otherKeeperOf(state, log);
+  if (keeper === undefined) emitSurely(expectedEnded, { bag, id, version: state.versions.get(0)?.last ?? 0 }, log);
+  else emitSurely(endedInHub, { bag, id, log }, keeper);
+}
+
+/** Sends what has waited for a bag. The hub may have changed it without an order, so its region gets news otherwise. */
+export function noteReturn({ ledger: { guard }, owed, delayed, outcomes }: Contents, bag: number): void {
+  if (guard?.isKeeper !== true) return;
+  const waiting = owed.by('bag', bag);
+  for (const row of waiting.length > 0 ? waiting : [{ bag, log: logOfBag(bag), finished: 0 }])
+    owed.put({ ...row, atMs: row.finished > 0 ? 0 : guard.nowMs });
+  if (delayed.count('bag', bag) === 0) return;
+  // They were decided before the outcomes of this entry.
+  const all = [...delayed.by('bag', bag).toSorted((one, other) => one.at - other.at), ...outcomes];
+  for (const row of delayed.by('bag', bag)) delayed.delete(delayed.keyOf(row));
+  for (const [id, row] of all.entries()) outcomes.put({ id, log: row.log, outcome: row.outcome });
+}
+
+/** Returns `undefined` if this shard keeps the log's bags. */
+function otherKeeperOf({ ledger: { guard } }: Contents, log: number): number | undefined {
+  return guard?.shard === 0 ? guard.keeperOf(log) : undefined;
+}
+
+function isLent({ ledger: { guard } }: Contents, bag: number): boolean {
+  return guard?.isKeeper === true && !guard.holds(bag);
+}
+
+function markChanged(state: Contents, { here, nowMs }: EntryContext): void {
+  const { ledger, owed } = state;
   const mark = (bag: number): void => {
     if (!isBagNumber(bag) || owed.count('bag', bag) > 0) return;
     const log = logOfBag(bag);
+    if (otherKeeperOf(state, log) !== undefined) return;
     if (log !== here.number && homeHooksOf({ here })?.isShard(log) !== true)
       owed.insert({ bag, log, finished: 0, atMs: nowMs });
   };
@@ -136,13 +206,13 @@ function markChanged({ ledger, owed }: Contents, { here, nowMs }: EntryContext):
 }
 
 function sendOwed(state: Contents, context: EntryContext): void {
-  const [{ owed, outcomes, versions }, { nowMs }] = [state, context];
+  const [{ owed, outcomes, versions, delayed }, { nowMs }] = [state, context];
   const { emitSurely } = nestedContextOf(context);
   const news = owed.inOrder('atMs', { from: 1, below: nowMs + 1, max: NEWS_PER_ENTRY_MAX });
   for (const row of [...owed.inOrder('atMs', { below: 1 }), ...news]) {
     const { bag, log, finished } = row;
-    if (finished === 0 && !hasSpareRoom(context, log)) {
-      owed.put({ ...row, atMs: nowMs + WAIT_MS });
+    if (isLent(state, bag) || (finished === 0 && !hasSpareRoom(context, log))) {
+      owed.put({ ...row, atMs: isLent(state, bag) ? ON_RETURN : nowMs + WAIT_MS });
       continue;
     }
     const version = serialAfter(versions.get(0)?.last ?? 0, nowMs);
@@ -153,7 +223,9 @@ function sendOwed(state: Contents, context: EntryContext): void {
     owed.delete(owed.keyOf(row));
   }
   for (const row of [...outcomes]) {
-    emitSurely(decided, row.outcome, row.log);
+    const bag = row.outcome.bags.find((each) => isLent(state, each));
+    if (bag === undefined) emitSurely(decided, row.outcome, row.log);
+    else delayed.insert({ bag, at: delayed.count('bag', bag), log: row.log, outcome: row.outcome });
     outcomes.delete(row.id);
   }
 }

@@ -14,6 +14,7 @@ import type { ItemStake } from '../../goods/item-holdings.ts';
 import type { FeaturePlan } from '../../core/plan.ts';
 import { removed, table } from '../../core/table.ts';
 import type { OrderTools } from '../order-work.ts';
+import { hubOf } from '../../../world/shards/state.ts';
 
 /** `id` names the reservation. `to` has the JSON of an owner, or of `null` if the goods were destroyed. */
 const forfeits = table({ id: t.text(NAME_CHARACTERS_MAX).key, to: column<string>(text(0, NAME_CHARACTERS_MAX)) });
@@ -59,5 +60,5 @@ function tradeableIn({ goods }: OrderTools, { gold = 0, items = [], stacks }: It
 
 /** An empty bag may have lost its row. A region then reports it as abandoned, but nobody would notice it in the economy. */
 function isReachable({ ledger, call }: OrderTools, to: Owner): boolean {
-  return !isBag(to) || logOfBag(bagNumber(to)) !== call.here.number || ledger.isFilled(bagNumber(to));
+  return !isBag(to) || logOfBag(bagNumber(to)) !== hubOf(call.here) || ledger.isFilled(bagNumber(to));
 }

@@ -1,16 +1,17 @@
-// The feature `$goods`, which decides the orders and reservations of regions in the economy's hub.
+// The feature `$goods`, which decides the orders and reservations of regions in the shard that keeps their bags.
 //
 // `region-goods.ts` adds it. It uses the same methods as a studio's rule, so holds, limits and the audit log apply.
 // 1. An order is decided once, because its event is taken once. It gets one outcome, also if it throws.
-// 2. No time limit ends a reservation here, because its rule may have run. The hub asks the region again instead.
+// 2. No time limit ends a reservation here, because its rule may have run. The shard asks the region again instead.
 // 3. If a bag's row is gone, its goods wait for staff, unless the region names an heir.
 // 4. One entry decides all joined orders of a rule, with its cost. If one is refused, none happens.
+// 5. If a realm's shard lacks a player, the hub borrows the player and the bags, and decides in its place.
 import { FIRST_LEVELS } from '../../../base/api-level.ts';
 import type { Decision } from '../../../base/errors.ts';
 import { noteLimit } from '../../../base/reached-limits.ts';
 import { isBoundSession } from '../../../wire/calls/command.ts';
 import { column, t } from '../../../wire/columns.ts';
-import { bagOf } from '../../../wire/economy/bags.ts';
+import { bagNumber, bagOf, isBag, isBagNumber, logOfBag } from '../../../wire/economy/bags.ts';
 import { type Catalogue, CatalogueIndex } from '../../../wire/economy/item-catalogue.ts';
 import {
   bequeathed,
@@ -18,6 +19,7 @@ import {
   caller,
   type Carried,
   CONTENTS,
+  gatheredSet,
   GOODS,
   GOODS_BYTES_MAX,
   joined,
@@ -34,7 +36,7 @@ import {
 import { refusalOf } from '../../../wire/economy/restriction-calls.ts';
 import { text } from '../../../wire/schema.ts';
 import { SANCTIONS } from '../../../wire/staff/sanction-calls.ts';
-import { type EventContext, type Feature, taker } from '../../../world/core/feature.ts';
+import { type EventContext, type EventTaker, type Feature, taker } from '../../../world/core/feature.ts';
 import { runningFeaturesOf } from '../../../world/core/log-features.ts';
 import { nestedContextOf } from '../../../world/core/nested-context.ts';
 import { barredBy, type SanctionList } from '../../../world/core/sanctions.ts';
@@ -51,7 +53,7 @@ import { Names } from '../../core/names.ts';
 import { reject } from '../../core/reject.ts';
 import { table } from '../../core/table.ts';
 import { takes } from '../../builder/takes.ts';
-import { type Contents, oweContents, oweOutcome } from './contents-feature.ts';
+import { type Contents, contentsIn, oweOutcome } from './contents-feature.ts';
 import type { OrderedWork, Payment } from '../order-types.ts';
 import { type NotedRule, withNoteMarks } from '../personal-notes.ts';
 import type { OrderAlerts } from '../../../world/findings/order-alerts.ts';
@@ -60,6 +62,10 @@ import { answerSet, gather, type SetOutcome } from './order-sets.ts';
 import { type Forfeit, forfeiting, forfeitRefund, withForfeits } from './forfeits.ts';
 import { carryOut, ownersIn } from '../order-work.ts';
 import { abandonedBags, noteHeir, withHeirs } from '../../bags/heirs.ts';
+import { encodeEvent, type EventShape } from '../../../wire/events/events.ts';
+import { homeHooksOf } from '../../../world/division/home-hooks.ts';
+import type { WithCarriedRows } from '../../homes/row-timers.ts';
+import { carrierOf, withCarriedRows } from './carried-rows.ts';
 
 const ASK_AGAIN_MS = 60_000;
 const LISTED_MAX = 100;
@@ -98,7 +104,10 @@ const rules = parts
     reservations.update(id, { asksAt: now + ASK_AGAIN_MS });
   })
   .commandsBy('operator', {
-    destroy: takes({ bags: t.distinct(t.int, LISTED_MAX) }, ({ abandoned, goods }, { bags }) => {
+    destroy: takes({ bags: t.distinct(t.int, LISTED_MAX) }, ({ abandoned, goods, regions: { contents } }, { bags }) => {
+      const { guard } = contents.ledger;
+      // A realm's bag brings its row along.
+      for (const bag of bags) if (guard?.keeperOf(logOfBag(bag)) !== undefined) guard.touches(bag);
       for (const bag of bags) {
         if (!abandoned.delete(bag)) return reject('not-abandoned', `bag ${bag} isn't listed, so nothing was destroyed`);
         goods.take(bagOf(bag, 1), 'all');
@@ -110,7 +119,7 @@ const rules = parts
     abandoned: takes({ after: t.int.default(0) }, ({ abandoned }, { after }) => abandoned.all(after, LISTED_MAX)),
   });
 
-export type Assemble = (described: Described) => Feature<FeatureState>;
+export type Assemble = (described: WithCarriedRows) => Feature<FeatureState>;
 
 const described: Described = {
   name: GOODS,
@@ -129,6 +138,40 @@ export function goodsFeature(
   alerts: OrderAlerts,
   { isLevel4, assemble }: { readonly isLevel4: boolean; readonly assemble: Assemble },
 ): Feature<FeatureState> {
+  const plan = withForfeits(withHeirs(described.plan, isLevel4), isLevel4);
+  const made = assemble({ ...described, plan, ...(isLevel4 && { carrierOf }) });
+  return {
+    ...made,
+    ...(isLevel4 && made.slots && { ...forfeiting, slots: withCarriedRows(made.slots) }),
+    events: [
+      ...orderTakers(catalogue, reports, alerts),
+      naming(({ by }) => [by.player], reserve, takeReservation),
+      naming(({ by }) => [by.player], settle, takeVerdict),
+      naming(({ bag }) => [bag], reviewed, takeReview),
+      naming(({ bag }) => [bag], bequeathed, takeBequest),
+    ],
+  };
+}
+
+/** Returns a taker that first asks for the owners of a realm's event, because their slots have its rows. */
+function naming<Args>(
+  ownersOf: (args: Args) => readonly number[],
+  event: EventShape<Args>,
+  take: EventTaker<FeatureState, Args>['take'],
+): EventTaker<FeatureState> {
+  const withOwners: typeof take = (state, args, context) => {
+    const { guard } = contentsIn(state).ledger;
+    if (guard?.keeperOf(context.origin) !== undefined) for (const owner of ownersOf(args)) guard.touches(owner);
+    take(state, args, context);
+  };
+  return { ...taker(event, withOwners), inRealm: { ownersOf } };
+}
+
+function orderTakers(
+  catalogue: Catalogue,
+  reports: readonly NotedRule[],
+  alerts: OrderAlerts,
+): readonly EventTaker<FeatureState>[] {
   const index = new CatalogueIndex(catalogue);
   // A region may get a new kind before the economy does. Its order then waits for the publish.
   const isUnderstood = (order: SentOrder): boolean => {
@@ -137,8 +180,8 @@ export function goodsFeature(
     const props = Object.keys(work.options?.props ?? {});
     return index.has(work.given) && props.every((prop) => catalogue.props.some(({ name }) => name === prop));
   };
-  const spoiled = (state: FeatureState, order: SentOrder, { origin }: EventContext): void =>
-    oweOutcome(contentsIn(state), { ...order, refusal: FAULTY }, origin);
+  const spoiled = (state: FeatureState, order: SentOrder, context: EventContext): void =>
+    oweOutcome(contentsIn(state), { ...order, refusal: FAULTY }, context);
   const count = (orders: readonly (SentOrder | JoinedOrder)[], refusal: Refusal, { here }: EventContext): void => {
     const [first] = orders;
     if (refusal === null || first === undefined) return;
@@ -150,28 +193,44 @@ export function goodsFeature(
   };
   const takeSingle = (state: FeatureState, order: SentOrder, context: EventContext): void =>
     count([order], takeOrder(state, order, context), context);
-  const takingSets = (decide: typeof decideSet) => (state: FeatureState, order: JoinedOrder, context: EventContext) => {
-    const orders = gather(contentsIn(state), order, context);
-    if (orders === undefined) return fetchPlayers(state, order);
-    const outcome = decide(state, orders, context);
-    answerSet(contentsIn(state), orders, outcome, context);
-    count(orders, outcome.refusal, context);
+  const ending =
+    (decide: typeof decideSet): TakeSet =>
+    (state, orders, context) => {
+      const outcome = decide(state, orders, context);
+      answerSet(contentsIn(state), orders, outcome, context);
+      count(orders, outcome.refusal, context);
+    };
+  const [takeSet, spoilSet] = [ending(decideSet), ending(() => ({ refusal: FAULTY }))];
+  return [
+    { ...naming(ownersOfOrder, { ...withNoteMarks(ordered, reports), isUnderstood }, takeSingle), spoiled },
+    {
+      ...taker({ ...withNoteMarks(joined, reports), isUnderstood }, gathering(takeSet)),
+      spoiled: gathering(spoilSet),
+      inRealm: { gather: gatherInRealm },
+    },
+    { ...naming((orders) => orders.flatMap(ownersOfOrder), gatheredSet, takeSet), spoiled: spoilSet },
+  ];
+}
+
+type TakeSet = (state: FeatureState, orders: readonly JoinedOrder[], context: EventContext) => void;
+
+function gathering(takeSet: TakeSet) {
+  return (state: FeatureState, order: JoinedOrder, context: EventContext): void => {
+    const orders = gather(contentsIn(state), order, homeHooksOf(context)?.hasLateWork !== true);
+    return orders === undefined ? fetchPlayers(state, order) : takeSet(state, orders, context);
   };
-  return {
-    ...assemble({ ...described, plan: withForfeits(withHeirs(described.plan, isLevel4), isLevel4) }),
-    ...(isLevel4 && forfeiting),
-    events: [
-      { ...taker({ ...withNoteMarks(ordered, reports), isUnderstood }, takeSingle), spoiled },
-      {
-        ...taker({ ...withNoteMarks(joined, reports), isUnderstood }, takingSets(decideSet)),
-        spoiled: takingSets(() => ({ refusal: FAULTY })),
-      },
-      taker(reserve, takeReservation),
-      taker(settle, takeVerdict),
-      taker(reviewed, takeReview),
-      taker(bequeathed, takeBequest),
-    ],
-  };
+}
+
+function gatherInRealm(state: FeatureState, order: JoinedOrder): Uint8Array | undefined {
+  const orders = gather(contentsIn(state), order, true);
+  return orders && encodeEvent(gatheredSet, orders);
+}
+
+function ownersOfOrder(order: SentOrder): readonly number[] {
+  const work = workOf(order);
+  if (work.kind === 'pay') return [order.by.player];
+  // A rule may pass on a client's number, which is no player if it looks like a bag.
+  return ownersIn(work).flatMap((owner) => (isBag(owner) ? bagNumber(owner) : isBagNumber(owner) ? [] : owner));
 }
 
 function takeOrder(state: FeatureState, order: SentOrder, context: EventContext): Refusal {
@@ -181,7 +240,7 @@ function takeOrder(state: FeatureState, order: SentOrder, context: EventContext)
     (isAwaited ? barred(by, context) : undefined) ??
       runFor(state, { by, heedsOwners: !isByStaff }, context, (given) => runOrder(given, order)),
   );
-  oweOutcome(contentsIn(state), { ...order, refusal }, context.origin);
+  oweOutcome(contentsIn(state), { ...order, refusal }, context);
   return refusal;
 }
 
@@ -293,7 +352,8 @@ function takeReview(state: FeatureState, { bag, isGone }: Carried<typeof reviewe
       noteLimit('abandoned-bags', GOODS);
     }
   });
-  if (!isGone) oweContents(contentsIn(state), bag, context.origin);
+  if (!isGone)
+    oweOutcome(contentsIn(state), { by, isAwaited: false, report: null, bags: [bag], refusal: null }, context);
 }
 
 function takeBequest(state: FeatureState, bequest: Carried<typeof bequeathed>, context: EventContext): void {
@@ -335,8 +395,4 @@ function refusing(reason: string | undefined): { readonly kind: 'rejected'; read
 function refusalIn(decision: Decision<unknown>): Refusal {
   if (decision.kind === 'done') return null;
   return { reason: decision.reason, detail: (decision.detail ?? '').slice(0, DETAIL_CHARACTERS_MAX).toWellFormed() };
-}
-
-function contentsIn(state: FeatureState): Contents {
-  return (state.parts as Pick<Context, 'regions'>).regions.contents;
 }

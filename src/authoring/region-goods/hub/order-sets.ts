@@ -1,14 +1,12 @@
-// Gathers the joined orders of a rule in the economy's hub, and sends their outcomes back.
+// Gathers the joined orders of a rule in the shard that keeps its bags, and sends their outcomes back.
 //
 // `goods-feature.ts` calls it around each decision. Each order is an event, so a set may span several entries.
 // 1. The order that completes a set decides it. While a shard is away, that needn't be the last one.
 // 2. A set's player gets one answer, with the last of its reports.
 // 3. A set that a loss has cut gets no outcome. Its region may have lost the rule, and a report would undo other rows.
-import { expectedEnded, type JoinedOrder, OTHER_REFUSED, type Refusal } from '../../../wire/economy/orders.ts';
+import { type JoinedOrder, OTHER_REFUSED, type Refusal } from '../../../wire/economy/orders.ts';
 import type { EventContext } from '../../../world/core/feature.ts';
-import { homeHooksOf } from '../../../world/division/home-hooks.ts';
-import { nestedContextOf } from '../../../world/core/nested-context.ts';
-import { type Contents, oweOutcome } from './contents-feature.ts';
+import { type Contents, endSet, oweOutcome } from './contents-feature.ts';
 
 export interface SetOutcome {
   readonly refusal: Refusal;
@@ -17,13 +15,9 @@ export interface SetOutcome {
 }
 
 /** Returns the whole set if this order completes it. Otherwise the order waits for the rest. */
-export function gather(
-  contents: Contents,
-  order: JoinedOrder,
-  context: EventContext,
-): readonly JoinedOrder[] | undefined {
+export function gather(contents: Contents, order: JoinedOrder, isInOrder: boolean): readonly JoinedOrder[] | undefined {
   const [{ gathered }, { id, at, of }] = [contents, order.set];
-  if (at === 0 && gathered.size > 0 && homeHooksOf(context)?.hasLateWork !== true) forgetCut(contents, id);
+  if (at === 0 && gathered.size > 0 && isInOrder) forgetCut(contents, id);
   if (gathered.count('id', id) + 1 < of) return void gathered.put({ id, at, order });
   const others = [...gathered.by('id', id)];
   for (const row of others) gathered.delete(gathered.keyOf(row));
@@ -43,15 +37,14 @@ export function answerSet(
   { refusal, culprit }: SetOutcome,
   context: EventContext,
 ): void {
-  const [id, version] = [orders[0]?.set.id ?? '', contents.versions.get(0)?.last ?? 0];
-  for (const bag of new Set(orders.flatMap(({ bags }) => bags)))
-    nestedContextOf(context).emitSurely(expectedEnded, { bag, id, version }, context.origin);
+  const id = orders[0]?.set.id ?? '';
+  for (const bag of new Set(orders.flatMap(({ bags }) => bags))) endSet(contents, { bag, id }, context);
   // An outcome follows its first bag through zones, behind that bag's contents.
   const answering =
     orders.findLast(({ report }) => report !== null) ?? orders.find(({ bags }) => bags.length > 0) ?? orders[0];
   for (const order of orders) {
     const isInnocent = refusal !== null && order.report !== null && order !== (culprit ?? order);
     const own = isInnocent ? { reason: OTHER_REFUSED, detail: refusal.reason } : refusal;
-    oweOutcome(contents, { ...order, isAwaited: order.isAwaited && order === answering, refusal: own }, context.origin);
+    oweOutcome(contents, { ...order, isAwaited: order.isAwaited && order === answering, refusal: own }, context);
   }
 }
