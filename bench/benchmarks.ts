@@ -57,6 +57,7 @@ import { benchTilePause } from './tile-pause.ts';
 import { benchWatchers } from './watchers.ts';
 import { benchWholeGame } from './whole-game.ts';
 import { benchZones } from './zones.ts';
+import { benchTopology } from './topology.ts';
 
 export interface Benchmark {
   readonly measures: string;
@@ -239,6 +240,11 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     },
     'far-home': { measures: 'a purchase from Asia, in a home there and in the hub', rounds: 40, run: benchFarHome },
     loans: { measures: 'what a call at home, a visit and a loan cost each log', rounds: 5, run: benchLoans },
+    topology: {
+      measures: 'how long a node takes to adopt a change of the largest topology',
+      rounds: 9,
+      run: benchTopology,
+    },
     'one-home': {
       measures: "what a home's leader uses as its heroes grow to 10,000",
       rounds: 20,

@@ -14,7 +14,7 @@ import { TOPOLOGY_NAMES } from '../wire/topology/topology-names.ts';
 /** Of the page, and the first that a world uses. */
 export const PORT = 7_400;
 /** As in `wire/economy/journeys`, which is not loaded for it. */
-export const SHARDS_MAX = 32;
+export const SHARDS_MAX = 256;
 /** Shells report this code for a process that Ctrl-C has ended. */
 export const EXIT_INTERRUPTED = 130;
 /** Limits the seeds of the simulator, of `chaos` and of the twin test. */

@@ -1,6 +1,7 @@
 // Defines the events that a region's `wilds` exchanges with `spoils` in the economy, with `quests` and with other regions.
 import { askedBy, type CommandId, type EventShape } from '../wire/events/events.ts';
 import { boolean, distinct, type Infer, integer, list, object, oneOf, text } from '../wire/schema.ts';
+import { LOG_NUMBER_MAX } from '../wire/topology/topology-calls.ts';
 
 const place = { lat: integer(-900_000_000, 900_000_000), lon: integer(-1_800_000_000, 1_800_000_000) };
 /** `log` is the region's number. `lat` and `lon` say where the thing lay. */
@@ -8,7 +9,7 @@ const picked = object({
   player: integer(1, Number.MAX_SAFE_INTEGER),
   kind: text(1, 32),
   ...place,
-  log: integer(0, 1_000),
+  log: integer(0, LOG_NUMBER_MAX),
 });
 const left = object({ kind: text(1, 32), ...place });
 

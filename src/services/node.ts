@@ -51,6 +51,7 @@ import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 import { combineRoles } from './combined-node.ts';
 import { alertsOf, orderAlertsIn } from '../world/findings/order-alerts.ts';
 import { undrainedShards } from './topology/homes.ts';
+import { formerLimitFaults } from './topology/former-limits.ts';
 
 const READY_POLL_MS = 10;
 const LATENESS_PERIOD_MS = 100;
@@ -312,7 +313,10 @@ function sharedParts(
     route: () => later.route(),
     topology: () => known.now,
     adopt: (topology) => later.adopt(topology) !== undefined,
-    faultsOf: (topology) => validateTopology(topology, featuresNow(given)),
+    faultsOf: (topology) => [
+      ...validateTopology(topology, featuresNow(given)),
+      ...(isWorldRevised({ releases }, 'large-topologies') ? [] : formerLimitFaults(topology)),
+    ],
     file: given.topologyFile ?? given.topology,
     mayFound: () => (isWorldRevised({ releases }, 'logged-topology') && !keepsTopologyFile) || isSparse(known.now),
     leads: () => later.groups().some(({ group, role }) => role === 'leader' && group === worldGroupOf(known.now)?.name),

@@ -25,7 +25,7 @@ import { shape } from '../wire/calls/call-shape.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import { schemaOf } from '../wire/columns.ts';
 import { staffName } from '../wire/staff/staff-calls.ts';
-import { LOGS_MAX } from '../wire/topology/topology-calls.ts';
+import { LOG_NUMBER_MAX } from '../wire/topology/topology-calls.ts';
 import { isRevised } from '../world/core/revision.ts';
 import { charactersOf, refusalOfCharacter } from './account-characters.ts';
 
@@ -49,7 +49,7 @@ const progress = { log: t.int(1), upTo: t.int, atMs: t.int };
 /** No log has this number. Its row says that erasures up to `upTo` may have reached some log as late as `atMs`. */
 export const LATE_LOGS: number = STORE + 1;
 /** Each log has one, and so have the store and `LATE_LOGS`. */
-const STANDINGS_MAX: number = LOGS_MAX + 2;
+const STANDINGS_MAX: number = LOG_NUMBER_MAX;
 /** All erasures with numbers above `recent` were due within the last week. */
 const standing = { last: t.int, recent: t.int, logs: t.list(t.object(progress), STANDINGS_MAX) };
 const next = { number: t.int(1), ...player };

@@ -51,5 +51,5 @@ for (const delayMs of DELAYS_MS) {
 
 test('simulate refuses a number of shards that no world can have', async () => {
   await assert.rejects(simulate(sharded, { shards: 0 }), /shards must be a whole number from 1/);
-  await assert.rejects(simulate(sharded, { shards: 33 }), /up to 32/);
+  await assert.rejects(simulate(sharded, { shards: 257 }), /up to 256/);
 });

@@ -6,7 +6,7 @@
 // 3. In a divided region, only one log may add a given row. So no row exists twice.
 import { type Decision, done, rejected } from '../../base/errors.ts';
 import { exactDecimals } from '../../wire/decimals.ts';
-import { idIn, logOfId } from '../../wire/economy/journeys.ts';
+import { counterOf } from '../../wire/economy/journeys.ts';
 import { formOf } from '../../wire/schema.ts';
 import type { Spot } from '../../wire/spot.ts';
 import {
@@ -140,9 +140,10 @@ class TableRestore {
 
   #insert(row: Row): Row {
     // The whole world may have gone back since, and the table would then give these numbers again.
-    const first = idIn(this.#o.context.here, 0);
-    for (const id of having(this.#table, 'auto').map((name) => Number(row[name])))
-      if (logOfId(id) === logOfId(first)) WrittenRows.skipIds(this.#rows, id - first);
+    for (const name of having(this.#table, 'auto')) {
+      const counter = counterOf(this.#o.context.here, Number(row[name]));
+      if (counter !== undefined) WrittenRows.skipIds(this.#rows, counter);
+    }
     return WrittenRows.insertAsIs(this.#rows, row);
   }
 

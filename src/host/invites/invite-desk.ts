@@ -27,7 +27,7 @@ import {
   digestText,
   hostText,
   type LocalAddress,
-  MACHINES_MAX,
+  INVITATIONS_MAX,
   type Network,
   networkOf,
   trustedMachines,
@@ -74,7 +74,7 @@ export type Admission = { readonly kind: 'admitted'; readonly topology: Topology
 const inviteQuestion: Schema<InviteQuestion> = object({
   kind: oneOf(['invite']),
   host: nullable(hostText),
-  machines: list(object({ host: hostText, digest: digestText }), MACHINES_MAX),
+  machines: list(object({ host: hostText, digest: digestText }), INVITATIONS_MAX),
   replaces: nullable(hostText),
   validMs: integer(0, VALID_MS_MAX),
   by: text(0, 256),

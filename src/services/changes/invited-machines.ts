@@ -9,6 +9,7 @@ import {
   digestText,
   type Invitation,
   invitationList,
+  INVITATIONS_MAX,
   MACHINES_MAX,
   MACHINES_MIN,
   type Network,
@@ -69,6 +70,8 @@ export const inviteMachines: ChangeKind<InviteMachines> = {
     const replaced = invitations.filter(({ host, replaces }) => replaces !== host && hosts.has(replaces ?? ''));
     if (hosts.size - replaced.length > MACHINES_MAX)
       return `A world can have ${MACHINES_MAX} invited machines at most.`;
+    if (invitations.length > INVITATIONS_MAX)
+      return `Only ${INVITATIONS_MAX} invitations can be open at once. Let those machines join first.`;
     return { ...now, network: { ...now.network, invitations } };
   },
   awaited: () => [],

@@ -29,9 +29,10 @@ import { type LastFile, StartFile } from '../topology/start-file.ts';
 import { storeCopies } from '../topology/store-plan.ts';
 import { highestOf, spreadPollMs } from '../topology/growth.ts';
 import { worldGroupOf, placementGroups } from '../topology/sites.ts';
-import { findNode, parseTopology, type Topology } from '../topology/topology.ts';
+import { findNode, type Topology } from '../topology/topology.ts';
 import { changedParts, withOthersRemoved, withParts } from './topology-parts.ts';
 import type { TopologyEdit, ChangeAuthor, EditResult, TopologyEditor } from '../core/topology-edits.ts';
+import { reparseTopology } from '../topology/reparse.ts';
 
 /** Hints bring a change at once. The poll only makes up for a lost hint. */
 const POLL_MS = 5_000;
@@ -183,10 +184,11 @@ export class TopologyLog implements TopologyEditor {
     const next = edit(withFounding(now));
     if (typeof next === 'string') return next;
     try {
-      const parsed = parseTopology({ ...next, highest: highestOf(next) });
+      const parsed = reparseTopology({ ...next, highest: highestOf(next) });
+      const found = this.#o.faultsOf(parsed);
       // A fault that the world has already must not block the change that may cure it.
-      const known = this.#o.faultsOf(now);
-      const faults = this.#o.faultsOf(parsed).filter((fault) => !known.includes(fault));
+      const known = found.length === 0 ? [] : this.#o.faultsOf(now);
+      const faults = found.filter((fault) => !known.includes(fault));
       return faults.length === 0 ? parsed : faults.join(' ');
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;

@@ -54,9 +54,9 @@ export class Pushes {
 
   adopt(neighbours: Pick<Neighbours, 'groups' | 'zoneRegions'>): void {
     for (const [group, { gateways }] of this.#neighbours?.groups ?? []) {
-      const isShared = [...neighbours.groups].some(
-        ([other, later]) => other !== group && [...gateways].some((gateway) => later.gateways.has(gateway)),
-      );
+      const left = gateways.difference(neighbours.groups.get(group)?.gateways ?? new Set());
+      const isShared =
+        left.size > 0 && neighbours.groups.values().some((later) => !left.isDisjointFrom(later.gateways));
       if (isShared) this.#bypassedUntilMs.set(group, this.#o.clock.monotonicMs() + SETTLING_MS);
     }
     this.#neighbours = neighbours;

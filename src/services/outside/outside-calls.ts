@@ -48,7 +48,7 @@ import { listed } from '../../base/listed.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
 const COMMAND_ID = 6;
-/** Above all sessions of our own services (`SERVICE_SESSIONS`), and below what a number can hold. */
+/** Sessions from here on have 52 random bits. So they meet neither each other, nor the few of logs above 3,071. */
 const OUTSIDE_SESSIONS: number = 2 ** 52;
 const DAY_MS = 86_400_000;
 const FULL_RETRY_MS = 10_000;

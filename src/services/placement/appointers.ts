@@ -270,9 +270,10 @@ export class Appointers {
     this.#rareTicks = spreadPollMs(RARE_MS, topology) / WORLD_TIMING.beatMs;
     this.#listed = new Set(topology.regions.map(({ number }) => number));
     this.#home = homeGroupOf(topology, self)?.number ?? this.#world;
+    const held = { regions: topology.regions.filter((region) => holdersOf(region).includes(self)) };
     for (const plan of placementGroups(topology)) {
       const appointer = this.#all.get(plan.number) ?? this.#openFor(plan, groups.callsTo(plan.number));
-      appointer.isWatched = watchedBy(topology, plan).includes(self);
+      appointer.isWatched = watchedBy(held, plan).includes(self);
     }
     this.#newGroups = placementGroups(topology).flatMap((plan) => (isNewGroup(topology, plan) ? plan.number : []));
     this.#dropGivenUp(topology);

@@ -70,7 +70,7 @@ export function withdrawnMoves(file: Topology, given: Topology, last: Topology, 
   });
 }
 
-function isAtLastAddress(node: NodePlan, last: Topology, now: Topology): boolean {
+export function isAtLastAddress(node: NodePlan, last: Topology, now: Topology): boolean {
   return !differs(sameNode(now, node) ?? node, sameNode(last, node), ADDRESS);
 }
 

@@ -9,7 +9,7 @@ import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
 import { ADDRESS_MAX, GATEWAY_URL } from '../../wire/clients/gateway-list.ts';
 import { networkSchema } from './network.ts';
 import { REPLACED_IDS_MAX } from '../../wire/topology/placement.ts';
-import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts';
+import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { boolean, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { backupPlan } from './backup-plan.ts';
 import { FORGEABLE } from './salts.ts';
@@ -102,6 +102,21 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
   },
 };
 
+type LongList = 'nodes' | 'groups' | 'regions' | 'tiles';
+/** The lists that can have thousands of items, with their limits. */
+export const LONG_LISTS: ReadonlyMap<LongList, number> = new Map([
+  ['nodes', NODES_MAX],
+  ['groups', LOGS_MAX],
+  ['regions', LOGS_MAX],
+  ['tiles', TILES_MAX],
+]);
+/** An item never changes, so `reparse.ts` needn't check it again. */
+const PARSED_ITEMS = new WeakMap<object, LongList>();
+
+export function wasParsedIn(name: LongList, item: unknown): boolean {
+  return isFields(item) && PARSED_ITEMS.get(item) === name;
+}
+
 /** Gives `parse` the input without these fields, and adds them to its result. Throws `InvalidInputError`. */
 export function withGrowthFields<Parsed extends object>(input: unknown, parse: (input: unknown) => Parsed): Parsed {
   if (!isFields(input)) return parse(input);
@@ -116,7 +131,9 @@ export function withGrowthFields<Parsed extends object>(input: unknown, parse: (
     const items = (parsed as Fields)[name] as readonly Fields[];
     return [name, items.map((item, at) => ({ ...item, ...read(given[at] ?? {}, schemas, `topology.${name}[${at}]`) }))];
   });
-  return { ...parsed, ...Object.fromEntries(lists), ...read(input, OF_WORLD, 'topology') };
+  const whole = { ...parsed, ...Object.fromEntries(lists), ...read(input, OF_WORLD, 'topology') };
+  for (const name of LONG_LISTS.keys()) for (const item of whole[name] ?? []) PARSED_ITEMS.set(item, name);
+  return whole;
 }
 
 function without(fields: Fields, schemas: Schemas): Record<string, unknown> {
@@ -129,6 +146,6 @@ function read(fields: Fields, schemas: Schemas, path: string): Fields {
   return Object.fromEntries(found.map(([name, schema]) => [name, schema.parse(given[name], `${path}.${name}`)]));
 }
 
-function isFields(value: unknown): value is Fields {
+export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -2,6 +2,7 @@
 import { type NodeId, nodeId } from '../../base/id.ts';
 import { TileOwners } from '../../base/zone-tiles.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
+import { RESERVED_LOG_NUMBERS } from '../../wire/topology/topology-calls.ts';
 
 const LOG_NAME_MAX = 32;
 
@@ -73,7 +74,9 @@ export function nextNodeId(topology: Topology): NodeId {
 }
 
 export function nextLogNumber(topology: Topology): number {
-  return highestOf(topology).log + 1;
+  let number = highestOf(topology).log + 1;
+  while (RESERVED_LOG_NUMBERS.includes(number)) number += 1;
+  return number;
 }
 
 /** A list of regions never changes, so its index is made once. */

@@ -15,13 +15,13 @@ import {
   type GroupPlan,
   type LogFeatures,
   type NodePlan,
-  parseTopology,
   type RegionPlan,
   type Topology,
   withLogFeatures,
 } from './topology.ts';
 import { withZoneFeatures } from './zone-features.ts';
 import { areWithheld } from './salts.ts';
+import { reparseTopology } from './reparse.ts';
 
 export type Lineage =
   | { readonly kind: 'same' | 'earlier' | 'later' }
@@ -66,6 +66,7 @@ export function withHistory(given: Topology, before: Topology): Topology {
   const topology = isRevisionOlder ? { ...before, ...(lost && { lost }), ...(rewound && { rewind: rewound }) } : given;
   const known = new Map([...before.groups, ...before.regions].map((plan) => [plan.number, plan]));
   const old = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
+    if (known.get(plan.number) === plan) return plan;
     const { began: _, ...rest } = plan;
     const { features = plan.features, began } = known.get(plan.number) ?? plan;
     return { ...rest, features, ...(began === undefined ? {} : { began }) } as Plan;
@@ -236,7 +237,7 @@ export function lostSentence(name: string): string {
 
 function parsed(reported: unknown): Topology | undefined {
   try {
-    return parseTopology(reported);
+    return reparseTopology(reported);
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     return undefined;

@@ -6,8 +6,11 @@ import { isLoopback } from '../../base/host.ts';
 import { boolean, integer, list, nullable, object, type Schema, text } from '../../wire/schema.ts';
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
 
-/** All certificates and invitations must fit into one entry of the topology's log. */
-export const MACHINES_MAX = 32;
+/** A TLS handshake names all their authorities, in 64 KiB at most. */
+export const MACHINES_MAX = 512;
+/** So many certificates share one part of the topology with all invitations. Each further one has its own part. */
+export const FIRST_MACHINES_MAX = 32;
+export const INVITATIONS_MAX = 32;
 /** With fewer machines, one of them has half of a log's nodes. */
 export const MACHINES_MIN = 3;
 
@@ -62,7 +65,7 @@ export const invitationList: Schema<readonly Invitation[]> = list(
     replaces: nullable(hostText),
     isAccepted: boolean(),
   }),
-  MACHINES_MAX,
+  INVITATIONS_MAX,
 );
 export const networkSchema: Schema<Network> = object({
   machines: list(object({ host: hostText, authority: authorityText }), MACHINES_MAX),

@@ -3,9 +3,9 @@
 // `up --shards` calls it for a stopped world, and `shard add` for a running one. The first
 // shard, the hub, has all features that use holdings. The others begin with holdings, trade and the features that
 // every log has. A home's log adds the rest by an entry (`log-rules.ts`), and no topology lists those.
-import { InvalidInputError, invariant } from '../../base/errors.ts';
+import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import { SHARDS, SHARDS_MAX } from '../../wire/economy/journeys.ts';
+import { FIRST_SHARDS_MAX, SHARDS, SHARDS_MAX } from '../../wire/economy/journeys.ts';
 import { GOODS_SENDER } from '../../wire/events/mirrors.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import type { Feature } from '../../world/core/feature.ts';
@@ -14,9 +14,11 @@ import { highestOf, nextLogNumber } from './growth.ts';
 import { withFirstRules, type WorldCode } from './log-rules.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 import { featuresAgainstHomes, shardsOf } from './homes.ts';
+import { RESERVED_LOG_NUMBERS } from '../../wire/topology/topology-calls.ts';
 
 export { shardsOf };
 
+export const TOO_MANY_OLDER_SHARDS: string = `The older protocol allows ${FIRST_SHARDS_MAX} shards. Run \`bluemarble shard switch\` first.`;
 const NOT_IN_ETCD =
   "This world can't add a shard while the economy's log is in etcd. Move the log to its members first.";
 
@@ -83,6 +85,7 @@ function furtherShards(topology: Topology, { count, members: given, isOlder }: A
   if (second?.homes === 'switching' && count > shards.length)
     throw new InvalidInputError('The shards are switching. Finish that first with `bluemarble shard switch`.');
   const hasHomes = second === undefined ? isOlder !== true : second.homes === 'on';
+  if (!hasHomes && count > FIRST_SHARDS_MAX) throw new InvalidInputError(TOO_MANY_OLDER_SHARDS);
   const isInEach = ({ name, isSharded, isEverywhere }: Feature): boolean =>
     isSharded === true || (isEverywhere === true && hub.features.includes(name));
   const setup = hub.features.filter((name) => name === SETUP);
@@ -140,7 +143,6 @@ export function withShardsOf(topology: Topology, other: Topology): Topology {
 
 function firstFree(taken: ReadonlySet<number>): number {
   let number = 1;
-  while (taken.has(number)) number += 1;
-  invariant(number <= 1_000, 'groups and regions are fewer than their numbers');
+  while (taken.has(number) || RESERVED_LOG_NUMBERS.includes(number)) number += 1;
   return number;
 }

@@ -5,7 +5,8 @@ import type { NodeId } from '../../base/id.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { holdersOf } from './growth.ts';
 import { groupOfSite, PLACEMENT, placementGroups } from './sites.ts';
-import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
+import { findNode, type GroupPlan, type RegionPlan, type Topology } from './topology.ts';
+import { BEATING_NODES_MAX } from '../../wire/topology/placement.ts';
 
 export const SITE_MEMBERS_MIN = 3;
 /** Each holder of a copy sends four heartbeats a second to each witness. */
@@ -21,7 +22,17 @@ export function siteFaults(topology: Topology, features: readonly Feature[]): re
       : []),
     ...groups.flatMap((group) => groupFaults(topology, group, everywhere)),
     ...topology.regions.flatMap((region) => regionFaults(topology, region)),
+    ...crowdFaults(topology),
   ];
+}
+
+/** A witness describes all nodes that it watches in one command. */
+function crowdFaults({ regions }: Topology): readonly string[] {
+  return [...Map.groupBy(regions, ({ site, wantedSite }) => wantedSite ?? site)].flatMap(([site, own]) => {
+    if (new Set(own.flatMap(holdersOf)).size <= BEATING_NODES_MAX) return [];
+    const where = site === undefined ? 'without a site' : `of site ${site}`;
+    return `The regions ${where} can have copies on ${BEATING_NODES_MAX} nodes at most: add a realm or a site.`;
+  });
 }
 
 function groupFaults(topology: Topology, group: GroupPlan, everywhere: readonly string[]): string[] {
@@ -76,6 +87,9 @@ function regionFaults(topology: Topology, region: RegionPlan): string[] {
   return faults;
 }
 
-function namesOutside({ nodes }: Topology, ids: readonly NodeId[], site: string | undefined): readonly string[] {
-  return nodes.filter((node) => ids.includes(node.id) && node.site !== site).map(({ name }) => name);
+function namesOutside(topology: Topology, ids: readonly NodeId[], site: string | undefined): readonly string[] {
+  return ids
+    .flatMap((id) => findNode(topology, id) ?? [])
+    .filter((node) => node.site !== site)
+    .map(({ name }) => name);
 }

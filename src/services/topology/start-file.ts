@@ -6,6 +6,7 @@ import type { NodeId } from '../../base/id.ts';
 import {
   asRecorded,
   contradictionsOf,
+  isAtLastAddress,
   withAddressesOf,
   withEditsAt,
   withoutOldValues,
@@ -45,7 +46,11 @@ export class StartFile {
 
   /** Returns the topology with the new addresses that their nodes may not have recorded yet. */
   withAddresses(logged: Topology): Topology {
-    return withAddressesOf(this.#edited(logged), logged);
+    // This runs at every change. Only a node whose address differs in one of the files can get another.
+    const files = [this.#file, this.#listening];
+    const nodes = this.#file.nodes.filter((node) => files.some((file) => !isAtLastAddress(node, file, logged)));
+    if (nodes.length === 0) return logged;
+    return withAddressesOf(this.#edited(logged, { ...this.#file, nodes, groups: [], regions: [] }), logged);
   }
 
   /** The log has this node's edits. */
@@ -58,9 +63,9 @@ export class StartFile {
     return contradictionsOf('the file', file, withSettingsOf(this.#edited(now), now));
   }
 
-  #edited(now: Topology): Topology {
-    if (this.#last === undefined) return this.#file;
-    const edited = withoutOldValues(this.#self, this.#file, this.#before(now), now);
+  #edited(now: Topology, file: Topology = this.#file): Topology {
+    if (this.#last === undefined) return file;
+    const edited = withoutOldValues(this.#self, file, this.#before(now), now);
     // `bluemarble world invite` gives a running node its new address.
     const isOpened = networkOf(now) !== undefined && networkOf(this.#listening) === undefined;
     return isOpened ? edited : withAddressesOf(this.#listening, edited);

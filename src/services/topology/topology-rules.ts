@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { atHost, hasTemplate, hostFault } from '../../base/host.ts';
 import { VOTERS_MAX } from '../../protocols/raft/messages.ts';
 import type { PromiseKind } from '../../wire/calls/feature-calls.ts';
-import { SHARDS_MAX } from '../../wire/economy/journeys.ts';
+import { FIRST_SHARDS_MAX, SHARDS_MAX } from '../../wire/economy/journeys.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { MAPS_SIGHT_METRES_MAX, PLOTS_EAST_LON } from '../../world/terrain/plot-grid.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
@@ -21,6 +21,8 @@ import { findNode, type GroupPlan, parseTopology, type RegionPlan, type Topology
 import { canHold, canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import { realmFaults } from './realm-faults.ts';
 import { regionsOfRealm } from './realms.ts';
+import { LOGS_MAX, RESERVED_LOG_NUMBERS } from '../../wire/topology/topology-calls.ts';
+import { TOO_MANY_OLDER_SHARDS } from './shards.ts';
 
 /** Two copies can't outvote a dead third: fewer than three keep no `linearizable` promise. */
 const REPLICAS_MIN = 3;
@@ -157,12 +159,17 @@ function combinedFaults({ nodes, groups, regions }: Topology): string[] {
 
 function numberFaults(topology: Topology): string[] {
   const ids = repeated(topology.nodes.map((node) => node.id));
-  const numbers = repeated([...topology.groups, ...topology.regions].map(({ number }) => number));
+  const logs = [...topology.groups, ...topology.regions].map(({ number }) => number);
+  const numbers = repeated(logs);
   const retiredIds = new Set(topology.retired);
   const retired = topology.nodes.filter(({ id }) => retiredIds.has(id));
   return [
     ...retired.map(({ id, name }) => `Node ${name} has the retired id ${id}: give it a new one.`),
     ...ids.map((id) => `Two nodes have the id ${id}: give each an id of its own.`),
+    ...(logs.length > LOGS_MAX ? [`A world can have ${LOGS_MAX} groups, regions and zones at most.`] : []),
+    ...RESERVED_LOG_NUMBERS.filter((number) => logs.includes(number)).map(
+      (number) => `No group or region can have the number ${number}: choose another.`,
+    ),
     ...numbers.map((number) => `Two groups or regions have the number ${number}: give each one of its own.`),
   ];
 }
@@ -270,6 +277,7 @@ function shardFaults({ groups }: Topology, features: readonly Feature[]): string
         ({ name }) =>
           `Group ${name} is a further shard of the economy: give it ${listed}, in this order, and nothing else.`,
       ),
+    ...(shards.length > FIRST_SHARDS_MAX && further[0]?.homes !== 'on' ? [TOO_MANY_OLDER_SHARDS] : []),
     ...(shards.length <= SHARDS_MAX ? [] : [`The economy has ${shards.length} shards: ${SHARDS_MAX} are the most.`]),
   ];
 }

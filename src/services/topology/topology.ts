@@ -518,7 +518,7 @@ export function foundationOf(topology: Topology): Foundation {
   };
 }
 
-/** Looking a node up happens often, and must not walk 2,048 nodes. A list of nodes never changes. */
+/** Looking a node up happens often, and must not walk thousands of nodes. A list of nodes never changes. */
 const PLANS_BY_ID = new WeakMap<Topology['nodes'], ReadonlyMap<NodeId, NodePlan>>();
 
 export function findNode({ nodes }: Pick<Topology, 'nodes'>, id: NodeId): NodePlan | undefined {

@@ -16,10 +16,15 @@ export function withZoneFeatures(topology: Topology, features: readonly Feature[
   const zoned = new Set(topology.regions.flatMap(({ zoneOf }) => zoneOf ?? []));
   if (zoned.size === 0) return topology;
   const regions = topology.regions.filter(({ number }) => zoned.has(number));
-  const lists = new Map(regions.map((region) => [region.number, zoneFeatureNames(region.features, features)]));
-  const renewed = (plan: RegionPlan): RegionPlan => ({
-    ...plan,
-    features: lists.get(plan.zoneOf ?? 0) ?? plan.features,
-  });
+  const lists = new Map<number, readonly string[]>();
+  for (const alike of Map.groupBy(regions, (region) => region.features.join()).values()) {
+    const names = zoneFeatureNames(alike[0]?.features ?? [], features);
+    for (const { number } of alike) lists.set(number, names);
+  }
+  const renewed = (plan: RegionPlan): RegionPlan => {
+    const names = lists.get(plan.zoneOf ?? 0) ?? plan.features;
+    const isSame = names.length === plan.features.length && names.every((name, at) => name === plan.features[at]);
+    return isSame ? plan : { ...plan, features: names };
+  };
   return { ...topology, regions: topology.regions.map(renewed) };
 }

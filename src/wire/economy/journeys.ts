@@ -18,7 +18,9 @@ import {
   text,
 } from '../schema.ts';
 
-export const SHARDS_MAX = 32;
+export const SHARDS_MAX = 256;
+/** These shards each have a block of numbers. The older protocol allows no further ones, because it needs `shardOf`. */
+export const FIRST_SHARDS_MAX = 32;
 /** Of one command. */
 export const CARRIED_ITEMS_MAX = 16;
 /** Limits a command's arguments, and a reply in one event. The longest letter has about 1,400. */
@@ -27,6 +29,11 @@ export const CARRIED_BYTES_MAX = 1_900;
 const ORDERS = 2 ** 40;
 /** Commands that one entry decides: as many as a batch has events. */
 const PLACES = 2 ** 8;
+/** Further shards get lanes in the blocks of the first ones, from the top down. The busy hub keeps its whole block. */
+const SHARED_BLOCKS = FIRST_SHARDS_MAX - 1;
+const FURTHER_LANES = Math.ceil((SHARDS_MAX - FIRST_SHARDS_MAX) / SHARED_BLOCKS);
+/** A lane numbers this many entries, and then begins again: a thousand a second for nearly four years. */
+export const LANE: number = Math.floor(ORDERS / (FURTHER_LANES + 1));
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
@@ -94,7 +101,10 @@ export function carryReply(decided: Uint8Array): Uint8Array {
 
 /** A number that no other command of the economy has: of the shard, the entry, and the place within it. */
 export function numberOf(shard: number, order: number, place: number): number {
-  return order + ORDERS * (place + PLACES * shard);
+  if (shard < FIRST_SHARDS_MAX) return order + ORDERS * (place + PLACES * shard);
+  const further = shard - FIRST_SHARDS_MAX;
+  const lane = FURTHER_LANES - Math.floor(further / SHARED_BLOCKS);
+  return numberOf(1 + (further % SHARED_BLOCKS), lane * LANE + (order % LANE), place);
 }
 
 /** Rises from each number that a log gives to the next, as the numbers themselves do only where an entry gives one. */
@@ -102,7 +112,7 @@ export function turnOf(number: number): number {
   return (number % ORDERS) * PLACES + (Math.floor(number / ORDERS) % PLACES);
 }
 
-/** The shard, counted from 0, whose log gave the number. */
+/** The shard, counted from 0, whose log gave the number. It knows only the first shards. */
 export function shardOf(number: number): number {
   return Math.floor(number / (ORDERS * PLACES));
 }
@@ -136,6 +146,12 @@ const SPAN: number = 2 ** 40;
 export function idIn({ number, name, shard = 0, zoneOf, regionNamed }: LogPlace, counter: number): number {
   const isRegion = zoneOf !== undefined || regionNamed?.(name) === number;
   return isRegion ? SPAN * number + counter : numberOf(shard, counter, 0);
+}
+
+/** Returns the counter from which `idIn` made this number, or `undefined` if another log made it. */
+export function counterOf(log: LogPlace, id: number): number | undefined {
+  const counter = id - idIn(log, 0);
+  return counter >= 0 && counter < ((log.shard ?? 0) > 0 ? LANE : SPAN) ? counter : undefined;
 }
 
 /** Returns the number of the region or zone that gave a row this number. */

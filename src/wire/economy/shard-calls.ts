@@ -13,6 +13,7 @@ import {
   type Schema,
   text,
 } from '../schema.ts';
+import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 
 /** In one entry. */
 export const MOVED_AT_ONCE = 256;
@@ -21,7 +22,7 @@ const UNDER_WAY_MAX = 1_024;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const player = integer(1, Number.MAX_SAFE_INTEGER);
-const log = integer(1, 1_000);
+const log = integer(1, LOG_NUMBER_MAX);
 
 const shardsAudit = object({
   residents: count,

@@ -6,7 +6,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { shape } from '../calls/call-shape.ts';
 import { COMMAND_BYTES_MAX } from '../calls/command.ts';
 import { encodeExactly, type Infer, integer, list, nothing, object, octets, type Schema, text } from '../schema.ts';
-import { STORE } from '../calls/levels.ts';
+import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 import type { PersonalMarks } from '../personal-marks.ts';
 
 /** One event with its name: chat messages are the longest. */
@@ -15,8 +15,6 @@ export const EVENTS_PER_BATCH_MAX = 256;
 /** Leaves room for what else stands in the command. */
 export const BATCH_BYTES_MAX: number = COMMAND_BYTES_MAX - 4_096;
 export const EVENT_NAME_MAX = 64;
-/** Groups, regions, and the store. */
-const LOG_NUMBER_MAX: number = STORE;
 
 /** The name and the schema of an event. The sender and the handler both use it. */
 export interface EventShape<Args> {

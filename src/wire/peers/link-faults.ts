@@ -4,12 +4,12 @@
 // and players can't send them.
 import type { NodeId } from '../../base/id.ts';
 import { integer, list, object, oneOf, type Schema } from '../schema.ts';
+import { NODES_MAX } from '../topology/topology-calls.ts';
 
 /** The longest that a frame may be held back: beyond it a link is as good as cut. */
 export const DELAY_MS_MAX = 10_000;
 /** Loss is counted in thousandths of all frames. */
 export const LOSS_MAX = 1_000;
-const LINKS_MAX = 64;
 
 /**
  * What befalls the frames on one link in one direction.
@@ -48,5 +48,5 @@ const fault = { cut, delayMs, jitterMs: delayMs, lossPerMille };
 export const linkFault: Schema<LinkFault> = object(fault);
 export const linkFaults: Schema<LinkFaults> = object({
   kind,
-  links: list(object({ to: node, ...fault }), LINKS_MAX),
+  links: list(object({ to: node, ...fault }), NODES_MAX),
 });

@@ -27,7 +27,7 @@ export const COPIES_MAX = 9;
 /** Only a world without panels has more witnesses than a group has members. */
 const WITNESSES_MAX: number = NODES_MAX;
 /** A statement about so many nodes takes 23 KiB. */
-const BEATING_NODES_MAX: number = NODES_MAX;
+export const BEATING_NODES_MAX = 2_048;
 /** Appointments that are remembered of each region; older ones are told by the logs of the nodes. */
 export const APPOINTMENTS_MAX = 8;
 

@@ -4,6 +4,7 @@
 // differs.
 import { type Shape, shape } from '../calls/call-shape.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object, text } from '../schema.ts';
+import { STORE } from '../calls/levels.ts';
 
 export const TOPOLOGY_FEATURE = '$map';
 /** The audit log has a row of this table for each change of the topology. */
@@ -12,10 +13,12 @@ export const TOPOLOGY_CHANGES = 'topology.changes';
 export const AUTHOR_PART = 'author';
 /** The part with the salts of signatures. The audit log shows that it changed, but not its values. */
 export const SALTS_PART = 'salts';
-export const NODES_MAX = 2_048;
-/** Released calls refuse higher numbers, and their old entries must replay alike. Number 1,001 is the store's. */
-export const LOG_NUMBER_MAX = 1_000;
-export const LOGS_MAX: number = LOG_NUMBER_MAX;
+export const NODES_MAX = 8_192;
+export const LOGS_MAX = 4_096;
+/** Regions count from 101, and two numbers are reserved. The numbers of bags have no room for higher ones. */
+export const LOG_NUMBER_MAX = 4_200;
+/** The store has the first. Erasures and announcements of rules use the second as a mark. */
+export const RESERVED_LOG_NUMBERS: readonly number[] = [STORE, STORE + 1];
 /** The parts of one command or one page stay below this, so that a command is under its 64 KiB. */
 export const PAGE_BYTES_MAX = 56_000;
 const PARTS_PER_PAGE_MAX = 4_096;

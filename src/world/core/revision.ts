@@ -138,6 +138,8 @@ export const FIRST_REVISIONS = {
   'shared-answers': 1,
   /** A character's session can end with its account's. */
   'joint-sessions': 1,
+  /** A topology may exceed the limits of `former-limits.ts`, and can ask for zones by load. */
+  'large-topologies': 2,
   /** A publish goes on without the nodes that are down. */
   'fenced-publishes': 2,
   /** Every node can run code of API level 4. */

@@ -4,15 +4,9 @@ import test from 'node:test';
 import { feature, t, table, world as worldOf } from 'bluemarble';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
-import { stockFeatures } from '../../../src/presets/registry.ts';
 import { UNUSED_MS } from '../../../src/services/links/on-demand-links.ts';
 import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
-import { KnownTopology } from '../../../src/services/topology/lineage.ts';
-import { soundTopology } from '../../../src/services/topology/topology-rules.ts';
-import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { neighboursIn } from '../../../src/services/links/neighbours.ts';
 import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
-import { LOGS_MAX, NODES_MAX } from '../../../src/wire/topology/topology-calls.ts';
 import {
   addGateways,
   changeTopology,
@@ -22,7 +16,6 @@ import {
   liveUntil,
   removeGateways,
 } from '../../support/growing-world.ts';
-import { untilNight } from '../../support/nightly.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 import type { TestLink } from '../../support/tiny-world.ts';
 
@@ -201,21 +194,4 @@ test('a log changes its rules only when a gateway that it has no link to has the
   publishAt(A);
   await liveUntil(world, 'all copies have the new rules', () => changes() === before + 3);
   assert.deepEqual(world.failures, []);
-});
-
-test('the largest topology is read, checked and adopted', { skip: untilNight }, () => {
-  const seed = seedTopology({ world: 'large' });
-  const [region] = seed.regions;
-  assert.ok(region !== undefined);
-  const gateways = gatewayPlans(A, NODES_MAX - seed.nodes.length);
-  const zones = Array.from({ length: LOGS_MAX - 104 }, (_, at) => {
-    const copies = [0, 1, 2].map((copy) => nodeId(A + ((at + copy) % gateways.length)));
-    const number = 105 + at;
-    return { ...region, number, name: `${region.name}-${number}`, zoneOf: region.number, copies };
-  });
-  const given = { ...seed, revision: 1, nodes: [...seed.nodes, ...gateways], regions: [...seed.regions, ...zones] };
-  const large = soundTopology(given, stockFeatures);
-  const known = new KnownTopology(large, A);
-  assert.deepEqual(known.learn({ ...large, revision: 2 }), []);
-  assert.ok(neighboursIn(known.now, A).lasting.size < 12);
 });

@@ -8,11 +8,12 @@ import { withChange } from '../../../src/services/changes/changes.ts';
 import { followedPages } from '../../../src/services/placement/followed-pages.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../../src/services/topology/topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
-import { followTopology } from '../../../src/wire/topology/placement.ts';
+import { BEATING_NODES_MAX, followTopology } from '../../../src/wire/topology/placement.ts';
 import { testify } from '../../../src/wire/topology/placement-groups.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
-import { LOGS_MAX, NODES_MAX } from '../../../src/wire/topology/topology-calls.ts';
+import { LOGS_MAX } from '../../../src/wire/topology/topology-calls.ts';
 import { beforeSite, withSite } from '../../support/site-world.ts';
+import { siteFaults } from '../../../src/services/topology/site-faults.ts';
 
 const RUNNING = { running: beforeSite().nodes.map(({ name }) => name) };
 
@@ -58,10 +59,12 @@ test('in the largest world, each command of a witness stays below 64 KiB', () =>
   }));
   const pages = followedPages({ ...seed, regions }, {});
   assert.equal(pages.flatMap((page) => page.regions).length, LOGS_MAX);
-  const opinions = Array.from({ length: NODES_MAX }, (_, at) => {
+  const opinions = Array.from({ length: BEATING_NODES_MAX }, (_, at) => {
     return { node: nodeId(60_000 + at), incarnation: 2 ** 42, opinion: 'failed' } as const;
   });
   const statement = encodeWith(testify.args, { witness: nodeId(1), number: 2 ** 42, opinions });
   for (const { length } of [statement, ...pages.map((page) => encodeWith(followTopology.args, page))])
     assert.ok(length < 60_000);
+  const spread = regions.map((region) => ({ ...region, copies: [nodeId(region.number)] }));
+  assert.match(siteFaults({ ...seed, regions: spread }, []).join(), /copies on 2048 nodes at most/);
 });

@@ -7,11 +7,12 @@
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type NodeId, nodeId } from '../../../base/id.ts';
-import { isVolumeMetadata, makeWithParents, publishJson, readJson } from './process-files.ts';
+import { isVolumeMetadata, makeWithParents, publishJson, publishPieces, readJson } from './process-files.ts';
 import { DRAFT, publishFile, syncFolder } from './publish.ts';
 import { StartError } from '../start-error.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { formerIncarnations } from '../../../wire/peers/incarnation.ts';
+import { jsonPieces } from './json-pieces.ts';
 
 const FILE = 'incarnations.json';
 const KEPT_TOPOLOGY_FILE = 'map.json';
@@ -226,7 +227,7 @@ export function keptTopologyIn(folder: string): unknown {
 
 /** The topology is durable when this returns. */
 export function keepTopology(folder: string, topology: object): void {
-  publishJson(folder, KEPT_TOPOLOGY_FILE, topology);
+  publishPieces(folder, KEPT_TOPOLOGY_FILE, jsonPieces(topology));
 }
 
 /** Returns the JSON of the topology file whose edits the node took last, or `undefined` if it has none. */

@@ -9,8 +9,8 @@ import { publishFile } from './publish.ts';
 import { StartError } from '../start-error.ts';
 import { decodeText, decodeUnicode } from './text-files.ts';
 
-/** World files are a few kilobytes; a larger one is not ours. */
-const FILE_BYTES_MAX: number = 1024 * 1024;
+/** Fits the largest topology twice, as `world.json` has it during a change. A larger file is not ours. */
+const FILE_BYTES_MAX: number = 128 * 1024 * 1024;
 
 /**
  * The absolute path of the folder, which is made when it is not there, only for its owner to enter.
@@ -105,9 +105,19 @@ export function setAside(folder: string, name: string, aside: string): boolean {
  * disk does not take it; the former file is as it was then.
  */
 export function publishJson(folder: string, name: string, value: unknown, mode: number = 0o600): string {
+  return publishPieces(folder, name, [`${JSON.stringify(value, null, 2)}\n`], mode);
+}
+
+/** Works like `publishJson`, for text that is ready. */
+export function publishPieces(
+  folder: string,
+  name: string,
+  pieces: Iterable<string | Uint8Array>,
+  mode: number = 0o600,
+): string {
   const file = join(folder, name);
   try {
-    publishFile(file, [`${JSON.stringify(value, null, 2)}\n`], mode);
+    publishFile(file, pieces, mode);
   } catch (cause) {
     throw new StartError(
       `${file} can't be written (${codeOf(cause)}): make room on its disk, and let this user write there.`,

@@ -1,0 +1,22 @@
+// Keeps a topology within the limits of 0.3.0, whose nodes can't read a larger one.
+//
+// `node.ts` checks each change with it until the world's upgrade has finished.
+import { FIRST_SHARDS_MAX } from '../../wire/economy/journeys.ts';
+import { highestOf } from './growth.ts';
+import { shardsOf } from './homes.ts';
+import { FIRST_MACHINES_MAX } from './network.ts';
+import type { Topology } from './topology.ts';
+
+export function formerLimitFaults(topology: Topology): readonly string[] {
+  const counts = [
+    ['nodes', topology.nodes.length, 2_048],
+    ['logs', highestOf(topology).log, 1_000],
+    ['shards', shardsOf(topology).length, FIRST_SHARDS_MAX],
+    ['invited machines', topology.network?.machines.length ?? 0, FIRST_MACHINES_MAX],
+  ] as const;
+  return counts
+    .filter(([, count, max]) => count > max)
+    .map(
+      ([what, , max]) => `Release 0.3.0 allows ${max} ${what}. Finish the upgrade first: see \`bluemarble status\`.`,
+    );
+}
