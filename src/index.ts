@@ -29,6 +29,7 @@ export type { Calls, ContextOf, Feature as AuthoredFeature, LooksAround } from '
 export type { HeldItem, Holdings, Stake } from './authoring/goods/ledger-holdings.ts';
 export { holdings, type HoldingsPart, type HoldingsWith } from './authoring/holdings.ts';
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/goods/item-holdings.ts';
+export { type PlayerRealms, playerRealms } from './authoring/travel/player-realms.ts';
 export type { Trip } from './authoring/travel/travel-rules.ts';
 export type { Deal } from './world/ledger/trade-limits.ts';
 export type { MoveOptions, Owner } from './authoring/goods/goods-moves.ts';

@@ -14,7 +14,7 @@ import { namedRegions } from './growth.ts';
 import { withOwnFeatures } from './own-features.ts';
 import type { Topology } from './topology.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
-import { realmOfLog, regionsOfRealm } from './realms.ts';
+import { realmOfLog, realmsOf, regionsOfRealm } from './realms.ts';
 
 const NO_FEATURES: readonly Feature[] = [];
 /** `dev` and tests give their worlds these names. A folder keeps its name, so any node replays their logs alike. */
@@ -42,6 +42,7 @@ export function surroundingsOf(topology: Topology, number: number): Surroundings
     regionAt: (place) => regionAt(regions, place)?.number,
     ...('westLon' in log ? { holds: ({ lon }) => within(log, lon) } : {}),
     ...(zoneOf === undefined ? {} : { zoneOf }),
+    firstRealm: realmsOf(topology)[0]?.name,
     ...ownRealm(realm, zoneOf ?? number),
     ...(FAILING_EARLY.includes(topology.world) && { [FAILS_EARLY]: true }),
     ...(shard < 0 ? {} : { shard, hub: shards[0] ?? number }),

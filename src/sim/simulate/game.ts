@@ -79,6 +79,8 @@ import { openHomes, openShards } from '../../services/topology/homes.ts';
 import { type AnyStandIns, useStandIns } from './effect-stand-ins.ts';
 import type { OrderAlert } from '../../world/findings/order-alerts.ts';
 import { ruleWithPerRealm } from '../../services/topology/list-faults.ts';
+import { TRAVELLED_PUSH, travellerSchema } from '../../wire/accounts/travel.ts';
+import { LeftBehind, type RowLeftBehind } from './left-behind.ts';
 
 /** Long after even a region has its first primary. */
 const SERVE_MS_MAX = 30_000;
@@ -100,6 +102,7 @@ export interface GameOptions {
   /** The shards then run the protocol of releases before 0.3.0. Only our own tests set it. */
   readonly hasOlderShards?: boolean | undefined;
   readonly realms?: readonly string[] | undefined;
+  readonly staysBehind?: readonly string[] | undefined;
   readonly zones?: Zones | undefined;
   /** With it, the game is a twin test, and has shards and zones by default. */
   readonly twin?: TwinOptions | undefined;
@@ -112,6 +115,8 @@ export interface GameOptions {
   readonly copy?: CopiedWorld | undefined;
   /** Changes the calm clocks, links and disks of a game. Only our own tests set it. */
   readonly plan?: Partial<Plan>;
+  /** Hears what happens to nodes, in place of the timeline. Only `fault sim` sets it. */
+  readonly note?: ((node: number, what: string) => void) | undefined;
 }
 
 /** A real world as it stood at one moment, from which a game goes on. */
@@ -132,6 +137,7 @@ export class SimulatedGame implements Growth {
   readonly #time: VirtualTime;
   readonly #sanctions: SanctionWatch;
   readonly #erasures: ErasureWatch;
+  readonly #leftBehind: LeftBehind;
   readonly #story: Story;
   readonly #rules: WatchedRules;
   readonly #zones = new ZoneCheck((sentence) => {
@@ -202,11 +208,10 @@ export class SimulatedGame implements Growth {
       dice,
       copied: copy?.states,
       note: (node, what) => {
-        if (this.#isNoting) this.#story.happens(node === 0 ? 'world' : `node ${node}`, what);
+        if (options.note !== undefined) options.note(node, what);
+        else if (this.#isNoting) this.#story.happens(node === 0 ? 'world' : `node ${node}`, what);
       },
-      notified: (_gateway, { player, push, value }) => {
-        if (push === MOVED_PUSH) this.#space.moved(playerId(player), parseMove(value));
-      },
+      notified: (_gateway, { player, push, value }) => this.#overhear(player, push, value),
       mailed: (mail) => void this.#mails.push(mail),
       // Rehearsals and drawn games make calls that the author never wrote.
       printed: copy === undefined && !isDrawn ? print : undefined,
@@ -222,7 +227,8 @@ export class SimulatedGame implements Growth {
     if (this.#warns) this.#startWarnings(features);
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
-    const [mustLive, relink] = [() => this.#mustLive(), () => this.#relink()];
+    this.#leftBehind = new LeftBehind(this.#judged.cluster, options.staysBehind);
+    const [mustLive, relink] = [() => this.#mustLive(), () => this.relink()];
     this.#growth = new GameGrowth({ judged: this.#judged, time: this.#time, story: this.#story, mustLive, relink });
     this.#twin = record && new GameTwin({ ...twin, judged: this.#judged, time: this.#time, growth: this, record });
   }
@@ -428,7 +434,7 @@ export class SimulatedGame implements Growth {
     cluster.kill(node, true);
     this.#isNoting = true;
     this.#time.noteFault();
-    this.#relink();
+    this.relink();
   }
 
   /** Nothing reaches a realm's nodes or a region's node, and nothing leaves them. Their players stay connected. */
@@ -541,6 +547,13 @@ export class SimulatedGame implements Growth {
     return this.#zones.findings;
   }
 
+  leftBehind(
+    { session }: { session: { player: number; realm?: string } },
+    realm = session.realm,
+  ): readonly RowLeftBehind[] {
+    return this.#leftBehind.of(session.player, realm);
+  }
+
   zoning(): ZoningReport {
     const { features, topology } = this.#judged.cluster.world;
     return this.#zones.report(features, topology.regions[0]?.features ?? []);
@@ -585,7 +598,7 @@ export class SimulatedGame implements Growth {
   }
 
   /** Players whose gateway has died move to another one. */
-  #relink(): void {
+  relink(): void {
     for (const player of this.#players.values()) player.checkLink();
   }
 
@@ -621,6 +634,12 @@ export class SimulatedGame implements Growth {
     this.#time.onFinding = this.#zones.note;
     this.#time.onOrderAlert = (alert) => this.#noteAlert(alert);
     this.#warnOfCode(features);
+  }
+
+  #overhear(player: number, push: string, value: string): void {
+    if (push === MOVED_PUSH) this.#space.moved(playerId(player), parseMove(value));
+    if (push !== TRAVELLED_PUSH || !this.#warns) return;
+    for (const text of this.#leftBehind.warnings(travellerSchema.parse(JSON.parse(value), push))) this.#warnOnce(text);
   }
 
   #warnOfCode(features: readonly Feature[]): void {

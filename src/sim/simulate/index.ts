@@ -16,6 +16,7 @@ import type { TestEmail } from './email.ts';
 import type { TwinOptions } from './game-twin.ts';
 import { SimulatedGame } from './game.ts';
 import type { Growth, SplitOptions } from './growth.ts';
+import type { RowLeftBehind } from './left-behind.ts';
 import type { PassOptions } from './pass-time.ts';
 import type { Realm, Region, Victim, Zone } from './places.ts';
 import type { Position, SeenThing } from './position.ts';
@@ -32,6 +33,7 @@ export { ChangeError } from './change-error.ts';
 export type { TwinOptions } from './game-twin.ts';
 export type { Growth, NodeOptions, RealmOptions, SeenTopology, ShardOptions, SplitOptions } from './growth.ts';
 export type { PublishOptions } from './published-code.ts';
+export type { RowLeftBehind } from './left-behind.ts';
 export type { PassOptions } from './pass-time.ts';
 export type { Group, Realm, Region, Victim, Zone } from './places.ts';
 export type { Position, SeenMap, SeenThing } from './position.ts';
@@ -109,6 +111,11 @@ export interface Game<World, Where = Position> extends Growth {
   zoning(): ZoningReport;
   /** Lists each access so far that zones or shards would break, with advice. From API level 3, its rule also throws. */
   findings(): readonly string[];
+  /**
+   * Lists the regional rows that name a player, and so wouldn't travel with them. By default, it searches the player's
+   * own realm. It leaves out the tables of the option `staysBehind`.
+   */
+  leftBehind(player: { readonly session: PlayerSession }, realm?: Realm): readonly RowLeftBehind[];
   /** Ends all faults, and returns the result of the twin test so far. It needs the option `twin`. */
   twin(): Promise<TwinReport>;
   /** The events of the run so far, as the error of a failed test shows them. */
@@ -128,6 +135,8 @@ export interface SimulateOptions {
   readonly shards?: number;
   /** Begins with these realms, as `up --realms` does. Each gets the `zones`. It needs `realms: true` in `tilemaps`. */
   readonly realms?: readonly string[];
+  /** Names the regional tables whose rows a traveller leaves behind on purpose, such as `land.houses`. */
+  readonly staysBehind?: readonly string[];
   /**
    * Begins with this many zones, or with one for each of these splits. Zones take whole maps, or on the Earth areas from
    * the centre of Paris northwards. The default is none. With `twin`, a world gets zones if its features can run in them.
@@ -189,6 +198,7 @@ export async function simulate<World extends readonly Feature[], Result>(
     regions = false,
     shards,
     realms,
+    staysBehind,
     zones,
     twin = false,
     walking,
@@ -206,6 +216,7 @@ export async function simulate<World extends readonly Feature[], Result>(
     seed,
     regions,
     ...divided,
+    staysBehind,
     walking: walking === true,
     ping: pingOf(pingMs, jitterMs),
     effects: effects as AnyStandIns | undefined,

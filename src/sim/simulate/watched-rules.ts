@@ -13,7 +13,7 @@ import type { GuardsTrade } from '../../world/ledger/trade-limits.ts';
 import type { Fault } from '../../world/core/entry-work.ts';
 import { isError } from './story.ts';
 import { guarded } from './this-process.ts';
-import { DEPART, TRAVEL_CALL, TRAVELLED } from '../../wire/accounts/travel.ts';
+import { TRAVELLED } from '../../wire/accounts/travel.ts';
 
 /** The latest are asked for, right after they were thrown. */
 const KEPT_MAX = 1_000;
@@ -128,7 +128,6 @@ export class WatchedRules {
   /** What the rule of a call threw; `undefined` for a call that ended otherwise. */
   thrownBy(call: string, outcome: Outcome<unknown>, player?: number): Error | undefined {
     if (outcome.kind !== 'rejected' || outcome.reason !== ('faulty-call' satisfies GroupRefusal)) return undefined;
-    if (call === TRAVEL_CALL) return this.thrownBy(DEPART.name, outcome, player);
     const thrown =
       this.#thrown.get(`${call} ${outcome.order ?? LATEST}`) ??
       this.#takePaidFault(call, player) ??

@@ -55,6 +55,7 @@ export class WholeLog {
         features: () => all,
         sanctions: () => sanctions,
         residents: () => this.#left.realm,
+        realmOf: (player) => this.#left.playerRealms?.get(player),
       },
     );
     this.tables = new Map(all.flatMap(writtenTables).map((table) => [table.name, table]));

@@ -67,6 +67,8 @@ export interface Surroundings {
   readonly hub?: number;
   /** The realm of this region, zone or shard, if that realm has a shard of its own. It never changes. */
   readonly realm?: { readonly name: string; readonly region: number; readonly shard: number };
+  /** The name of the world's first realm, which may be its only one. */
+  readonly firstRealm?: string | undefined;
 }
 
 /**

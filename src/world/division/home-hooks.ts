@@ -89,6 +89,7 @@ export function homeHooksOf(context: {
 /** The twin test tells its whole log who lives in a rule's realm. */
 export interface ResidentsService {
   readonly residents: () => Residents | undefined;
+  readonly realmOf: (player: number) => string | undefined;
 }
 
 const EVERYBODY: Residents = { has: () => true, lent: () => [], guests: () => [], follow() {} };

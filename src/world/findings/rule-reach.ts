@@ -49,6 +49,8 @@ class RuleReach {
   realm: RealmBounds | undefined;
   /** Counts the runs of such rules, for the twin test. */
   perRealmRuns = 0;
+  /** Has the realms that the last rule has asked for, by player, for the twin test. */
+  playerRealms: Map<number, string> | undefined;
   #begun: CheckedRule | undefined;
   #rule: CheckedRule | undefined;
   #log: Log | undefined;
@@ -67,6 +69,7 @@ class RuleReach {
     this.#rule = rule.findings === undefined ? undefined : rule;
     this.#begun = rule;
     this.#log = log;
+    this.playerRealms = undefined;
     this.realm = undefined;
     this.#playerCount = 0;
     this.#playersMax = RULE_PLAYERS_MAX;
