@@ -219,7 +219,18 @@ export class CallBook {
     if (session === this.#session) return;
     this.#session = session;
     this.#nextNumber = firstNumber;
-    for (const call of this.#active.filter(({ number }) => number > 0)) this.#forgetNumber(call);
+    this.forgetNumbers();
+  }
+
+  /** No log that gets the next commands knows the earlier ones. So those that may have happened are `uncertain`. */
+  forgetNumbers(): void {
+    for (const call of [...this.#numbered]) this.#forgetNumber(call);
+  }
+
+  /** The player is in another realm, which doesn't serve the former region. */
+  followHome(): void {
+    this.standsIn &&= this.home;
+    for (const call of this.#active) call.region &&= call.request.options?.region ?? this.home;
   }
 
   /** Settles what has been undecided for too long. */

@@ -18,6 +18,16 @@ import type { CharacterList } from '../wire/accounts/character-calls.ts';
  */
 export type CharacterRefusal = 'no-such-character' | 'account-banned' | 'account-erased' | 'not-the-account';
 
+/** The arguments of `characters.play`. */
+export interface PlayedCharacter {
+  /** The character's player number. */
+  readonly player: number;
+  /** The realm for a character that has never played. The default is the account's. */
+  readonly realm?: string;
+  /** Makes the character wait in the queue of a full realm, and receives its position. */
+  readonly inLine?: (place: number) => void;
+}
+
 /** The type of `me.account.characters`, in a world with the option `characters`. `Played` is the type of a player. */
 export interface Characters<Played> {
   /** Returns the account's characters, and how many more it may create. */
@@ -33,7 +43,9 @@ export interface Characters<Played> {
    * Returns a character as a player with its own connection. It logs in again through the account, so keep the account
    * open. For the first character, this returns the account's own player.
    */
-  play(character: { readonly player: number }): Pending<Played, CharacterRefusal | 'token-expired' | 'token-invalid'>;
+  play(
+    character: PlayedCharacter,
+  ): Pending<Played, CharacterRefusal | 'token-expired' | 'token-invalid' | 'unknown-realm'>;
 }
 
 export const LIST_CHARACTERS = 'account.characters';

@@ -24,6 +24,8 @@ import type { Entered, Whereabouts } from '../wire/space/position-calls.ts';
 import type { SeenThing } from '../wire/space/things.ts';
 import { type CommonRefusal, REGION_LOST_PUSH, type RegionLost, regionLost } from '../wire/clients/player.ts';
 import type { Infer } from '../wire/schema.ts';
+import { LIST_REALMS, type RealmList } from '../wire/clients/realm-list.ts';
+import type { Realm } from './realms.ts';
 
 const LAT_MAX = 900_000_000;
 const LON_MAX = 1_800_000_000;
@@ -45,6 +47,8 @@ export interface LogInOptions {
    * seconds. The position in that outcome stays reserved for five minutes.
    */
   readonly inLine?: InLine;
+  /** The realm for a new player. A player who has a realm already goes there. */
+  readonly realm?: string | undefined;
 }
 
 /** A function that removes a listener. */
@@ -60,6 +64,7 @@ export class Client {
   readonly #figures = new Figures();
   readonly #pushListeners = new Map<string, Set<(value: unknown) => void>>();
   readonly #stateListeners = new Set<(state: ClientState) => void>();
+  readonly #placeListeners = new Set<InLine>();
   readonly #motionListeners = new Set<(motion: Motion) => void>();
   readonly #thingListeners = new Set<(change: ThingChange) => void>();
 
@@ -67,6 +72,7 @@ export class Client {
     const listeners: Listeners = {
       push: (push, value) => tell(this.#pushListeners.get(push), value),
       state: (state) => tell(this.#stateListeners, state),
+      place: (place) => tell(this.#placeListeners, place),
       motion: (motion) => tell(this.#motionListeners, motion),
       thing: (change) => tell(this.#thingListeners, change),
     };
@@ -99,7 +105,12 @@ export class Client {
     return this.#connection.session.region;
   }
 
-  /** The player's position in the log-in queue, with 1 for the next. It's `undefined` if the player isn't waiting. */
+  /** The player's realm. It's `undefined` before the log-in, and in a world without realms. */
+  get realm(): string | undefined {
+    return this.#connection.session.realm;
+  }
+
+  /** The position in the queue of log-ins or of a full realm, with 1 for the next. It's `undefined` outside of both. */
   get place(): number | undefined {
     return this.#connection.session.place;
   }
@@ -171,8 +182,24 @@ export class Client {
    * Logs in with any proof, such as a device's key or a ticket. A player who is already logged in on this client is
    * logged out first.
    */
-  prove(proof: Proof, { inLine }: LogInOptions = {}): Promise<Outcome<LoggedIn>> {
-    return this.#ask<LoggedIn>((settle) => this.#connection.logIn(proof, settle, inLine));
+  prove(proof: Proof, { inLine, realm }: LogInOptions = {}): Promise<Outcome<LoggedIn>> {
+    return this.#ask<LoggedIn>((settle) => this.#connection.logIn(proof, settle, inLine, realm));
+  }
+
+  /** Returns the world's realms with their loads and pings. It needs no log-in. A world without realms has none. */
+  async realms(): Promise<Outcome<readonly Realm[]>> {
+    const connection = this.#connection;
+    const listed = await this.#ask<RealmList>((settle) =>
+      this.state === 'logged-out'
+        ? connection.logIn({ call: LIST_REALMS, opensNoSession: true, args: () => null }, settle, undefined)
+        : connection.listRealms(settle),
+    );
+    return listed.kind === 'done' ? { kind: 'done', value: await connection.withPings(listed.value) } : listed;
+  }
+
+  /** Moves the player to another realm with all that they own. It resolves once they play there. */
+  travel(realm: string): Promise<Outcome<null>> {
+    return this.#ask<null>((settle) => this.#connection.travel(realm, settle));
   }
 
   /** Makes a call about the player's own account, such as `account.proofs`. */
@@ -283,6 +310,11 @@ export class Client {
   /** Listens for changes of `state`. */
   onState(listener: (state: ClientState) => void): Stop {
     return listen(this.#stateListeners, listener);
+  }
+
+  /** Listens for `place`, each time a gateway reports it. */
+  onPlace(listener: InLine): Stop {
+    return listen(this.#placeListeners, listener);
   }
 
   /** Listens for ticks and corrections, and for the player entering a region or dropping out of the world. */

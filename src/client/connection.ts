@@ -34,6 +34,8 @@ import { POSES } from '../wire/space/poses.ts';
 import { PAST_MS, ShownPast } from '../wire/space/shown-past.ts';
 import { type SeenThing, THINGS } from '../wire/space/things.ts';
 import { CROSSED_PUSH } from '../wire/clients/player.ts';
+import { LIST_REALMS, type RealmList } from '../wire/clients/realm-list.ts';
+import { nearest, type Realm, travel, type Traveller, withPings } from './realms.ts';
 
 const TIMER_MS_MAX = 60_000;
 /** After a question that nobody could answer. */
@@ -63,6 +65,7 @@ export type Motion =
 export interface Listeners {
   push(push: string, value: unknown): void;
   state(state: ClientState): void;
+  place?(place: number): void;
   motion(motion: Motion): void;
   thing(change: ThingChange): void;
 }
@@ -82,7 +85,7 @@ export class Connection {
   readonly #settlers = new Map<number, Settle>();
   readonly #inLine = new Map<number, InLine>();
   readonly #lane = new MotionLane();
-  readonly #others = new Others();
+  #others = new Others();
   readonly #things = new ThingsInSight();
   /** The game looks at things: each link is asked for them. */
   #wantsThings = false;
@@ -103,6 +106,7 @@ export class Connection {
   #grantedRequest = 0;
   /** The player who was logged in last; 0 before the first one. */
   #player = 0;
+  #realm: string | undefined;
   #cancelTimer: (() => void) | undefined;
   #timerAtMs = Infinity;
 
@@ -190,10 +194,29 @@ export class Connection {
   }
 
   /** With `inLine` the log-in waits for its turn, however long that takes. */
-  logIn(account: Proof, settle: Settle, inLine: InLine | undefined): void {
+  logIn(account: Proof, settle: Settle, inLine: InLine | undefined, realm?: string): void {
     const ticket = this.ticketFor(settle);
     if (inLine !== undefined) this.#inLine.set(ticket, inLine);
-    this.#run(this.session.logIn(account, { ticket, nowMs: this.#nowMs, waits: inLine !== undefined }));
+    this.#run(this.session.logIn(account, { ticket, nowMs: this.#nowMs, waits: inLine !== undefined, realm }));
+  }
+
+  /** Adds the pings to a list that the gateway in use has sent. */
+  withPings(list: RealmList, dialled: string = this.session.url): Promise<Realm[]> {
+    return withPings(list, dialled, this.#Socket, this.#clock);
+  }
+
+  listRealms(settle: Settle): void {
+    this.call({ ticket: this.ticketFor(settle), call: LIST_REALMS, kind: 'query', promise: 'ephemeral', args: null });
+  }
+
+  travel(realm: string, settle: Settle): void {
+    const traveller: Traveller = {
+      session: this.session,
+      after: (ms, then) => this.#clock.after(ms, then),
+      isEntering: () => this.#lane.reentry !== undefined || (this.stay.isOnMap && this.stay.map === undefined),
+      call: (request, answered) => this.call({ ...request, ticket: this.ticketFor(answered) }),
+    };
+    travel(traveller, realm, settle);
   }
 
   /** The session goes on as this one. */
@@ -393,13 +416,17 @@ export class Connection {
   }
 
   /** Its closures stand apart from `#carryOut`, which would otherwise allocate their variables for each effect. */
-  #report(effect: Extract<SessionEffect, { readonly kind: 'in-line' | 'push' | 'state' }>): void {
+  #report(effect: Extract<SessionEffect, { readonly kind: 'in-line' | 'choice' | 'push' | 'state' }>): void {
     switch (effect.kind) {
       case 'in-line': {
         const inLine = this.#inLine.get(effect.ticket);
         if (inLine !== undefined) queueMicrotask(() => inLine(effect.place));
-        return;
+        return queueMicrotask(() => this.#listeners.place?.(effect.place));
       }
+      case 'choice':
+        return void this.withPings(effect.list, effect.dialled)
+          .then(nearest, () => undefined)
+          .then((realm) => this.#run(this.session.choose(realm, this.#nowMs)));
       case 'push':
         if (effect.push === CROSSED_PUSH) this.#crossed(effect.value);
         if (effect.push === CHUNKS_PUSH) return this.#isOut ? undefined : this.stay.heardChunks(effect.value);
@@ -427,6 +454,13 @@ export class Connection {
       this.stay.forget();
       this.ownPose.set(undefined);
     }
+    // All realms use the same places.
+    if (this.session.realm !== this.#realm) {
+      this.#others = new Others();
+      this.#tellThings(this.#things.forget());
+      this.stay.changeRealm();
+    }
+    this.#realm = this.session.realm;
     this.#player = this.session.player;
     this.#things.linked();
     if (this.#wantsThings) this.#askForThings();

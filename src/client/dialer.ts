@@ -35,6 +35,7 @@ export class Dialer {
   #movedAtMs = -Infinity;
   readonly #random: () => number;
   #at = 0;
+  #leads = 0;
   #failures = 0;
   #dialAtMs = 0;
   /** Since the last link that opened: links that didn't, and those of them that ran out of time. */
@@ -64,6 +65,12 @@ export class Dialer {
     if (!list.isFull || named.length === 0 || nowMs - this.#movedAtMs < MOVE_EVERY_MS) return false;
     this.#movedAtMs = nowMs;
     return true;
+  }
+
+  /** The link has ended, and the player belongs at these gateways. Without any, the game's addresses go on in turn. */
+  lead(named: readonly string[]): void {
+    this.#urls = [...new Set([...named, ...this.#given])];
+    this.#at = named.length > 0 ? 0 : ++this.#leads;
   }
 
   /** Not before this time. */

@@ -12,7 +12,7 @@ import {
   ticketIn,
 } from './account.ts';
 import { CallError } from './call-error.ts';
-import { type AccountClient, byAccount, LIST_CHARACTERS } from './characters.ts';
+import { type AccountClient, byAccount, LIST_CHARACTERS, type PlayedCharacter } from './characters.ts';
 import type { Client } from './client.ts';
 import type { InLine } from './connection.ts';
 import { DeviceKeys } from './device-keys.ts';
@@ -35,6 +35,7 @@ import type { StoredSession } from './session.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { CodeRequest, EmailCode, EmailLogIn } from '../wire/accounts/email.ts';
 import type { LoggedIn, LogIn } from '../wire/calls/calls.ts';
+import type { Realm } from './realms.ts';
 
 /**
  * The reasons for which `enter`, `logIn`, `signUp` or `resume` is rejected.
@@ -53,6 +54,7 @@ import type { LoggedIn, LogIn } from '../wire/calls/calls.ts';
  * - `name-taken`: another player has this name.
  * - `name-missing`: a guest who enters with a code must choose a name.
  * - `session-over`: the session that you passed to `resume` has ended. Enter again.
+ * - `unknown-realm`: no realm has the name in the option `realm`.
  */
 export type EnterRefusal =
   | 'wrong-credentials'
@@ -67,8 +69,11 @@ export type EnterRefusal =
   | 'wrong-code'
   | 'name-taken'
   | 'name-missing'
-  | 'session-over';
+  | 'session-over'
+  | 'unknown-realm';
 
+/** A longer text is the ticket of a log-in service with the name `realm`. */
+const REALM_NAME_MAX = 32;
 const GUEST = 'guest ';
 /**
  * Has the guest who entered last, by device and addresses. `signUp` uses their connection, because a second one would
@@ -79,10 +84,12 @@ const lastGuests = new WeakMap<DeviceStore, Map<string, unknown>>();
 /** The options of `enter`. */
 export interface EnterOptions {
   /**
-   * Makes `enter` wait in the log-in queue, and receives its position. Without it, `enter` gives up after a few
-   * seconds.
+   * Makes `enter` wait in the queue of log-ins or of a full realm, and receives its position. Without it, `enter` gives
+   * up after a few seconds.
    */
   readonly inLine?: InLine;
+  /** The realm for a new player. The default is the nearest with room. A player who has a realm already goes there. */
+  readonly realm?: string | undefined;
   /**
    * Remembers the player on this device, so that `enter()` needs no arguments next time. The device keeps a guest's
    * key, and returns to that guest once this player is signed out.
@@ -175,6 +182,14 @@ export class Entrance<World> {
     return outcome as Outcome<null, never>;
   }
 
+  /** Returns the world's realms with their loads and pings. A world without realms has none. */
+  async realms(): Promise<Outcome<readonly Realm[]>> {
+    const { client } = this.#make();
+    const outcome = await client.realms();
+    client.close();
+    return outcome;
+  }
+
   /** Sets a new password with a mailed code, and logs in. It ends all other sessions and devices, and unlinks all services. */
   resetPassword(by: EmailCode, options: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
     const error = new CallError('resetPassword', this.resetPassword);
@@ -213,11 +228,11 @@ export class Entrance<World> {
   }
 
   /** Resumes the session that `session.stored` returned, without a password. */
-  resume(stored: StoredSession): Entering<World> {
+  resume(stored: StoredSession, { inLine }: Pick<EnterOptions, 'inLine'> = {}): Entering<World> {
     return this.#entering(
       { ...this.#make(stored), keys: new DeviceKeys(this.#store(), this.#urls) },
       new CallError('resume', this.resume),
-      resumed,
+      (client) => resumed(client, inLine),
     );
   }
 
@@ -244,10 +259,13 @@ export class Entrance<World> {
   }
 
   /** A player has one connection, so the first character stays on the account's. */
-  async #play(owner: Player<World>, player: number): Promise<Outcome<Player<World>>> {
+  async #play(owner: Player<World>, { player, ...options }: PlayedCharacter): Promise<Outcome<Player<World>>> {
     if (player === owner.session.player) return { kind: 'done', value: owner };
     const { client, calls } = this.#make();
-    const outcome = await client.prove(byAccount(accountClientOf(owner.session.client), player));
+    const outcome = await client.prove(byAccount(accountClientOf(owner.session.client), player), {
+      realm: owner.session.realm,
+      ...options,
+    });
     if (outcome.kind !== 'done') {
       client.close();
       return outcome;
@@ -342,7 +360,10 @@ async function asEntered<Value>(
 function areOptions(given: object): given is EnterOptions {
   return Object.entries(given).every(
     ([name, value]) =>
-      name === 'remember' || name === 'replaceLostGuest' || (name === 'inLine' && typeof value === 'function'),
+      name === 'remember' ||
+      (name === 'realm' && typeof value !== 'object' && String(value).length <= REALM_NAME_MAX) ||
+      name === 'replaceLostGuest' ||
+      (name === 'inLine' && typeof value === 'function'),
   );
 }
 
@@ -351,8 +372,12 @@ function isRefusedFor(outcome: Outcome<unknown>, reason: string): boolean {
 }
 
 /** The client takes a stored session up by itself. A question that every gateway answers waits for it. */
-async function resumed(client: Client): Promise<Outcome<unknown, EnterRefusal>> {
-  const outcome = await client.whereabouts([]);
+async function resumed(client: Client, inLine: InLine | undefined): Promise<Outcome<unknown, EnterRefusal>> {
+  const stop = inLine && client.onPlace(inLine);
+  let outcome: Outcome<unknown>;
+  do outcome = await client.whereabouts([]);
+  while (stop && client.place !== undefined && client.isReached);
+  stop?.();
   return outcome.kind === 'rejected' ? { kind: 'rejected', reason: 'session-over' } : outcome;
 }
 

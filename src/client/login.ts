@@ -31,6 +31,8 @@ export interface AskedLogin {
   readonly nowMs: number;
   /** Waits in the line of log-ins until it is let in. */
   readonly waits: boolean;
+  /** A new player wants to live in this realm. */
+  readonly realm?: string | undefined;
 }
 
 interface Attempt {
@@ -41,11 +43,13 @@ interface Attempt {
 }
 
 export class Login {
-  readonly account: Proof;
+  account: Proof;
   /** `undefined` when nobody waits for it. */
   readonly ticket: number | undefined;
   /** Infinity when nobody waits for it. */
   readonly askedAtMs: number;
+  /** A new player wants to live in this realm. */
+  realm: string | undefined;
   readonly #limits: BookLimits;
   readonly #asked: AskedLogin | undefined;
   readonly #waits: boolean;
@@ -62,6 +66,7 @@ export class Login {
     this.#limits = limits;
     this.#asked = asked;
     this.ticket = asked?.ticket;
+    this.realm = asked?.realm;
     this.askedAtMs = asked?.nowMs ?? Infinity;
     this.#waits = asked?.waits ?? false;
     const patience = { deadlineMs: FIRST_PLACE_MS, unavailableMs: FIRST_PLACE_MS };
@@ -106,6 +111,7 @@ export class Login {
       calls,
       gateways: gateways === true ? true : undefined,
       device: account.device,
+      realm: this.realm,
     });
   }
 
@@ -139,6 +145,14 @@ export class Login {
     return next && new Login(next, this.#limits, this.#asked);
   }
 
+  /** The session is open, and goes on by `resumption`. A registration has happened, so it can't end as `unavailable`. */
+  sentOn(resumption: Proof, nowMs: number): void {
+    this.#maybe ||= this.account.nonce !== undefined;
+    this.#unavailableAtMs = Math.max(this.#unavailableAtMs, nowMs + this.#limits.unavailableMs);
+    this.#frame = 0;
+    this.account = resumption;
+  }
+
   linkLost(): void {
     this.#maybe = this.#maybe || this.awaiting;
     this.#frame = 0;
@@ -165,7 +179,7 @@ export function isSignOut(outcome: Outcome<unknown>): boolean {
 export function loggedInOf(value: unknown): LoggedIn {
   const given: Partial<LoggedIn> = typeof value === 'object' && value !== null ? value : {};
   // Gateways before 0.2.0 know neither guests nor devices.
-  const { player, session, expiresAtMs, token, region, isGuest = false, isRemembered = false } = given;
+  const { player, session, expiresAtMs, token, region, realm, isGuest = false, isRemembered = false } = given;
   if (
     typeof player !== 'number' ||
     typeof session !== 'number' ||
@@ -175,7 +189,7 @@ export function loggedInOf(value: unknown): LoggedIn {
   ) {
     throw new InvalidInputError('a log-in without its session');
   }
-  return { player, session, expiresAtMs, token, region, isGuest, isRemembered };
+  return { player, session, expiresAtMs, token, region, isGuest, isRemembered, ...(realm && { realm }) };
 }
 
 // Writes of the player that were acknowledged with `one`, over all links: heard in answers, handed in when a session is

@@ -187,6 +187,11 @@ export class MapStay {
     this.#limitWait();
   }
 
+  /** Another realm has other tiles in its layers. */
+  changeRealm(): void {
+    this.#chunks.forget();
+  }
+
   /** The player has left the world, or entered at a place. The tiles stay. */
   forget(): void {
     this.#current = undefined;

@@ -5,7 +5,10 @@ import type { GatewayList } from '../wire/clients/gateway-list.ts';
 import { gatewayAddresses, isOnThisMachine, parsedUrl, storedAddress } from './world-addresses.ts';
 
 /** Returns the usable addresses, in the world's order. `dialled` is the address of the gateway that has sent the list. */
-export function usableGateways({ here, others }: GatewayList, dialled: string): readonly string[] {
+export function usableGateways(
+  { here, others }: Pick<GatewayList, 'here' | 'others'>,
+  dialled: string,
+): readonly string[] {
   // Behind a proxy or a tunnel, the world's 127.0.0.1 may be another machine than the client's.
   const isDirect = isAddress(here) && portOf(here) === portOf(dialled) && isOnThisMachine(storedAddress(dialled));
   return others

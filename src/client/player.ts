@@ -4,7 +4,7 @@
 // place here.
 import { type Account, accountOf, askAccount } from './account.ts';
 import type { CallOptions } from './calls.ts';
-import { PLAY_CHARACTER } from './characters.ts';
+import { PLAY_CHARACTER, type PlayedCharacter } from './characters.ts';
 import type { Client } from './client.ts';
 import type { DeviceKeys } from './device-keys.ts';
 import type { Motion } from './connection.ts';
@@ -30,6 +30,9 @@ import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
 import type { Entered, Whereabouts } from '../wire/space/position-calls.ts';
 import type { CommonRefusal, RegionLost } from '../wire/clients/player.ts';
 import type { SeenThing } from '../wire/space/things.ts';
+import type { TravelRefusal } from '../wire/accounts/travel.ts';
+import { LIST_REALMS } from '../wire/clients/realm-list.ts';
+import { type Realm, travelling } from './realms.ts';
 
 /** The type of `me.session`: the player's log-in, which lasts across reconnects. */
 export interface Session {
@@ -37,7 +40,18 @@ export interface Session {
   readonly player: number;
   /** The state of the connection. Calls are sent while it's `ready`. */
   readonly state: ClientState;
-  /** The player's position in the log-in queue while the client logs in again, with 1 for the next. */
+  /** The player's realm. It's `undefined` in a world without realms. It changes only together with `state`. */
+  readonly realm: string | undefined;
+  /** Returns the world's realms with their loads and pings. */
+  realms(): Pending<readonly Realm[], never>;
+  /**
+   * Moves the player to another realm with all that they own. It resolves once they play there. Watches, position and
+   * things go on by themselves.
+   */
+  travel(realm: string): Pending<null, TravelRefusal>;
+  /** Listens for `place`, each time a gateway reports it. */
+  onPlace(listener: (place: number) => void): Stop;
+  /** The position in the queue of log-ins or of a full realm while the client logs in again, with 1 for the next. */
   readonly place: number | undefined;
   /** The value to pass to `resume` in another process, or after a page reload. Keep it secret. */
   readonly stored: StoredSession | undefined;
@@ -155,7 +169,7 @@ export type Player<World> = WorldCalls<World> & Own<World>;
 /** How a player reaches their account. */
 export type Owner<World> =
   /** The player has logged in as the account. `keys` are the device's, and `play` logs a character in. */
-  | { readonly keys: DeviceKeys; readonly play: (character: number) => Promise<Outcome<Player<World>>> }
+  | { readonly keys: DeviceKeys; readonly play: (character: PlayedCharacter) => Promise<Outcome<Player<World>>> }
   /** The player is a later character of this account. */
   | { readonly account: Own<World>['account']; readonly session: Session };
 
@@ -243,7 +257,7 @@ function askOwner<World>(
   args: unknown,
 ): Promise<Outcome<unknown>> | undefined {
   if ('account' in owner) return undefined;
-  if (call === PLAY_CHARACTER) return owner.play((args as { readonly player: number }).player);
+  if (call === PLAY_CHARACTER) return owner.play(args as PlayedCharacter);
   return askAccount({ client, keys: owner.keys }, call, args);
 }
 
@@ -277,6 +291,12 @@ function sessionOf<World>(client: Client, carrier: Carrier, owner: Owner<World>)
     client,
     player,
     logOut: partOf(leaving, 'session.logOut') as Session['logOut'],
+    realms: partOf({ ...carrier, ask: () => client.realms() }, LIST_REALMS) as Session['realms'],
+    travel: travelling(carrier, (realm) => client.travel(realm)),
+    onPlace: (listener) => client.onPlace(listener),
+    get realm() {
+      return client.realm;
+    },
     get state() {
       return client.state;
     },

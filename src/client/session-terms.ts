@@ -6,6 +6,7 @@ import type { HeardCalls } from './known-calls.ts';
 import type { Resumed } from './login.ts';
 import type { Proof } from './proofs.ts';
 import type { Outcome } from '../base/errors.ts';
+import type { RealmList } from '../wire/clients/realm-list.ts';
 
 /**
  * The state of a client's connection.
@@ -24,8 +25,10 @@ export type SessionEffect =
   | { readonly kind: 'drop'; readonly link: number }
   | { readonly kind: 'settle'; readonly ticket: number; readonly outcome: Outcome<unknown> }
   | { readonly kind: 'push'; readonly push: string; readonly value: unknown }
-  /** Where the log-in of a ticket stands among those who wait: 1 is the next. */
+  /** Where the log-in of a ticket stands among those who wait: 1 is the next. The client's own log-ins have the ticket 0. */
   | { readonly kind: 'in-line'; readonly ticket: number; readonly place: number }
+  /** A new player may live in any of these realms. The session waits for `choose`. */
+  | { readonly kind: 'choice'; readonly list: RealmList; readonly dialled: string }
   | { readonly kind: 'state'; readonly state: ClientState };
 
 /** Takes the proof that has logged in so far, and returns the proof for later log-ins. */

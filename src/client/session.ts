@@ -26,6 +26,8 @@ import {
   type ServerFrame,
   serverFrameOf,
 } from '../wire/clients/player.ts';
+import { SENT_ON_PUSH, type SentOn } from '../wire/clients/realm-list.ts';
+import { usableGateways } from './named-gateways.ts';
 
 export type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession };
 
@@ -34,6 +36,8 @@ const RETRY_AFTER_MS = 2_000;
 const GOING_AWAY = 1001;
 
 export class ClientSession {
+  /** The realm that has last let the player in. */
+  realm: string | undefined;
   readonly #options: SessionOptions;
   readonly #book: CallBook;
   readonly #dialer: Dialer;
@@ -67,7 +71,7 @@ export class ClientSession {
     this.#dialer = new Dialer(options.urls, options.random);
     this.#firstNumber = options.stored?.nextNumber ?? 1;
     this.#told = new ToldPlaces(options.stored?.atOne);
-    if (options.stored !== undefined) this.#login = this.#resumption(options.stored.token);
+    if (options.stored !== undefined) this.#login = this.#newLogin(this.#resumption(options.stored.token));
     this.#state = this.#login === undefined ? 'logged-out' : 'connecting';
     this.#toldState = this.#state;
   }
@@ -89,6 +93,11 @@ export class ClientSession {
   /** Regional calls go there now, unless they name a region. */
   get region(): string | undefined {
     return this.#book.standsIn ?? this.#book.home;
+  }
+
+  /** The address of the gateway in use. */
+  get url(): string {
+    return this.#dialer.url;
   }
 
   /** Whether nothing but this device proves the player. */
@@ -161,6 +170,13 @@ export class ClientSession {
     this.#renewed = loggedInOf(loggedIn);
     this.#again = again(this.#again);
     this.#over = true;
+    return this.#advance(nowMs);
+  }
+
+  /** Answers the effect `choice`. */
+  choose(realm: string | undefined, nowMs: number): readonly SessionEffect[] {
+    if (this.#login !== undefined) this.#login.realm ??= realm;
+    this.#dialer.hurry(nowMs);
     return this.#advance(nowMs);
   }
 
@@ -250,6 +266,7 @@ export class ClientSession {
     switch (frame.kind) {
       case 'push':
         if (frame.push === GATEWAYS_PUSH) return this.#heardOfGateways(frame.value, nowMs);
+        if (frame.push === SENT_ON_PUSH) return this.#sentOn(Object(frame.value) as SentOn, nowMs);
         if (frame.push === CALLS_PUSH) this.#options.heardCalls?.heard(frame.value);
         if (frame.push === LONG_ANSWER_PUSH)
           this.#link?.announced(knownFields(longAnswer, frame.value, frame.push).bytes, nowMs);
@@ -278,6 +295,21 @@ export class ClientSession {
     if (isSentOn && this.#link?.stage === 'open') this.#dropLink(nowMs);
   }
 
+  /** The session is open, but this link won't serve it. The log-in goes on as a resume. */
+  #sentOn(list: SentOn, nowMs: number): void {
+    const [login, loggedIn, dialled] = [this.#login, loggedInOf(list.loggedIn), this.url];
+    const named = usableGateways(knownFields(gatewayList, { ...list, isFull: false }, SENT_ON_PUSH), dialled);
+    if (login === undefined) return;
+    if (loggedIn.token !== this.#loggedIn?.token) this.#book.forgetNumbers();
+    this.#accept(login, loggedIn);
+    login.sentOn(this.#resumption(loggedIn.token), nowMs);
+    this.#dropLink(nowMs);
+    this.#dialer.lead(named);
+    if (!(list.realms?.length > 0)) return;
+    this.#dialer.hurry(Infinity);
+    this.#effects.add({ kind: 'choice', list, dialled });
+  }
+
   /** Leaves a gateway for another one when it has long got nothing decided. */
   #weighGateway(outcome: Outcome<unknown>, askedAtMs: number, nowMs: number): void {
     // It lets players in, one after the other.
@@ -297,14 +329,13 @@ export class ClientSession {
     if (outcome.kind === 'unavailable' && outcome.place !== undefined) this.#toldPlace(outcome.place, outcome.slip);
     const decided = login?.answered(frame, outcome, { nowMs, random });
     if (login === undefined || decided === undefined) return;
-    const isResumption = login.account.call === 'account.resume';
+    // A log-in that was sent on has a ticket, which must get this answer.
+    const isResumption = login.account.call === 'account.resume' && login.ticket === undefined;
     if (loggedIn !== undefined) {
-      // A gateway that is cut off may still resume a session that has ended.
-      if (!isResumption) this.#isSignedOut = false;
-      this.#loggedIn = loggedIn;
+      this.#accept(login, loggedIn);
       this.#book.home = loggedIn.region;
-      this.#book.beginSession(loggedIn.session, isResumption ? this.#firstNumber : 1);
-      if (!isResumption) this.#keepProof(login.account.accepted?.(loggedIn));
+      if (loggedIn.realm !== this.realm) this.#book.followHome();
+      this.realm = loggedIn.realm;
       this.#settleLogin(decided);
       this.#proven(nowMs);
     } else if (isResumption && this.#nextProof !== undefined) {
@@ -318,6 +349,17 @@ export class ClientSession {
     }
   }
 
+  #accept({ account }: Login, loggedIn: LoggedIn): void {
+    const isResumption = account.call === 'account.resume';
+    this.#loggedIn = loggedIn;
+    this.#place = undefined;
+    this.#book.beginSession(loggedIn.session, isResumption ? this.#firstNumber : 1);
+    // A gateway that is cut off may still resume a session that has ended.
+    if (isResumption) return;
+    this.#isSignedOut = false;
+    this.#keepProof(account.accepted?.(loggedIn));
+  }
+
   /** Names and passwords stay in memory only if the game allows it. */
   #keepProof(proof: Proof | undefined): void {
     this.#again = hasPassword(proof) && !this.#options.keepCredentials ? undefined : proof;
@@ -326,8 +368,8 @@ export class ClientSession {
   #toldPlace(place: number, slip: string | undefined): void {
     this.#slip = slip;
     this.#place = place;
-    const ticket = this.#login?.ticket;
-    if (ticket !== undefined) this.#effects.add({ kind: 'in-line', ticket, place });
+    const ticket = this.#login?.ticket ?? 0;
+    this.#effects.add({ kind: 'in-line', ticket, place });
   }
 
   #proven(nowMs: number): void {
@@ -401,7 +443,7 @@ export class ClientSession {
     this.#book.linkLost();
     this.#login?.linkLost();
     this.#takeRenewed();
-    if (this.#loggedIn !== undefined) this.#login ??= this.#resumption(this.#loggedIn.token);
+    if (this.#loggedIn !== undefined) this.#login ??= this.#newLogin(this.#resumption(this.#loggedIn.token));
     this.#dialer.ended({ heldMs: nowMs - link.provenAtMs, elsewhere }, nowMs);
   }
 
@@ -470,9 +512,9 @@ export class ClientSession {
     return new Login(proof, this.#options.limits);
   }
 
-  #resumption(token: string): Login {
+  #resumption(token: string): Proof {
     const resumed = this.#told.with(token);
-    return new Login({ call: 'account.resume', args: () => resumed }, this.#options.limits);
+    return { call: 'account.resume', args: () => resumed };
   }
 
   /** A new state is told before the settlements that came with it. */

@@ -68,6 +68,7 @@ import type { LinkedSetting } from './links/node-links.ts';
 import { gatewaysBeside, regionsServedBy } from './topology/realms.ts';
 import { Residence } from './gateway/residence.ts';
 import { Travels } from './gateway/travels.ts';
+import { placesPlayers, RealmDoor, type RealmDoorOptions } from './gateway/realm-door.ts';
 
 type IsLand = ReturnType<NodeSetting['ports']['loadLand']>;
 
@@ -353,11 +354,19 @@ function openGateway(
     visits,
     subscriptions: setting.links?.subscriptions,
     sanctions,
-    residence: new Residence(setting, asked, clock),
-    travels: new Travels(setting, { route: asked }),
+    ...openRealmParts(setting, { route: asked, clock, accounts }),
   });
   const call = withForwardedCalls(setting, (asked) => outside.ask(asked));
   return { gateway, identities, fromOutside: { call, logInPages: (request) => browser.answer(request) } };
+}
+
+function openRealmParts(
+  setting: LinkedSetting,
+  o: Omit<RealmDoorOptions, 'residence'>,
+): Pick<Gateway['parts'], 'door' | 'residence' | 'travels'> {
+  const residence = new Residence(setting, o.route, o.clock);
+  const door = new RealmDoor(setting, { ...o, residence });
+  return { door, residence, travels: new Travels(setting, { route: o.route, door }) };
 }
 
 function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {
@@ -409,6 +418,7 @@ function openAccounts(
     secrets,
     rewind: () => setting.topology.rewind,
     room: setting.playerRoom,
+    leavesUnplaced: () => placesPlayers(setting.topology),
     knowsLogOuts: () => isWorldRevised(setting, 'log-outs'),
     refusesOvertaken: () => isWorldRevised(setting, 'overtaken-log-ins'),
     shortensSessions: () =>

@@ -40,6 +40,8 @@ export interface AccountLogOptions extends RewindGuardOptions {
   shortensSessions?(): boolean;
   /** Nodes of 0.3.0 would drop the commands that refuse an overtaken log-in. */
   refusesOvertaken?(): boolean;
+  /** With realms, `realm-door.ts` finds each session's home. */
+  leavesUnplaced?(): boolean;
 }
 
 /** Finds out who a player is at another service, such as Google or Steam. */
@@ -182,7 +184,8 @@ export class AccountLog {
     // The world may accept a loss while the shard is looked up.
     const secrets = signingAfter(this.#o.secrets, this.guard.rewind?.id);
     const shards = this.#o.shards?.calls;
-    const shard = (await shards?.homeOf(player)) ?? 0;
+    const isUnplaced = this.#o.leavesUnplaced?.() === true;
+    const shard = isUnplaced ? 0 : ((await shards?.homeOf(player)) ?? 0);
     const token = issueToken(secrets, {
       player,
       session,
@@ -191,6 +194,7 @@ export class AccountLog {
       shard,
       isGuest,
       isHome: shards?.hasHomes === true,
+      isUnplaced,
     });
     return { ...opened, value: { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered } };
   }

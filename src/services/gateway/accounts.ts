@@ -43,7 +43,7 @@ import { Newcomers } from './newcomers.ts';
 import { OwnAccount, type OwnAccountOptions } from './own-account.ts';
 import { ProvenTickets } from './proven-tickets.ts';
 import type { RewindGuard } from './rewind-guard.ts';
-import { toBase64Url } from './token.ts';
+import { toBase64Url, withHome } from './token.ts';
 
 /** Passwords for one name, at whichever gateway: who guesses them does not get far by many links. */
 const GUESSES: Pace = { everyMs: 2_000, burst: 30 };
@@ -176,6 +176,11 @@ export class Accounts {
     const session = this.#log.read(token);
     if (session === undefined) return rejected('token-invalid');
     return session.expiresAtMs <= this.#o.clock.wallMs() ? rejected('token-expired') : { kind: 'done', value: session };
+  }
+
+  /** Returns a token for the same session with this home, or `undefined` if a rewind has lost the session. */
+  withHome(token: string, shard: number): string | undefined {
+    return withHome(this.#o.secrets, token, this.guard.rewind, shard);
   }
 
   async #register(who: LogIn, { nonce, caller, device, address }: Known): Promise<Outcome<LoggedIn>> {

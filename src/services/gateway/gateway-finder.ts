@@ -1,4 +1,4 @@
-// Finds the gateways that this one names to clients: those with room, the nearest first.
+// Finds the gateways that this one names to clients: those of its realm with room, the nearest first.
 //
 // `player-session.ts` asks it at each log-in. While players log in, it asks a few other gateways how much room they
 // have. So no node knows all loads, a site that is cut off needs nobody else, and an idle gateway sends nothing.
@@ -10,6 +10,7 @@ import { type GatewayList, NAMED_GATEWAYS_MAX } from '../../wire/clients/gateway
 import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import { BatchedSender } from '../calls/batched-sender.ts';
 import type { NodePlan, Topology } from '../topology/topology.ts';
+import { nodesOfRealm, realmOfNode } from '../topology/realms.ts';
 
 /** About one core's worth of players who walk. */
 export const DEFAULT_PLAYERS_MAX = 4_000;
@@ -166,12 +167,11 @@ export class GatewayFinder {
 
 /** Each gateway begins with the one after itself, so that they don't all name the same. */
 function candidatesIn(topology: Topology, self: NodeId): Candidates {
-  const { nodes, lost = [] } = topology;
+  const nodes = nodesOfRealm(topology, realmOfNode(topology, self));
   const at = nodes.findIndex(({ id }) => id === self);
   const own = nodes[at];
-  const others = [...nodes.slice(at + 1), ...nodes.slice(0, Math.max(at, 0))].filter(
-    (node) =>
-      node.kind === 'region' && node.isDraining !== true && !lost.includes(node.id) && addressOf(node) !== undefined,
+  const others = [...nodes.slice(at + 1), ...nodes.slice(0, Math.max(at, 0))].filter((node) =>
+    isNamedGateway(topology, node),
   );
   return {
     topology,
@@ -181,7 +181,12 @@ function candidatesIn(topology: Topology, self: NodeId): Candidates {
   };
 }
 
-function addressOf({ url, host, httpPort }: NodePlan): string | undefined {
+/** Returns whether clients may be sent to this node. */
+export function isNamedGateway({ lost = [] }: Topology, node: NodePlan): boolean {
+  return node.kind === 'region' && node.isDraining !== true && !lost.includes(node.id) && addressOf(node) !== undefined;
+}
+
+export function addressOf({ url, host, httpPort }: NodePlan): string | undefined {
   return url ?? (isLoopback(host) ? `ws://${atHost(host, httpPort)}/v1/ws` : undefined);
 }
 

@@ -16,6 +16,7 @@ import type { Sanctions } from './sanctions.ts';
 import type { Survey } from './survey.ts';
 import type { Residence } from './residence.ts';
 import type { Travels } from './travels.ts';
+import type { RealmDoor } from './realm-door.ts';
 
 /** All sessions of a gateway share these parts. */
 export interface GatewayParts {
@@ -39,7 +40,8 @@ export interface GatewayParts {
   /** Brings watches up to date with their player's commands. It's absent only in tests of single parts. */
   readonly catchUps?: CatchUps | undefined;
   readonly sanctions: Sanctions;
-  /** These two are absent only in tests of single parts. */
+  /** These three are absent only in tests of single parts. */
+  readonly door?: RealmDoor | undefined;
   readonly residence?: Residence | undefined;
   readonly travels?: Travels | undefined;
   /** Puts the parcel into the arguments of a call about a place; throws `InvalidInputError` where they name none. */

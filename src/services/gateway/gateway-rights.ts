@@ -16,6 +16,7 @@ import { TOPOLOGY_FEATURE } from '../../wire/topology/topology-calls.ts';
 import { GATHER } from '../../wire/zones/zones.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { findNode } from '../topology/topology.ts';
+import { LOADS_TOPIC, SEATS_TOPIC } from '../../wire/peers/seat-requests.ts';
 
 /** The topic under which a gateway passes on a call of staff, with its key. */
 export const OUTSIDE_CALL = 'outside-call';
@@ -30,6 +31,7 @@ const MESSAGES = new Set<PeerMessage['kind']>([
   'room',
   'room-asked',
 ]);
+const TOPICS: ReadonlySet<string> = new Set([OUTSIDE_CALL, SEATS_TOPIC, LOADS_TOPIC]);
 const NEWS = new Set<LinkNews['kind']>([
   'bye',
   'bye-heard',
@@ -72,7 +74,7 @@ export function forbiddenIn(setting: NodeSetting, from: NodeId, message: PeerMes
 function beyondGateway(message: PeerMessage): string | undefined {
   if (message.kind === 'link') {
     const { news } = message;
-    return NEWS.has(news.kind) || (news.kind === 'request' && news.topic === OUTSIDE_CALL) ? undefined : news.kind;
+    return NEWS.has(news.kind) || (news.kind === 'request' && TOPICS.has(news.topic)) ? undefined : news.kind;
   }
   if (message.kind !== 'ask') return MESSAGES.has(message.kind) ? undefined : message.kind;
   if (message.mode === 'query') return undefined;

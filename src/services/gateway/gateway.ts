@@ -119,6 +119,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     const frame = formatPush(CALLS_PUSH, JSON.stringify(this.parts.calls.described));
     for (const session of this.#players.values()) session.offer(frame);
     this.parts.live.codeChanged();
+    this.parts.door?.keep(this.#players);
   }
 
   /** Tells those whom a promotion cost something that they were told was done. */
@@ -170,6 +171,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.isDraining = this.parts.isDraining?.() === true;
     if (this.isDraining) this.reconnectAll();
     this.parts.live.reviewAll();
+    this.parts.door?.adopt();
     this.parts.residence?.watch(this.#players);
     const { guard } = this.parts.accounts;
     if (guard.rewind?.id === this.#rewind) return;
@@ -190,6 +192,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.parts.visits?.stop();
     this.parts.live.stop();
     this.parts.residence?.stop();
+    this.parts.door?.stop();
     this.parts.sanctions.stop();
     this.parts.accounts.guard.stop();
     this.reconnectAll();
@@ -200,6 +203,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.#players.set(player, session);
     this.parts.subscriptions?.entered(player);
     this.parts.sanctions.entered(player);
+    this.parts.door?.keep(this.#players);
     this.parts.residence?.watch(this.#players);
     this.#visited(player);
   }

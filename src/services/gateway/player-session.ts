@@ -48,6 +48,8 @@ import { NAMING_CALLS } from './profiles.ts';
 import { SeenPlaces } from '../calls/region-calls.ts';
 import { SHARD_UNKNOWN, withoutPlace } from '../calls/shard-calls.ts';
 import { DEPART, TRAVEL_CALL, travelCall, type TravelRefusal } from '../../wire/accounts/travel.ts';
+import { LIST_REALMS, SENT_ON_PUSH, type SentOn } from '../../wire/clients/realm-list.ts';
+import type { Admission } from './realm-door.ts';
 
 /** A person needs a few calls a second and a busy tool hundreds; neither may starve the others. */
 const CALL_LIMITS: BucketLimits = { perSecond: 1_000, burst: 2_000, debtMax: 4_000 };
@@ -66,6 +68,7 @@ const UNREAD_BYTES_MAX: number = 512 * 1024;
 const RESUME = 'account.resume';
 /** It's for one link. The log also counts for each address and each network. */
 const CODE_REQUESTS = { everyMs: 60_000, burst: 5 };
+const REALM_LISTS = { everyMs: 1_000, burst: 10 };
 
 export type { GatewayParts };
 
@@ -91,6 +94,8 @@ export class PlayerSession implements Viewer {
   #isLoggingIn = false;
   /** Of its place in the line of log-ins: a wrong password does not cost the place. */
   #slip: string | undefined;
+  /** The player who waits on this link for a seat in the realm, or 0. */
+  #queued = 0;
   #failedLogIns = 0;
   #wantsGateways = false;
   /** Calls under way about the player's own account. */
@@ -226,6 +231,7 @@ export class PlayerSession implements Viewer {
     if (this.#isEnded) return;
     const { code, reason } = closings[why];
     if (why === 'node-leaving' && this.#wantsGateways) this.#nameGateways();
+    if (why === 'signed-out' || this.#hasDeparted) this.#gateway.parts.door?.free(this.player);
     this.ended();
     this.#link.close(code, reason);
   }
@@ -261,6 +267,8 @@ export class PlayerSession implements Viewer {
       case WATCH:
       case UNWATCH:
         return this.#watch(frame);
+      case LIST_REALMS:
+        return this.#listRealms(frame);
       case CATCH_UP:
         return this.#catchUp(frame);
       case TRAVEL_CALL:
@@ -452,19 +460,65 @@ export class PlayerSession implements Viewer {
       const given = this.#args(frame, resume.args);
       if (given === undefined) return;
       const outcome = this.#gateway.parts.sanctions.resumed(accounts.resume(given.value.token));
-      this.#loggedIn(frame, outcome);
-      if (outcome.kind !== 'done') return;
-      this.#arrival = new Arrival((welcome) => this.#gateway.parts.arrive(outcome.value.session, welcome));
-      if (given.value.atOne !== null) this.#ackedAtOne(given.value.atOne);
-      return;
+      return this.#proven(frame, outcome, ({ session }) => {
+        this.#arrival = new Arrival((welcome) => this.#gateway.parts.arrive(session, welcome));
+        if (given.value.atOne !== null) this.#ackedAtOne(given.value.atOne);
+      });
     }
+    const unknownRealm = this.#gateway.parts.door?.refusalOf(frame.realm);
+    if (unknownRealm !== undefined) return this.#loggedIn(frame, unknownRealm);
     const attempt = this.#begun(frame, (entrant) => accounts.ways.get(frame.call)?.(frame.args, entrant));
     if (attempt === undefined) return;
     this.#isLoggingIn = true;
     void this.#outcomeOf(frame, attempt).then((outcome) => {
       this.#isLoggingIn = false;
-      this.#loggedIn(frame, outcome);
+      this.#proven(frame, outcome);
     });
+  }
+
+  /** In a world with realms, a proven session must also live here, and get a seat. */
+  #proven(frame: PlayerFrame, proof: Outcome<LoggedIn>, admitted?: (session: LoggedIn) => void): void {
+    const { door, sanctions } = this.#gateway.parts;
+    const answer = (outcome: Outcome<LoggedIn>): void => {
+      this.#loggedIn(frame, outcome);
+      if (outcome.kind === 'done') admitted?.(outcome.value);
+    };
+    const realm = door?.realm;
+    if (door === undefined || realm === undefined || proof.kind !== 'done' || this.#isEnded) return answer(proof);
+    const isResume = frame.call === RESUME;
+    const isQueued = isResume && this.#queued === proof.value.player;
+    const knock = { loggedIn: proof.value, isResume, isQueued, wish: frame.realm, findsGateways: this.#wantsGateways };
+    this.#isLoggingIn = true;
+    void this.#outcomeOf(frame, door.admit(knock, realm).then(done<Admission>)).then((decided) => {
+      const { outcome, sentOn }: Admission = decided.kind === 'done' ? decided.value : { outcome: decided };
+      this.#isLoggingIn = false;
+      if (sentOn !== undefined) return this.#sendOn(frame, sentOn, outcome);
+      this.#queued = outcome.kind === 'unavailable' && outcome.place !== undefined ? proof.value.player : 0;
+      // Somebody may have ended the session meanwhile.
+      answer(isResume ? sanctions.resumed(outcome) : outcome);
+    });
+  }
+
+  /** A client that doesn't know the push takes the outcome, and then tries the named gateways. */
+  #sendOn({ id, calls }: PlayerFrame, sentOn: SentOn, outcome: Outcome<LoggedIn> | undefined): void {
+    if (this.#isEnded) return;
+    const { here, others } = sentOn;
+    this.#describeCalls(calls);
+    this.#link.sendText(formatPush(SENT_ON_PUSH, JSON.stringify(sentOn)));
+    if (this.#wantsGateways && others.length > 0)
+      this.#link.sendText(formatPush(GATEWAYS_PUSH, JSON.stringify({ here, others, isFull: false })));
+    this.#wantsGateways = false;
+    if (outcome !== undefined) this.#answer(id, outcome);
+    this.close('node-leaving');
+  }
+
+  #listRealms(frame: PlayerFrame): void {
+    const { door, clock } = this.#gateway.parts;
+    if (door === undefined) return this.#refuse(frame.id, 'unknown-call');
+    this.#paces ??= new CallPaces();
+    const tooFast = this.#paces.tooFast(frame.call, REALM_LISTS, clock.monotonicMs());
+    if (tooFast !== undefined) return this.#answer(frame.id, tooFast);
+    void this.#outcomeOf(frame, door.list().then(done)).then((outcome) => this.#answer(frame.id, outcome));
   }
 
   #ownAccount(frame: PlayerFrame, call: OwnCall): void {

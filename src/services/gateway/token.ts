@@ -17,6 +17,8 @@ const SHARD_VERSION = 2;
 const GUEST_VERSION = 7;
 /** The session has opened in a world with homes. */
 const HOME_VERSION = 18;
+/** The session has opened in a world with realms, and no gateway serves it before `withHome`. */
+const UNPLACED_VERSION = 19;
 /** Stands before the facts when the tag is computed, in a world that was rewound. */
 const AFTER_REWIND = 17;
 const FACTS_BYTES_MAX = 64;
@@ -33,6 +35,8 @@ export interface TokenFacts extends OpenedSession {
   readonly isGuest?: boolean;
   /** The shard gets all the session's commands for the economy, as plain commands. */
   readonly isHome?: boolean;
+  /** The player's home is still to be found. */
+  readonly isUnplaced?: boolean;
   /** The session is this much shorter than usual. A restore needs it to work out when the session opened. */
   readonly shorterByMs?: number;
 }
@@ -41,8 +45,9 @@ export function issueToken(
   secrets: Signer,
   { shard = 0, isGuest = false, isHome = false, shorterByMs = 0, ...session }: TokenFacts,
 ): string {
+  const homeVersion = session.isUnplaced === true ? UNPLACED_VERSION : HOME_VERSION;
   const writer = new ByteWriter(FACTS_BYTES_MAX)
-    .u8(isHome ? HOME_VERSION : isGuest ? GUEST_VERSION : shard === 0 ? TOKEN_VERSION : SHARD_VERSION)
+    .u8(isHome ? homeVersion : isGuest ? GUEST_VERSION : shard === 0 ? TOKEN_VERSION : SHARD_VERSION)
     .varint(session.player)
     .varint(session.session)
     .varint(session.expiresAtMs);
@@ -106,10 +111,29 @@ export function namesHome(token: string): boolean {
   return readToken(UNCHECKED, token)?.isHome === true;
 }
 
+/** Returns whether the token names no shard yet. It checks no signature either. */
+export function isUnplaced(token: string): boolean {
+  return readToken(UNCHECKED, token)?.isUnplaced === true;
+}
+
+/** Returns a token for the same session and rewind with this home, or `undefined` if `readTokenSince` refuses it. */
+export function withHome(
+  secrets: Signer,
+  token: string,
+  rewind: Rewind | undefined,
+  shard: number,
+): string | undefined {
+  const facts = readTokenSince(secrets, token, rewind);
+  const signers = [rewind?.id, rewind?.kept?.signedFor].map((id) => signingAfter(secrets, id ?? undefined));
+  const signer = signers.find((each) => readToken(each, token) !== undefined);
+  return facts && signer && issueToken(signer, { ...facts, shard, isHome: true, isUnplaced: false });
+}
+
 function readFacts(bytes: Uint8Array): TokenFacts | undefined {
   const reader = new ByteReader(bytes);
   const version = reader.u8();
-  if (![TOKEN_VERSION, SHARD_VERSION, GUEST_VERSION, HOME_VERSION].includes(version)) return undefined;
+  if (![TOKEN_VERSION, SHARD_VERSION, GUEST_VERSION, HOME_VERSION, UNPLACED_VERSION].includes(version))
+    return undefined;
   const session: OpenedSession = {
     player: reader.varint(),
     session: reader.varint(),
@@ -117,8 +141,8 @@ function readFacts(bytes: Uint8Array): TokenFacts | undefined {
   };
   const facts =
     version === TOKEN_VERSION ? session : { ...session, shard: reader.varint(), isGuest: version === GUEST_VERSION };
-  const whole = version === HOME_VERSION ? { ...facts, isGuest: reader.u8() === 1, isHome: true } : facts;
+  const whole = version >= HOME_VERSION ? { ...facts, isGuest: reader.u8() === 1, isHome: true } : facts;
   const shortened = reader.remaining > 0 ? { ...whole, shorterByMs: reader.varint() } : whole;
   reader.end();
-  return shortened;
+  return version === UNPLACED_VERSION ? { ...shortened, isUnplaced: true } : shortened;
 }

@@ -4,20 +4,20 @@
 // command may be a repeat of a travel that was done.
 import type { Departure } from '../../wire/accounts/travel.ts';
 import { firstHomeOf } from '../../wire/economy/journeys.ts';
-import { KNOWN_REALMS, type RealmPlan } from '../../wire/topology/realms.ts';
+import { KNOWN_REALMS } from '../../wire/topology/realms.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { nearbyShards, shardsOf } from '../topology/homes.ts';
 import { realmOfNode, realmsOf } from '../topology/realms.ts';
+import type { RealmDoor } from './realm-door.ts';
 
 /** This covers a first connection across an ocean, or an election. */
 const PROBE_MS = 2_000;
 
 export interface TravelsOptions {
   readonly route: AskingRoute;
-  /** Returns whether a realm has as many players online as it may. */
-  readonly isFull?: (realm: RealmPlan) => boolean;
+  readonly door: Pick<RealmDoor, 'reserve'>;
 }
 
 type Setting = Pick<NodeSetting, 'topology' | 'node' | 'playerRoom'>;
@@ -44,8 +44,8 @@ export class Travels {
     const logs = [shard, realm.region, shardsOf(topology)[0]?.number ?? shard];
     const answers = await Promise.all(logs.map((log) => this.#answers(log)));
     if (answers.includes(false)) return { shard: 0, obstacle: 'realm-away' };
-    const isFull = lacksRoom(shard) || this.#o.isFull?.(realm) === true;
-    return isFull ? { shard: 0, obstacle: 'realm-full' } : { shard, obstacle: null };
+    const obstacle = lacksRoom(shard) ? 'realm-full' : await this.#o.door.reserve(realm, player);
+    return obstacle === undefined ? { shard, obstacle: null } : { shard: 0, obstacle };
   }
 
   #answers(group: number): Promise<boolean> {

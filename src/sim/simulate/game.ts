@@ -10,13 +10,13 @@ import { Random } from '../../base/random.ts';
 import type { NamedFeatures } from '../../presets/changes/former-world.ts';
 import { withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
 import { describeLimit } from '../../services/monitoring/limit-reports.ts';
-import { charactersOf, PLAY_CHARACTER } from '../../client/characters.ts';
+import { charactersOf, PLAY_CHARACTER, type PlayedCharacter } from '../../client/characters.ts';
 import { type Carrier, facing, partOf } from '../../client/facing.ts';
 import type { Pending } from '../../client/world-calls.ts';
 import type { CodedFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import { findRegion } from '../../services/topology/growth.ts';
-import { findRealm, realmOfLog } from '../../services/topology/realms.ts';
+import { findRealm } from '../../services/topology/realms.ts';
 import { withFirstRealms } from '../../services/changes/first-realms.ts';
 import { waysAroundRealm } from '../nemesis/cuts.ts';
 import { SavedCode } from '../../services/topology/saved-code.ts';
@@ -310,7 +310,7 @@ export class SimulatedGame implements Growth {
   }
 
   /** Registers a player with holdings, linked with the gateway of a region. */
-  async player(name: string, at: Region | Realm = 'eu'): Promise<object> {
+  async player(name: string, at: Region | Realm = 'eu', inLine?: (place: number) => void): Promise<object> {
     this.#mustLive();
     const region = regionOf(at, this.#judged.cluster.world.topology);
     if (this.#players.get(name)?.isLoggedOut === false) {
@@ -320,7 +320,7 @@ export class SimulatedGame implements Growth {
     }
     const player = this.#newPlayer(name, region);
     this.#players.set(name, player);
-    await player.logIn();
+    await player.logIn(inLine);
     return this.#enteredAccount(player);
   }
 
@@ -340,8 +340,8 @@ export class SimulatedGame implements Growth {
         ask: async (call, args): Promise<Outcome<unknown>> => {
           this.#mustLive();
           if (call !== PLAY_CHARACTER) return player.askAccount(call, args);
-          const { player: chosen } = args as { readonly player: number };
-          return chosen === player.player ? { kind: 'done', value: face } : this.#play(player, chosen, account);
+          const chosen = args as PlayedCharacter;
+          return chosen.player === player.player ? { kind: 'done', value: face } : this.#play(player, chosen, account);
         },
         on: () => () => {},
         watch: () => () => {},
@@ -352,11 +352,15 @@ export class SimulatedGame implements Growth {
     return face;
   }
 
-  /** Logs a character in, at the gateway of its account's region. */
-  async #play(owner: TestPlayer, number: number, account: object): Promise<Outcome<object>> {
+  /** Logs a character in, at the gateway of its realm or its account's region. */
+  async #play(owner: TestPlayer, chosen: PlayedCharacter, account: object): Promise<Outcome<object>> {
+    const { player: number, realm = owner.realm, inLine } = chosen;
     const name = `${owner.name}#${number}`;
-    const character = this.#newPlayer(name, owner.region);
-    const outcome = await character.play(owner, number);
+    const character = this.#newPlayer(
+      name,
+      realm === undefined ? owner.region : regionOf(realm, this.#judged.cluster.world.topology),
+    );
+    const outcome = await character.play(owner, number, inLine);
     if (outcome.kind !== 'done') return outcome;
     this.#players.get(name)?.close();
     this.#players.set(name, character);
@@ -381,10 +385,13 @@ export class SimulatedGame implements Growth {
   async #entered(player: TestPlayer, account: object): Promise<object> {
     const { name, region } = player;
     this.#regionNames.set(player.player, region.name);
-    const realm = realmOfLog(this.#judged.cluster.world.topology, region.number);
-    if (realm !== undefined) this.#space.stays?.settle(playerId(player.player), realm.region);
+    player.onReady = () => {
+      const realm = findRealm(this.#judged.cluster.world.topology, player.realm ?? null);
+      if (realm !== undefined) this.#space.stays?.settle(playerId(player.player), realm.region);
+    };
+    player.onReady();
     this.#space.setLoggedIn(playerId(player.player), true);
-    this.#story.happens(name, `enters in ${region.name}`);
+    this.#story.happens(name, `enters in ${player.realm ?? region.name}`);
     await player.openHoldings();
     await this.#twin?.house(player.player);
     const carrier = {
@@ -396,7 +403,7 @@ export class SimulatedGame implements Growth {
       failed: (error: Error) => this.#story.addTo(error),
     };
     return facing(carrier, {
-      session: player.sessionWith(() => this.#logOut(player)),
+      session: player.sessionWith(carrier, () => this.#logOut(player)),
       position: player.walkingPosition(carrier) ?? positionIn(this.#space, playerId(player.player)),
       account,
     });

@@ -6,7 +6,7 @@ import { pingOf } from '../../base/ping.ts';
 import type { CallOptions } from '../../client/calls.ts';
 import type { TypedLayers } from '../../client/map-layers.ts';
 import type { Characters } from '../../client/characters.ts';
-import type { Position as ClientPosition, ThingInSight } from '../../client/player.ts';
+import type { Position as ClientPosition, ThingInSight, Session } from '../../client/player.ts';
 import type { TypedFigures } from '../../client/typed-figures.ts';
 import type { TypedThings } from '../../client/typed-things.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
@@ -51,7 +51,7 @@ export interface AnyCall {
 export type AnyCalls = Readonly<Record<string, Readonly<Record<string, AnyCall>>>>;
 
 /** The session of a player in a simulated world. */
-export interface PlayerSession {
+export interface PlayerSession extends Pick<Session, 'realm' | 'realms' | 'travel' | 'place'> {
   /** The player's number. */
   readonly player: number;
   /** The world's time in Unix milliseconds. */
@@ -79,9 +79,14 @@ export type Player<World, Where = Position> = WorldCalls<World> & {
 export interface Game<World, Where = Position> extends Growth {
   /**
    * Registers a player with holdings, and connects them to the gateway of a region or realm. The default is `eu`. For features
-   * that weren't made with `feature()`, pass your own type, or write `game.player<AnyCalls>('ann')`.
+   * that weren't made with `feature()`, pass your own type, or write `game.player<AnyCalls>('ann')`. With `inLine`, the
+   * player waits in the queue of a full realm.
    */
-  player<Face = Player<World, Where>>(name: string, at?: Region | Realm): Promise<Face>;
+  player<Face = Player<World, Where>>(
+    name: string,
+    at?: Region | Realm,
+    inLine?: (place: number) => void,
+  ): Promise<Face>;
   /**
    * Makes an operator's or a service's call, such as `game.call('shop.close')`. A regional call goes to the region
    * or realm `at`.

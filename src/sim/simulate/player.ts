@@ -12,7 +12,7 @@ import {
   LIST_CHARACTERS,
   PLAY_CHARACTER,
 } from '../../client/characters.ts';
-import type { Carrier } from '../../client/facing.ts';
+import { type Carrier, partOf } from '../../client/facing.ts';
 import type { Guesses } from '../../client/guesses.ts';
 import { HeardCalls } from '../../client/known-calls.ts';
 import { type Position, positionOf, refuseUnknown } from '../../client/player.ts';
@@ -32,6 +32,9 @@ import { describeOutcome, describeValue, type Story } from './story.ts';
 import type { VirtualTime } from './virtual-time.ts';
 import { WalkingClient } from './walking-client.ts';
 import type { WatchedRules } from './watched-rules.ts';
+import { travelling } from '../../client/realms.ts';
+import { DEPART, TRAVEL_CALL } from '../../wire/accounts/travel.ts';
+import { LIST_REALMS } from '../../wire/clients/realm-list.ts';
 
 const PASSWORD = 'of a simulated player';
 /** A registration that repeats its nonce logs the same player in again. */
@@ -59,6 +62,8 @@ export class TestPlayer implements Carrier {
   readonly guesses: Guesses;
   /** The player's number, or 0 before the log-in. */
   player = 0;
+  /** Hears each time that the client is let in again. */
+  onReady: () => void = () => {};
   readonly #o: Surrounding;
   readonly #client: SimulatedClient | WalkingClient;
   readonly #listeners = new Map<string, Set<Listener>>();
@@ -83,7 +88,10 @@ export class TestPlayer implements Carrier {
       region,
       heardCalls: this.#heardCalls,
       pushed: (push, value) => this.#pushed(push, value),
-      changed: (state) => this.#watchState(state),
+      changed: (state) => {
+        if (state === 'ready') this.onReady();
+        this.#watchState(state);
+      },
       moved: (from, to) => story.happens(name, `loses the link to node ${from}, and has one to node ${to}`),
     });
     this.#watches = new Watches({
@@ -98,6 +106,10 @@ export class TestPlayer implements Carrier {
     this.guesses = this.#watches.guesses;
   }
 
+  get realm(): string | undefined {
+    return this.#client.realm;
+  }
+
   /** Whether the player has logged out, or staff have signed them out. */
   get isLoggedOut(): boolean {
     return this.#client.state !== 'ready' && this.#client.state !== 'connecting';
@@ -109,11 +121,11 @@ export class TestPlayer implements Carrier {
   }
 
   /** Registers the player, or logs them in again. Throws `InvalidInputError` if the world doesn't let them in. */
-  async logIn(): Promise<void> {
+  async logIn(inLine?: (place: number) => void): Promise<void> {
     const { name, region } = this;
     const who = register.args.parse({ name, password: PASSWORD }, 'a player');
     const proof = { ...byPassword(who), call: 'account.register', nonce: NONCE };
-    const outcome = await this.#o.time.until<Outcome<unknown>>((settle) => this.#client.logIn(proof, settle));
+    const outcome = await this.#o.time.until<Outcome<unknown>>((settle) => this.#client.logIn(proof, settle, inLine));
     if (outcome.kind === 'done') return void (this.player = (outcome.value as LoggedIn).player);
     this.#client.close();
     throw new InvalidInputError(
@@ -134,7 +146,7 @@ export class TestPlayer implements Carrier {
   }
 
   /** Logs in as a character of this account. */
-  async play(owner: TestPlayer, player: number): Promise<Outcome<unknown>> {
+  async play(owner: TestPlayer, player: number, inLine?: (place: number) => void): Promise<Outcome<unknown>> {
     const account: AccountClient = {
       token: () => owner.#client.token,
       isLoggedIn: () => !owner.isLoggedOut,
@@ -142,7 +154,7 @@ export class TestPlayer implements Carrier {
     };
     const note = this.#o.story.calls(owner.name, PLAY_CHARACTER, { player });
     const outcome = await this.#o.time.until<Outcome<unknown>>((settle) =>
-      this.#client.logIn(byAccount(account, player), settle),
+      this.#client.logIn(byAccount(account, player), settle, inLine),
     );
     // The value has the token.
     note(describeOutcome(outcome.kind === 'done' ? { ...outcome, value: null } : outcome, undefined));
@@ -168,12 +180,21 @@ export class TestPlayer implements Carrier {
   }
 
   /** Returns the player's `session`. A player who walks measures the time and the ping, as a game does. */
-  sessionWith(close: () => void): object {
-    const { judged, ping } = this.#o;
+  sessionWith(carrier: Carrier, close: () => void): object {
+    const [{ judged, ping, time }, client] = [this.#o, this.#client];
+    const list = () => time.until<Outcome<unknown>>((settle) => client.realms(settle));
     const shipped = this.#client instanceof WalkingClient ? this.#client.shipped : undefined;
     return {
       player: this.player,
       close,
+      realms: partOf({ ...carrier, ask: list }, LIST_REALMS),
+      travel: travelling(carrier, (realm) => this.#travel(realm)),
+      get realm() {
+        return client.realm;
+      },
+      get place() {
+        return client.place;
+      },
       get now() {
         return shipped?.now ?? wallMsOf(judged.cluster);
       },
@@ -181,6 +202,17 @@ export class TestPlayer implements Carrier {
         return shipped?.pingMs ?? ping?.pingMs ?? 0;
       },
     };
+  }
+
+  /** Rejects with the exception of a rule that threw. */
+  async #travel(realm: string): Promise<Outcome<unknown>> {
+    const { story, time, rules } = this.#o;
+    const note = story.calls(this.name, TRAVEL_CALL, realm);
+    const outcome = await time.until<Outcome<unknown>>((settle) => this.#client.travel(realm, settle));
+    const cause = rules.thrownBy(DEPART.name, outcome, this.player);
+    note(describeOutcome(outcome, cause));
+    if (cause !== undefined) throw cause;
+    return outcome;
   }
 
   /** Returns the shipped client's `position`, or `undefined` if the test places this player. */

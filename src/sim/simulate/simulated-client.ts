@@ -3,7 +3,7 @@
 // `player.ts` has one for each player. It does for `ClientSession` what `client/connection.ts` does in a game, with two
 // differences. It keeps its gateway for as long as that one runs. And it doesn't pause before it reconnects, so that a
 // test's player misses no push.
-import type { Outcome } from '../../base/errors.ts';
+import { done, type Outcome } from '../../base/errors.ts';
 import { nodeId, playerId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
 import type { BookLimits, Request } from '../../client/calls.ts';
@@ -16,11 +16,17 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { Scheduled } from '../machine/queue.ts';
 import { type Delay, type GatewayEnd, GatewayLink } from './gateway-link.ts';
 import { gatewaysBeside } from '../../services/topology/realms.ts';
+import { travel } from '../../client/realms.ts';
+import { addressOf } from '../../services/gateway/gateway-finder.ts';
+import { LIST_REALMS, type RealmList, SENT_ON_PUSH, type SentOn } from '../../wire/clients/realm-list.ts';
 
 /** The defaults of `connect` in `bluemarble/client`. */
 const LIMITS: BookLimits = { deadlineMs: 15_000, unavailableMs: 5_000, outstandingMax: 64, waitingMax: 1_024 };
 /** WebSocket's code for a connection that broke. */
 export const BROKEN = 1006;
+
+/** Gateways name addresses on their own machine, which a client of this address doesn't take. */
+const SIMULATED = 'ws://simulated';
 
 type Settle = (outcome: Outcome<unknown>) => void;
 
@@ -49,6 +55,18 @@ export function wallMsOf(cluster: Cluster): number {
   return cluster.machine(first).wallMs;
 }
 
+/** Returns the address by which other gateways name this one. */
+export function addressOfNode({ world }: Cluster, node: number): string {
+  const plan = world.topology.nodes.find(({ id }) => id === node);
+  return (plan && addressOf(plan)) ?? `ws://node-${node}/v1/ws`;
+}
+
+/** Returns the gateway with this address, or 0. */
+export function nodeAt(cluster: Cluster, url: string): number {
+  const isAt = (address: string): boolean => url.startsWith(address);
+  return [...cluster.regions.keys()].find((node) => isAt(addressOfNode(cluster, node))) ?? 0;
+}
+
 export class SimulatedClient {
   readonly #o: SimulatedClientOptions;
   readonly #session: ClientSession;
@@ -60,6 +78,7 @@ export class SimulatedClient {
   #link: GatewayLink | undefined;
   #timer: Scheduled | undefined;
   #tickets = 0;
+  #inLine: ((place: number) => void) | undefined;
   /** The sum of the pauses that were left out. The session's clock is ahead by this much. */
   #skippedMs = 0;
 
@@ -69,13 +88,21 @@ export class SimulatedClient {
     this.#gateway = options.region.copies[0] ?? 0;
     this.#session = new ClientSession({
       ...sessionOptionsOf(options.random),
-      urls: ['simulated'],
+      urls: [SIMULATED],
       ...(heardCalls && { heardCalls }),
     });
   }
 
   get state(): ClientState {
     return this.#session.state;
+  }
+
+  get realm(): string | undefined {
+    return this.#session.realm;
+  }
+
+  get place(): number | undefined {
+    return this.#session.place;
   }
 
   get region(): string | undefined {
@@ -92,8 +119,27 @@ export class SimulatedClient {
     return this.#session.stored?.token;
   }
 
-  logIn(proof: Proof, settle: Settle): void {
-    this.#run(this.#session.logIn(proof, { ticket: this.#ticketFor(settle), nowMs: this.#nowMs, waits: false }));
+  logIn(proof: Proof, settle: Settle, inLine?: (place: number) => void): void {
+    this.#inLine = inLine;
+    this.#run(
+      this.#session.logIn(proof, { ticket: this.#ticketFor(settle), nowMs: this.#nowMs, waits: inLine !== undefined }),
+    );
+  }
+
+  /** This client measures no pings. */
+  realms(settle: Settle): void {
+    const pingMs = this.#o.delay?.ping.pingMs ?? 0;
+    this.call({ call: LIST_REALMS, kind: 'query', promise: 'ephemeral', args: null }, (outcome) => {
+      if (outcome.kind !== 'done') return settle(outcome);
+      const { realms } = outcome.value as RealmList;
+      settle(done(realms.map(({ pingUrl, ...realm }) => ({ ...realm, pingMs: pingUrl === '' ? undefined : pingMs }))));
+    });
+  }
+
+  travel(realm: string, settle: Settle): void {
+    const { queue } = this.#o.cluster.world;
+    const after = (ms: number, then: () => void): void => void queue.after(ms * 1_000, then);
+    travel({ session: this.#session, call: (...words) => this.call(...words), after }, realm, settle);
   }
 
   call(request: Omit<Request, 'ticket'>, settle: Settle): void {
@@ -151,8 +197,9 @@ export class SimulatedClient {
       case 'state':
         return this.#o.changed(effect.state);
       case 'in-line':
-        // The session keeps its place in the queue of log-ins by itself.
-        return;
+        return this.#inLine?.(effect.place);
+      case 'choice':
+        return this.#run(this.#session.choose(undefined, this.#nowMs));
     }
   }
 
@@ -164,10 +211,17 @@ export class SimulatedClient {
     this.#link = new GatewayLink(this.#o.cluster.world.queue, found, {
       number,
       delay: this.#o.delay,
-      received: (text) => this.#run(this.#session.received(number, readFrames(text), this.#nowMs)),
+      received: (text) => this.#received(number, readFrames(text)),
       closed: (code) => this.#closed(number, code),
     });
     this.#run(this.#session.opened(number, this.#nowMs));
+  }
+
+  #received(number: number, frames: readonly unknown[]): void {
+    const { push, value } = Object(frames[0]) as { readonly push?: string; readonly value: SentOn };
+    const [named] = push === SENT_ON_PUSH ? value.others : [];
+    if (named !== undefined) this.#gateway = nodeAt(this.#o.cluster, named);
+    this.#run(this.#session.received(number, frames, this.#nowMs));
   }
 
   #closed(number: number, code: number): void {

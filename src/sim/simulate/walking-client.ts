@@ -14,9 +14,14 @@ import type { ClientState } from '../../client/session.ts';
 import { parseServerFrame } from '../../wire/clients/player.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { GatewayLink } from './gateway-link.ts';
-import { BROKEN, sessionOptionsOf, type SimulatedClientOptions, wallMsOf } from './simulated-client.ts';
-
-const ADDRESS = 'ws://node-';
+import {
+  addressOfNode,
+  BROKEN,
+  nodeAt,
+  sessionOptionsOf,
+  type SimulatedClientOptions,
+  wallMsOf,
+} from './simulated-client.ts';
 
 type Settle = (outcome: Outcome<unknown>) => void;
 
@@ -32,7 +37,9 @@ export class WalkingClient {
     const { cluster, region, random } = options;
     this.#o = options;
     this.#calls = options.heardCalls ?? new HeardCalls();
-    const urls = Array.from(new Set([...region.copies, ...cluster.regions.keys()]), (node) => `${ADDRESS}${node}`);
+    const urls = Array.from(new Set([...region.copies, ...cluster.regions.keys()]), (node) =>
+      addressOfNode(cluster, node),
+    );
     const session = { ...sessionOptionsOf(random), urls, heardCalls: this.#calls };
     this.shipped = new Client(session, this.#calls, this.#socketClass(), clockOf(cluster));
     this.shipped.onState((state) => options.changed(state));
@@ -40,6 +47,14 @@ export class WalkingClient {
 
   get state(): ClientState {
     return this.shipped.state;
+  }
+
+  get realm(): string | undefined {
+    return this.shipped.realm;
+  }
+
+  get place(): number | undefined {
+    return this.shipped.place;
   }
 
   get region(): string | undefined {
@@ -54,8 +69,16 @@ export class WalkingClient {
     return this.shipped.session?.token;
   }
 
-  logIn(proof: Proof, settle: Settle): void {
-    void this.shipped.prove(proof).then(settle);
+  logIn(proof: Proof, settle: Settle, inLine?: (place: number) => void): void {
+    void this.shipped.prove(proof, inLine && { inLine }).then(settle);
+  }
+
+  realms(settle: Settle): void {
+    void this.shipped.realms().then(settle);
+  }
+
+  travel(realm: string, settle: Settle): void {
+    void this.shipped.travel(realm).then(settle);
   }
 
   call({ call, kind, args }: Omit<Request, 'ticket'>, settle: Settle): void {
@@ -80,6 +103,8 @@ export class WalkingClient {
     const options = this.#o;
     const overhear = (text: string): void => this.#listenTo(text);
     const dialled = (socket: VirtualSocket): void => {
+      // A client that has a connection dials only to measure a ping.
+      if (this.#socket?.isInUse === true) return;
       if (this.#socket !== undefined && this.#socket.node !== socket.node)
         this.#o.moved(this.#socket.node, socket.node);
       this.#socket = socket;
@@ -87,7 +112,7 @@ export class WalkingClient {
     let links = 0;
     return class extends VirtualSocket {
       constructor(url: string) {
-        super(options, Number.parseInt(url.slice(ADDRESS.length), 10), ++links, overhear);
+        super(options, nodeAt(options.cluster, url), ++links, overhear);
         dialled(this);
       }
     };
@@ -104,14 +129,19 @@ export class WalkingClient {
 }
 
 /** Gives a `GatewayLink` the methods of a WebSocket. */
-class VirtualSocket implements Socket {
+export class VirtualSocket implements Socket {
   binaryType = 'arraybuffer';
   readonly bufferedAmount = 0;
   readonly node: number;
   readonly #listeners = new Map<string, (event: never) => void>();
   readonly #link: GatewayLink | undefined;
 
-  constructor(options: SimulatedClientOptions, node: number, number: number, overhear: (text: string) => void) {
+  constructor(
+    options: Pick<SimulatedClientOptions, 'cluster' | 'delay'>,
+    node: number,
+    number: number,
+    overhear: (text: string) => void,
+  ) {
     const { regions, world } = options.cluster;
     const { queue } = world;
     this.node = node;
@@ -137,6 +167,10 @@ class VirtualSocket implements Socket {
   /** Whether the gateway has closed the link, and the client still listens. */
   get isClosing(): boolean {
     return this.#link?.isClosed === true && this.#listeners.size > 0;
+  }
+
+  get isInUse(): boolean {
+    return this.#link?.isClosed === false && !this.#link.isDead;
   }
 
   addEventListener(type: string, listener: (event: never) => void): void {
@@ -166,7 +200,7 @@ class VirtualSocket implements Socket {
   }
 }
 
-function clockOf(cluster: Cluster): ClientClock {
+export function clockOf(cluster: Cluster): ClientClock {
   const { queue } = cluster.world;
   return {
     nowMs: () => queue.nowMs,

@@ -53,7 +53,10 @@ const loggedIn = object({
   isRemembered: boolean(),
 });
 /** The result of a log-in: the player's number, the session, and the token that resumes it. */
-export type LoggedIn = Infer<typeof loggedIn>;
+export type LoggedIn = Infer<typeof loggedIn> & {
+  /** The player's realm. It's absent in a world without realms. */
+  readonly realm?: string;
+};
 export type OpenedSession = Pick<LoggedIn, 'player' | 'session' | 'expiresAtMs'>;
 
 const placeAtOne = object({ region: text(1, 32), epoch: count, order: count });

@@ -148,6 +148,8 @@ export interface PlayerFrame {
   readonly calls?: string | undefined;
   /** Of any call that logs in: whether the client wants to hear of other gateways. */
   readonly gateways?: true | undefined;
+  /** Of any call that logs in: the realm in which a new player wants to live. */
+  readonly realm?: string | undefined;
   /** Of any call that logs in: the device that the world shall know from then on. Unchecked, as `args` are. */
   readonly device?: unknown;
 }
@@ -205,7 +207,7 @@ function bounded(text: string): string {
 /** Checks one frame of `playerFramesIn`, and throws like it. */
 export function playerFrameOf(given: unknown): PlayerFrame {
   const fields = fieldsOf(given);
-  const { id, call, args = null, slip, calls, step } = fields;
+  const { id, call, args = null, slip, calls, step, realm } = fields;
   const commandId = fields['commandId'] ?? undefined;
   const answeredBelow = fields['answeredBelow'] ?? 0;
   const device = fields['device'] ?? undefined;
@@ -227,6 +229,7 @@ export function playerFrameOf(given: unknown): PlayerFrame {
   if (isSlip(slip)) frame.slip = slip;
   if (typeof calls === 'string') frame.calls = calls;
   if (fields['gateways'] === true) frame.gateways = true;
+  if (typeof realm === 'string') frame.realm = realm;
   if (device !== undefined) frame.device = device;
   return frame;
 }

@@ -1,0 +1,236 @@
+// Decides whether a proven session may play at this gateway, must wait for a seat, or belongs to another realm.
+//
+// `player-session.ts` asks it after each log-in and resume, in a world whose maps have `realms: true`.
+// 1. It admits a player only if a log has just said that they live here. It never guesses.
+// 2. It admits only a token that names a shard of this realm.
+// 3. A token that may have sent commands gets another shard only in `sent-on`, after which clients repeat none.
+import { done, type Outcome, rejected } from '../../base/errors.ts';
+import type { PlayerId } from '../../base/id.ts';
+import type { Clock } from '../../runtime/ports.ts';
+import type { LoggedIn } from '../../wire/calls/calls.ts';
+import type { RealmList, SentOn } from '../../wire/clients/realm-list.ts';
+import { settlePlayer } from '../../wire/economy/shard-calls.ts';
+import { NO_PLACE, SEATED, SEATED_AT_ONCE } from '../../wire/peers/seat-requests.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
+import { allowsRealms } from '../../world/maps/realms-option.ts';
+import { askService } from '../calls/ask-service.ts';
+import type { AskingRoute } from '../calls/group-calls.ts';
+import { Timers } from '../core/timers.ts';
+import type { LinkedSetting } from '../links/node-links.ts';
+import { RealmLoads } from '../realms/realm-loads.ts';
+import { RealmSeats } from '../realms/realm-seats.ts';
+import { highestOf } from '../topology/growth.ts';
+import { hasHomes, nearbyShards, shardsOf } from '../topology/homes.ts';
+import { featuresNow } from '../topology/log-rules.ts';
+import { realmOfLog, realmsOf, takingRealm } from '../topology/realms.ts';
+import { nodePlan, type Topology } from '../topology/topology.ts';
+import type { Accounts } from './accounts.ts';
+import { addressOf } from './gateway-finder.ts';
+import { addressesOf, listRealms } from './realm-list.ts';
+import type { Residence } from './residence.ts';
+import { isUnplaced, shardIn } from './token.ts';
+
+const KEEP_EVERY_MS = 5_000;
+/** The head of a queue asks every second. Later places ask less often, and still within the time of an offered seat. */
+const ASK_MS = { min: 1_000, perPlace: 10, max: 10_000 };
+const SETTLE = { name: 'shards.settle', shape: settlePlayer };
+const NO_HOME: Unavailable = { kind: 'unavailable', retryAfterMs: 250, detail: "the player's home doesn't answer" };
+
+type Unavailable = Extract<Outcome<never>, { readonly kind: 'unavailable' }>;
+
+export interface Knock {
+  readonly loggedIn: LoggedIn;
+  readonly isResume: boolean;
+  /** This link's last answer was a place in the realm's queue. */
+  readonly isQueued: boolean;
+  /** A new player wants to live in this realm. */
+  readonly wish: string | undefined;
+  /** The client dials the gateways that the world names. */
+  readonly findsGateways: boolean;
+}
+
+/** With `sentOn`, the link closes, and only clients that don't know that push read `outcome`. */
+export type Admission =
+  | { readonly outcome: Outcome<LoggedIn>; readonly sentOn?: undefined }
+  | { readonly outcome: Outcome<LoggedIn> | undefined; readonly sentOn: SentOn };
+
+export interface RealmDoorOptions {
+  readonly route: AskingRoute;
+  readonly clock: Clock;
+  readonly residence: Pick<Residence, 'of'>;
+  readonly accounts: Pick<Accounts, 'withHome'>;
+}
+
+/** Until the first added realm has its shard, everybody lives in the first one, and tokens are made as without realms. */
+export function placesPlayers(topology: Topology): boolean {
+  return topology.realms !== undefined && hasHomes(topology);
+}
+
+export class RealmDoor {
+  readonly #setting: LinkedSetting;
+  readonly #o: RealmDoorOptions;
+  readonly #seats: RealmSeats;
+  readonly #loads: RealmLoads;
+  readonly #timers: Timers;
+  #isKeeping = false;
+
+  constructor(setting: LinkedSetting, options: RealmDoorOptions) {
+    this.#setting = setting;
+    this.#o = options;
+    this.#seats = new RealmSeats(setting);
+    this.#loads = new RealmLoads(setting, this.#seats);
+    this.#timers = new Timers(options.clock);
+  }
+
+  /** The gateway's realm. It's `undefined` in a world without realms. */
+  get realm(): RealmPlan | undefined {
+    return allowsRealms(featuresNow(this.#setting)) ? this.#seats.realm : undefined;
+  }
+
+  /** Refuses a name that no realm has, before a log-in makes an account. A world without realms ignores the name. */
+  refusalOf(wish: string | undefined): Outcome<never> | undefined {
+    if (wish === undefined || this.realm === undefined || this.#named(wish) !== undefined) return undefined;
+    return rejected('unknown-realm', `the realms are ${this.#loads.open.map(({ name }) => name).join(', ')}`);
+  }
+
+  async list(): Promise<RealmList> {
+    const counts = this.realm && (await this.#loads.counts());
+    return { here: this.#here, realms: counts ? listRealms(this.#setting.topology, this.#loads.open, counts) : [] };
+  }
+
+  /** `own` is the gateway's realm. */
+  async admit(knock: Knock, own: RealmPlan): Promise<Admission> {
+    const { loggedIn, isResume } = knock;
+    // The logs hear of a waiting player again only when their turn has come.
+    const stillWaits = knock.isQueued ? await this.#seat(own, loggedIn.player) : undefined;
+    if (stillWaits !== undefined) return { outcome: stillWaits };
+    const home = await this.#homeOf(knock, own);
+    if (typeof home !== 'number') return home;
+    const realm = this.#realmOf(home);
+    if (realm === undefined) return this.#later(knock, own, NO_HOME);
+    const former = isUnplaced(loggedIn.token) ? undefined : this.#realmOf(shardIn(loggedIn.token));
+    const token = former?.name === realm.name ? loggedIn.token : this.#o.accounts.withHome(loggedIn.token, home);
+    if (token === undefined) return { outcome: isResume ? rejected('token-invalid') : { kind: 'uncertain' } };
+    const placed = { ...loggedIn, token, realm: realm.name };
+    const hasMoved = token !== loggedIn.token && !isUnplaced(loggedIn.token);
+    if (hasMoved || realm.name !== own.name) {
+      // A client that doesn't know `sent-on` would repeat its commands in the new home. A new session keeps it from that.
+      const outcome = isResume ? (hasMoved ? rejected('token-expired') : undefined) : done(placed);
+      return { outcome, sentOn: this.#sentOn(placed, realm) };
+    }
+    const waits = await this.#seat(own, loggedIn.player);
+    return waits === undefined ? { outcome: done(placed) } : this.#later({ ...knock, loggedIn: placed }, own, waits);
+  }
+
+  /** Holds a seat for a traveller. Returns why it can't, or `undefined`. */
+  async reserve(realm: RealmPlan, player: number): Promise<'realm-full' | 'realm-away' | undefined> {
+    const reply = await this.#seats.ask(realm, 'reserve', [player]);
+    return reply === undefined ? 'realm-away' : reply.place === SEATED ? undefined : 'realm-full';
+  }
+
+  /** Frees the seat of a player who won't come back. */
+  free(player: number): void {
+    const { realm } = this;
+    if (realm !== undefined) void this.#seats.ask(realm, 'free', [player]);
+  }
+
+  /** Keeps the seats of these players until none is left. Call it when one comes, and when the code changes. */
+  keep(online: ReadonlyMap<PlayerId, unknown>): void {
+    if (this.#isKeeping || online.size === 0 || this.realm === undefined) return;
+    this.#isKeeping = true;
+    this.#timers.atNextTick(KEEP_EVERY_MS, () => {
+      const [{ realm }, rest] = [this, [...online.keys()]];
+      if (realm !== undefined)
+        while (rest.length > 0) void this.#seats.ask(realm, 'keep', rest.splice(0, SEATED_AT_ONCE));
+      this.#isKeeping = false;
+      this.keep(online);
+    });
+  }
+
+  adopt(): void {
+    this.#seats.adopt();
+    this.#loads.adopt();
+  }
+
+  stop(): void {
+    this.#timers.stop();
+  }
+
+  /** Returns the player's shard, with 0 for the hub, or the answer for a player whose shard isn't known yet. */
+  async #homeOf(knock: Knock, own: RealmPlan): Promise<number | Admission> {
+    const { player, token } = knock.loggedIn;
+    const named = isUnplaced(token) ? undefined : shardIn(token);
+    if (!placesPlayers(this.#setting.topology)) return named ?? this.#later(knock, own, NO_HOME);
+    const home = await this.#o.residence.of(player);
+    if (home !== undefined) return home.shard || (named ?? this.#settle(knock, own));
+    // The token's realm may be able to vouch for the player.
+    const isOfOther = named !== undefined && this.#realmOf(named)?.name !== own.name;
+    return isOfOther ? named : this.#later(knock, own, NO_HOME);
+  }
+
+  /** Gives a new player their first home, or lets the client choose. */
+  async #settle(knock: Knock, own: RealmPlan): Promise<number | Admission> {
+    const { loggedIn, wish } = knock;
+    const choice = wish === undefined && knock.findsGateways && !knock.isResume ? await this.#choice(own) : [];
+    if (choice.some(({ name }) => name !== own.name))
+      return { outcome: done(loggedIn), sentOn: { ...this.#sentOn(loggedIn, own), realms: choice } };
+    const { topology, node, playerRoom } = this.#setting;
+    const realm = takingRealm(topology, this.#named(wish) ?? own) ?? own;
+    // The player couldn't leave a realm that is away.
+    if (realm.name !== own.name && (await this.reserve(realm, loggedIn.player)) === 'realm-away')
+      return this.#later(knock, own, { ...NO_HOME, detail: `the realm ${realm.name} doesn't answer` });
+    const site = realm.name === own.name ? nodePlan(topology, node).site : (realm.site ?? undefined);
+    const among = nearbyShards(topology, site, (log) => playerRoom?.isShardFull(log) === true);
+    const hub = { group: shardsOf(topology)[0]?.number ?? 0, mode: 'command' } as const;
+    const settled = await askService(this.#o.route, hub, SETTLE, { player: loggedIn.player, among });
+    return settled.kind === 'done' ? settled.value.log : this.#later(knock, own, NO_HOME);
+  }
+
+  /** Returns the realms with room, or else those with a queue. After the gateway's own, the emptiest come first. */
+  async #choice(own: RealmPlan): Promise<RealmList['realms']> {
+    const { open, full = [] } = Object.groupBy((await this.list()).realms, ({ state }) => state);
+    const rank = ({ name, players, waiting, playersMax }: RealmList['realms'][number]): number =>
+      name === own.name ? -1 : (players + waiting) / playersMax;
+    return (open ?? full).toSorted((one, other) => rank(one) - rank(other));
+  }
+
+  /** Returns the answer for a player who must wait. If no keeper answers, the limit yields. */
+  async #seat(realm: RealmPlan, player: number): Promise<Unavailable | undefined> {
+    const { place = SEATED } = (await this.#seats.ask(realm, 'take', [player])) ?? {};
+    if (place === SEATED) return undefined;
+    const retryAfterMs = Math.min(ASK_MS.max, ASK_MS.min + place * ASK_MS.perPlace);
+    const detail = `the realm ${realm.name} is full`;
+    return {
+      kind: 'unavailable',
+      retryAfterMs,
+      ...(place === NO_PLACE ? { detail: `${detail}, and so is its queue` } : { detail, place }),
+    };
+  }
+
+  /** A log-in may have used up a ticket or a key. So it ends, and its player waits with the token. */
+  #later({ loggedIn, isResume }: Knock, own: RealmPlan, outcome: Unavailable): Admission {
+    return isResume ? { outcome } : { outcome: done(loggedIn), sentOn: this.#sentOn(loggedIn, own) };
+  }
+
+  #sentOn(loggedIn: LoggedIn, realm: RealmPlan): SentOn {
+    const others = addressesOf(this.#setting.topology, realm, loggedIn.player);
+    return { loggedIn, here: this.#here, others, realms: [] };
+  }
+
+  /** Returns `undefined` for a shard that is newer than this gateway's topology. */
+  #realmOf(shard: number): RealmPlan | undefined {
+    const { topology } = this.#setting;
+    const isListed = shard === 0 || topology.groups.some(({ number }) => number === shard);
+    return !isListed && shard > highestOf(topology).log
+      ? undefined
+      : (realmOfLog(topology, shard) ?? this.#seats.realm);
+  }
+
+  #named(wish: string | undefined): RealmPlan | undefined {
+    return realmsOf(this.#setting.topology).find(({ name, state }) => name === wish && state !== 'opening');
+  }
+
+  get #here(): string {
+    return addressOf(nodePlan(this.#setting.topology, this.#setting.node)) ?? '';
+  }
+}

@@ -1,0 +1,38 @@
+// Describes the list of realms that clients get, and the push that sends a client to its realm.
+//
+// `docs/reference/protocol.md` has the rules.
+import type { LoggedIn } from '../calls/calls.ts';
+
+/** This call needs no log-in, and returns a `RealmList`. */
+export const LIST_REALMS = 'session.realms';
+/** This push carries a `SentOn`. It answers a log-in or a resume, and the gateway then closes the connection. */
+export const SENT_ON_PUSH = 'sent-on';
+
+/** A realm and its load, which may be some seconds old. */
+export interface RealmLoad {
+  /** The realm's name, such as `asia`. */
+  readonly name: string;
+  /** A `full` realm has a queue. A realm is `away` if the gateway can't reach it. */
+  readonly state: 'open' | 'full' | 'away';
+  /** The number of taken seats. A player keeps their seat for a minute after their connection ends. */
+  readonly players: number;
+  /** The number of all seats. */
+  readonly playersMax: number;
+  /** The number of players in the queue. */
+  readonly waiting: number;
+}
+
+export interface RealmList {
+  /** The sender's own address, or empty if it has none. */
+  readonly here: string;
+  /** A client measures each realm's ping at `pingUrl`, which may be empty or shared. */
+  readonly realms: readonly (RealmLoad & { readonly pingUrl: string })[];
+}
+
+/** If `realms` has any, the player is new, and the client chooses one of them. The gateway's own comes first. */
+export interface SentOn extends RealmList {
+  /** The client resumes this session, whose token may be new. */
+  readonly loggedIn: LoggedIn;
+  /** The gateways at which it does so. */
+  readonly others: readonly string[];
+}
