@@ -21,6 +21,7 @@ import { zonedFeatures } from '../world/zones/zoned-features.ts';
 import { homesIn } from './residents.ts';
 import { shuffled } from './schedule.ts';
 import { canHoldGroups } from '../wire/topology/node-kinds.ts';
+import { listFaults } from '../services/topology/list-faults.ts';
 
 const SITE = 'north';
 const ZONE_METRES = 10_000;
@@ -66,7 +67,7 @@ export function planGrowth(topology: Topology, versions: readonly (readonly Feat
   );
   const [noZone] = zonings.flatMap(({ faults }) => faults);
   const grown = shardsForbidden(versions.flat()) ?? withShardAdded(topology, { count: shardsOf(topology).length + 1 });
-  const noShard = typeof grown === 'string' ? grown : undefined;
+  const noShard = typeof grown === 'string' ? grown : listFaults(grown, versions.flat())[0];
   const tasks = [
     exchange('global', (now) => oneOf(now.groups, random), random),
     exchange('region', (now) => now.regions.find(({ name }) => name === region.name) ?? region, random),

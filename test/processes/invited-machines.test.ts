@@ -176,7 +176,7 @@ test("the unit's command runs three machines behind nginx, and survives a new ke
 test('nine nodes with shards and a zone spread through wrong tokens and crashes', { skip }, async (t) => {
   const world = new InvitedWorld(t);
   const { hostOf, folder } = world.machines;
-  const first = ['--world', WORLD, '--topology', 'standard', '--shards', '2', '--port', '8400'];
+  const first = ['--world', WORLD, '--topology', 'standard', '--realms', 'eu', '--port', '8400'];
   world.up(1, ...first);
   await world.until(1, isSound);
   await world.run(1, 'node', 'add', 'vault', '--kind', 'region');

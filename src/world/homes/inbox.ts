@@ -6,7 +6,7 @@ import { decodeLetter, type JobAnswer, type Letter, type LetterBody } from '../.
 import { CHANGES_MAX } from '../tables/undo-log.ts';
 import { finish } from './answers.ts';
 import { firstDue, firstIn, type Job, type Peer } from './home-state.ts';
-import { isCall, JOBS_MAX, LACKING, type Outcome, UNDONE } from './jobs.ts';
+import { isCall, JOBS_MAX, LACKING, type Outcome, SOON_MS, UNDONE } from './jobs.ts';
 import { post } from './letters.ts';
 import { newJob, park, wakeAll } from './lines.ts';
 import { followMove, forgetResident, noteWanted, postSlot, receive } from './loans.ts';
@@ -144,7 +144,9 @@ function takeAnswer(shard: Shard, origin: number, answer: JobAnswer): void {
     if (log !== shard.number && shard.homeOf(player) !== log) shard.shards.wasMetIn(player, log);
   if (answer.neededCaller && !needCaller.has(job.work.rule)) needCaller.insert({ rule: job.work.rule });
   const outlivesPublish = answer.result === 'undone' && underNewRules(shard, job) !== job;
-  if (answer.result === 'lacking' || outlivesPublish) park(shard, job, { sentTo: 0, triesLeft: 0, dueMs: 0 });
+  // After a loss, the hub may name a wrong home for a while.
+  const dueMs = shard.perRealm.has(job.work.rule) ? shard.nowMs + SOON_MS : 0;
+  if (answer.result === 'lacking' || outlivesPublish) park(shard, job, { sentTo: 0, triesLeft: 0, dueMs });
   else if (answer.result === 'crossed') visitAgain(shard, job, origin);
   else finish(shard, job, answer);
 }

@@ -31,7 +31,7 @@ const LOANS_MAX = 32_768;
 /** A waiting job checks this often whether a shard is away. */
 const CHECK_MS = 1_000;
 /** Work with `perRealm` looks again this soon, if no arriving slot will wake it. */
-const SOON_MS = 100;
+export const SOON_MS = 100;
 /** The hub keeps slots this long after a call on shared rows. The next bid on a lot then finds the last bidder. */
 export const KEEP_MS = 500;
 

@@ -188,6 +188,8 @@ export function forgetResident(shard: Shard, player: number, home: number): void
   state.residents.delete(player);
   state.away.delete(player);
   shards.wasMetIn(player, home);
+  // Work with `perRealm` may wait for this slot, which won't return.
+  if (shard.perRealm.size > 0) wakeAll(shard, 'needing', player);
 }
 
 /** Corrects the directory of a hub that has lost a move. */

@@ -145,6 +145,28 @@ test("work that reaches another log sees its player's realm, also right after a 
   assert.deepEqual(homes.faults, []);
 });
 
+test('an event that has waited long for a lent slot follows its player to another realm', () => {
+  const { homes, hub, america } = opened();
+  borrow(homes, [1], 40_000);
+  homes.play(4, 'market.poke', { player: 1 });
+  homes.pass(30_000);
+  hub.serve('shards.move', { from: 1, upTo: 1, to: america.number });
+  homes.pass(15_000);
+  assert.equal(america.query(1, 'market.mine').value.note, 'poked 3');
+});
+
+test('.changed runs in the realm of its player, once that realm knows of the ban', () => {
+  const { homes, hub, asia } = opened();
+  const times = { atMs: 1, untilMs: null, forgottenAtMs: null };
+  const ban = { list: [{ kind: 'ban', player: 1, session: 0, call: '', reason: '', change: 1, ...times }] };
+  hub.serve('sanctions.learn', ban);
+  homes.pass(3_000);
+  assert.deepEqual(asia.query(4, 'market.notes').value, ['', '']);
+  asia.serve('sanctions.learn', ban);
+  homes.pass(1_500);
+  assert.deepEqual(asia.query(4, 'market.notes').value, ['banned 2', '']);
+});
+
 test('a rule with perRealm refuses a player of another realm, even a borrowed one, but any other rule reaches them', () => {
   const { homes } = opened();
   borrow(homes, [2]);
