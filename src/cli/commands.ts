@@ -51,8 +51,9 @@ import { verifyCommand } from './verify.ts';
 import { version } from './version.ts';
 import { whoCommand } from './who-command.ts';
 import { dashboardCommand, downCommand, portNumber, statusCommand, upCommand } from './world-commands.ts';
+import { realmCommands } from './realm-commands.ts';
 
-/** `script` runs such a program as a process of its own. The top level has at most 20 commands, so that it fits a screen. */
+/** `script` runs such a program as a process of its own. The top level has at most 21 commands, so that it fits a screen. */
 export function makeProgram(script: string): Command {
   const program = emptyProgram().commandsGroup('Commands:');
   newCommand(program);
@@ -73,6 +74,7 @@ export function makeProgram(script: string): Command {
   accessGroup(program);
   worldGroup(program, script);
   nodeGroup(program);
+  realmCommands(group(program, 'realm', 'list, add or merge realms', 'add asia'));
   regionGroup(program);
   shardCommands(shardCommand(program));
   faultGroup(program, script);

@@ -14,7 +14,7 @@ import { ADDED_KINDS } from '../wire/topology/node-kinds.ts';
 const WAIT_MS = 600_000;
 /** One change of the topology must fit into one entry of its log. */
 const COUNT_MAX = 200;
-const PLAYERS_MAX = 1_000_000;
+export const PLAYERS_MAX = 1_000_000;
 
 export const CHANGE_HELP = `
 The nodes do the work, so it goes on if you stop this command. It's safe to run the command again.
@@ -46,7 +46,8 @@ export function withChangeOptions(command: Command): Command {
 /** Sends the change, waits as the options say, and sets the exit code. `finished` is the sentence for its end. */
 export async function sendChange(
   change: TopologyChange,
-  options: ChangeCommandOptions & { readonly keepKeys?: boolean; readonly acceptFindings?: boolean },
+  options: ChangeCommandOptions &
+    Pick<ChangeOptions, 'first'> & { readonly keepKeys?: boolean; readonly acceptFindings?: boolean },
   finished: ChangeOptions['finished'],
 ): Promise<void> {
   const { runChange } = await import('../host/growth/change-command.ts');
@@ -59,7 +60,16 @@ export async function sendChange(
   const refusal = await trial?.tryChange(folder, change, { accept: options.accept, note });
   process.exitCode = await runChange(
     change,
-    { folder, isJson, waitMs, finished, keepsKeys, refusal, acceptsFindings: options.acceptFindings },
+    {
+      folder,
+      isJson,
+      waitMs,
+      finished,
+      keepsKeys,
+      refusal,
+      first: options.first,
+      acceptsFindings: options.acceptFindings,
+    },
     { terminal, clock },
   );
 }
@@ -95,7 +105,7 @@ export function nodeSubcommands(node: Command): void {
     });
 }
 
-function plainName(text: string): string {
+export function plainName(text: string): string {
   if (/^[a-z0-9-]{1,32}$/.test(text)) return text;
   throw new InvalidArgumentError('A name has 1 to 32 characters: a to z, digits and hyphens.');
 }

@@ -281,10 +281,13 @@ function gatewayOf({ gateway, site, url, playersMax }: UpOptions): AddNodes | un
 
 export function statusCommand(program: Command): void {
   withJson(withData(program.command('status')), 'print one line of JSON')
+    .option('--realm <name>', 'among many realms, show the logs of this one')
     .summary('show whether all is well')
     .description('Shows the state of the running world. The first line says whether all is well.')
     .addHelpText('after', `\nExamples:\n  bluemarble status\n  bluemarble status --json\n${EXIT_HELP}`)
-    .action((options: AskOptions) => askWorld({ kind: 'status' }, options));
+    .action((options: AskOptions & { readonly realm?: string }) =>
+      askWorld({ kind: 'status', realm: options.realm }, options),
+    );
 }
 
 export function downCommand(program: Command): void {

@@ -34,7 +34,7 @@ export function zoneCommands(program: Command): void {
   withChangeOptions(withTwinOptions(zone.command('split')))
     .summary('hand a busy area to another node')
     .description('Moves cells, with their players, creatures and things, into a new zone while players play.')
-    .argument('<region>', 'the region or zone that is too busy')
+    .argument('<region>', 'the region, realm or zone that is too busy')
     .option('--on <node>', 'the node that runs the zone (default: a free one)')
     .option('--at <lat,lon>', 'move the area around this place, in degrees (default: half of the players)', degrees)
     .option('--km <n>', `its reach in whole km, from 1 to ${KM_MAX} (default: ${DEFAULT_KM})`, wholeNumber(1, KM_MAX))

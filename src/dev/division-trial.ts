@@ -1,19 +1,18 @@
 // Runs the twin test before a command divides a world, or gives a divided world new code.
 //
-// `shard add`, `shard switch`, `region zone split` and `publish` call it. It writes nothing. A difference refuses the
+// `publish` and the commands that add realms, shards or zones call it. It writes nothing. A difference refuses the
 // command from API level 3 on. Older code only gets a warning, because its operators' scripts must keep working.
 import { readJson } from '../adapters/node/files/process-files.ts';
 import { isOperatorsFolder } from '../host/machines/operators-folder.ts';
 import { count } from '../host/core/lines.ts';
 import { findWorld, WORLD_FILE } from '../host/core/world-folder.ts';
-import type { TopologyChange } from '../services/changes/changes.ts';
+import { dividesEconomy, type TopologyChange, withRealmsRegion } from '../services/changes/changes.ts';
 import { zoneOfSplit } from '../services/changes/zone-edits.ts';
 import { isZone } from '../services/topology/growth.ts';
 import { hasHomes } from '../services/topology/homes.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { describeDifference } from '../sim/twin/twin-report.ts';
 import { playTwinSeeds, repeatCommand, type TwinResult } from './twin-seeds.ts';
-import { hasOlderShards } from '../services/topology/homes.ts';
 
 /** Random arguments can make a rule very costly, and an operator who divides a world is often in a hurry. */
 const SEED_MS_MAX = 120_000;
@@ -62,10 +61,10 @@ export async function tryDivision(code: DividedCode, options: TrialOptions): Pro
   return verdictOf(result, accept, (seed) => repeatCommand({ world: own.file, ...division, accept }, seed));
 }
 
-/** Tries a new shard or zone. Returns the sentence that refuses it, if any. */
+/** Tries a new realm, shard or zone. Returns the sentence that refuses it, if any. */
 export async function tryChange(
   folder: string,
-  change: TopologyChange,
+  given: TopologyChange,
   options: TrialOptions,
 ): Promise<string | undefined> {
   if (isOperatorsFolder(folder))
@@ -76,8 +75,8 @@ export async function tryChange(
   const world = readJson(folder, WORLD_FILE).kind === 'absent' ? undefined : findWorld(folder);
   if (world?.own === undefined) return undefined;
   const { topology, own } = world;
-  const isAdded = change.kind === 'add-shard' && topology.groups.every(({ name }) => name !== change.shard);
-  const hasShards = isAdded || (change.kind === 'switch-shards' && hasOlderShards(topology));
+  const change = withRealmsRegion(topology, given);
+  const hasShards = dividesEconomy(topology, change);
   const hasZones = change.kind === 'split-zone' && zoneOfSplit(topology, change) === undefined;
   const verdict = await tryDivision({ folder, own, hasShards, hasZones }, options);
   if (verdict?.isRefused === true) return `Nothing has changed. ${verdict.text}`;

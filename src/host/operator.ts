@@ -32,6 +32,9 @@ import { pauseUntil } from './core/waits.ts';
 import { EFFECTS } from '../world/sagas/effects.ts';
 import type { Answer, Deed, ChangeResult } from './supervisor/questions.ts';
 import { homeFault } from '../services/topology/list-faults.ts';
+import { realmsOf } from '../services/topology/realms.ts';
+import { PLOTS } from '../world/terrain/terrain.ts';
+import { realmViews } from './status/realm-view.ts';
 
 /** For a leader to decide it. */
 const SKIP_MS_MAX = 5_000;
@@ -82,6 +85,7 @@ const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
       // After the upgrade, a machine that is down can't come back with 0.3.0.
       apiLevel: machines === undefined || isUpgraded?.() === true ? NEWEST_API_LEVEL : machines.apiLevel,
     }),
+    realms,
     page,
     'game-page': gamePage,
     heal,
@@ -213,6 +217,13 @@ async function skip(world: Operated, { saga, why }: Asked): Promise<Answer> {
   if (now === 'stuck')
     return refused(`${saga} is still stuck, because its group has no leader or another undo step fails.`);
   return acted(saga, { done: true, text: `${saga} is ${now}` });
+}
+
+async function realms({ changeable, view }: Operated): Promise<Answer> {
+  const [now, topology] = [await view(), changeable?.topology()];
+  if (topology?.regions.some(({ features }) => features.includes(PLOTS)) !== true)
+    return refused('Only a world with maps has realms. See docs/scale/realms.md.');
+  return { kind: 'realms', realms: realmViews(topology, realmsOf(topology), now) };
 }
 
 /** Players move from one shard of the economy to another; resolves when all live there. */

@@ -32,6 +32,7 @@ import { handOverGroups } from './groups/hand-over-groups.ts';
 import { DoubtHolds } from './groups/doubt-holds.ts';
 import type { LinkedSetting } from './links/node-links.ts';
 import { realmOpenings } from './realms/realm-openings.ts';
+import { realmClosings } from './realms/realm-closings.ts';
 
 const SEED_BYTES = 16;
 /** What a node says of players and regions that has neither. */
@@ -137,7 +138,7 @@ function openParts(setting: LinkedSetting, storage: Storage, probe: GlobalProbe)
   const witness = new Witnesses(setting, { groups, sender, route });
   setting.reconciler?.add(new GroupChanges(setting, groupLoop, route));
   setting.reconciler?.add(new HomeChanges(setting, held, route));
-  setting.reconciler?.add(realmOpenings(setting, held, route));
+  for (const source of [realmOpenings, realmClosings]) setting.reconciler?.add(source(setting, held, route));
   setting.reconciler?.add(new DoubtHolds(setting, held, route));
   setting.reconciler?.add(costRefunds(held, route));
   return { groupLoop, logged, auditor, held, route, forwarding, outboxes, requestServer, clusterJoin, witness };

@@ -52,6 +52,7 @@ import { combineRoles } from './combined-node.ts';
 import { alertsOf, orderAlertsIn } from '../world/findings/order-alerts.ts';
 import { undrainedShards } from './topology/homes.ts';
 import { formerLimitFaults } from './topology/former-limits.ts';
+import { type MergedNames, type RealmSurvey, surveyMerge } from './changes/realm-survey.ts';
 
 const READY_POLL_MS = 10;
 const LATENESS_PERIOD_MS = 100;
@@ -96,6 +97,8 @@ export interface WorldNode {
   topology(): Topology;
   /** Changes the topology through its log, for all nodes. */
   changeTopology(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult>;
+  /** Counts what the merge of one realm into another would move and leave behind. */
+  surveyMerge(names: MergedNames): Promise<RealmSurvey | undefined>;
   /** The older name of `changeTopology`. */
   changeMap(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult>;
   /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
@@ -178,7 +181,6 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
   playerRoom.start(() => nodeSizes(setting, role));
   audit?.start();
   const status = (): NodeStatus => statusOf(parts, role, { lateness, archive, audit, version, startedAtMs });
-  const changeTopology: WorldNode['changeTopology'] = (edit, author) => topologyLog.change(edit, author);
   return {
     players: role.players,
     isReady: () => isReady(setting, role),
@@ -195,8 +197,7 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
     worldEnds: () => endWorld(parts, role),
     adopt: (later) => adoptGiven(parts, role, later),
     topology: () => known.now,
-    changeTopology,
-    changeMap: changeTopology,
+    ...topologyChanges(parts, role),
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
       for (const part of [reconciler, history, topologyLog, lateness, archive, audit, playerRoom, preparations, common])
@@ -569,4 +570,12 @@ function watchArchive({ ports, troubles }: NodeSetting, role: NodeRole): Archive
       archiving.stop();
     },
   };
+}
+
+function topologyChanges(
+  { topologyLog, known }: SharedParts,
+  { route }: NodeRole,
+): Pick<WorldNode, 'changeTopology' | 'changeMap' | 'surveyMerge'> {
+  const changeTopology: WorldNode['changeTopology'] = (edit, author) => topologyLog.change(edit, author);
+  return { changeTopology, changeMap: changeTopology, surveyMerge: (names) => surveyMerge(route, known.now, names) };
 }

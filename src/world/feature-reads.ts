@@ -49,7 +49,7 @@ const UNSAID_DUE_MS = 1_000;
 export interface FeatureReadsOptions {
   readonly here: Surroundings;
   readonly work: EntryWork;
-  readonly division: { readonly current: Division };
+  readonly division: { readonly current: Division; readonly stopped?: ReadonlySet<string> | undefined };
   readonly rules: Pick<FeatureRegistry, 'find' | 'allKept' | 'forcedEpoch'>;
   readonly sessions: () => Pick<SessionMachine, 'remembered'>;
   readonly parts: () => RunningFeatures;
@@ -142,7 +142,8 @@ export class FeatureReads {
 
   /** The earliest time at which a feature has work. `lastMs` is the time of the last entry. */
   dueMs(lastMs: number): number | undefined {
-    const earliestMs = this.#o.faults().idle.size === 0 ? this.#dueOfAwake(lastMs) : this.#dueOfAll(lastMs);
+    const areAllAwake = this.#o.faults().idle.size === 0 && this.#o.division.stopped === undefined;
+    const earliestMs = areAllAwake ? this.#dueOfAwake(lastMs) : this.#dueOfAll(lastMs);
     // Overdue work may be waiting for rows, and then needs no entry.
     const mayWait = earliestMs <= lastMs && this.#o.division.current.dueGuard !== undefined;
     const dueMs = mayWait ? this.#dueOfAll(lastMs) : earliestMs;
@@ -169,6 +170,7 @@ export class FeatureReads {
   #dueOf(part: RunningFeature, lastMs: number): number | undefined {
     const { feature, state } = part;
     if (this.#o.division.current.dueGuard?.isPaused(feature) === true) return undefined;
+    if (this.#o.division.stopped?.has(feature.name) === true) return undefined;
     const idleUntilMs = this.#o.faults().idleUntilMs(feature.name);
     if (idleUntilMs !== undefined) return idleUntilMs;
     const unsaidMs = feature.advance.length === 0 ? undefined : lastMs + UNSAID_DUE_MS;

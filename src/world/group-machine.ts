@@ -258,7 +258,7 @@ class FeatureMachine implements StateMachine {
     this.#skipped = new SkippedRules(here.number, rules.skips?.() ?? [], () => this.#faults);
     this.#auditLog = auditLog;
     this.#division = new LogDivision(rules, () => this.#parts);
-    this.space = new SpaceRules(() => this.#parts, this.#division.zones);
+    this.space = new SpaceRules(() => this.#parts, this.#division.zones, this.#division);
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
     // What the world has by now, copies learn at different entries.
@@ -470,6 +470,7 @@ class FeatureMachine implements StateMachine {
       lost: NO_EVENTS,
       unfinished: undefined,
     };
+    if (this.#division.stopped !== undefined) step.idle = step.idle.union(this.#division.stopped);
     let reply = this.#scopes.apply(this.#work, step, edits) ?? elsewhere;
     enterCall('', 0, 0);
     if (edits !== undefined) {

@@ -32,6 +32,7 @@ import { checkZonedChange, prepareZones } from './zones/zoned-rule-changes.ts';
 import { RealmLessons } from './realms/realm-lessons.ts';
 import { keepersOpening } from './homes/kept-bags.ts';
 import { GOODS } from '../wire/economy/orders.ts';
+import { RealmEnd } from './realms/realm-end.ts';
 
 type Call = LocatedCall<Command>;
 
@@ -40,12 +41,15 @@ export class LogDivision {
   current!: Division;
   /** It's set if the division keeps some answers in place of the log's sessions, and adds to what entries return. */
   answers: Pick<ZoneLog, 'keepsAnswer' | 'completed'> | undefined;
+  /** It's set in the region and zones of a merged realm, and names the features whose due work never runs again. */
+  stopped: ReadonlySet<string> | undefined;
   readonly zones: ZoneHolder = new ZoneHolder();
   readonly #homes = new HomeHolder();
   readonly #realms: RealmLessons;
   readonly #rules: HomeRegistry;
   readonly #parts: () => RunningFeatures;
   #here!: Surroundings;
+  #end: RealmEnd | undefined;
   /** Whether homes were on after the last entry. */
   #hadHomes = false;
 
@@ -72,6 +76,8 @@ export class LogDivision {
     this.#here = means.here;
     followHubMark(means.here, features);
     this.#realms.settle(means.here, features);
+    this.#end = RealmEnd.of(means.here, features);
+    this.stopped = this.#end?.stopped();
     this.zones.settle(means.here, parts, means);
     this.#homes.settle(means.here, parts.all, means);
     this.#hadHomes = this.#homes.hooks !== undefined;
@@ -87,6 +93,7 @@ export class LogDivision {
 
   /** Call it after each entry, and before each query. Returns `true` if homes have begun, so that the log must settle. */
   follow(): boolean {
+    this.stopped = this.#end?.stopped();
     if (this.#homes.part === undefined) return false;
     this.#homes.follow();
     const hadHomes = this.#hadHomes;
@@ -134,13 +141,14 @@ export class LogDivision {
     return hooks && lossOpening(hooks.shard.state, this.#rules.acceptedLoss?.());
   }
 
-  /** Whether a switch from the older shards to homes pauses the log. */
+  /** Whether a switch from the older shards to homes pauses the log, or the merge of its realm does. */
   get isPaused(): boolean {
-    return this.#homes.part !== undefined && this.#homes.paused !== undefined;
+    return this.stopped !== undefined || (this.#homes.part !== undefined && this.#homes.paused !== undefined);
   }
 
   /** Returns whether a command must wait for the end of that pause. */
   holdsBack(command: CommandEnvelope | undefined): boolean {
+    if (this.stopped !== undefined) return this.#parts().command(command?.call ?? '')?.call.by === 'player';
     const { paused } = this.#homes;
     if (paused === undefined || command === undefined) return false;
     return waitsForSwitch(paused, command, this.#parts().command(command.call)?.call);

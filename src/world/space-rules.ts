@@ -37,16 +37,23 @@ export function looksBack(features: readonly Feature[]): boolean {
   return features.some(({ commands }) => Object.values(commands).some((command) => command.looksBack === true));
 }
 
+/** In a merged realm, `stopped` is set, and creatures get no further turns. */
+interface EndingLog {
+  readonly stopped?: object | undefined;
+}
+
 export class SpaceRules {
   /** It's `undefined` unless a feature of the log has `.sight`. */
   sight: LogSight | undefined;
   readonly #parts: () => RunningFeatures;
   readonly #zones: Pick<GuardHolder, 'hooks'>;
+  readonly #log: EndingLog;
   readonly #resets = new ResetRows();
   #seesPlaces = false;
   #looksAround = false;
 
-  constructor(parts: () => RunningFeatures, zones: Pick<GuardHolder, 'hooks'> = {}) {
+  constructor(parts: () => RunningFeatures, zones: Pick<GuardHolder, 'hooks'> = {}, log: EndingLog = {}) {
+    this.#log = log;
     this.#parts = parts;
     this.#zones = zones;
   }
@@ -66,7 +73,7 @@ export class SpaceRules {
 
   /** Whether any feature has rules that look around. */
   get looksAround(): boolean {
-    return this.#looksAround;
+    return this.#looksAround && this.#log.stopped === undefined;
   }
 
   /** It's `undefined` in a world without maps. */
@@ -121,6 +128,7 @@ export class SpaceRules {
 
   /** For each feature that has such rows, the earliest time at which one waits for a look. */
   turnsDueMs(): readonly number[] {
+    if (!this.looksAround) return [];
     return this.#parts().all.flatMap(({ feature, state }) => feature.looking?.nextMs(state) ?? []);
   }
 

@@ -30,11 +30,11 @@ function helpFor(...words: readonly string[]): string {
   return out;
 }
 
-test('the help lists all top commands, at most 20, on at most 40 lines', () => {
+test('the help lists all top commands, at most 21, on at most 40 lines', () => {
   const help = helpFor('--help');
   const listed = help.match(/(?<=^ {2})[a-z-]+/gm)?.filter((word) => !word.startsWith('-')) ?? [];
   assert.deepEqual(listed, makeProgram('').commands.map(spellingOf));
-  assert.ok(listed.length <= 20, listed.join());
+  assert.ok(listed.length <= 21, listed.join());
   assert.ok(help.split('\n').length <= 40, help);
 });
 

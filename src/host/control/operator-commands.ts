@@ -15,6 +15,8 @@ import { renderScreen } from '../status/screen.ts';
 import { EFFECTS } from '../../world/sagas/effects.ts';
 import { type AskOptions, EXIT_NOT_DONE } from '../core/commands.ts';
 import { ask, refuse } from './ask-supervisor.ts';
+import { notThere } from '../core/refusals.ts';
+import { realmList } from '../status/realm-lines.ts';
 
 /** Asks the world, and shows what it answers; 1 also where a node was in no state for what it was to do. */
 export async function askAndShow(question: Question, options: AskOptions, terminal: Terminal): Promise<number> {
@@ -23,6 +25,8 @@ export async function askAndShow(question: Question, options: AskOptions, termin
   const answer = await (question.kind === 'status'
     ? once(false)
     : askPatiently(once, { terminal, clock: systemClock }));
+  const misuse = unknownRealm(question, answer);
+  if (misuse !== undefined) return refuse({ kind: 'refused', sentence: misuse, isUsage: true }, terminal);
   const shown = answer && shownOf(answer, question, terminal);
   if (shown === undefined) return refuse(answer, terminal);
   printResult(terminal, options.isJson, shown.json, shown.lines);
@@ -31,6 +35,13 @@ export async function askAndShow(question: Question, options: AskOptions, termin
       `This lists the ${NAMES_SHOWN_MAX} locks with the longest queues. To see another one, give its name.\n`,
     );
   return shown.isDone === false ? EXIT_NOT_DONE : 0;
+}
+
+function unknownRealm(question: Question, answer: Answer | undefined): string | undefined {
+  if (question.kind !== 'status' || question.realm === undefined || answer?.kind !== 'status') return undefined;
+  const known = answer.view.realms?.map(({ realm }) => realm);
+  if (known === undefined) return 'This world has no further realms. Leave --realm out.';
+  return known.includes(question.realm) ? undefined : notThere('realm', question.realm, known);
 }
 
 interface Shown {
@@ -45,11 +56,14 @@ function shownOf(answer: Answer, question: Question, { columns, paint }: Termina
     case 'status': {
       // A supervisor that was started by an earlier version knows of no troubles.
       const view = { ...answer.view, troubles: answer.view.troubles ?? [] };
+      const realm = question.kind === 'status' ? question.realm : undefined;
       return {
         json: view,
-        lines: renderScreen(view, [], { columns, rows: Infinity }).map((line) => paintLine(line, paint)),
+        lines: renderScreen(view, [], { columns, rows: Infinity }, realm).map((line) => paintLine(line, paint)),
       };
     }
+    case 'realms':
+      return { json: answer.realms, lines: realmList(answer.realms).map((line) => paintLine(line, paint)) };
     case 'page':
       return { json: { address: answer.address }, lines: [answer.address] };
     case 'acted':

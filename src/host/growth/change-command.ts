@@ -19,6 +19,8 @@ const AGAIN_MS = 500;
 const ACCEPT_MS_MAX = 30_000;
 /** The world's problems are shown once a change has made no progress for this long. */
 const STALLED_MS = 5_000;
+/** Even with `--no-wait`, a command waits this long for the change that its own one needs. */
+const FIRST_MS_MAX = 120_000;
 const PROBLEMS_SHOWN_MAX = 5;
 const GOES_ON = 'The change goes on in the world, and `bluemarble status` shows it.';
 
@@ -31,6 +33,8 @@ export interface ChangeOptions extends AskOptions {
   readonly acceptsFindings?: boolean | undefined;
   /** A trial has refused the change with this sentence, so the command doesn't send it. */
   readonly refusal?: string | undefined;
+  /** This change must be finished before the command sends its own. */
+  readonly first?: TopologyChange | undefined;
   /** The sentence for a finished change. */
   readonly finished: string | ((report: Pick<ChangeReport, 'isChanged' | 'zone'>) => string);
 }
@@ -65,11 +69,23 @@ type Heard<Answer = ChangeAnswer> = Answer | Extract<ChangeAnswer, { kind: 'late
 
 /** Returns the exit code. */
 export async function runChange(change: TopologyChange, options: ChangeOptions, ports: CommandPorts): Promise<number> {
-  const { report, code } = await makeChange(change, options, ports);
+  const { report, code } = (await failedFirst(options, ports)) ?? (await makeChange(change, options, ports));
   if (options.isJson || code === 0) printResult(ports.terminal, options.isJson, report, [report.text]);
   if (code !== 0) ports.terminal.note(`${report.text}\n`);
   for (const note of report.risks ?? []) ports.terminal.note(`${note}\n`);
   return code;
+}
+
+async function failedFirst(options: ChangeOptions, ports: ChangePorts): Promise<Ended | undefined> {
+  if (options.first === undefined) return undefined;
+  const { report, code } = await makeChange(
+    options.first,
+    { ...options, waitMs: options.waitMs || FIRST_MS_MAX },
+    ports,
+  );
+  if (code === 0) return undefined;
+  const again = report.state === 'unfinished' ? ' Run this command again for the remaining steps.' : '';
+  return { report: { ...report, text: report.text + again }, code };
 }
 
 /** Sends the change and waits for it. It prints only warnings and progress, and returns the result with its exit code. */

@@ -6,7 +6,13 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { drainWarnings } from '../../services/changes/drained-nodes.ts';
 import { isOfRules } from '../../services/core/open-rules.ts';
 import type { ChangeFacts } from '../../services/changes/change-kind.ts';
-import { awaitedBy, type TopologyChange, parseChange } from '../../services/changes/changes.ts';
+import {
+  awaitedBy,
+  dividesEconomy,
+  withRealmsRegion,
+  type TopologyChange,
+  parseChange,
+} from '../../services/changes/changes.ts';
 import type { EditResult } from '../../services/core/topology-edits.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import { RETURN_MS_MAX, zoneOfSplit } from '../../services/changes/zone-edits.ts';
@@ -27,7 +33,7 @@ import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { loadWorldKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
 import { KEY_FILE } from '../core/world-folder.ts';
 import { nodesWithOldTopology, type Statuses } from '../status/awaited-members.ts';
-import { hasOlderShards } from '../../services/topology/homes.ts';
+import { onlineByRealm } from '../../services/changes/realm-survey.ts';
 
 /** An operator's question times out after 15 s. */
 const NODE_MS_MAX = 8_000;
@@ -39,6 +45,7 @@ const CHOOSING: readonly TopologyChange['kind'][] = [
   'spread-logs',
   'add-site',
   'add-shard',
+  'add-realm',
 ];
 
 /** Says who wants a change, for the audit log. */
@@ -59,7 +66,7 @@ export type ChangeQuestion =
 export type { ChangeAnswer };
 
 /** A supervisor sends this to its node, which answers with an `EditResult`. */
-export interface ChangeMessage extends Requester, Pick<ChangeFacts, 'running' | 'renewal'> {
+export interface ChangeMessage extends Requester, Pick<ChangeFacts, 'running' | 'renewal' | 'online'> {
   readonly kind: 'wish';
   readonly wish: TopologyChange;
 }
@@ -77,7 +84,7 @@ export function isChangeQuestion(question: unknown): question is ChangeQuestion 
 export async function answerChange(world: GrowingWorld, question: ChangeQuestion): Promise<ChangeAnswer> {
   let change: TopologyChange;
   try {
-    change = parseChange(question.wish);
+    change = withRealmsRegion(world.topology(), parseChange(question.wish));
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     return { kind: 'refused', sentence: `Nothing was changed: ${cause.message}.`, isUsage: true };
@@ -140,7 +147,8 @@ export async function askOwnNode(
   if (node === undefined) return undefined;
   const limit = waitFor(world.clock, NODE_MS_MAX);
   const renewal = change.kind === 'drain-nodes' && keepsKeys !== true ? renewalIn(world) : undefined;
-  const message: ChangeMessage = { kind: 'wish', wish: change, by, mayReturn, renewal, ...facts };
+  const online = onlineByRealm(world.topology(), world.latest?.().statuses.values() ?? []);
+  const message: ChangeMessage = { kind: 'wish', wish: change, by, online, mayReturn, renewal, ...facts };
   const result = (await Promise.race([node.ask(message), limit.over])) as EditResult | undefined;
   limit.cut();
   if (result?.kind === 'done') await world.learn(result.topology);
@@ -213,9 +221,7 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
 /** Returns the findings of the rules that this change could break. A repeated change divides nothing. */
 function findingsAgainst(now: Topology, change: TopologyChange, { findings = [] }: WorldView): readonly Finding[] {
   const addsZone = change.kind === 'split-zone' && zoneOfSplit(now, change) === undefined;
-  const addsShard = change.kind === 'add-shard' && now.groups.every(({ name }) => name !== change.shard);
-  const switches = change.kind === 'switch-shards' && hasOlderShards(now);
-  return findings.filter(({ breaksIn }) => (breaksIn === 'zones' ? addsZone : addsShard || switches));
+  return findings.filter(({ breaksIn }) => (breaksIn === 'zones' ? addsZone : dividesEconomy(now, change)));
 }
 
 /** A split by players finds no tile in a log without players. It would only leave a spare zone, which never closes. */

@@ -49,8 +49,9 @@ async function changeTopology(
   { parent, code }: { readonly parent: ParentLink; readonly code: WorldCode },
   asked: ChangeMessage & { readonly number: number },
 ): Promise<void> {
-  const { wish: change, running, mayReturn, renewal, by = 'operator' } = asked;
-  const facts = { running, code, mayReturn, renewal, isRevised: node.status().isRevised };
+  const { wish: change, running, online, mayReturn, renewal, by = 'operator' } = asked;
+  const survey = change.kind === 'merge-realm' ? await node.surveyMerge(change) : undefined;
+  const facts = { running, online, survey, code, mayReturn, renewal, isRevised: node.status().isRevised };
   const result = await node.changeTopology((now) => withChange(now, change, facts), {
     by: String(by),
     change: change.kind,

@@ -9,7 +9,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import type { RealmView, WorldView } from '../../wire/status/world-view.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
 
-type Logs = Pick<WorldView, 'groups' | 'regions'>;
+type Logs = Pick<WorldView, 'groups' | 'regions' | 'nodes'>;
 
 /** `realms` are those of the topology, or the only realm of a world that lists none. */
 export function realmViews(given: Topology, realms: readonly RealmPlan[], view: Logs): readonly RealmView[] {
@@ -18,6 +18,7 @@ export function realmViews(given: Topology, realms: readonly RealmPlan[], view: 
   const shards = Map.groupBy(shardsOf(topology), ({ number }) => realmOfLog(topology, number));
   const regions = Map.groupBy(view.regions, ({ region, zone }) => zone?.of ?? region);
   const isLed = new Map(view.groups.map((each) => [each.group, each.leader !== undefined || each.mayHaveLeader]));
+  const up = new Set(view.nodes.flatMap(({ name, condition }) => (condition === 'up' ? name : [])));
   return realms.map((realm) => {
     const { name, state, into, playersMax, site } = realm;
     const region = findRegion(topology, realm.region)?.name ?? '';
@@ -25,6 +26,7 @@ export function realmViews(given: Topology, realms: readonly RealmPlan[], view: 
     const homes = (shards.get(realm) ?? []).filter(({ number }) => number === (realm.shard ?? number));
     const witnesses = site === null ? [] : (groupOfSite(topology, site) ?? []);
     const groups = homes.concat(witnesses).map((plan) => plan.name);
+    const names = (nodes.get(realm) ?? []).map((node) => node.name);
     return {
       realm: name,
       state,
@@ -35,7 +37,8 @@ export function realmViews(given: Topology, realms: readonly RealmPlan[], view: 
       region,
       zones: logs.flatMap((log) => (log.zone === undefined ? [] : log.region)),
       groups,
-      nodes: (nodes.get(realm) ?? []).map((node) => node.name),
+      nodes: names,
+      nodesUp: names.filter((node) => up.has(node)).length,
       silentLogs: [
         ...logs.flatMap((log) => (log.isAnswering ? [] : log.region)),
         ...groups.filter((group) => isLed.get(group) !== true),

@@ -38,6 +38,8 @@ import { type GroupView, type NodeCondition, type NodeView, type WorldView } fro
 import type { HoldingsTotals } from '../../wire/status/world-view.ts';
 import { hubSentences } from './homes-view.ts';
 import { orderSentences } from './orders-view.ts';
+import { realmLines } from './realm-lines.ts';
+import { withFewRealms } from '../../wire/status/realm-views.ts';
 
 export interface ScreenSize {
   readonly columns: number;
@@ -66,18 +68,25 @@ const TONES = {
   away: 'bad',
 } as const satisfies Record<NodeCondition, Piece['tone']>;
 
-/** `events` must be sorted oldest first. */
-export function renderScreen(view: WorldView, events: readonly string[], size: ScreenSize): readonly Line[] {
-  const regions = regionLines(notableLogs(view.regions, size.rows), size.columns, size.rows !== Infinity);
+/** `events` must be sorted oldest first. With `realm`, it shows the logs of no other added realm. */
+export function renderScreen(
+  view: WorldView,
+  events: readonly string[],
+  size: ScreenSize,
+  realm?: string,
+): readonly Line[] {
+  const few = withFewRealms(view, realm);
+  const regions = regionLines(notableLogs(few.regions, size.rows), size.columns, size.rows !== Infinity);
   const body: Line[] = [
     titleLine(view),
-    ...groupLines(view, size.columns),
+    ...realmLines(view, size.rows),
+    ...groupLines(few, size.columns),
     ...regions.lines,
-    ...otherZoneLines(view.regions, size.rows),
-    ...instanceLines(view.regions),
+    ...otherZoneLines(few.regions, size.rows),
+    ...instanceLines(few.regions),
     ...storeLines(view.store ?? []),
-    ...gatewayLines(busiestGateways(view.gateways)),
-    ...otherGatewayLines(view.gateways),
+    ...gatewayLines(busiestGateways(few.gateways)),
+    ...otherGatewayLines(few.gateways),
     ...nodeLines(notableNodes(view.nodes), size.columns),
     ...otherNodeLines(view.nodes),
     ...survivalLines(view, size),
@@ -94,7 +103,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...(view.inHand === undefined ? [] : [[piece('IN HAND  ', 'faint'), piece(view.inHand, 'warning')]]),
     ...outcomeLines(view, size),
     ...regions.further,
-    ...loadLines(view.regions, size.columns),
+    ...loadLines(few.regions, size.columns),
     ...addressLines(firstAddresses(view.nodes), size.columns),
     ...otherAddressLines(view.nodes),
   ];
@@ -120,7 +129,7 @@ function linesWithin(body: readonly Line[], room: number): readonly Line[] {
 export function renderPlain(view: WorldView): string {
   const up = view.nodes.filter(({ condition }) => condition === 'up').length;
   const { done, rejected, unavailable, uncertain } = view.outcomesPerSecond;
-  const leaders = view.groups.map((each) => `${each.group} ${each.leader ?? missingLeader(each)}`);
+  const leaders = withFewRealms(view).groups.map((each) => `${each.group} ${each.leader ?? missingLeader(each)}`);
   const parts = [
     formatDuration(view.upMs),
     `${up}/${view.nodes.length} nodes up`,

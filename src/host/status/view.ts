@@ -48,6 +48,7 @@ import { homesIn, homeTroubles } from './homes-view.ts';
 import { hasOlderShards } from '../../services/topology/homes.ts';
 import { ordersView } from './orders-view.ts';
 import { withRealmViews } from './realm-view.ts';
+import { isOfMergedRealm } from '../../services/topology/log-places.ts';
 
 export type * from '../../wire/status/world-view.ts';
 
@@ -84,13 +85,7 @@ export function viewOf(
   const homes = homesIn(audited, topology);
   const nodes = around.nodes.map((facts) => nodeView(topology, facts, now));
   const down = topology.nodes.filter(({ name }) => !now.statuses.has(name)).map(({ id }) => id);
-  const regions = topology.regions.map((plan) => {
-    const [first] = plan.copies;
-    const home = first === undefined ? '' : nodeName(topology, first);
-    const placed = placedView(topology, plan, now.statuses);
-    const load = loadView(topology, plan, now.statuses);
-    return { ...regionView(plan.name, home, now, before), ...placed, ...zoneView(topology, plan), ...load };
-  });
+  const regions = regionViews(topology, now, before);
   return withRealmViews(topology, {
     world: topology.world,
     upMs: around.upMs,
@@ -131,6 +126,18 @@ export function viewOf(
     crowd: around.crowd,
     holdings: holdingsTotals(now),
     ...(homes.length === 0 ? {} : { homes }),
+  });
+}
+
+function regionViews(topology: Topology, now: Sample, before: Sample | undefined): readonly RegionView[] {
+  return topology.regions.map((plan) => {
+    const [first] = plan.copies;
+    const home = first === undefined ? '' : nodeName(topology, first);
+    const placed = placedView(topology, plan, now.statuses);
+    const load = loadView(topology, plan, now.statuses);
+    // On another realm's nodes, the log of a merged realm has no space for players.
+    const merged = isOfMergedRealm(topology, plan) && { isAnswering: now.statuses.has(placed.primary ?? '') };
+    return { ...regionView(plan.name, home, now, before), ...merged, ...placed, ...zoneView(topology, plan), ...load };
   });
 }
 

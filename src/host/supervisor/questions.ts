@@ -5,11 +5,12 @@ import type { LinkFault } from '../../wire/peers/link-faults.ts';
 import type { LockedName } from '../../stock/locks.ts';
 import type { NamedSaga, ShardView } from '../status/audits.ts';
 import type { NodeAction } from './node-process.ts';
-import type { WorldView } from '../status/view.ts';
+import type { RealmView, WorldView } from '../status/view.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
 
 export type Question =
-  | { readonly kind: 'status' }
+  /** With `realm`, the command shows the logs of that realm. The answer is the same. */
+  | { readonly kind: 'status'; readonly realm?: string | undefined }
   /** Where the world is seen in a browser. */
   | { readonly kind: 'page' | 'game-page' }
   | { readonly kind: NodeAction; readonly nodes: readonly string[] }
@@ -32,7 +33,7 @@ export type Question =
   /** One with its history, as `feature/number`; else all that are listed. */
   | { readonly kind: 'sagas'; readonly saga?: string | undefined }
   | { readonly kind: 'locks'; readonly name: string | null }
-  | { readonly kind: 'shards' }
+  | { readonly kind: 'shards' | 'realms' }
   | { readonly kind: 'move'; readonly from: number; readonly upTo: number; readonly shard: string }
   /** `saga` as `feature/number`. */
   | { readonly kind: 'skip-undo'; readonly saga: string; readonly why: string };
@@ -45,6 +46,7 @@ export type Answer =
   | { readonly kind: 'sagas'; readonly sagas: readonly NamedSaga[] }
   | { readonly kind: 'locks'; readonly locks: readonly LockedName[] }
   | { readonly kind: 'shards'; readonly shards: readonly ShardView[] }
+  | { readonly kind: 'realms'; readonly realms: readonly RealmView[] }
   | Extract<SkipAnswer, { readonly kind: 'skipped' }>
   | { readonly kind: 'published'; readonly published: Published }
   /** Lists the supervisor's actions, in the order of the nodes. */

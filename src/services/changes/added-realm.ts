@@ -1,4 +1,4 @@
-// Adds a realm to a topology: `bluemarble realm add`.
+// Adds a realm to a topology: `bluemarble realm add` and `realm set`.
 //
 // One edit makes the realm's site, region and shard, so no fault leaves half a realm. The realm takes no players until
 // `realms/realm-openings.ts` has opened it.
@@ -24,6 +24,7 @@ import { addSite } from './added-site.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { goalOf, plainName, plainNames } from './log-members.ts';
 import { realmClauses } from './unfinished-changes.ts';
+import { noSuchRealm } from './merged-realm.ts';
 
 export interface AddRealm {
   readonly kind: 'add-realm';
@@ -52,6 +53,21 @@ export const addRealm: ChangeKind<AddRealm> = {
     if (realm === undefined) return [];
     return realm.into === null ? realmClauses([realm]) : `Another command has merged ${name} meanwhile.`;
   },
+};
+
+export interface SetRealm {
+  readonly kind: 'set-realm';
+  readonly name: string;
+  readonly playersMax: number;
+}
+
+export const setRealm: ChangeKind<SetRealm> = {
+  schema: object({ kind: oneOf(['set-realm']), name: plainName, playersMax: realmPlayersMax }),
+  edit: (now, change, facts) =>
+    realmsOf(now).some(({ name }) => name === change.name)
+      ? addRealm.edit(now, { ...change, kind: 'add-realm', nodes: [] }, facts)
+      : noSuchRealm(now, change.name),
+  awaited: () => [],
 };
 
 /** Says why a world with these features can't have a further realm, if it can't. */

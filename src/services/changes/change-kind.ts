@@ -4,6 +4,7 @@
 import type { Schema } from '../../wire/schema.ts';
 import type { WorldCode } from '../topology/log-rules.ts';
 import type { Topology } from '../topology/topology.ts';
+import type { RealmSurvey } from './realm-survey.ts';
 
 /** What a supervisor and its node know beyond the topology. */
 export interface ChangeFacts {
@@ -17,6 +18,10 @@ export interface ChangeFacts {
   readonly mayReturn?: boolean | undefined;
   /** Lets a drain end tokens and keys. `isKeyShared` means that gateways have the whole `world.key`. */
   readonly renewal?: { readonly salt: string; readonly isKeyShared: boolean } | undefined;
+  /** How many players are online, by realm. */
+  readonly online?: Readonly<Record<string, number>> | undefined;
+  /** What the logs have said about the merge that the operator wants. */
+  readonly survey?: RealmSurvey | undefined;
 }
 
 export interface ChangeKind<Change> {
@@ -26,8 +31,8 @@ export interface ChangeKind<Change> {
    * more.
    */
   edit(now: Topology, change: Change, facts: ChangeFacts): Topology | string;
-  /** Returns warnings about the world's code. They don't stop the change. */
-  warnings?(now: Topology, code: WorldCode): readonly string[];
+  /** Returns warnings about the world's code or rows. They don't stop the change. */
+  warnings?(now: Topology, code: WorldCode, facts: ChangeFacts): readonly string[];
   /** Returns a clause for each unfinished step. Returns a sentence instead if a later change has undone this one. */
   awaited(now: Topology, change: Change, facts: ChangeFacts): readonly string[] | string;
 }

@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { withoutLeftMachines } from '../topology/network.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AddNodes, addNodes, type SetNode, setNode } from './added-nodes.ts';
-import { type AddRealm, addRealm } from './added-realm.ts';
+import { type AddRealm, addRealm, type SetRealm, setRealm } from './added-realm.ts';
 import { type AddShard, addShard } from './added-shards.ts';
 import { type AddSite, addSite } from './added-site.ts';
 import { type SetBackup, setBackup } from './backup-change.ts';
@@ -25,6 +25,12 @@ import { type SpreadLogs, spreadLogs } from './spread-logs.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { type MergeZone, mergeZone, type SplitZone, splitZone } from './zone-changes.ts';
 import { type DrainShard, drainShard, type SwitchShards, switchShards } from './shard-changes.ts';
+import { type MergeRealm, mergeRealm } from './merged-realm.ts';
+import { type AddRealmNodes, addRealmNodes } from './realm-nodes.ts';
+import { findRegion } from '../topology/growth.ts';
+import { hasOlderShards } from '../topology/homes.ts';
+import { findRealm, realmsOf } from '../topology/realms.ts';
+import { SPLIT_SERIALS, splitNonce } from './split-nonce.ts';
 
 export type TopologyChange =
   | AddNodes
@@ -41,7 +47,10 @@ export type TopologyChange =
   | SwitchShards
   | DrainShard
   | AddSite
+  | AddRealmNodes
   | AddRealm
+  | SetRealm
+  | MergeRealm
   | SetBackup
   | SplitZone
   | MergeZone;
@@ -61,7 +70,10 @@ const KINDS: { readonly [Kind in TopologyChange['kind']]: ChangeKind<Extract<Top
   'switch-shards': switchShards,
   'drain-shard': drainShard,
   'add-site': addSite,
+  'add-realm-nodes': addRealmNodes,
   'add-realm': addRealm,
+  'set-realm': setRealm,
+  'merge-realm': mergeRealm,
   'set-backup': setBackup,
   'split-zone': splitZone,
   'merge-zone': mergeZone,
@@ -79,13 +91,29 @@ export function withChange(now: Topology, change: TopologyChange, facts: ChangeF
 }
 
 /** See `ChangeKind.warnings`. */
-export function warningsOf(now: Topology, change: TopologyChange, { code }: ChangeFacts): readonly string[] {
-  return (code && kindOf(change.kind).warnings?.(now, code)) ?? [];
+export function warningsOf(now: Topology, change: TopologyChange, facts: ChangeFacts): readonly string[] {
+  return (facts.code && kindOf(change.kind).warnings?.(now, facts.code, facts)) ?? [];
 }
 
 /** See `ChangeKind.awaited`. */
 export function awaitedBy(now: Topology, change: TopologyChange, facts: ChangeFacts): readonly string[] | string {
   return kindOf(change.kind).awaited(now, change, facts);
+}
+
+/** Whether the change would spread the economy's rules over further shards. A repeated change doesn't. */
+export function dividesEconomy(now: Topology, change: TopologyChange): boolean {
+  if (change.kind === 'add-realm' || change.kind === 'add-realm-nodes')
+    return realmsOf(now).every(({ name }) => name !== change.name);
+  if (change.kind === 'add-shard') return now.groups.every(({ name }) => name !== change.shard);
+  return change.kind === 'switch-shards' && hasOlderShards(now);
+}
+
+/** Turns the split of a realm into that of its region. A region of the Earth may have the realm's name, but no players. */
+export function withRealmsRegion(now: Topology, change: TopologyChange): TopologyChange {
+  if (change.kind !== 'split-zone') return change;
+  const from = findRegion(now, findRealm(now, change.from)?.region ?? 0)?.name ?? change.from;
+  if (from === change.from) return change;
+  return { ...change, from, nonce: splitNonce({ ...change, from }, change.nonce % SPLIT_SERIALS) };
 }
 
 function kindOf(kind: TopologyChange['kind']): ChangeKind<TopologyChange> {

@@ -11,7 +11,15 @@ import { DRAINED_MAX } from '../topology/growth-fields.ts';
 import { isSpread, spreadNodes } from '../topology/spread-copies.ts';
 import { type NodePlan, nodePlan, type Topology } from '../topology/topology.ts';
 import { COPIES_MIN } from '../topology/topology-rules.ts';
-import { busySentence, goalOf, membersFault, nodeKindOf, plainNames, withWanted } from './log-members.ts';
+import {
+  busySentence,
+  candidatesFor,
+  goalOf,
+  membersFault,
+  nodeKindOf,
+  plainNames,
+  withWanted,
+} from './log-members.ts';
 import {
   changeOf,
   confirmedOf,
@@ -25,6 +33,8 @@ import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { withRevoked } from '../topology/revocations.ts';
 import { afterLateRevocation, afterRemoval, endedBy, keyWarnings, withEndedKeys } from './ended-keys.ts';
 import { canHold } from '../../wire/topology/node-kinds.ts';
+import { hostingRealm, requiredSite } from '../topology/log-places.ts';
+import { regionsOfRealm } from '../topology/realms.ts';
 
 export interface DrainNodes {
   readonly kind: 'drain-nodes';
@@ -173,12 +183,14 @@ function withStoreGoal(now: Topology, { running }: ChangeFacts): Topology {
   for (const node of now.nodes.filter(({ id, isDraining }) => isDraining === true && before.includes(id))) {
     const others = goal.filter((id) => id !== node.id);
     const hosts = others.map((id) => nodePlan(now, id).host);
-    const free = now.regions.flatMap(goalOf).filter((id) => !others.includes(id));
+    const free = regionsOfRealm(now)
+      .flatMap(goalOf)
+      .filter((id) => !others.includes(id));
     const heir = free.find((id) => !hosts.includes(nodePlan(now, id).host)) ?? free[0];
     goal = heir === undefined ? others : [...others, heir];
   }
   if (goal === before) return now;
-  return { ...now, storeWanted: isSpread(now, before) ? spreadNodes(now, goal, { kind: 'region', running }) : goal };
+  return { ...now, storeWanted: isSpread(now, before) ? spreadNodes(now, goal, candidatesFor(now, running)) : goal };
 }
 
 function goalWithout(
@@ -200,9 +212,7 @@ function goalWithout(
     if (heir === undefined && goal.length <= COPIES_MIN) return noHeir(now, { log, goal, node }, facts);
     goal = goal.flatMap((id) => (id === node.id ? (heir?.id ?? []) : id));
   }
-  return isSpread(now, confirmed)
-    ? spreadNodes(now, goal, { kind: nodeKindOf(log), site: log.site, running: facts.running })
-    : goal;
+  return isSpread(now, confirmed) ? spreadNodes(now, goal, candidatesFor(now, facts.running, log)) : goal;
 }
 
 interface Vacancy {
@@ -216,24 +226,31 @@ function noHeir(now: Topology, vacancy: Vacancy, facts: ChangeFacts): string {
   const { log, node } = vacancy;
   const [kind, { site }] = [nodeKindOf(log), node];
   const needs = `Nothing was changed, because ${log.name} needs ${node.name}: no free ${kind} node runs`;
-  if (site === undefined || !isOfSite(log))
+  const realm = hostingRealm(now, log);
+  if (realm !== undefined && !isOfSite(now, log)) {
+    const option = realm.site === null ? '' : ` and \`--site ${realm.site}\``;
+    return `${needs} on a suitable machine in the realm ${realm.name}. Add one with \`bluemarble node add\`${option}, and drain again.`;
+  }
+  if (site === undefined || !isOfSite(now, log))
     return `${needs} on a suitable machine. Add one with \`bluemarble node add\`, and drain again.`;
   const allInSite = { ...now, nodes: now.nodes.map((each) => ({ site, ...each })) };
-  const outside = heirOf(allInSite, vacancy, facts);
+  // A node that runs another realm's logs can't join a realm.
+  const outside = realm?.site === site ? undefined : heirOf(allInSite, vacancy, facts);
   return outside === undefined
     ? `${needs} on a suitable machine in site ${site}. Add one with \`bluemarble node add\` and \`--site ${site}\`, and drain again.`
     : `${needs} in site ${site}. Put one there with \`bluemarble world site add ${site} ${outside.name}\`, and drain again.`;
 }
 
-function isOfSite(log: LogPlan): boolean {
-  return log.site !== undefined || 'wantedSite' in log;
+function isOfSite(now: Topology, log: LogPlan): boolean {
+  return requiredSite(now, log) !== undefined || 'wantedSite' in log;
 }
 
 /**
  * Prefers the same site, then a machine without a member, then another machine, then the node with the fewest logs.
  * For a preferred primary, the regions that a node leads count before its other logs.
  */
-function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: ChangeFacts): NodePlan | undefined {
+function heirOf(now: Topology, { log, goal, node }: Vacancy, facts: ChangeFacts): NodePlan | undefined {
+  const { running } = candidatesFor(now, facts.running, log);
   const others = goal.filter((id) => id !== node.id).map((id) => nodePlan(now, id));
   const sharing = ({ host }: NodePlan): number => others.filter((other) => other.host === host).length;
   const isFree = (each: NodePlan): boolean =>
@@ -242,7 +259,7 @@ function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: Change
     running.includes(each.name) &&
     !goal.includes(each.id) &&
     sharing(each) <= sharing(node) &&
-    (!isOfSite(log) || each.site === node.site);
+    (!isOfSite(now, log) || each.site === node.site);
   const led = nodeKindOf(log) === 'region' && goal[0] === node.id ? now.regions.map((each) => goalOf(each)[0]) : [];
   const ranks: readonly ((each: NodePlan) => number)[] = [
     (each) => Number(each.site !== node.site),

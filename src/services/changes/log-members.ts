@@ -12,6 +12,8 @@ import { changeOf, confirmedOf, type LogPlan, logsOf, namesOf, noSuchNode } from
 import type { ChangeKind } from './change-kind.ts';
 import { canHold, type NodeKind } from '../../wire/topology/node-kinds.ts';
 import { listed } from '../../base/listed.ts';
+import { namesNear, requiredSite } from '../topology/log-places.ts';
+import type { Candidates } from '../topology/spread-copies.ts';
 
 export interface SetMembers {
   readonly kind: 'set-members';
@@ -64,6 +66,12 @@ export function isInEtcd(log: LogPlan): boolean {
 
 export function nodeKindOf(log: LogPlan): NodeKind {
   return 'members' in log ? 'global' : 'region';
+}
+
+/** Says which of the running nodes a command may choose for a log. Without `log`, it chooses for the CRDT store. */
+export function candidatesFor(now: Topology, running: readonly string[], log?: LogPlan): Required<Candidates> {
+  const kind = log === undefined ? 'region' : nodeKindOf(log);
+  return { kind, site: log && requiredSite(now, log), running: namesNear(now, running, log) };
 }
 
 /** Starts a change of the log's nodes, unless the log has another one. */

@@ -11,7 +11,7 @@ import { type NodePlan, nodePlan, type Topology } from '../topology/topology.ts'
 import { addNodes } from './added-nodes.ts';
 import type { ChangeFacts } from './change-kind.ts';
 import { drainNodes } from './drained-nodes.ts';
-import { isInEtcd, goalOf, nodeKindOf, withMembers } from './log-members.ts';
+import { candidatesFor, isInEtcd, goalOf, withMembers } from './log-members.ts';
 import { logsOf, memberChanges } from './unfinished-changes.ts';
 
 /** In this order, the nodes that can hold groups are neighbours, and so are those that can hold regions. */
@@ -53,11 +53,11 @@ export function withSharesMoved(now: Topology, network: Network, facts: ChangeFa
     });
   let next: Topology | string = now;
   for (const log of logsOf(now).filter((each) => !isInEtcd(each))) {
-    const among = { kind: nodeKindOf(log), site: log.site, running };
+    const among = candidatesFor(now, running, log);
     next = withMembers(next, log, spreadNodes(next, moved(goalOf(log)), among));
     if (typeof next === 'string') return next;
   }
-  const storeWanted = spreadNodes(next, moved(storeCopies(now)), { kind: 'region', running });
+  const storeWanted = spreadNodes(next, moved(storeCopies(now)), candidatesFor(now, running));
   if (storeWanted.join() !== storeCopies(now).join()) next = { ...next, storeWanted };
   return drainNodes.edit(next, { kind: 'drain-nodes', nodes: [...successors.keys()] }, facts);
 }

@@ -5,10 +5,11 @@ import { object, oneOf } from '../../wire/schema.ts';
 import { storeCopies } from '../topology/store-plan.ts';
 import { isSpread, spreadNodes } from '../topology/spread-copies.ts';
 import type { Topology } from '../topology/topology.ts';
-import { isInEtcd, goalOf, nodeKindOf, withMembers } from './log-members.ts';
+import { candidatesFor, isInEtcd, goalOf, nodeKindOf, withMembers } from './log-members.ts';
 import { type LogPlan, logsOf, memberChanges } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
 import { listed } from '../../base/listed.ts';
+import { hostingRealm } from '../topology/log-places.ts';
 
 export interface SpreadLogs {
   readonly kind: 'spread-logs';
@@ -19,11 +20,11 @@ export const spreadLogs: ChangeKind<SpreadLogs> = {
   edit(now, _change, { running }) {
     let next: Topology | string = now;
     for (const log of crowdedLogs(now)) {
-      next = withMembers(next, log, spreadNodes(next, goalOf(log), { kind: nodeKindOf(log), site: log.site, running }));
+      next = withMembers(next, log, spreadNodes(next, goalOf(log), candidatesFor(now, running, log)));
       if (typeof next === 'string') return next;
     }
     const store = now.storeWanted ?? storeCopies(now);
-    const storeWanted = spreadNodes(next, store, { kind: 'region', running });
+    const storeWanted = spreadNodes(next, store, candidatesFor(now, running));
     return storeWanted === store ? next : { ...next, storeWanted };
   },
   awaited(now) {
@@ -33,7 +34,9 @@ export const spreadLogs: ChangeKind<SpreadLogs> = {
     if (changes.length > 0 || names.length === 0) return changes;
     const [first] = crowded;
     const kind = first === undefined ? 'region' : nodeKindOf(first);
-    const site = first?.site === undefined ? '' : ` of site ${first.site}`;
+    const realm = hostingRealm(now, first);
+    const ofSite = first?.site === undefined ? '' : ` of site ${first.site}`;
+    const site = realm === undefined ? ofSite : ` of the realm ${realm.name}`;
     return (
       `Can't spread ${listed(names)}: ${kind} nodes must run on three machines${site}. ` +
       'Start them, or add one with `bluemarble node add`. Then repeat this command.'

@@ -3,7 +3,7 @@
 // `status` shows these clauses, and commands wait until theirs are gone.
 import type { NodeId } from '../../base/id.ts';
 import { storeHolders } from '../topology/store-plan.ts';
-import { holdersOf } from '../topology/growth.ts';
+import { findRegion, holdersOf } from '../topology/growth.ts';
 import { invitationClauses } from '../topology/network.ts';
 import { type GroupPlan, nodeName, type NodePlan, type RegionPlan, type Topology } from '../topology/topology.ts';
 import { listed } from '../../base/listed.ts';
@@ -25,6 +25,7 @@ export function unfinishedChanges(topology: Topology): readonly string[] {
     ...switchClauses(topology),
     ...shardDrainClauses(topology.groups),
     ...realmClauses(topology.realms ?? []),
+    ...closingClauses(topology, topology.realms ?? []),
   ];
 }
 
@@ -33,6 +34,11 @@ export function realmClauses(realms: readonly RealmPlan[]): readonly string[] {
     if (state === 'opening') return `the realm ${name} is opening`;
     return state === 'merging' ? `the realm ${name} is merging into ${into}` : [];
   });
+}
+
+export function closingClauses(topology: Topology, realms: readonly RealmPlan[]): readonly string[] {
+  const closing = realms.filter(({ region }) => findRegion(topology, region)?.isClosing === true);
+  return closing.map(({ name }) => `the merged realm ${name} is handing its last goods over`);
 }
 
 export function switchClauses({ groups }: Topology): readonly string[] {

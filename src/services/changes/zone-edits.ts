@@ -21,6 +21,7 @@ import { featuresNow, featureVersionsOf, type WorldCode } from '../topology/log-
 import type { TakenArea, WantedMove } from '../topology/tile-plans.ts';
 import type { NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { listed } from '../../base/listed.ts';
+import { realmOfLog } from '../topology/realms.ts';
 
 /** A client notices a silent gateway, reconnects and enters again within this time. */
 export const RETURN_MS_MAX = 20_000;
@@ -116,6 +117,8 @@ function runsOtherZone({ on }: ZoneSplit, { name }: RegionPlan): string {
 /** Returns a sentence if `source` can't be split like this, whichever node would run the zone. */
 export function splitFault(now: Topology, source: RegionPlan, change: ZoneSplit, code: WorldCode): string | undefined {
   const region = regionOf(now, source) ?? source;
+  const realm = realmOfLog(now, region.number);
+  if (realm?.into) return `The realm ${realm.name} is ${realm.state}, so it gets no further zone.`;
   const { faults } = zonedFeatures(featuresNow(code), region.features);
   if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
   const obstacle = mapSplitFault(now, source, change, featuresNow(code));
@@ -145,6 +148,8 @@ export function withZoneMerged(now: Topology, name: string): Topology | string {
   if (zone.zoneOf === undefined)
     return `${name} is a region. Name one of its zones, as \`bluemarble status\` shows them.`;
   if (zone.isSpare === true || zone.isMerging === true) return now;
+  if (realmOfLog(now, zone.number)?.state === 'merged')
+    return `The realm of ${name} was merged, so its zones rest already.`;
   const busy = movingZones(now, zone.zoneOf).find((other) => other !== zone);
   if (busy !== undefined) return stillMoving(busy);
   const moves = (now.moves ?? []).filter(({ to }) => to !== zone.number);

@@ -13,7 +13,7 @@ import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import type { Task, TaskSource } from '../core/reconciler.ts';
 import type { NodeSetting } from '../core/node-role.ts';
-import { featuresAgainstHomes, nearbyShards, shardsOf, siteOfShard, withFurtherShards } from '../topology/homes.ts';
+import { featuresAgainstHomes, shardsNear, shardsOf, withFurtherShards } from '../topology/homes.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 import { areHomesOn } from './group-changes.ts';
@@ -113,5 +113,5 @@ export class HomeChanges implements TaskSource {
 function drainsOf(topology: Topology): Drains {
   return shardsOf(topology)
     .filter(({ drainedPercent }) => drainedPercent !== undefined)
-    .map((shard) => ({ log: shard.number, among: nearbyShards(topology, siteOfShard(topology, shard)) }));
+    .map((shard) => ({ log: shard.number, among: shardsNear(topology, shard) }));
 }

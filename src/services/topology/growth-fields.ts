@@ -95,6 +95,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     wantedSite: site,
     zoneOf: log,
     isMerging: boolean(),
+    isClosing: boolean(),
     isSpare: boolean(),
     tooLarge: text(1, 32),
     takes,

@@ -74,6 +74,12 @@ export function nearbyShards(
   return near.length < SPARES_HUB_FROM ? near : near.filter((log) => log !== shardsOf(topology)[0]?.number);
 }
 
+/** Returns the shards that are near another one. The shard of a merged realm may have left that realm's site. */
+export function shardsNear(topology: Places, shard: GroupPlan): readonly number[] {
+  const realm = topology.realms?.find((each) => each.shard === shard.number);
+  return nearbyShards(topology, realm?.site ?? siteOfShard(topology, shard));
+}
+
 /** Returns the shards that may hold slots. */
 export function openHomes(topology: Groups): readonly number[] {
   return wantsHomes(topology) ? openShards(topology) : [];

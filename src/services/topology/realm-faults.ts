@@ -11,6 +11,7 @@ import { shardsOf, siteOfShard } from './homes.ts';
 import { findRealm, realmOfLog, realmOfSite } from './realms.ts';
 import { findNode, nodeName, type Topology } from './topology.ts';
 import { listFaults } from './list-faults.ts';
+import { isOfMergedRealm } from './log-places.ts';
 
 export const NO_REALMS_OPTION = 'Realms need the option `realms: true` in tilemaps(). Add it to the world file';
 
@@ -49,7 +50,8 @@ function regionFaults(topology: Topology, realms: readonly RealmPlan[]): readonl
   return topology.regions.flatMap((plan) =>
     holdersOf(plan).flatMap((id) => {
       const realm = bySite.get(findNode(topology, id)?.site);
-      if (realm === undefined || realm.region === (plan.zoneOf ?? plan.number)) return [];
+      if (realm === undefined || realm.region === (plan.zoneOf ?? plan.number) || isOfMergedRealm(topology, plan))
+        return [];
       return `${nodeName(topology, id)} can't be in the realm ${realm.name} and have a copy of ${plan.name}: use another node.`;
     }),
   );
@@ -59,7 +61,7 @@ function shardFaults(topology: Topology): readonly string[] {
   return shardsOf(topology).flatMap((plan) => {
     const realm = realmOfLog(topology, plan.number);
     const site = siteOfShard(topology, { ...plan, members: plan.wanted ?? plan.members });
-    if (realm === realmOfSite(topology, site)) return [];
+    if (realm === realmOfSite(topology, site) || isOfMergedRealm(topology, plan)) return [];
     return `${plan.name} belongs to the realm ${realm?.name}: keep most of its members on that realm's nodes.`;
   });
 }

@@ -1,12 +1,12 @@
 // Checks that each site of a topology can run its regions by itself. Returns each fault as a sentence.
 //
 // `validateTopology` calls it, so no change of the topology can strand a site's region either.
-import type { NodeId } from '../../base/id.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { holdersOf } from './growth.ts';
 import { groupOfSite, PLACEMENT, placementGroups } from './sites.ts';
 import { findNode, type GroupPlan, type RegionPlan, type Topology } from './topology.ts';
 import { BEATING_NODES_MAX } from '../../wire/topology/placement.ts';
+import { isOfMergedRealm } from './log-places.ts';
 
 export const SITE_MEMBERS_MIN = 3;
 /** Each holder of a copy sends four heartbeats a second to each witness. */
@@ -56,7 +56,7 @@ function groupFaults(topology: Topology, group: GroupPlan, everywhere: readonly 
     );
   }
   if (log === 'etcd') faults.push(`Group ${name} must work while its site is cut off: keep its log out of etcd.`);
-  for (const node of namesOutside(topology, holdersOf(group), site)) {
+  for (const node of namesOutside(topology, group, site)) {
     faults.push(`Group ${name} of site ${site} names ${node}, which is elsewhere: use a global node of that site.`);
   }
   return faults;
@@ -79,7 +79,7 @@ function regionFaults(topology: Topology, region: RegionPlan): string[] {
       `Region ${name} can't change its copies and its site at once: wait until \`bluemarble status\` is calm.`,
     );
   }
-  for (const node of namesOutside(topology, holdersOf(region), site)) {
+  for (const node of namesOutside(topology, region, site)) {
     faults.push(
       `Region ${name} of site ${site} has a copy on ${node}, which is elsewhere: use a region node of that site.`,
     );
@@ -87,8 +87,9 @@ function regionFaults(topology: Topology, region: RegionPlan): string[] {
   return faults;
 }
 
-function namesOutside(topology: Topology, ids: readonly NodeId[], site: string | undefined): readonly string[] {
-  return ids
+/** Nobody plays in a merged realm, so its logs may leave its site. */
+function namesOutside(topology: Topology, log: GroupPlan | RegionPlan, site: string | undefined): readonly string[] {
+  return (isOfMergedRealm(topology, log) ? [] : holdersOf(log))
     .flatMap((id) => findNode(topology, id) ?? [])
     .filter((node) => node.site !== site)
     .map(({ name }) => name);

@@ -176,6 +176,8 @@ export interface RegionPlan {
   readonly zoneOf?: number;
   /** Whether `region zone merge` is emptying this zone. */
   readonly isMerging?: boolean;
+  /** Whether this region of a merged realm has yet to hand its goods over. Only nodes write it. */
+  readonly isClosing?: boolean;
   /** Whether this zone has been merged. It owns no tile, and a later split may use it again. */
   readonly isSpare?: boolean;
   /** Names the tile that was too large for this zone's last split, which was therefore undone. */

@@ -7,7 +7,7 @@ import type { Membership } from '../../protocols/raft/messages.ts';
 import { goalOf } from '../../protocols/raft/reconfiguration.ts';
 import type { ChangeFacts } from '../../services/changes/change-kind.ts';
 import { type TopologyChange, withChange } from '../../services/changes/changes.ts';
-import type { EditResult, TopologyEdit } from '../../services/core/topology-edits.ts';
+import type { EditResult } from '../../services/core/topology-edits.ts';
 import { findRegion } from '../../services/topology/growth.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
@@ -17,6 +17,7 @@ import { encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
 import { movePrimary } from '../../wire/topology/placement.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { onlineByRealm } from '../../services/changes/realm-survey.ts';
 
 const ASK_AGAIN_US = 100_000;
 /** A node that starts again is away for so long, and then the next one goes. */
@@ -45,12 +46,20 @@ export class Operator {
     return new Promise((resolve) => {
       void life.ended.then(() => resolve({ kind: 'unavailable' }));
       life.take('order', () => {
-        const edit: TopologyEdit = (now) => withChange(now, change, facts);
-        node
-          .changeTopology(edit, { by: 'operator', change: change.kind })
-          .then(resolve, (cause: unknown) => life.end(cause));
+        const make = (known: ChangeFacts): Promise<EditResult> =>
+          node.changeTopology((now) => withChange(now, change, known), { by: 'operator', change: change.kind });
+        const made =
+          change.kind === 'merge-realm'
+            ? node.surveyMerge(change).then((survey) => make({ ...facts, survey, online: this.#online }))
+            : make(facts);
+        made.then(resolve, (cause: unknown) => life.end(cause));
       });
     });
+  }
+
+  get #online(): ChangeFacts['online'] {
+    const statuses = Array.from(this.#cluster.running().values(), (node) => node.status());
+    return onlineByRealm(this.#cluster.world.topology, statuses);
   }
 
   /** The running nodes that may change the topology. A gateway may not. */

@@ -9,6 +9,9 @@ const TEST_WORDS: readonly (readonly [RegExp, string])[] = [
   [/`bluemarble (?:region )?zone merge[^`]*`/g, '`game.merge()`'],
   [/`bluemarble (?:status|world members)`/g, '`game.topology`'],
   [/`export const retired = (\[[^`]*\])`/g, '`game.publish(world, { retired: $1 })`'],
+  [/`bluemarble realm merge (\S+) (\S+)`/g, "`game.mergeRealm('$1', '$2')`"],
+  [/`bluemarble realm set (\S+) --players-max (\d+)`/g, "`game.addRealm('$1', { playersMax: $2 })`"],
+  [/add --accept-loss\./g, 'add `acceptLoss: true`.'],
   [/`?--accept-missing-spends`?/g, '`acceptMissingSpends: true`'],
   [/`?--(at|map|members|site)\b(?: [\w-]+`|`)?/g, 'the option `$1`'],
 ];

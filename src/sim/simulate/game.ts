@@ -241,6 +241,7 @@ export class SimulatedGame implements Growth {
   readonly moveToShard: Growth['moveToShard'] = (...words) => this.#growth.moveToShard(...words);
   readonly addSite: Growth['addSite'] = (...words) => this.#growth.addSite(...words);
   readonly addRealm: Growth['addRealm'] = (...words) => this.#growth.addRealm(...words);
+  readonly mergeRealm: Growth['mergeRealm'] = (...words) => this.#growth.mergeRealm(...words);
   readonly addNode: Growth['addNode'] = (...words) => this.#growth.addNode(...words);
   readonly drainNode: Growth['drainNode'] = (...words) => this.#growth.drainNode(...words);
   readonly setMembers: Growth['setMembers'] = (...words) => this.#growth.setMembers(...words);

@@ -110,6 +110,11 @@ export interface Growth {
   addSite(name: string, nodes: readonly string[]): Promise<void>;
   /** Adds a realm, and waits until it takes players. For a realm that is there, it only changes `playersMax`. */
   addRealm(name: Realm, options?: RealmOptions): Promise<void>;
+  /**
+   * Moves all players of a realm to another one, and ends it. If rows of its maps would stay behind, it names them and
+   * refuses, unless you pass `acceptLoss`.
+   */
+  mergeRealm(from: Realm, into: Realm, options?: { readonly acceptLoss?: boolean }): Promise<void>;
   /** Adds a node, and starts it. */
   addNode(name: string, options: NodeOptions): Promise<void>;
   /** Moves a node's logs and players to other nodes, and removes it. */
@@ -280,6 +285,15 @@ export class GameGrowth implements Growth {
     if (nodes.length === 0 && realmsOf(this.#now).every((realm) => realm.name !== name))
       await this.#make(`adds nodes for ${name}`, nodesForRealm(name));
     await this.#make(`adds the realm ${name}`, change);
+  }
+
+  mergeRealm(from: Realm, into: Realm, { acceptLoss = false }: { readonly acceptLoss?: boolean } = {}): Promise<void> {
+    return this.#make(`merges the realm ${from} into ${into}`, {
+      kind: 'merge-realm',
+      from,
+      into,
+      acceptsLoss: acceptLoss,
+    });
   }
 
   async addNode(name: string, options: NodeOptions): Promise<void> {

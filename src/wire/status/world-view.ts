@@ -193,6 +193,7 @@ export interface RealmView extends Pick<RealmPlan, 'state' | 'playersMax'> {
   /** Its players' shards, and the group that appoints its primaries if it has its own. */
   readonly groups: readonly string[];
   readonly nodes: readonly string[];
+  readonly nodesUp: number;
   /** Its logs that have no leader or primary now. */
   readonly silentLogs: readonly string[];
 }

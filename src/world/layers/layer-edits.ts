@@ -48,6 +48,14 @@ export function mapOfKey(key: number): number {
   return Math.floor(key / MAP_KEYS);
 }
 
+/** Returns `undefined` unless the table holds the edits of a layer. */
+export function editedTilesIn(table: Table): number | undefined {
+  if (!Object.hasOwn(table.plan.columns, '$tiles')) return undefined;
+  let tiles = 0;
+  for (const row of table) tiles += (row as EditsRow).$tiles.length / OFFSET_BYTES;
+  return tiles;
+}
+
 export class LayerEdits {
   readonly #rows: Table<EditsRow, number>;
   readonly #form: TileForm;

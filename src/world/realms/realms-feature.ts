@@ -12,6 +12,8 @@ import { runningFeaturesOf } from '../core/log-features.ts';
 import { ofTables } from '../tables/of-tables.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import { UndoLog } from '../tables/undo-log.ts';
+import { COUNT_ROWS } from '../../wire/topology/realm-rows.ts';
+import { countedRows } from './counted-rows.ts';
 
 const NO_REALMS: readonly RealmPlan[] = [];
 
@@ -39,7 +41,10 @@ export const realmsFeature: Feature<State> = {
       return done(null);
     }),
   },
-  queries: { known: query('service', KNOWN_REALMS.shape, ({ head }: State) => done(head.get().realms)) },
+  queries: {
+    rows: query('service', COUNT_ROWS.shape, (_state, _none, context) => done(countedRows(runningFeaturesOf(context)))),
+    known: query('service', KNOWN_REALMS.shape, ({ head }: State) => done(head.get().realms)),
+  },
   create,
   save,
   slices,

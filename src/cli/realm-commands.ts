@@ -1,0 +1,93 @@
+// `bluemarble realm`: a running world gains a realm, or merges one into another.
+import type { Command } from 'commander';
+import {
+  CHANGE_HELP,
+  type ChangeCommandOptions,
+  plainName,
+  PLAYERS_MAX,
+  sendChange,
+  withChangeOptions,
+  withTwinOptions,
+} from './growth-commands.ts';
+import { type AskOptions, askWorld, EXIT_HELP, names, wholeNumber, withData, withJson } from './options.ts';
+
+const FULL = 'with so many players online, the realm is full';
+
+export function realmCommands(realm: Command): void {
+  withJson(withData(realm.command('list')))
+    .summary('list the realms')
+    .description('Lists the realms with their state, players, load and nodes.')
+    .addHelpText('after', `\nExample:\n  bluemarble realm list\n${EXIT_HELP}`)
+    .action((options: AskOptions) => askWorld({ kind: 'realms' }, options));
+  addCommand(realm);
+  withChangeOptions(realm.command('set').requiredOption('--players-max <n>', FULL, wholeNumber(1, PLAYERS_MAX)))
+    .summary("change a realm's limit of players")
+    .description('Changes how many players a realm lets in. Players who are online stay.')
+    .argument('<name>', 'the realm', plainName)
+    .addHelpText('after', `\nExample:\n  bluemarble realm set asia --players-max 3000\n${CHANGE_HELP}`)
+    .action((name: string, options: ChangeCommandOptions & { readonly playersMax: number }) => {
+      const { playersMax } = options;
+      return sendChange({ kind: 'set-realm', name, playersMax }, options, `${name} is full at ${playersMax} players.`);
+    });
+  mergeCommand(realm);
+}
+
+interface AddOptions extends ChangeCommandOptions {
+  readonly playersMax?: number;
+}
+
+function addCommand(realm: Command): void {
+  withChangeOptions(withTwinOptions(realm.command('add')))
+    .summary('add a realm while players play')
+    .description("Adds a realm with its own copy of the maps, and its own home for its players' goods.")
+    .argument('<name>', 'the name that players see, such as asia', plainName)
+    .argument('[nodes]', 'its nodes, which must hold no log. Nodes added with --site NAME belong to it already', names)
+    .option('--players-max <n>', `${FULL} (default: 5000)`, wholeNumber(1, PLAYERS_MAX))
+    .option('--accept-findings', 'add it although `status` lists rules that shards would break')
+    .addHelpText(
+      'after',
+      `
+A realm needs three combined nodes, or three global nodes and three region nodes.
+If you name none on one machine, the command first adds NAME-1 to NAME-3, and waits until they run.
+
+Examples:
+  bluemarble realm add asia
+  bluemarble realm add asia-2 tokyo-4,tokyo-5,tokyo-6
+${CHANGE_HELP}`,
+    )
+    .action((name: string, given: readonly string[] | undefined, options: AddOptions) => {
+      const change = {
+        kind: 'add-realm',
+        name,
+        nodes: [...new Set(given)],
+        playersMax: options.playersMax ?? null,
+      } as const;
+      const first = given === undefined ? ({ kind: 'add-realm-nodes', name } as const) : undefined;
+      return sendChange(change, { ...options, first }, `The realm ${name} takes players.`);
+    });
+}
+
+function mergeCommand(realm: Command): void {
+  withChangeOptions(
+    realm.command('merge').option('--accept-loss', 'merge although rows of its maps stay behind', false),
+  )
+    .summary("move a realm's players to another, and end it")
+    .description('Moves all players of a realm to another one, with their goods and owned rows, while they play.')
+    .argument('<from>', 'the realm that ends', plainName)
+    .argument('<into>', 'the realm that gets its players', plainName)
+    .addHelpText(
+      'after',
+      `
+Buildings, edited tiles and other regional rows can't move. If there are any, the command lists them and changes nothing.
+A merge can't be undone. Afterwards, \`bluemarble node drain\` frees the realm's machines.
+
+Examples:
+  bluemarble realm merge asia-2 asia
+  bluemarble realm merge asia-2 asia --accept-loss
+${CHANGE_HELP}`,
+    )
+    .action((from: string, into: string, options: ChangeCommandOptions & { readonly acceptLoss: boolean }) => {
+      const finished = `All players of ${from} live in ${into} now. \`bluemarble realm list\` names the nodes that you can drain.`;
+      return sendChange({ kind: 'merge-realm', from, into, acceptsLoss: options.acceptLoss }, options, finished);
+    });
+}

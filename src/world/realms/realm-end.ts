@@ -1,0 +1,33 @@
+// Finds out when the realm of a region or zone was merged. The studio's timers and creatures then stand still for good.
+//
+// `log-division.ts` has one. The log goes on taking events, erasures and staff's calls, so no other log waits for it.
+import type { RealmPlan } from '../../wire/topology/realms.ts';
+import type { Feature, Surroundings } from '../core/feature.ts';
+import { studioFeatures } from '../core/stock-mark.ts';
+import { realmsIn } from './realms-feature.ts';
+
+export class RealmEnd {
+  readonly #here: Surroundings;
+  readonly #names: ReadonlySet<string>;
+  #known: readonly RealmPlan[] | undefined;
+  #isMerged = false;
+
+  /** Returns `undefined` for a log that no merge can stop. */
+  static of(here: Surroundings, features: readonly Feature[]): RealmEnd | undefined {
+    return here.realm?.region === (here.zoneOf ?? here.number) ? new RealmEnd(here, features) : undefined;
+  }
+
+  constructor(here: Surroundings, features: readonly Feature[]) {
+    this.#here = here;
+    this.#names = new Set(studioFeatures(features).map(({ name }) => name));
+  }
+
+  /** Returns the features whose due work must not run any more, or `undefined` while the realm lives. */
+  stopped(): ReadonlySet<string> | undefined {
+    const known = realmsIn(this.#here);
+    if (known !== this.#known)
+      this.#isMerged = known.some(({ name, state }) => state === 'merged' && name === this.#here.realm?.name);
+    this.#known = known;
+    return this.#isMerged ? this.#names : undefined;
+  }
+}

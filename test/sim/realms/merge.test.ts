@@ -1,0 +1,126 @@
+// A merge moves a realm's players with their goods, names what stays behind, and frees the realm's nodes.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { simulate } from 'bluemarble/test';
+import { sampleOf } from '../../support/sample.ts';
+import settled from '../../support/settled-realms.ts';
+
+const ACCEPTED = { acceptLoss: true };
+const start = (options: object = { realms: ['eu', 'asia'] }) =>
+  simulate(settled, { walking: true, pingMs: 150, ...options });
+type Game = Awaited<ReturnType<typeof start>>;
+
+/** The player keeps 70 gold, and has 30 in a chest. */
+async function settler(game: Game, name: string, realm: string) {
+  const player = await game.player(name, realm);
+  await player.position.enter();
+  await player.camp.store({ id: await player.camp.settle().orThrow(), gold: 30 }).orThrow();
+  return player;
+}
+
+test('a merge names the rows, tiles and goods of all zones, and changes nothing until they are accepted', async () => {
+  const game = await start();
+  const [bao, chen] = [await settler(game, 'bao', 'asia'), await settler(game, 'chen', 'asia')];
+  await bao.camp.dig().orThrow();
+  await chen.camp.wander().orThrow();
+  await game.split('asia', { map: 'town' });
+  await chen.camp.dig().orThrow();
+  await assert.rejects(game.mergeRealm('asia', 'eu'), ({ message }: Error) => {
+    assert.deepEqual(message.match(/(?<=^ {2})camp\..*/gm), [
+      'camp.chests: 2 rows stay behind.',
+      'camp.chests: the goods go to their heirs (60 gold and 0 items in 2 bags).',
+      'camp.land: 2 edited tiles stay behind.',
+      'camp.mines: 2 rows stay behind.',
+      'camp.moles: 2 rows stay behind.',
+      'camp.signs: 2 rows stay behind.',
+    ]);
+    return true;
+  });
+  assert.deepEqual(game.topology.unfinished, []);
+  await game.pass('3 s');
+
+  await game.mergeRealm('asia', 'eu', ACCEPTED);
+  await game.mergeRealm('asia', 'eu');
+  await game.pass('6 s');
+  const purses = () => Promise.all([bao, chen].map(({ purse }) => purse.mine().orThrow()));
+  const merged = await purses();
+  for (const { gold, ore } of merged) assert.ok(gold === 100 && ore > 0, JSON.stringify(merged));
+  await assert.rejects(game.split('asia'), /is merged/);
+
+  for (const node of game.topology.nodes.filter((name) => !name.startsWith('node-'))) await game.drainNode(node);
+  assert.deepEqual(game.topology.nodes, ['node-1', 'node-2', 'node-3']);
+  await game.pass('5 s');
+  assert.deepEqual(await purses(), merged, 'mines and moles stand still');
+  game.check();
+});
+
+const FAULTS: Readonly<Record<string, (game: Game) => void>> = {
+  'the leader of world dies': (game) => game.kill('leader of world'),
+  "the hub's leader dies": (game) => game.kill('leader of economy'),
+  "its home's leader dies": (game) => game.kill('leader of realm asia'),
+  'its primary dies': (game) => game.kill('primary of realm asia'),
+  'it is cut off': (game) => game.cut('asia'),
+};
+const MOMENTS = ['is merging', 'is handing'];
+
+for (const [fault, cause] of sampleOf(Object.entries(FAULTS))) {
+  for (const moment of sampleOf(MOMENTS)) {
+    test(`goods and loot arrive once if ${fault} while a realm ${moment}`, async () => {
+      const game = await start({});
+      await game.addRealm('asia');
+      const bao = await settler(game, 'bao', 'asia');
+      const merging = game.mergeRealm('asia', 'eu', ACCEPTED);
+      const looting = bao.camp.loot();
+      while (!game.topology.unfinished.some((clause) => clause.includes(moment))) await game.pass('10 ms');
+      cause(game);
+      if (fault.includes('cut')) await game.pass('10 s').then(() => game.heal());
+      await merging;
+      await game.heal();
+      await game.pass('6 s');
+      const possible = { done: [101], uncertain: [100, 101], unavailable: [100], rejected: [100] }[
+        (await looting).kind
+      ];
+      const { gold } = await bao.purse.mine().orThrow();
+      assert.ok(possible.includes(gold), `${gold} gold`);
+      game.check();
+    });
+  }
+}
+
+test('a realm that is still opening can be merged, and never opens', async () => {
+  const game = await start({});
+  const adding = assert.rejects(game.addRealm('asia'), /has merged asia/);
+  while (!game.topology.unfinished.includes('the realm asia is opening')) await game.pass('10 ms');
+  await game.mergeRealm('asia', 'eu');
+  await adding;
+  await assert.rejects(game.addRealm('asia'), /no name is used twice/);
+  await game.addRealm('asia-b');
+  await settler(game, 'bao', 'asia-b');
+  game.check();
+});
+
+test('a merge is refused with advice if the realms or their players do not fit', async () => {
+  const game = await start({ realms: ['eu', 'asia', 'us'] });
+  await assert.rejects(game.mergeRealm('mars', 'eu'), /no realm "mars"/);
+  await assert.rejects(game.mergeRealm('us', 'us'), /into itself/);
+  await assert.rejects(game.mergeRealm('eu', 'us'), /first realm.*game\.mergeRealm\('us', 'eu'\)/);
+  const [bao] = [await settler(game, 'bao', 'asia'), await settler(game, 'joe', 'us')];
+  await game.addRealm('us', { playersMax: 1 });
+  await assert.rejects(game.mergeRealm('asia', 'us', ACCEPTED), /2 players online, and us is full at 1/);
+  await game.addRealm('us', { playersMax: 2 });
+  game.cut('asia');
+  await assert.rejects(game.mergeRealm('asia', 'us', ACCEPTED), /no answer from economy-3/);
+  await game.heal();
+  await assert.rejects(game.drainNode('node-1'), /in the realm eu/);
+  await assert.rejects(game.drainNode('asia-1'), /in site asia/);
+
+  await game.mergeRealm('asia', 'us', ACCEPTED);
+  await assert.rejects(game.mergeRealm('asia', 'eu'), /into us already/);
+  await assert.rejects(game.mergeRealm('us', 'asia'), /asia is merged/);
+  await game.drainNode('asia-1');
+  assert.ok(game.topology.members['realm-asia']?.some((node) => node.startsWith('us-')));
+  await game.mergeRealm('us', 'eu', ACCEPTED);
+  await game.pass('6 s');
+  assert.equal((await bao.purse.mine().orThrow()).gold, 100);
+  game.check();
+});
