@@ -1,6 +1,6 @@
-// `bluemarble region zone split` and `zone merge`: a region hands cells to another core, or takes them back.
+// `bluemarble region zone split`, `merge` and `auto`: a region hands cells to another core, or takes them back.
 import { randomInt } from 'node:crypto';
-import { type Command, InvalidArgumentError } from 'commander';
+import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { SPLIT_SERIALS, splitNonce } from '../services/changes/split-nonce.ts';
 import {
   sendChange,
@@ -76,6 +76,30 @@ ${CHANGE_HELP}`,
     .action((name: string, options: ChangeCommandOptions) =>
       sendChange({ kind: 'merge-zone', zone: name }, options, `${name} has given all its cells back.`),
     );
+  autoCommand(zone);
+}
+
+function autoCommand(zone: Command): void {
+  withChangeOptions(withTwinOptions(zone.command('auto')))
+    .summary('let the world split and merge zones by load')
+    .description('Gives each busy region a zone on a free node, and merges that zone when the load has fallen.')
+    .addArgument(new Argument('<state>', 'whether the world does this').choices(['on', 'off']))
+    .addHelpText(
+      'after',
+      `
+A log is busy after 30 s at 60 % of a core. The world never merges a zone that you have made. \`off\` keeps all zones.
+
+Example:
+  bluemarble region zone auto on
+${CHANGE_HELP}`,
+    )
+    .action((state: string, options: ChangeCommandOptions) => {
+      const isOn = state === 'on';
+      const finished = isOn
+        ? 'The world now splits and merges zones by load. `bluemarble status` says when it needs a free node.'
+        : 'The world keeps its zones, and no longer changes them by itself.';
+      return sendChange({ kind: 'zones-by-load', isOn }, options, finished);
+    });
 }
 
 function degrees(text: string): NonNullable<SplitOptions['at']> {

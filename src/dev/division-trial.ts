@@ -38,7 +38,8 @@ export interface Verdict {
 
 /** Shards without homes differ from one log even in trades, so the test leaves them out. */
 export function divisionOf(topology: Topology): Pick<DividedCode, 'hasShards' | 'hasZones'> {
-  const hasZones = topology.regions.some((plan) => isZone(plan) && plan.isSpare !== true);
+  const hasZones =
+    topology.zonesByLoad === true || topology.regions.some((plan) => isZone(plan) && plan.isSpare !== true);
   return { hasShards: hasHomes(topology), hasZones };
 }
 
@@ -77,7 +78,8 @@ export async function tryChange(
   const { topology, own } = world;
   const change = withRealmsRegion(topology, given);
   const hasShards = dividesEconomy(topology, change);
-  const hasZones = change.kind === 'split-zone' && zoneOfSplit(topology, change) === undefined;
+  const optsIn = change.kind === 'zones-by-load' && change.isOn && topology.zonesByLoad !== true;
+  const hasZones = optsIn || (change.kind === 'split-zone' && zoneOfSplit(topology, change) === undefined);
   const verdict = await tryDivision({ folder, own, hasShards, hasZones }, options);
   if (verdict?.isRefused === true) return `Nothing has changed. ${verdict.text}`;
   return verdict && void options.note(verdict.text);

@@ -43,6 +43,8 @@ export interface RegionProbe {
   /** Returns the name of a player's region, if a test places its players itself. */
   readonly standsIn?: ((player: PlayerId) => string | undefined) | undefined;
   readonly whereabouts?: Whereabouts | undefined;
+  /** See `NodeLoadsOptions`. */
+  readonly playersPerCore?: () => number | undefined;
   /** The clock for the gateway's rate limits, and for players who have left. */
   readonly gatewayClock?: Clock | undefined;
   /** Sees each answer to one of the gateway's calls, in bytes, just before the caller gets it. */

@@ -56,7 +56,7 @@ import {
   type Topology,
   withLogFeatures,
 } from './topology/topology.ts';
-import { openTileMover, openZoneRouting } from './zones/open-zones.ts';
+import { openTileMover, openZoneBalancer, openZoneRouting } from './zones/open-zones.ts';
 import type { ZoneRouting } from './calls/zone-routing.ts';
 import { type EngineWatch, watchEngine } from './core/watch-engine.ts';
 import { withForwardedCalls } from './outside/forwarded-calls.ts';
@@ -77,6 +77,7 @@ export function openRegionNode(setting: LinkedSetting, probe: RegionProbe = {}):
   const parts = openParts(setting, probe);
   const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = parts;
   setting.reconciler?.add(openTileMover(setting, spaces, { route, sets: copies.sets }, probe.whereabouts));
+  setting.reconciler?.add(openZoneBalancer(setting, spaces, copies.sets, probe));
   probe.opened?.(parts);
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;

@@ -209,6 +209,7 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
   if (change.kind === 'replace-node' && replaced.includes(nodeName(world.topology(), change.id))) return undefined;
   if (change.kind === 'add-nodes' && change.role === 'gateway') return undefined;
   if (change.kind === 'drain-nodes' && change.nodes.every(isGateway)) return undefined;
+  if (change.kind === 'zones-by-load' && !change.isOn) return undefined;
   if (inHand !== undefined) return `${inHand}. That must finish first`;
   // The rules may wait for the very machine that an invitation replaces.
   if (change.kind === 'admit-machine' || (change.kind === 'invite-machines' && change.opening === null))

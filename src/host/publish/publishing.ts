@@ -140,7 +140,7 @@ export async function publishCode(
 
 async function faultOfZones(world: ChangeableWorld, home: WorldHome, next: HeldCode): Promise<string | undefined> {
   const { topology } = home.world();
-  if (!topology.regions.some(isZone)) return undefined;
+  if (topology.zonesByLoad !== true && !topology.regions.some(isZone)) return undefined;
   return zonedChangeFault({ topology, features: formerFeaturesOf(home.world()) }, next, await world.view());
 }
 

@@ -24,21 +24,26 @@ export function zonedChangeFault(
 ): string | undefined {
   for (const region of next.topology.regions) {
     const zones = zonesOf(former.topology, region.number);
-    if (zones.length === 0) continue;
+    if (isZone(region) || (zones.length === 0 && former.topology.zonesByLoad !== true)) continue;
     const [before, after] = [featuresIn(former, region), featuresIn(next, region)];
     // During an unfinished change, the logs don't run the former code. Publishing the file before it is the way back.
     const isDivided = !view.troubles.some(isOfRules) && zones.some(({ isSpare }) => isSpare !== true);
     const faults = [...zoningFaults(after), ...(isDivided ? strandings(before, after, before, () => true) : [])];
-    if (faults.length > 0) return `${region.name} has zones, and ${faults.join('. ')}`;
+    if (faults.length > 0)
+      return `${region.name} has zones${zones.length === 0 ? ' by load' : ''}, and ${faults.join('. ')}`;
   }
   return undefined;
 }
 
 /** Returns whether zones take the change only while some tables are empty. A first row must then reach no log that took it. */
-export function needsEmptyTables({ regions }: Topology, former: readonly Feature[], next: readonly Feature[]): boolean {
+export function needsEmptyTables(
+  { regions, zonesByLoad = false }: Topology,
+  former: readonly Feature[],
+  next: readonly Feature[],
+): boolean {
   const regional = (own: readonly Feature[]) => worldFeatures(own).filter(({ promise }) => promise === 'regional');
   const before = regional(former);
-  return regions.some(isZone) && strandings(before, regional(next), before, () => false).length > 0;
+  return (zonesByLoad || regions.some(isZone)) && strandings(before, regional(next), before, () => false).length > 0;
 }
 
 function featuresIn({ topology, features }: HeldCode, { number }: RegionPlan): readonly Feature[] {

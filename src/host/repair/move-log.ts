@@ -32,6 +32,8 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   if ((group.log ?? 'embedded') === to) return { done: false, text: `The log of ${name} is ${placeOf(to)} already.` };
   const [unfinished] = isInLog(topology) ? unfinishedChanges(topology) : ["The upgrade isn't finished"];
   if (unfinished !== undefined) return hinderedBy({ ...busyWith(unfinished), endsByItself: isInLog(topology) });
+  if (topology.zonesByLoad === true)
+    return { done: false, text: 'No zone may change while a log moves. Run `bluemarble region zone auto off` first.' };
   if (group.site !== undefined)
     return { done: false, text: `${name} must work while its site is cut off, so its log can't be in etcd.` };
   if (to === 'etcd' && topology.backup !== undefined)

@@ -51,6 +51,7 @@ function splitAdvice(topology: Topology, plan: RegionPlan, space: SpaceStatus, r
     return `This world's features can't be zoned: ${space.zoneFault}. Give the node a faster core`;
   if (space.isOneTile === true)
     return "The crowd stands in one smallest cell, which can't be split. Give the node a faster core";
+  if (topology.zonesByLoad === true) return 'The world splits it by itself, or `bluemarble status` says why not';
   const split = `\`bluemarble region zone split ${plan.name}\``;
   if (freeNodes(topology, plan, running).length > 0) return `Run ${split}`;
   const site = plan.site === undefined ? '' : ` --site ${plan.site}`;

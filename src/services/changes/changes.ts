@@ -23,7 +23,7 @@ import {
 import { type ReplaceNode, replaceInTopology } from './replaced-nodes.ts';
 import { type SpreadLogs, spreadLogs } from './spread-logs.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
-import { type MergeZone, mergeZone, type SplitZone, splitZone } from './zone-changes.ts';
+import { type MergeZone, mergeZone, type SplitZone, splitZone, type ZonesByLoad, zonesByLoad } from './zone-changes.ts';
 import { type DrainShard, drainShard, type SwitchShards, switchShards } from './shard-changes.ts';
 import { type MergeRealm, mergeRealm } from './merged-realm.ts';
 import { type AddRealmNodes, addRealmNodes } from './realm-nodes.ts';
@@ -52,6 +52,7 @@ export type TopologyChange =
   | SetRealm
   | MergeRealm
   | SetBackup
+  | ZonesByLoad
   | SplitZone
   | MergeZone;
 
@@ -77,6 +78,7 @@ const KINDS: { readonly [Kind in TopologyChange['kind']]: ChangeKind<Extract<Top
   'set-backup': setBackup,
   'split-zone': splitZone,
   'merge-zone': mergeZone,
+  'zones-by-load': zonesByLoad,
 };
 
 /** Throws `InvalidInputError` for anything that this release doesn't know as a change. */

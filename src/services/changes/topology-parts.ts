@@ -99,11 +99,26 @@ function partsOf(topology: Topology): ReadonlyMap<string, Fields> {
 }
 
 function singlePartsOf(topology: Topology): readonly Part[] {
-  const { retired = [], highest, drained, network } = topology;
+  const { retired = [], highest, drained, network, zonesByLoad } = topology;
   const { store, storeWanted, storeChange, salts, besideData, timeline, backup, backupId } = topology;
   const machines = network?.machines.slice(0, FIRST_MACHINES_MAX);
   return [
-    [WORLD, { retired, highest, drained, store, storeWanted, storeChange, besideData, timeline, backup, backupId }],
+    [
+      WORLD,
+      {
+        retired,
+        highest,
+        drained,
+        store,
+        storeWanted,
+        storeChange,
+        besideData,
+        timeline,
+        backup,
+        backupId,
+        zonesByLoad,
+      },
+    ],
     ...(salts === undefined ? [] : [[SALTS_PART, { salts }] as const]),
     ...(network === undefined ? [] : [[NETWORK, { network: { ...network, machines } }] as const]),
   ];

@@ -1,7 +1,7 @@
-// Splits a region into zones, and merges a zone back: `bluemarble region zone split` and `region zone merge`.
+// Splits a region into zones, and merges a zone back: `bluemarble region zone split`, `merge` and `auto`.
 //
 // It only writes the goal. The primaries move the tiles (`services/zones/tile-mover.ts`).
-import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
+import { boolean, integer, nullable, object, oneOf } from '../../wire/schema.ts';
 import { takenAround, takenMap } from '../topology/growth-fields.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
 import {
@@ -17,6 +17,8 @@ import {
 import { plainName } from './log-members.ts';
 import { tileClauses } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
+import { zonedFeatures } from '../../world/zones/zoned-features.ts';
+import { featuresNow } from '../topology/log-rules.ts';
 
 export interface SplitZone extends ZoneSplit {
   readonly kind: 'split-zone';
@@ -26,6 +28,21 @@ export interface MergeZone {
   readonly kind: 'merge-zone';
   readonly zone: string;
 }
+
+export interface ZonesByLoad {
+  readonly kind: 'zones-by-load';
+  readonly isOn: boolean;
+}
+
+export const zonesByLoad: ChangeKind<ZonesByLoad> = {
+  schema: object({ kind: oneOf(['zones-by-load']), isOn: boolean() }),
+  edit(now, { isOn }, { code }) {
+    if (isOn === (now.zonesByLoad === true)) return now;
+    const faults = isOn && code ? zonedFeatures(featuresNow(code), now.regions[0]?.features ?? []).faults : [];
+    return faults.length > 0 ? `This world can't have zones: ${faults.join('. ')}.` : { ...now, zonesByLoad: isOn };
+  },
+  awaited: () => [],
+};
 
 export const splitZone: ChangeKind<SplitZone> = {
   schema: object({

@@ -41,6 +41,8 @@ export interface ZoneSplit {
   readonly map?: string | null;
   /** Distinguishes a repeat of this request from a request for another zone. */
   readonly nonce: number;
+  /** Only `zone-balancer.ts` sets it. */
+  readonly isByLoad?: boolean;
 }
 
 export interface SplitFacts {
@@ -79,10 +81,17 @@ export function withZoneSplit(now: Topology, change: ZoneSplit, { code, running 
   const free = freeNodes(now, region, running);
   const home = free.find(({ name }) => name === (change.on ?? name));
   if (home === undefined) return noFreeNode(change.on, free, region);
-  const goal = { takes: { from: source.number, around: change.around, map: change.map ?? null }, nonce: change.nonce };
+  const goal = {
+    takes: { from: source.number, around: change.around, map: change.map ?? null },
+    nonce: change.nonce,
+    ...(change.isByLoad === true && { isByLoad: true }),
+  };
   const spare = zonesOf(now, region.number).find(({ copies, wanted }) => copies[0] === home.id && wanted === undefined);
   if (spare !== undefined)
-    return withZone(now, spare.number, ({ isSpare: _, tooLarge: _tile, ...zone }) => ({ ...zone, ...goal }));
+    return withZone(now, spare.number, ({ isSpare: _, tooLarge: _tile, isByLoad: _by, ...zone }) => ({
+      ...zone,
+      ...goal,
+    }));
   if (usableNodes(now, region, running).length < ZONE_COPIES)
     return `A zone needs ${ZONE_COPIES} running region nodes. \`bluemarble status\` shows which are down.`;
   const copies = copiesFor(now, region, home, running);

@@ -23,6 +23,8 @@ const ROOM_SHARE = 0.25;
 /** While there is any room, at least this many newcomers enter in a second. */
 const ROOM_MIN = 5;
 
+export type TimedWork = WorkTimes & { readonly atMs: number };
+
 export interface OverloadOptions {
   /** The name of the region or zone. */
   readonly name: string;
@@ -36,7 +38,7 @@ export class Overload {
   readonly #o: OverloadOptions;
   readonly #stages = new LoadStages();
   readonly #line = new NewcomerLine();
-  #last: WorkTimes & { readonly atMs: number };
+  #last: TimedWork;
   #load = 0;
   /** It's `undefined` in the stage `normal`. */
   #census: Census | undefined;
@@ -85,14 +87,18 @@ export class Overload {
     return this.#census?.isOneTile === true ? { ...status, isOneTile: true } : status;
   }
 
-  /** The lower of the two times leaves out both other processes and this one's other threads. */
   #measure(nowMs: number): number {
-    const [last, now] = [this.#last, this.#o.workTimes()];
-    const busyMs = Math.min(now.loopMs - last.loopMs, now.processorMs - last.processorMs);
-    this.#last = { ...now, atMs: nowMs };
-    this.#load = Math.min(1, Math.round((100 * busyMs) / (nowMs - last.atMs)) / 100);
+    const last = this.#last;
+    this.#last = { ...this.#o.workTimes(), atMs: nowMs };
+    this.#load = shareOfCore(last, this.#last);
     return this.#load;
   }
+}
+
+/** The lower of the two times leaves out both other processes and this one's other threads. */
+export function shareOfCore(last: TimedWork, now: TimedWork): number {
+  const busyMs = Math.min(now.loopMs - last.loopMs, now.processorMs - last.processorMs);
+  return Math.min(1, Math.round((100 * busyMs) / (now.atMs - last.atMs)) / 100);
 }
 
 /** Returns how many newcomers may enter in the next second. */

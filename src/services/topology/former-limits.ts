@@ -14,9 +14,7 @@ export function formerLimitFaults(topology: Topology): readonly string[] {
     ['shards', shardsOf(topology).length, FIRST_SHARDS_MAX],
     ['invited machines', topology.network?.machines.length ?? 0, FIRST_MACHINES_MAX],
   ] as const;
-  return counts
-    .filter(([, count, max]) => count > max)
-    .map(
-      ([what, , max]) => `Release 0.3.0 allows ${max} ${what}. Finish the upgrade first: see \`bluemarble status\`.`,
-    );
+  const allowed = counts.flatMap(([what, count, max]) => (count > max ? `${max} ${what}` : []));
+  if (topology.zonesByLoad !== undefined) allowed.push('no zones by load');
+  return allowed.map((what) => `Release 0.3.0 allows ${what}. Finish the upgrade first: see \`bluemarble status\`.`);
 }

@@ -58,6 +58,7 @@ const OF_WORLD: Schemas = {
   }),
   network: networkSchema,
   backupId: text(1, 64),
+  zonesByLoad: boolean(),
   store: nodes,
   storeWanted: nodes,
   storeChange: object({ node, awaited: nodes }),
@@ -100,6 +101,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     tooLarge: text(1, 32),
     takes,
     nonce: count,
+    isByLoad: boolean(),
   },
 };
 

@@ -186,6 +186,8 @@ export interface RegionPlan {
   readonly takes?: TakenArea;
   /** Identifies the last `region zone split` that has used this zone, so that its repeats make no second one. */
   readonly nonce?: number;
+  /** Marks a zone that the world has made by itself, and may merge again. */
+  readonly isByLoad?: boolean;
 }
 
 /** The layout of a world: all its nodes, groups and regions. Every node gets the same topology. */
@@ -228,6 +230,8 @@ export interface Topology {
   };
   /** Tells this world's buckets from those of other worlds, which may have its name. It outlasts `backup`. */
   readonly backupId?: string;
+  /** Whether the world splits and merges zones by itself. `region zone auto` sets it. */
+  readonly zonesByLoad?: boolean;
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */
   readonly operatorPort?: number;
   /** Counts the changes of the topology. It's 1 after a world's first start. Leave it out of a topology file. */

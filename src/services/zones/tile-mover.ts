@@ -123,8 +123,7 @@ export class TileMover implements TaskSource {
   }
 
   #leads(log: number): boolean {
-    const standing = this.#o.sets.get(log)?.standing;
-    return standing?.role === 'primary' && standing.isServing;
+    return isServingPrimary(this.#o.sets.get(log));
   }
 
   async #run(plan: RegionPlan): Promise<void> {
@@ -323,6 +322,11 @@ export class TileMover implements TaskSource {
     const text = `${name} keeps rows from another log aside, and tries them again`;
     this.#setting.troubles.report(about, `${text}: ${why}`, text);
   }
+}
+
+export function isServingPrimary(set: MovingLog | undefined): boolean {
+  const standing = set?.standing;
+  return standing?.role === 'primary' && standing.isServing;
 }
 
 const TOO_LARGE = 'too-many-rows';

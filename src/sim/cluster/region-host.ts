@@ -189,6 +189,7 @@ export class RegionHost {
       copiedSpace: (space) => this.#copiedSpace(space),
       standsIn,
       whereabouts: this.#world.virtualSpace,
+      playersPerCore: () => this.#world.playersPerCore,
       gatewayClock: plan.hasOneClock === true ? jumpingClock(life.clock) : undefined,
       answered: (...heard) => void (this.#heard = heard),
       opened: (parts) => this.#opened(parts),

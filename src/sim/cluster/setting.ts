@@ -81,6 +81,8 @@ export interface World extends Omit<ClusterSetting, 'topology' | 'features' | 's
   studio: StudioCode | undefined;
   /** What players do by it. */
   drawDeed: DrawDeed;
+  /** For zones by load, this many players fill a node's core. */
+  playersPerCore?: number;
   /** Processes ship to this bucket, if it's set when they start and the topology asks for a backup. */
   backup?: { readonly bucket: Bucket; readonly limits: NodeProbe['backup'] };
   readonly random: Random;

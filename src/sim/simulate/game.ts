@@ -235,6 +235,7 @@ export class SimulatedGame implements Growth {
 
   readonly split: Growth['split'] = (...words) => this.#growth.split(...words);
   readonly merge: Growth['merge'] = (...words) => this.#growth.merge(...words);
+  readonly zonesByLoad: Growth['zonesByLoad'] = (...words) => this.#growth.zonesByLoad(...words);
   readonly drainShard: Growth['drainShard'] = (...words) => this.#growth.drainShard(...words);
   readonly switchShards: Growth['switchShards'] = () => this.#growth.switchShards();
   readonly addShard: Growth['addShard'] = (...words) => this.#growth.addShard(...words);

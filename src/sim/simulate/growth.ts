@@ -98,6 +98,11 @@ export interface Growth {
   split(region?: Region | Zone | Realm, options?: SplitOptions): Promise<Zone>;
   /** Gives all of a zone back to its region. */
   merge(zone: string): Promise<void>;
+  /**
+   * Lets the world split and merge zones by itself, or stops that with `false`. A simulated node has no processor, so
+   * `playersPerCore` players count as a full core. Add free nodes with `addNode`.
+   */
+  zonesByLoad(options: { readonly playersPerCore: number } | false): Promise<void>;
   /** Adds a shard to the economy, and returns its name. It takes some of the new players. */
   addShard(options?: ShardOptions): Promise<Group>;
   /** Moves a shard's players to the other shards, and gives it no new ones. `cancel` lets it take players again. */
@@ -199,6 +204,15 @@ export class GameGrowth implements Growth {
 
   merge(zone: string): Promise<void> {
     return this.#make(`merges ${zone}`, { kind: 'merge-zone', zone });
+  }
+
+  async zonesByLoad(options: { readonly playersPerCore: number } | false): Promise<void> {
+    this.#mustHaveRegions();
+    const isOn = options !== false;
+    if (isOn && !(Number.isInteger(options?.playersPerCore) && options.playersPerCore > 0))
+      throw this.#error('bad-arguments', 'Say how many players fill a core, as in { playersPerCore: 10 }.');
+    if (isOn) this.#o.judged.cluster.world.playersPerCore = options.playersPerCore;
+    await this.#make(`turns zones by load ${isOn ? 'on' : 'off'}`, { kind: 'zones-by-load', isOn });
   }
 
   async addShard({ name, members, site, acceptMissingSpends = false }: ShardOptions = {}): Promise<Group> {
