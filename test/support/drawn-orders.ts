@@ -3,7 +3,7 @@
 // Each rule's first order makes a seal with the rule's number, and so does its last. The seals say which rules happened,
 // and every owner must end with exactly the sum of those rules.
 import assert from 'node:assert/strict';
-import { type ContextOf, event, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
+import { type ContextOf, event, feature, holdings, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { Random } from '../../src/base/random.ts';
 import { FIRST_ZONE_AT } from '../../src/sim/simulate/division.ts';
@@ -127,6 +127,13 @@ const yard = parts
     if (mill) mills.update(id, { [list]: [...mill[list], number] });
   });
 
+const field = { rows: ['....', '....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+const land = feature('regional', {
+  maps: tilemaps({ east: field, west: field }, { start: 'east', realms: true }),
+}).queries({
+  places: ({ maps }) => [maps.get('east').spawn, maps.get('west').spawn],
+});
+
 export interface PlayOptions {
   readonly seed: number;
   readonly apiLevel: number;
@@ -134,13 +141,26 @@ export interface PlayOptions {
   readonly rounds: number;
   /** The world then has three shards and a zone, and a twin test judges it too. */
   readonly isDivided: boolean;
+  /** The mills then stand in a second realm with a zone, and two of the players travel to and fro. */
+  readonly realms?: 'founded' | 'grown';
 }
 
-async function open({ seed, apiLevel, isDivided }: PlayOptions) {
+async function openGame({ seed, apiLevel, isDivided, realms }: PlayOptions) {
   const options = { apiLevel, stock: [], topology: 'small', newPlayers: { gold: FIRST_COUNT } } as const;
-  const game = await simulate(world({ yard }, options), { seed, twin: isDivided });
-  const players = [await game.player('ann'), await game.player('bob'), await game.player('cid')] as const;
-  const mills = await Promise.all(PLACES.map((place) => players[0].yard.build({ place }).orThrow()));
+  const features = { yard, ...(realms && { land }) } as { yard: typeof yard; land: typeof land };
+  const shape = realms && { zones: 0, ...(realms === 'founded' ? { realms: ['eu', 'asia'] } : { shards: 1 }) };
+  const game = await simulate(world(features, options), { seed, twin: isDivided, ...shape });
+  if (realms === 'grown') await game.addRealm('asia');
+  if (realms) await game.split('asia', { map: 'west' });
+  return game;
+}
+
+async function open(options: PlayOptions) {
+  const [{ seed, apiLevel, realms }, game] = [options, await openGame(options)];
+  const enter = (name: string) => game.player(name, realms && 'asia');
+  const players = [await enter('ann'), await enter('bob'), await enter('cid')] as const;
+  const places = realms ? await players[0].land.places().orThrow() : PLACES;
+  const mills = await Promise.all(places.map((place) => players[0].yard.build({ place }).orThrow()));
   const random = new Random(`orders ${seed}`);
   const pick = <Item>(items: readonly Item[]): Item => items[random.integer(0, items.length - 1)] as Item;
   const played: { readonly rule: Rule; readonly caller: number; readonly answer: unknown }[] = [];
@@ -152,7 +172,7 @@ async function open({ seed, apiLevel, isDivided }: PlayOptions) {
     });
     played.push({ rule, caller: me.session.player, answer: said.kind === 'done' ? said.value : said.kind });
   };
-  return { game, players, mills, random, pick, played, start, apiLevel };
+  return { game, players, mills, random, pick, played, start, apiLevel, places, realms };
 }
 type Play = Awaited<ReturnType<typeof open>>;
 
@@ -172,27 +192,37 @@ function drawRule({ random, pick, players, mills, apiLevel }: Play): Omit<Rule, 
   };
 }
 
-async function playRound(play: Play, round: number): Promise<void> {
-  const { game, players, mills, random, pick } = play;
-  const [calls, faultAt] = [new Array<PromiseLike<unknown>>(), random.integer(0, RULES_PER_ROUND - 1)];
+function faultsOf({ game, pick, realms }: Play): readonly (() => void)[] {
+  if (realms) {
+    const victims = ['leader of realm asia', 'primary of realm asia'] as const;
+    return [() => game.kill(pick(victims)), () => game.kill('leader of economy'), () => game.cut('asia')];
+  }
   const shards =
     game.topology.zones.length > 0 ? (['economy', 'economy-2', 'economy-3'] as const) : (['economy'] as const);
   const logs = ['eu', ...game.topology.zones] as const;
-  const faults = [
+  return [
     () => game.kill(`leader of ${pick(shards)}`),
     () => game.kill(`primary of ${pick(logs)}`),
     () => game.cut(pick(logs)),
   ];
+}
+
+async function playRound(play: Play, round: number): Promise<void> {
+  const { game, players, mills, random, pick, places, realms } = play;
+  const [calls, faultAt] = [new Array<PromiseLike<unknown>>(), random.integer(0, RULES_PER_ROUND - 1)];
+  const faults = faultsOf(play);
   for (let at = 0; at < RULES_PER_ROUND; at++) {
     calls.push(play.start(drawRule(play)));
-    if (at % 6 === 3) calls.push(pick(players).yard.push({ id: pick(mills), place: pick(PLACES) }));
+    if (at % 6 === 3) calls.push(pick(players).yard.push({ id: pick(mills), place: pick(places) }));
+    const traveller = realms && at % 12 === 1 ? players[at === 1 ? 1 : 2].session : undefined;
+    if (traveller) calls.push(traveller.travel(traveller.realm === 'eu' ? 'asia' : 'eu'));
     if (at === faultAt) faults[round % faults.length]?.();
     if (at % 3 === 0) await game.pass(`${random.integer(1, 20)} ms`);
   }
   await game.pass(`${random.integer(1, 1_500)} ms`);
   await game.heal();
   await Promise.all(calls);
-  for (const me of players) me.position.enter(pick(PLACES));
+  for (const me of players) me.position.enter(realms ? undefined : pick(PLACES));
   await game.pass('500 ms');
 }
 

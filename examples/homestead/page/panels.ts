@@ -1,4 +1,4 @@
-// Shows the bag, the clan, the tools and an open box. Live queries keep them current.
+// Shows the bag, the clan, the realms, the tools and an open box. Live queries keep them current.
 import type { FigureOf, Player } from 'bluemarble/client';
 import type world from '../world.ts';
 
@@ -18,6 +18,7 @@ const SENTENCES: Record<string, string> = {
   locked: 'That belongs to somebody else.',
   peace: 'Nobody fights on the square.',
   friend: 'They are in your clan.',
+  'travel-refused': 'The ferry takes nobody who was hurt in the last minute.',
   uncertain: 'The world hasn’t answered yet.',
 };
 
@@ -73,6 +74,7 @@ export class Panels {
     me.isle.me.watch(({ teams }) => (this.#teams = teams));
     this.#showTools(costs);
     showSettler(me);
+    void showRealms(me);
   }
 
   /** Opens one of the boxes on a spot, and the next one at each call. Returns `false` once it has closed the last. */
@@ -190,4 +192,16 @@ function showSettler(me: Me): void {
     input?.form?.reset();
     input?.blur();
   });
+}
+
+/** A world with one realm shows no button. */
+async function showRealms(me: Me): Promise<void> {
+  const found = await me.session.realms();
+  if (found.kind !== 'done') return;
+  const sail = async (realm: string) => {
+    await explain(me.session.travel(realm), `You are in ${realm} now. Your buildings have stayed behind.`);
+    await showRealms(me);
+  };
+  const others = found.value.filter(({ name }) => name !== me.session.realm);
+  part('realms').replaceChildren(...others.map(({ name }) => button(() => sail(name), `Sail to ${name}`)));
 }

@@ -17,6 +17,15 @@ test("each rule's goods move wholly or not at all, and its answer and rows say w
   assert.ok(done.length >= 10 && refused.length >= 10, `${done.length} rules were done, and ${refused.length} refused`);
 });
 
+test('the same holds in a realm whose players travel with orders and costs under way', async () => {
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const realms = seed % 2 === 1 ? 'founded' : 'grown';
+    const { faults, done } = await playOrders({ seed, apiLevel: 4, isDivided: true, rounds: 3, realms });
+    assert.deepEqual(faults, [], `seed ${seed}`);
+    assert.ok(done.length >= 6, `seed ${seed} has only ${done.length} rules that were done`);
+  }
+});
+
 test('at API level 3 the same play moves goods in part, and warns of each rule', async (context) => {
   const { mock } = context.mock.method(process, 'emitWarning', () => {});
   const { faults } = await playOrders({ seed: 1, apiLevel: 3, isDivided: false, rounds: 1 });

@@ -8,6 +8,8 @@ import { AuditTrail } from '../../../src/world/checks/audit-trail.ts';
 import { emptyHaven, havenWorld } from '../../support/haven-world.ts';
 import { linesOf, totalsOf } from '../../support/home-books.ts';
 import { LinkedHomes, type Loose, type WatchedLog } from '../../support/linked-homes.ts';
+import { SERVICES } from '../../../src/world/core/engine-services.ts';
+import { Needs, SlotWatch } from '../../../src/world/homes/slot-watch.ts';
 
 const [ANN, BOB, CID] = [1, 2, 3];
 const PLAYERS = [ANN, BOB, CID];
@@ -217,6 +219,24 @@ test('all logs have their own numbers for bags', () => {
     const { first, size } = spanOfBags(log);
     assert.deepEqual([logOfBag(first), logOfBag(first + size - 1), isBag(bagOf(first, 1))], [log, log, true]);
   }
+});
+
+test("a shard of 0.3.0 takes the number of a high log's bag for an absent player", () => {
+  const log = {
+    shard: 1,
+    nowMs: 0,
+    knowsOfLoss: false,
+    has: () => false,
+    holds: () => false,
+    keeperOf: () => undefined,
+  };
+  const causes = [1, 2].map((revision) => {
+    const here = { [SERVICES]: { revision: () => revision } } as Loose;
+    const [watch, needs] = [new SlotWatch({ ...log, here }), new Needs()];
+    watch.during(needs, ANN, () => watch.touches(spanOfBags(BAG_LOG_MAX).first));
+    return [needs.cause, needs.absent.size].join();
+  });
+  assert.deepEqual(causes, [',1', 'a bag,0']);
 });
 
 /** Makes one call, moves a player, stops or restarts a log, or lets a few events arrive. Returns a build's answer. */
