@@ -11,7 +11,7 @@ import { featuresNow } from './topology/log-rules.ts';
 import { Sanctions, type SanctionsOptions } from './gateway/sanctions.ts';
 import { isLimitedGateway } from './gateway/gateway-rights.ts';
 import { openHomes } from './topology/homes.ts';
-import { regionsServedBy } from './topology/realms.ts';
+import { groupsUsedBy, realmOfNode, regionsServedBy } from './topology/realms.ts';
 import { shardsWithBags } from './topology/keepers.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
@@ -29,12 +29,21 @@ export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsO
 }
 
 export function openSanctions(setting: NodeSetting, options: Omit<SanctionsOptions, 'logs'>): Sanctions {
+  const addedRealm = () => {
+    const realm = realmOfNode(setting.topology, setting.node);
+    return realm?.site === null ? undefined : realm;
+  };
   return new Sanctions({
     ...options,
     spread: (everyMs) => spreadPollMs(everyMs, setting.topology),
     get logs() {
-      const { groups, regions } = setting.topology;
-      return [...groups, ...regions].map(({ number }) => number);
+      const { topology, node } = setting;
+      const realm = addedRealm();
+      const groups = groupsUsedBy(topology, node).filter(({ number, site }) => realm === undefined || number === realm.shard || site === realm.site);
+      return [...groups, ...regionsServedBy(topology, node)].map(({ number }) => number);
+    },
+    get realmHome() {
+      return addedRealm()?.shard ?? undefined;
     },
   });
 }

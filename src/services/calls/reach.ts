@@ -9,6 +9,7 @@ import { homeGroupOf } from '../topology/sites.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { AskingRoute } from './group-calls.ts';
 import { ASK_DEADLINE_MS } from './route.ts';
+import { groupsUsedBy } from '../topology/realms.ts';
 
 /** No feature has such a call. A group refuses it, and that shows that it can be reached. */
 const REACHABLE: Uint8Array = encodeQuery({ player: 0, call: 'reachable', args: new Uint8Array(0) });
@@ -16,7 +17,7 @@ const REACHABLE: Uint8Array = encodeQuery({ player: 0, call: 'reachable', args: 
 const OTHER_SITES_MS = 5_000;
 
 interface ReachSetting {
-  readonly topology: Pick<Topology, 'groups' | 'nodes'>;
+  readonly topology: Pick<Topology, 'groups' | 'nodes' | 'realms'>;
   readonly node: NodeId;
   readonly ports: { readonly clock: Pick<Clock, 'monotonicMs'> };
 }
@@ -35,7 +36,7 @@ export class Reach {
     this.#clock = clock;
     this.#site = home?.site === undefined ? undefined : home.number;
     this.#patientUntilMs = clock.monotonicMs() + OTHER_SITES_MS;
-    const needed = topology.groups.filter(({ number, site }) => site === undefined || number === this.#site);
+    const needed = groupsUsedBy(topology, node).filter(({ number, site }) => site === undefined || number === this.#site);
     this.#unreached = new Set(needed.map(({ number }) => number));
   }
 

@@ -4,7 +4,7 @@
 // between zones and shards. So this waits for the command's events (`event-trail.ts`), and then runs the query again.
 // Invariant: the answer follows the frames of each watch that it doesn't name as behind.
 import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
-import type { PlayerId } from '../../base/id.ts';
+import type { NodeId, PlayerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { type CatchUp, catchUpArgs } from '../../wire/clients/live-queries.ts';
@@ -13,6 +13,7 @@ import { ORDERS } from '../../wire/economy/orders.ts';
 import type { EventProgress } from '../../wire/events/events.ts';
 import { MIRRORS } from '../../wire/events/mirrors.ts';
 import { REQUESTS } from '../../wire/events/requests.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
 import type { AskingRoute, GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import { shardsOf } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -36,6 +37,9 @@ export interface CatchUpsOptions {
   readonly calls: Pick<GroupCalls, 'find'>;
   readonly live: Pick<LiveQueries, 'watchOf' | 'refresh'>;
   topology(): Topology;
+  /** Returns the gateway's realm, if the world has several. */
+  realm?(): Pick<RealmPlan, 'shard'> | undefined;
+  reaches?(node: NodeId): boolean;
   /** Whether no node runs 0.3.0. Such a node can't say how far its events have come. */
   isUpgraded(): boolean;
   regionFor(player: PlayerId, name: string | null): number | undefined;
@@ -57,7 +61,8 @@ export class CatchUps {
   constructor(options: CatchUpsOptions) {
     this.#o = options;
     const isRegion = (log: number): boolean => options.topology().regions.some(({ number }) => number === log);
-    this.#probes = new EventProbes({ ...options, isRegion });
+    const isFar = (log: number): boolean => (options.realm?.()?.shard ?? log) !== log && !isRegion(log);
+    this.#probes = new EventProbes({ ...options, isRegion, isFar });
   }
 
   /** The answer lists the watches that are still behind, or that this link doesn't have. */
@@ -152,12 +157,23 @@ export class CatchUps {
     if (shards.includes(log)) {
       // Another shard may be away for long, and holds up nobody whose rows it doesn't have.
       const homes = calls.map((call) => watcher.homeFor?.(call));
-      return { logs: shards, near: shards.filter((shard, place) => place === 0 || homes.includes(shard)) };
+      const family = { logs: shards, near: shards.filter((shard, place) => place === 0 || homes.includes(shard)) };
+      return this.#o.realm?.() === undefined ? family : this.#withinReach(family, homes, calls);
     }
     const region = topology.regions.find(({ number }) => number === log)?.zoneOf ?? log;
     const zones = topology.regions.filter(({ zoneOf }) => zoneOf === region).map(({ number }) => number);
     const logs = [region, ...zones];
     return { logs, near: logs };
+  }
+
+  /** In a realm, the hub matters only if the home has written to it. Nobody waits for a shard behind a cut. */
+  #withinReach({ logs, near }: LogFamily, homes: readonly unknown[], calls: readonly GroupCall[]): LogFamily {
+    const { topology, reaches = () => true } = this.#o;
+    const cut = shardsOf(topology()).filter(({ number, members }) => !homes.includes(number) && !members.some(reaches));
+    const isReached = (log: number): boolean => cut.every(({ number }) => number !== log);
+    const reached = { logs: logs.filter(isReached), near: near.filter(isReached) };
+    const own = near.filter((log) => homes.includes(log));
+    return calls[0]?.inHomes === undefined || own.length === 0 ? reached : { ...reached, first: own };
   }
 }
 

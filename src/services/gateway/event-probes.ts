@@ -9,6 +9,8 @@ import { ASK_DEADLINE_MS } from '../calls/route.ts';
 
 /** A gateway asks one log at most once in this time, however many players wait. */
 export const PROBE_EVERY_MS = 25;
+/** The gateways of all realms share the hub, so they ask it less often. */
+const FAR_PROBE_EVERY_MS = 500;
 const PROGRESS = { name: 'events.progress', shape: eventProgress };
 /** Stands for a log that has refused the question. */
 export const NO_EVENTS: EventProgress = { sent: [], taken: [], waiting: [] };
@@ -20,6 +22,7 @@ export interface EventProbesOptions {
   readonly clock: Clock;
   readonly route: AskingRoute;
   isRegion(log: number): boolean;
+  isFar?(log: number): boolean;
 }
 
 export class EventProbes {
@@ -34,7 +37,7 @@ export class EventProbes {
   ask(log: number, then: Probed): void {
     const { clock } = this.#o;
     const line = this.#lines.get(log);
-    const nextMs = (line?.askedAtMs ?? -Infinity) + PROBE_EVERY_MS;
+    const nextMs = (line?.askedAtMs ?? -Infinity) + (this.#o.isFar?.(log) === true ? FAR_PROBE_EVERY_MS : PROBE_EVERY_MS);
     if (line === undefined || (line.waiting.length === 0 && nextMs <= clock.monotonicMs())) this.#send(log, [then]);
     else if (line.waiting.push(then) === 1) clock.wakeAt(nextMs, () => this.#send(log, line.waiting));
   }

@@ -10,6 +10,8 @@ export interface LogFamily {
   readonly logs: readonly number[];
   /** These logs may run the player's work, or pass it on. The others only matter if another family has written to them. */
   readonly near: readonly number[];
+  /** The command has begun in one of these. The default is `near`. */
+  readonly first?: readonly number[];
 }
 
 /** Has the answers by log. A log that didn't answer is missing. */
@@ -22,8 +24,8 @@ const HOPS_WITHIN_MAX = 2;
 /** `families` starts with the command's logs, and ends with those of the watch. */
 export function* followEvents(families: readonly LogFamily[]): Trail {
   const known = new Map<number, EventProgress>();
-  for (const [place, { logs, near }] of families.entries()) {
-    let due = place === 0 ? near : receivers(known, logs);
+  for (const [place, { logs, near, first = near }] of families.entries()) {
+    let due = place === 0 ? first : receivers(known, logs);
     for (let hop = 0; hop <= HOPS_WITHIN_MAX && due.length > 0; hop++) {
       yield* untilRun(due, known);
       due = receivers(new Map([...known].filter(([log]) => due.includes(log))), near);

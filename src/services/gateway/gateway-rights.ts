@@ -17,6 +17,7 @@ import { GATHER } from '../../wire/zones/zones.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { findNode } from '../topology/topology.ts';
 import { LOADS_TOPIC, SEATS_TOPIC } from '../../wire/peers/seat-requests.ts';
+import { REALM_NAMES } from '../links/realm-names.ts';
 
 /** The topic under which a gateway passes on a call of staff, with its key. */
 export const OUTSIDE_CALL = 'outside-call';
@@ -31,7 +32,7 @@ const MESSAGES = new Set<PeerMessage['kind']>([
   'room',
   'room-asked',
 ]);
-const TOPICS: ReadonlySet<string> = new Set([OUTSIDE_CALL, SEATS_TOPIC, LOADS_TOPIC]);
+const TOPICS: ReadonlySet<string> = new Set([OUTSIDE_CALL, SEATS_TOPIC, LOADS_TOPIC, REALM_NAMES]);
 const NEWS = new Set<LinkNews['kind']>([
   'bye',
   'bye-heard',

@@ -18,6 +18,7 @@ import { findNames, nameChange, nameOf } from '../../system/names.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { NAME_CHANGED } from '../links/pushes.ts';
 import type { Presences } from '../space/presences.ts';
+import type { KnownName, RealmNames } from '../links/realm-names.ts';
 
 const TELL_MS = 4_000;
 /** Whose gateway has been silent for so long is not there. */
@@ -37,6 +38,8 @@ export interface ProfilesOptions {
   readonly clock: Clock;
   readonly calls: GroupCalls;
   readonly presences: Pick<Presences, 'regions' | 'regionOf'>;
+  /** Has the names while a realm is cut off from their log. */
+  readonly realmNames?: Pick<RealmNames, 'keep' | 'find'> | undefined;
   /** A hidden player looks like one who isn't in the world. */
   isHidden?(player: PlayerId): boolean;
 }
@@ -69,7 +72,7 @@ export class Profiles {
     if (outcome.kind !== 'done') return;
     const { order: place = 0, value } = outcome;
     const name = typeof value === 'object' && value !== null && 'name' in value ? String(value.name) : NAMELESS;
-    this.#keep([named(player, name, place)]);
+    this.#keepNames([{ player, name, place }]);
   }
 
   /** Staff have given a player another name, or none. */
@@ -78,7 +81,7 @@ export class Profiles {
     // A studio may have names of its own, and say something else by it.
     if (push !== NAME_CHANGED || (feature !== undefined && isOwnFeature(feature))) return;
     const { name, order } = change.parse(parsedJson(value, push), push);
-    this.#keep([named(player, name ?? NAMELESS, order)]);
+    this.#keepNames([{ player, name: name ?? NAMELESS, place: order }]);
   }
 
   async #find(players: readonly number[]): Promise<readonly Whereabouts[]> {
@@ -101,12 +104,13 @@ export class Profiles {
     return new Map(await Promise.all(some.map(async (player) => [player, await this.#lookUp(player)] as const)));
   }
 
-  #lookUpAll(players: readonly number[]): Promise<ReadonlyMap<number, string>> {
+  #lookUpAll(players: readonly number[]): Promise<ReadonlyMap<number, string | undefined>> {
     return new Promise((resolve) =>
       this.#o.calls.serve('names.find', findNames, { name: null, players }, (outcome) => {
-        if (outcome.kind !== 'done') return resolve(new Map());
+        if (outcome.kind !== 'done') return resolve(this.#o.realmNames?.find(players) ?? new Map());
         const names = new Map(outcome.value.map(({ player, name }) => [player, name]));
-        this.#keep(players.map((player) => named(player, names.get(player) ?? NAMELESS, outcome.order ?? 0)));
+        const place = outcome.order ?? 0;
+this.#keepNames(players.map((player) => ({ player, name: names.get(player) ?? NAMELESS, place })));
         resolve(names);
       }),
     );
@@ -139,6 +143,11 @@ export class Profiles {
       return { key: regionKey(player), value, place, forMs: PRESENT_MS };
     });
     if (present.length > 0) this.#keep(present);
+  }
+
+  #keepNames(names: readonly KnownName[]): void {
+    this.#keep(names.map(({ player, name, place }) => named(player, name, place)));
+    if (this.#o.calls.isInForce('names.find')) this.#o.realmNames?.keep(names);
   }
 
   /** Whether it is kept changes nothing here. */

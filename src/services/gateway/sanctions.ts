@@ -3,6 +3,7 @@
 // Each log sends what it has learned to all gateways. A gateway also asks once a second what it has missed: the log that decides, and
 // if that doesn't answer, another log by turns. So it learns of a ban as long as it reaches anybody who knows of it.
 // A new gateway may need minutes for a long list. Meanwhile it asks about each player who comes.
+// In an added realm, a gateway asks the realm's own logs first. So it knows after a restart what it knew before a cut.
 // Commands go to their logs all the same: only a log can tell a new one from one that it has done before.
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -40,8 +41,10 @@ export interface SanctionsOptions {
   readonly calls: Pick<GroupCalls, 'find' | 'ask'>;
   /** Stretches the time between two questions in a large world. */
   readonly spread?: (everyMs: number) => number;
-  /** The numbers of all logs. */
+  /** The numbers of the logs to ask by turns. */
   readonly logs: readonly number[];
+  /** The home of the gateway's realm, if that can be cut off from the log that decides. */
+  readonly realmHome?: number | undefined;
 }
 
 type Player = Pick<OpenedSession, 'player' | 'session'>;
@@ -54,6 +57,8 @@ export class Sanctions {
   #upTo = 0;
   /** These players' sanctions may lie in unread pages. It's `undefined` once the gateway has read the whole list. */
   #unchecked: Set<number> | undefined;
+  /** No log has answered since the start. */
+  #isUnread = false;
   #turn = 0;
   #isMissing = false;
   /** Told of the players who are banned or signed out since. */
@@ -75,7 +80,9 @@ export class Sanctions {
     // Worlds whose studio has features of these names do without.
     if (this.#o.calls.find(knownSanctions.name) === undefined) return;
     this.#unchecked = new Set([EVERYBODY]);
+    this.#isUnread = true;
     this.#look();
+    this.#askRealm(this.#o.logs);
   }
 
   /** Notes a player who has logged in or resumed here. */
@@ -127,6 +134,7 @@ export class Sanctions {
   /** The outcome of `account.resume`: a token is good for as long as its session. */
   resumed(outcome: Outcome<LoggedIn>): Outcome<LoggedIn> {
     if (outcome.kind !== 'done') return outcome;
+    if (this.#isUnread && this.#o.realmHome !== undefined) return { kind: 'unavailable', retryAfterMs: MISSED_MS };
     const { player, session } = outcome.value;
     return hasEnded(this.#known, { player, session, nowMs: this.#o.clock.wallMs() })
       ? rejected('token-expired', SIGNED_OUT)
@@ -158,12 +166,24 @@ export class Sanctions {
     });
   }
 
+  /** A cut may have come between the realm's logs, so each may know a ban that the others lack. */
+  #askRealm(logs: readonly number[]): void {
+    if (this.#o.realmHome === undefined) return;
+    for (const log of logs.filter((each) => this.#o.logs.includes(each)))
+      this.#ask(log, () => this.#timers.after(MISSED_MS, () => this.#askRealm([log])));
+  }
+
   get #home(): number | undefined {
+    const decider = this.#decider;
+    return decider && (this.#o.realmHome ?? decider);
+  }
+
+  get #decider(): number | undefined {
     return this.#o.calls.find(`${MODERATION}.mine`)?.group;
   }
 
   #next(home: number): number {
-    const others = this.#o.logs.filter((log) => log !== home);
+    const others = [...this.#o.logs, this.#decider].filter((log) => log !== home);
     this.#turn += 1;
     return others[this.#turn % others.length] ?? home;
   }
@@ -182,6 +202,7 @@ export class Sanctions {
       settle: (outcome) => {
         if (outcome.kind !== 'done') return unanswered();
         const { list } = outcome.value;
+        this.#isUnread = false;
         const before = this.#upTo;
         this.#upTo = Math.max(before, list.at(-1)?.change ?? 0);
         this.#take(list);

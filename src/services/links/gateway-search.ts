@@ -52,8 +52,9 @@ export class GatewaySearch {
     this.#number = Math.max(0, Math.floor(options.clock.wallMs())) * 1_000;
   }
 
-  adopt({ groups }: Pick<Neighbours, 'groups'>): void {
-    this.#groups = groups;
+  /** Only the gateways of a player's own realm let them in. */
+  adopt({ groups, realms }: Pick<Neighbours, 'groups' | 'realms'>): void {
+    this.#groups = realms === undefined ? groups : new Map([...groups].filter(([group]) => realms.own.includes(group)));
   }
 
   /** Returns false, and does nothing, in a world without relays. */

@@ -11,6 +11,8 @@ const KEPT_BYTES_MAX: number = 4 * 1024 * 1024;
 export interface KeptPush {
   readonly topic: number;
   readonly group: number;
+  /** The realm of this group has had the push already. */
+  readonly except?: number | undefined;
   readonly frame: Uint8Array;
   /** Its owner sets this once nobody else may get the push. */
   isTaken: boolean;
@@ -28,9 +30,9 @@ export class KeptPushes {
   #bytes = 0;
   #count = 0;
 
-  keep({ topic, group, frame }: Omit<KeptPush, 'isTaken'>, atMs: number): void {
+  keep({ topic, group, except, frame }: Omit<KeptPush, 'isTaken'>, atMs: number): void {
     // The frame may be a view of a much larger buffer.
-    const push: Kept = { topic, group, frame: new Uint8Array(frame), isTaken: false, atMs, number: this.#count++ };
+    const push: Kept = { topic, group, except, frame: new Uint8Array(frame), isTaken: false, atMs, number: this.#count++ };
     this.#all = this.#all.with(push);
     this.#byTopic.set(topic, (this.#byTopic.get(topic) ?? Queue.of<Kept>()).with(push));
     this.#bytes += frame.length;

@@ -7,16 +7,10 @@ import { storeHolders } from '../topology/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
 import { worldGroupOf } from '../topology/sites.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
+import { type RealmRelays, realmRelaysIn, type RelayGroup } from './realm-relays.ts';
 
 /** Beside its relays, a node compares its clock with this many of the nodes that share its logs. */
 const CLOCK_COMPANIONS_MAX = 4;
-
-/** A placement group, as far as it carries pushes. */
-export interface RelayGroup {
-  readonly number: number;
-  readonly relays: readonly NodeId[];
-  readonly gateways: ReadonlySet<NodeId>;
-}
 
 export interface Neighbours {
   /** By number. Only groups with gateways are listed. */
@@ -30,6 +24,8 @@ export interface Neighbours {
   readonly heldRegions: readonly number[];
   /** The region of each zone. */
   readonly zoneRegions: ReadonlyMap<number, number>;
+  /** It's absent in a world that is one realm. */
+  readonly realms?: RealmRelays | undefined;
 }
 
 export function neighboursIn(topology: Topology, self: NodeId): Neighbours {
@@ -54,10 +50,13 @@ export function neighboursIn(topology: Topology, self: NodeId): Neighbours {
   );
   const lasting = new Set([...relays, ...shared.flat()].filter((node) => node !== self && !lost.includes(node)));
   const held = regions.filter((plan) => holdersOf(plan).includes(self));
+  const realms = realmRelaysIn(topology, self, { groups: relayGroups, ofWorld: relaysOf(world) });
+  const far = realms?.directory.gateways.has(self) ? realms.directory.relays.filter((node) => node !== self) : [];
   return {
+    realms,
     groups: new Map(relayGroups.map((group) => [group.number, group])),
     relays,
-    lasting,
+    lasting: new Set([...lasting, ...far]),
     clocks: [...lasting].slice(0, relays.length + CLOCK_COMPANIONS_MAX),
     heldRegions: held.map(({ number, zoneOf }) => zoneOf ?? number),
     zoneRegions: new Map(regions.flatMap(({ number, zoneOf }) => (zoneOf === undefined ? [] : [[number, zoneOf]]))),

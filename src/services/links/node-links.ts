@@ -23,6 +23,7 @@ import { NodeRequests } from './node-requests.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import type { LiveCode } from '../topology/log-rules.ts';
 import { PublishFence } from './publish-fence.ts';
+import { RealmNames } from './realm-names.ts';
 
 export interface NodeLinksOptions {
   readonly self: NodeId;
@@ -41,7 +42,7 @@ export interface NodeLinksOptions {
 /** The setting of the parts that use a node's links. */
 export interface LinkedSetting extends NodeSetting {
   /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */
-  readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search'> | undefined;
+  readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search' | 'names'> | undefined;
 }
 
 export class NodeLinks {
@@ -54,6 +55,7 @@ export class NodeLinks {
   readonly search: GatewaySearch;
   readonly topologyCopies: TopologyCopies;
   readonly requests: NodeRequests;
+  readonly names: RealmNames;
   readonly #o: NodeLinksOptions;
   readonly #links: OnDemandLinks;
   readonly #sender: BatchedSender;
@@ -72,6 +74,7 @@ export class NodeLinks {
     [this.peers, this.#sender, this.#relay] = [peers, sender, relay];
     const shared = { self, clock, peers, sender, relay };
     this.requests = new NodeRequests({ clock, sender, logger: options.logger });
+    this.names = new RealmNames({ ...shared, requests: this.requests });
     this.pushes = new Pushes(shared);
     this.subscriptions = new Subscriptions({ ...shared, confirmed: () => this.search.askConfirmed() });
     this.search = new GatewaySearch({ ...shared, subscriptions: this.subscriptions });
@@ -100,7 +103,7 @@ export class NodeLinks {
     const neighbours = neighboursIn(known.now, self);
     this.#neighbours = neighbours;
     this.#links.keep(neighbours.lasting);
-    for (const part of [this.#relay, this.pushes, this.search, this.topologyCopies]) part.adopt(neighbours);
+    for (const part of [this.#relay, this.pushes, this.search, this.names, this.topologyCopies]) part.adopt(neighbours);
     if (nodePlan(known.now, self).kind === 'region') this.subscriptions.adopt(neighbours);
   }
 
@@ -123,7 +126,7 @@ export class NodeLinks {
     if (this.#neighbours === undefined && news.kind === 'relay') {
       this.#relay.adopt(neighboursIn(this.#o.known.now, this.#o.self));
     }
-    if (news.kind === 'relay') this.#relay.forward(news);
+    if (news.kind === 'relay' || news.kind === 'relay-first' || news.kind === 'relay-beyond') this.pushes.relay(news);
     else if (news.kind === 'detour') this.#relay.forwardFor(news);
     else if (news.kind === 'subscribe') this.#relay.subscribe(from, news);
     else if (news.kind === 'subscribed') this.subscriptions.heard(from, news.number);

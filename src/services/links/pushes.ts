@@ -3,14 +3,18 @@
 // `BatchedSender` hands it the notices of this node's logs. So a log's leader knows no gateway, and a new leader has
 // nothing to learn. If it reaches no relay of a site, it sends the push to all gateways of that site itself.
 // It always does so in a small world.
+// In a world with realms, a push stays in its realm. One for a player who isn't there goes on to the directory.
 import type { NodeId } from '../../base/id.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
 import type { NewsOf } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
+import { SANCTIONS_PUSH } from '../../wire/staff/sanction-calls.ts';
+import { PLACEMENT_PUSH } from '../../wire/topology/placement.ts';
 import { type BatchedSender, EVEN_IF_SILENT, noticeFrame } from '../calls/batched-sender.ts';
-import type { Neighbours, RelayGroup } from './neighbours.ts';
+import type { Neighbours } from './neighbours.ts';
+import { DIRECTORY, type RelayGroup } from './realm-relays.ts';
 import type { Relay } from './relay.ts';
 
 /** The push for a player whose name staff have changed. Every gateway gets it. */
@@ -25,19 +29,22 @@ const DIRECT_GATEWAYS_MAX = 8;
 /** Relays learn of a new site well within this time. */
 const SETTLING_MS = 30_000;
 
+type Relayed = NewsOf<'relay' | 'relay-first' | 'relay-beyond'>;
+type Known = Pick<Neighbours, 'groups' | 'zoneRegions' | 'realms'>;
+
 export interface PushesOptions {
   readonly self: NodeId;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly peers: Pick<Peers, 'connected' | 'linked' | 'stands'>;
   readonly sender: Pick<BatchedSender, 'send'>;
-  readonly relay: Pick<Relay, 'forward'>;
+  readonly relay: Pick<Relay, 'forward' | 'knows'>;
 }
 
 export class Pushes {
   readonly #o: PushesOptions;
-  #neighbours: Pick<Neighbours, 'groups' | 'zoneRegions'> | undefined;
+  #neighbours: Known | undefined;
   /** By the relay whose link is still being dialled. */
-  readonly #unsent = new Map<NodeId, NewsOf<'relay'>[]>();
+  readonly #unsent = new Map<NodeId, Relayed[]>();
 
   #isDirect = false;
   /** These groups have given gateways to another one. Their relays may not know that yet, and would double each push. */
@@ -52,7 +59,7 @@ export class Pushes {
     return this.#neighbours !== undefined;
   }
 
-  adopt(neighbours: Pick<Neighbours, 'groups' | 'zoneRegions'>): void {
+  adopt(neighbours: Known): void {
     for (const [group, { gateways }] of this.#neighbours?.groups ?? []) {
       const left = gateways.difference(neighbours.groups.get(group)?.gateways ?? new Set());
       const isShared =
@@ -70,7 +77,21 @@ export class Pushes {
     const frame = noticeFrame(region === undefined ? notice : { ...notice, region });
     // Every gateway keeps the names of players that it has shown.
     if (notice.push === NAME_CHANGED) return this.toAll(frame);
-    this.#publish({ player: notice.player, region: notice.player > 0 ? 0 : (region ?? 0), frame });
+    const push = { player: notice.player, region: notice.player > 0 ? 0 : (region ?? 0), frame };
+    const realms = this.#neighbours?.realms;
+    const [group] = realms?.own ?? [];
+    if (realms === undefined || group === undefined) return this.#publish(push);
+    if (push.region > 0) return this.#publish(push, realms.ofRegion(push.region));
+    if (push.player === 0) return this.#publish(push, isForOwnRealm(notice, realms.own) ? realms.own : undefined);
+    this.#send({ kind: 'relay-first', group, ...push });
+    this.#publish(push, realms.own.slice(1));
+  }
+
+  /** Passes a push on as its relay. */
+  relay(push: Relayed): void {
+    const { relay } = this.#o;
+    relay.forward(push.kind === 'relay-beyond' ? { ...push, group: DIRECTORY, except: push.group } : push);
+    if (push.kind === 'relay-first' && !relay.knows(push)) this.#send({ ...push, kind: 'relay-beyond' });
   }
 
   /** Sends a frame to every gateway. The same frame arrives at most once a second. */
@@ -88,16 +109,34 @@ export class Pushes {
     for (const push of unsent) this.#send(push);
   }
 
-  #publish(push: Pick<NewsOf<'relay'>, 'player' | 'region' | 'frame'>): void {
-    for (const group of this.#neighbours?.groups.keys() ?? []) this.#send({ kind: 'relay', group, ...push });
+  #publish(push: Pick<NewsOf<'relay'>, 'player' | 'region' | 'frame'>, groups: Iterable<number> = this.#neighbours?.groups.keys() ?? []): void {
+    for (const group of groups) this.#send({ ...push, kind: 'relay', group });
   }
 
-  #send(push: NewsOf<'relay'>): void {
-    const { peers, relay, self, sender } = this.#o;
+  #send(push: Relayed): void {
+    if (push.kind === 'relay-beyond') return this.#sendBeyond(push);
+    const { self } = this.#o;
     const untilMs = this.#bypassedUntilMs.get(push.group);
     const isDirect = this.#isDirect || (untilMs !== undefined && this.#o.clock.monotonicMs() < untilMs);
     const to = isDirect ? self : relayFor(this.#neighbours?.groups.get(push.group), self, this.#o);
-    if (to === self) return relay.forward(push);
+    this.#sendTo(to, push);
+  }
+
+  /** Without the directory, every realm that this node reaches gets the push. */
+  #sendBeyond(push: Relayed): void {
+    const { self } = this.#o;
+    if (this.#neighbours?.realms === undefined) return;
+    const { groups, realms } = this.#neighbours;
+    const to = relayFor(realms.directory, self, this.#o);
+    if (realms.directory.relays.includes(to)) return this.#sendTo(to, push);
+    const served = realms.beside(push.group);
+    const reached = groups.values().filter((group) => !served.includes(group.number) && relayFor(group, self, this.#o) !== self);
+    this.#publish(push, reached.map(({ number }) => number));
+  }
+
+  #sendTo(to: NodeId, push: Relayed): void {
+    const { peers, self, sender } = this.#o;
+    if (to === self) return this.relay(push);
     sender.send(to, linkFrame(push), EVEN_IF_SILENT);
     if (isLinked(peers, to) || peers.stands?.(to) === true) return;
     // The port has refused to dial, and reports no loss then.
@@ -107,6 +146,11 @@ export class Pushes {
     else noteLimit('waiting-pushes');
     this.#unsent.set(to, unsent);
   }
+}
+
+/** Each realm's own logs report bans, and only its own gateways follow its primaries. */
+function isForOwnRealm({ push, value }: Notice, own: readonly number[]): boolean {
+  return push === SANCTIONS_PUSH || (push === PLACEMENT_PUSH && own.includes(Number(Object(value).group)));
 }
 
 /** Returns the same relay for the same key while that relay is up. So the pushes of one node keep their order. */

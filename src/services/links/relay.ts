@@ -11,8 +11,9 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { NewsOf, Topics } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
 import { type BatchedSender, EVEN_IF_SILENT } from '../calls/batched-sender.ts';
-import { KEPT_MS, KeptPushes } from './kept-pushes.ts';
+import { KEPT_MS, type KeptPush, KeptPushes } from './kept-pushes.ts';
 import type { Neighbours } from './neighbours.ts';
+import { DIRECTORY } from './realm-relays.ts';
 
 /** Every log reports the same ban, so a relay remembers this many reports for all gateways, and drops repeats. */
 const REPORTS_MAX = 64;
@@ -29,7 +30,7 @@ export interface RelayOptions {
 /** A player's number, or the negative number of a region. */
 type Topic = number;
 
-type Push = Omit<NewsOf<'relay'>, 'kind'>;
+type Push = Omit<NewsOf<'relay'>, 'kind'> & Pick<KeptPush, 'except'>;
 
 interface Subscription {
   number: number;
@@ -41,6 +42,7 @@ export class Relay {
   readonly #subscriptions = new Map<NodeId, Subscription>();
   readonly #subscribers = new Map<Topic, Set<NodeId>>();
   #groups: Neighbours['groups'] = new Map();
+  #realms: Neighbours['realms'];
   /** By group. It's worked out when it's needed. */
   readonly #unsubscribed = new Map<number, readonly NodeId[]>();
   readonly #kept = new KeptPushes();
@@ -50,13 +52,14 @@ export class Relay {
     this.#o = options;
   }
 
-  adopt({ groups }: Pick<Neighbours, 'groups'>): void {
-    this.#groups = groups;
+  adopt({ groups, realms }: Pick<Neighbours, 'groups' | 'realms'>): void {
+    this.#groups = realms === undefined ? groups : new Map(groups).set(DIRECTORY, realms.directory);
+    this.#realms = realms;
     this.#unsubscribed.clear();
   }
 
   forward(push: Push): void {
-    const { group, region, frame } = push;
+    const { group, except, region, frame } = push;
     const topic = topicOf(push);
     if (topic === 0 && this.#isRepeat(push)) return;
     const gateways = this.#gatewaysFor(push);
@@ -66,7 +69,12 @@ export class Relay {
     // Without subscriptions, every gateway has got the push.
     if (this.#subscriptions.size === 0) return;
     const isSent = unreached.length < gateways.length;
-    if (region > 0 || (topic > 0 && !isSent)) this.#kept.keep({ topic, group, frame }, this.#o.clock.monotonicMs());
+    if (region > 0 || (topic > 0 && !isSent)) this.#kept.keep({ topic, group, except, frame }, this.#o.clock.monotonicMs());
+  }
+
+  /** Returns whether a gateway of the group has subscribed to the player. */
+  knows({ group, player }: Push): boolean {
+    return this.#subscribersIn(group, player).length > 0;
   }
 
   /** Passes a push on to those gateways that another relay can't reach. It takes no further detour. */
@@ -137,7 +145,12 @@ export class Relay {
   #gatewaysFor(push: Push): readonly NodeId[] {
     const [{ group }, topic] = [push, topicOf(push)];
     if (topic === 0) return [...this.#gatewaysOf(group)];
-    return [...this.#subscribersIn(group, topic), ...this.#unsubscribedIn(group)];
+    const gateways = [...this.#subscribersIn(group, topic), ...this.#unsubscribedIn(group)];
+    return push.except === undefined ? gateways : gateways.filter((gateway) => !this.#isExcepted(gateway, push));
+  }
+
+  #isExcepted(gateway: NodeId, { except }: Pick<Push, 'except'>): boolean {
+    return except !== undefined && this.#realms?.beside(except).some((group) => this.#gatewaysOf(group).has(gateway)) === true;
   }
 
   #detour(push: Push, unreached: readonly NodeId[]): void {
@@ -163,7 +176,7 @@ export class Relay {
 
   #sendKept(gateway: NodeId, topics: ReadonlySet<Topic>): void {
     for (const push of this.#kept.of(topics, this.#o.clock.monotonicMs())) {
-      if (!this.#gatewaysOf(push.group).has(gateway)) continue;
+      if (!this.#gatewaysOf(push.group).has(gateway) || this.#isExcepted(gateway, push)) continue;
       this.#o.sender.send(gateway, push.frame, EVEN_IF_SILENT);
       // The player may log in at yet another gateway.
       push.isTaken = push.topic > 0;

@@ -41,6 +41,8 @@ export class Subscriptions {
   readonly #changed = { players: new Set<PlayerId>(), regions: new Set<number>() };
   /** The last change that each relay has confirmed. It's empty while pushes go to all gateways. */
   readonly #confirmed = new Map<NodeId, number>();
+  /** The relays of the directory in another site. No search asks them, so none waits for them. */
+  #far: readonly NodeId[] = [];
   #held: readonly number[] = [];
   #number = 0;
   #isSendDue = false;
@@ -64,12 +66,14 @@ export class Subscriptions {
   isConfirmed(number: number): boolean {
     const { peers } = this.#o;
     return [...this.#confirmed].every(
-      ([relay, known]) => known >= number || (known === UNCONFIRMED && !peers.connected(relay)),
+      ([relay, known]) => known >= number || this.#far.includes(relay) || (known === UNCONFIRMED && !peers.connected(relay)),
     );
   }
 
   /** A region's copies hear its pushes too, for the dashboard. */
-  adopt({ relays, heldRegions }: Pick<Neighbours, 'relays' | 'heldRegions'>): void {
+  adopt({ relays: own, heldRegions, realms }: Pick<Neighbours, 'relays' | 'heldRegions' | 'realms'>): void {
+    this.#far = realms?.directory.relays.filter((relay) => !own.includes(relay)) ?? [];
+    const relays = [...own, ...this.#far];
     for (const relay of this.#confirmed.keys()) if (!relays.includes(relay)) this.#confirmed.delete(relay);
     const added = relays.filter((relay) => !this.#confirmed.has(relay));
     for (const relay of added) this.#confirmed.set(relay, UNCONFIRMED);

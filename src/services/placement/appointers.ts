@@ -2,7 +2,7 @@
 //
 // `appointments.ts` has one. A node sends heartbeats to the groups whose regions it holds, and asks those each second.
 // It learns of other regions from pushes. Rare questions make up for a lost push, so an idle gateway costs the same in
-// a world of any size.
+// a world of any size. It follows no site of another realm, whose copies name their primary when it asks them.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -20,6 +20,7 @@ import type { GroupPlan, Topology } from '../topology/topology.ts';
 import { Appointer, type AppointerOptions } from './appointer.ts';
 import type { PlacementCalls } from './calls-to.ts';
 import { reminderOf } from '../../world/placement/recall.ts';
+import { groupsUsedBy } from '../topology/realms.ts';
 
 /** So often a node asks its nearest group and one of the others. In a large world, it asks less often. */
 const RARE_MS = 5_000;
@@ -271,7 +272,10 @@ export class Appointers {
     this.#listed = new Set(topology.regions.map(({ number }) => number));
     this.#home = homeGroupOf(topology, self)?.number ?? this.#world;
     const held = { regions: topology.regions.filter((region) => holdersOf(region).includes(self)) };
-    for (const plan of placementGroups(topology)) {
+    const followed = placementGroups({ groups: groupsUsedBy(topology, self) });
+    // A site may have become a realm.
+    for (const plan of placementGroups(topology)) if (!followed.includes(plan)) this.#all.delete(plan.number);
+    for (const plan of followed) {
       const appointer = this.#all.get(plan.number) ?? this.#openFor(plan, groups.callsTo(plan.number));
       appointer.isWatched = watchedBy(held, plan).includes(self);
     }

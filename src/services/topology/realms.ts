@@ -61,6 +61,13 @@ export function regionsServedBy(topology: Regions & Nodes, node: NodeId): readon
   return regionsOfRealm(topology, realmOfNode(topology, node));
 }
 
+/** Returns the groups without the homes and sites of other realms. */
+export function groupsUsedBy(topology: Nodes & Pick<Topology, 'groups'>, node: NodeId): Topology['groups'] {
+  const own = realmOfNode(topology, node);
+  const foreign = new Set<unknown>(topology.realms?.flatMap((realm) => (realm === own ? [] : [realm.site, realm.shard])));
+  return topology.groups.filter(({ number, site }) => !foreign.has(number) && !foreign.has(site));
+}
+
 /** Returns the nodes of a realm. Without `realm`, it returns the first realm's. */
 export function nodesOfRealm({ realms, nodes }: Nodes, realm?: RealmPlan): readonly NodePlan[] {
   if (realms === undefined) return nodes;

@@ -58,6 +58,10 @@ const BODIES = {
   /** Belongs to `services/links/node-requests.ts`. */
   request: object({ number: count, topic: text(1, 32), body: octets(REQUEST_BYTES_MAX) }),
   reply: object({ number: count, at: count, isLast: boolean(), bytes: octets(REQUEST_BYTES_MAX) }),
+  /** As `relay`, for a player. If no gateway of the group has them, the relay sends `relay-beyond`. */
+  'relay-first': object(relayed),
+  /** Asks the directory to pass a frame on to its player's gateways, outside the realm of the group. */
+  'relay-beyond': object(relayed),
 } as const;
 
 type Kind = keyof typeof BODIES;

@@ -4,7 +4,8 @@ import { css } from '../art/palette.ts';
 import type { Game } from '../play/game.ts';
 import { element, fill, part, partOf } from './elements.ts';
 
-const CHANNEL = 'world';
+/** Each realm has its own region, so this is the realm's chat. */
+const CHANNEL = 'region';
 const LINES_MAX = 30;
 const BUBBLE_MS = 6_000;
 

@@ -75,6 +75,10 @@ export class Game {
 
   async #askName(player: number): Promise<void> {
     this.names.value.set(player, '…');
+    // The gateway knows most names, also while its realm is cut off.
+    const known = await this.me.position.of({ players: [player] });
+    const name = known.kind === 'done' && known.value[0]?.name;
+    if (name) return this.names.set(this.names.value.set(player, name));
     const answer = await this.me.names.of({ player });
     if (answer.kind === 'done' || answer.kind === 'rejected') {
       this.names.set(this.names.value.set(player, (answer.kind === 'done' && answer.value.name) || `Hero ${player}`));
