@@ -120,7 +120,7 @@ function worldFrom(
   if (maps?.atlas.hasRealms === true) all.push(travelFeature as Feature);
   if (whole.isAmongBags) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);
-  const added = [...visitFeatures(plans, maps !== undefined), ...(maps === undefined ? [] : [plotsOf(maps, whole)])];
+  const added = [...visitFeatures(plans, maps), ...(maps === undefined ? [] : [plotsOf(maps, whole)])];
   const goods = regionGoodsFeatures(
     Object.entries(features).map(([name, feature]) => describedIn(name, feature, whole)),
     catalogue,
@@ -187,10 +187,10 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   return loggedFeature(describedIn(name, feature, o)) as Feature;
 }
 
-function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld): Assembled {
+function describedIn(name: string, { parts, '~plan': plan }: SomeFeature, o: WholeWorld): Assembled {
   const takersOf = (event: string): readonly Taker[] =>
     Object.entries(o.features).flatMap(([taker, { guarantee, '~plan': its }]) => {
-      const handler = its.taken.find((each) => each.event === event && each.from?.parts === plan.parts);
+      const handler = its.taken.find((each) => each.event === event && each.from?.parts === parts);
       return handler ? [{ name: taker, guarantee, isOnMaps: o.maps !== undefined, owner: handler.owner }] : [];
     });
   const placed = o.maps !== undefined && plan.guarantee === 'regional' ? { ...plan, maps: o.maps } : plan;

@@ -13,6 +13,10 @@ import { isLimitedGateway } from './gateway/gateway-rights.ts';
 import { openHomes } from './topology/homes.ts';
 import { groupsUsedBy, realmOfNode, regionsServedBy } from './topology/realms.ts';
 import { shardsWithBags } from './topology/keepers.ts';
+import type { Clock } from '../runtime/ports.ts';
+import type { GroupCalls } from './calls/group-calls.ts';
+import { Visits } from './gateway/visits.ts';
+import { callsTo } from './placement/calls-to.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
   let { topology } = setting;
@@ -39,13 +43,27 @@ export function openSanctions(setting: NodeSetting, options: Omit<SanctionsOptio
     get logs() {
       const { topology, node } = setting;
       const realm = addedRealm();
-      const groups = groupsUsedBy(topology, node).filter(({ number, site }) => realm === undefined || number === realm.shard || site === realm.site);
+      const groups = groupsUsedBy(topology, node).filter(
+        ({ number, site }) => realm === undefined || number === realm.shard || site === realm.site,
+      );
       return [...groups, ...regionsServedBy(topology, node)].map(({ number }) => number);
     },
     get realmHome() {
       return addedRealm()?.shard ?? undefined;
     },
   });
+}
+
+/** A realm with a home of its own hears of its players there. */
+export function openVisits(
+  setting: NodeSetting,
+  { clock, calls }: { readonly clock: Clock; readonly calls: GroupCalls },
+): Visits {
+  const home = () => {
+    const shard = realmOfNode(setting.topology, setting.node)?.shard ?? undefined;
+    return shard === undefined ? calls : callsTo(calls, shard);
+  };
+  return new Visits({ clock, node: setting.node, calls, home });
 }
 
 export function openOutsideCalls(

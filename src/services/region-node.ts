@@ -3,7 +3,7 @@
 // `node.ts` starts it. It keeps the copies on disk and nothing of its players. Players whose region node is gone
 // resume at another one with their token, and repeat calls without an answer under the same command ids.
 import { authoredWith } from '../base/api-level.ts';
-import type { PlayerId } from '../base/id.ts';
+import type { NodeId, PlayerId } from '../base/id.ts';
 import type { Cache } from '../runtime/ports.ts';
 import { PLACEMENT_PUSH } from '../wire/topology/placement.ts';
 import { STORE } from '../wire/calls/levels.ts';
@@ -28,9 +28,8 @@ import { Identities } from './gateway/identities.ts';
 import { CatchUps } from './gateway/catch-ups.ts';
 import { LiveQueries } from './gateway/live-queries.ts';
 import { Profiles } from './gateway/profiles.ts';
-import { openOutsideCalls, openRegionCalls, openSanctions } from './log-lists.ts';
+import { openOutsideCalls, openRegionCalls, openSanctions, openVisits } from './log-lists.ts';
 import { openSurvey } from './gateway/survey.ts';
-import { Visits } from './gateway/visits.ts';
 import { type AskingRoute, GroupCalls } from './calls/group-calls.ts';
 import { hearRefusal } from './changes/cluster-join.ts';
 import { failedFeatures } from './core/failed-features.ts';
@@ -65,7 +64,7 @@ import { logInSecrets } from './topology/salts.ts';
 import { IssuedKeys } from './outside/issued-keys.ts';
 import { isWorldRevised } from './core/releases.ts';
 import type { LinkedSetting } from './links/node-links.ts';
-import { gatewaysBeside, regionsServedBy } from './topology/realms.ts';
+import { gatewaysBeside, realmOfNode, regionsServedBy } from './topology/realms.ts';
 import { Residence } from './gateway/residence.ts';
 import { Travels } from './gateway/travels.ts';
 import { placesPlayers, RealmDoor, type RealmDoorOptions } from './gateway/realm-door.ts';
@@ -320,7 +319,8 @@ function openGateway(
   const home = (regions.find(({ copies }) => copies[0] === self) ?? regions[0])?.name ?? '';
   const shards = knownShards(setting, asked);
   const cache = ports.cache ?? new MemoryCache(clock);
-  const profiles = new Profiles({ cache, clock, calls, presences, isHidden: (player) => o.spaces.isHidden(player) });
+  const isHidden = (player: PlayerId): boolean => o.spaces.isHidden(player);
+  const profiles = new Profiles({ cache, clock, calls, presences, isHidden, realmNames: setting.links?.names });
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
@@ -328,7 +328,7 @@ function openGateway(
   const regional = openRegionCalls(setting, { calls, self, home, zones, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: ports.parcelOf, isLand });
-  const visits = new Visits({ clock, node: self, calls });
+  const visits = openVisits(setting, { clock, calls });
   const watching = openLiveQueries(setting, { calls, regional, presences, survey }, { zones, route: asked });
   const sanctions = openSanctions(setting, { clock, calls });
   const keys = { guard: accounts.guard, issued: new IssuedKeys(setting, asked) };
@@ -400,7 +400,12 @@ function openLiveQueries(
   const live = new LiveQueries({ clock, calls, canTravel, regionFor, zoneFor, zones, isBetweenRegions, survey });
   // Copies of the store report no change when a node returns with other code.
   releases?.watch(() => live.codeChanged());
-  const world = { topology: () => setting.topology, isUpgraded: () => isWorldRevised(setting, 'api-level-4') };
+  const world = {
+    topology: () => setting.topology,
+    isUpgraded: () => isWorldRevised(setting, 'api-level-4'),
+    realm: () => realmOfNode(setting.topology, setting.node),
+    reaches: (node: NodeId) => setting.ports.peers.connected(node),
+  };
   return { live, catchUps: new CatchUps({ clock, route, calls, live, regionFor, ...world }) };
 }
 

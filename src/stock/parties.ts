@@ -3,6 +3,7 @@
 // A world file calls `parties()`, and lists the result in `stock`. Guarantee: linearizable, because parties cross regions.
 // 1. A player has one party and one ticket at most.
 // 2. A ticket is matched once, whichever server dies, and is never split.
+// 3. With `realms: true`, parties and queues belong to a realm, and need no hub.
 // Kept code runs today's version of these rules. So a correction must check the API level or the log's revision.
 import type { OfferedBy, Offers } from '../authoring/builder/feature.ts';
 import { call, t } from '../authoring/index.ts';
@@ -15,10 +16,30 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Call, FeatureOffer } from '../wire/calls/offer.ts';
 import type { DrawDeed } from '../world/test-players/deed.ts';
 import { partyDeeds } from './party-deeds.ts';
-import { isOpen, memberCommands, noteAbsence, noteReturn, RECEIVED_MAX, SENT_MAX } from './party-members.ts';
+import {
+  type Invitations,
+  isOpen,
+  memberCommands,
+  noteAbsence,
+  noteReturn,
+  noteTravel,
+  RECEIVED_MAX,
+  SENT_MAX,
+} from './party-members.ts';
 import { type PartyOptions, type PartySizes, readPartyOptions } from './party-options.ts';
 import { checkTicket, queueCommands } from './party-queue.ts';
-import { leaderOf, partyDefinition, partyOf, playerList, queueName, removeMember } from './party-tables.ts';
+import {
+  partyDefinition,
+  partyOf,
+  type PartyState,
+  playerList,
+  queueName,
+  realmPartyDefinition,
+  removeMember,
+} from './party-tables.ts';
+import { removed } from '../authoring/core/table.ts';
+import { reach } from '../world/findings/rule-reach.ts';
+import { OTHER_REALM } from '../world/findings/realm-bounds.ts';
 
 /** The methods that `mirror(party)` gives a regional rule. */
 export interface PartyMirror {
@@ -49,6 +70,8 @@ export interface Parties<Queue extends string = string>
   readonly nextAction: DrawDeed;
 }
 
+const PER_REALM = { perRealm: true };
+
 const mine = {
   leader: t.player,
   members: playerList,
@@ -67,6 +90,9 @@ export function parties<Queue extends string = never>(options: PartyOptions<Queu
     parts,
     name: 'parties',
     '~plan': plan,
+    // A world that is still one realm may take the option back.
+    '~planFor': ({ hasRealms }) =>
+      hasRealms ? realmPartyFeature(sizes)['~plan'] : { ...plan, parts: { ...plan.parts, invites: removed } },
     '~stock': (own) => {
       if (sizes.queues.size > 0 && !own.some(takesMatches)) throw new InvalidInputError(NO_HANDLER);
     },
@@ -87,23 +113,48 @@ function partyFeature(sizes: PartySizes) {
     .commands({ ...memberCommands(sizes), ...queueCommands(sizes) })
     .queries({
       // It doesn't read the time, so gateways ask again only after a change. A timer deletes expired invitations.
-      mine: call({ returns: mine }, (state) => {
-        const { invitations, tickets, player } = state;
-        const leader = leaderOf(state, player);
-        return {
-          leader,
-          members: partyOf(state, player),
-          invitations: invitations.by('player', player).filter((each) => isOpen(state, each)),
-          invited: invitations.by('from', leader).filter((each) => isOpen(state, each)),
-          ticket: tickets.get(leader) ?? null,
-        };
-      }),
+      mine: call({ returns: mine }, (state) => viewOf(state, state.invitations)),
     })
     .joined(noteReturn)
     .left(noteAbsence)
     .at('absent.leavesAt', (state, { player }) => removeMember(state, player))
     .at('invitations.expiresAt', ({ invitations }, { id }) => void invitations.delete(id))
     .at('tickets.checkAt', (state, ticket) => checkTicket(state, ticket, sizes));
+}
+
+/** The rules without `perRealm` read by key. So they stay right while a member's rows are moving to another realm. */
+function realmPartyFeature(sizes: PartySizes): SomeFeature {
+  const { leave, kick, ...inviting } = memberCommands(sizes, [OTHER_REALM]);
+  const { queue, cancel } = queueCommands(sizes);
+  return realmPartyDefinition(sizes)
+    .commands({ ...inviting, queue }, PER_REALM)
+    .commands({ leave, kick, cancel })
+    .queries({ mine: call({ returns: mine }, (state) => viewOf(state, state.invites)) }, PER_REALM)
+    .joined(noteReturn)
+    .left(noteAbsence)
+    .travelled(noteTravel)
+    .at('absent.leavesAt', (state, { player }) => removeMember(state, player))
+    .at('invites.expiresAt', ({ invites }, { from, player }) => void invites.delete({ from, player }))
+    .at('tickets.checkAt', (state, ticket) => checkTicket(state, ticket, sizes), PER_REALM);
+}
+
+type Viewed = Parameters<typeof partyOf>[0] & {
+  readonly player: number;
+  readonly tickets: Pick<PartyState['tickets'], 'get'>;
+};
+
+function viewOf(state: Viewed, invitations: Invitations) {
+  const { tickets, player } = state;
+  // A traveller leaves their party a moment after their realm.
+  const members = partyOf(state, player).filter((member) => reach.realm?.residents.has(member) !== false);
+  const [leader = player] = members;
+  return {
+    leader,
+    members,
+    invitations: invitations.by('player', player).filter((each) => isOpen(state, each)),
+    invited: invitations.by('from', leader).filter((each) => isOpen(state, each)),
+    ticket: tickets.get(leader) ?? null,
+  };
 }
 
 function partyMirror(made: SomeFeature): MirrorSource<PartyMirror> {

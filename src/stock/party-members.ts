@@ -13,19 +13,29 @@ export const RECEIVED_MAX = 8;
 export const SENT_MAX: number = PARTY_MEMBERS_MAX;
 /** A reload keeps the party. A player who never returns doesn't hold a place in it for ever. */
 const ABSENT_MS_MAX = 600_000;
+const UNINVITED = ['self', 'not-leader', 'party-full', 'in-party', 'already-invited', 'too-many-invitations'] as const;
 
-type Invitation = ReturnType<PartyContext['invitations']['insert']>;
+export interface Invitation {
+  /** Only the table `invitations` has it. */
+  readonly id?: number;
+  readonly from: number;
+  readonly player: number;
+  readonly expiresAt: number;
+  readonly isDeclined: boolean;
+}
+
+export interface Invitations {
+  by(column: 'from' | 'player', player: number): readonly Invitation[];
+}
 
 // oxlint-disable-next-line typescript/explicit-module-boundary-types -- clients take their types from the inferred one
-export function memberCommands({ max }: PartySizes) {
+export function memberCommands({ max }: PartySizes, ofRealms: readonly 'other-realm'[] = []) {
   return {
     invite: call(
-      {
-        takes: { player: t.player },
-        refuses: ['self', 'not-leader', 'party-full', 'in-party', 'already-invited', 'too-many-invitations'],
-      },
+      { takes: { player: t.player }, refuses: [...UNINVITED, ...ofRealms] },
       (state: PartyContext, { player }) => {
-        const { members, invitations, now, player: from } = state;
+        const { members, now, player: from } = state;
+        const invitations = invitationsIn(state);
         if (player === from) return reject('self');
         if (leaderOf(state, from) !== from) return reject('not-leader');
         if (partyOf(state, from).length >= max) return reject('party-full');
@@ -38,22 +48,26 @@ export function memberCommands({ max }: PartySizes) {
       },
     ),
     accept: call(
-      { takes: { from: t.player }, refuses: ['no-invitation', 'in-party', 'party-full'] },
+      { takes: { from: t.player }, refuses: ['no-invitation', 'in-party', 'party-full', ...ofRealms] },
       (state: PartyContext, { from }) => {
         const invitation = invitationFrom(state, from);
         if (invitation === undefined) return reject('no-invitation');
         if (state.members.get(state.player)) return reject('in-party');
         const party = partyOf(state, from);
         if (party.length >= max) return reject('party-full');
-        state.invitations.delete(invitation.id);
+        if ('invites' in state) state.invites.delete({ from, player: state.player });
+        else state.invitations.delete(invitation.id ?? 0);
         formParty(state, [...party, state.player]);
       },
     ),
-    decline: call({ takes: { from: t.player }, refuses: ['no-invitation'] }, (state: PartyContext, { from }) => {
-      const invitation = invitationFrom(state, from);
-      if (invitation === undefined) return reject('no-invitation');
-      state.invitations.update(invitation.id, { isDeclined: true });
-    }),
+    decline: call(
+      { takes: { from: t.player }, refuses: ['no-invitation', ...ofRealms] },
+      (state: PartyContext, { from }) => {
+        const invitation = invitationFrom(state, from);
+        if (invitation === undefined) return reject('no-invitation');
+        decline(state, invitation);
+      },
+    ),
     leave: call({ refuses: ['not-in-party'] }, (state: PartyContext) =>
       state.members.get(state.player) ? removeMember(state, state.player) : reject('not-in-party'),
     ),
@@ -75,9 +89,9 @@ export function isOpen(state: Parameters<typeof leaderOf>[0], { from, isDeclined
 
 /** Runs when a player leaves the world. Nobody is then matched with them, or accepts their invitations. */
 export function noteAbsence(state: PartyContext): void {
-  const { members, absent, invitations, tickets, player, now } = state;
+  const { members, absent, tickets, player, now } = state;
   tickets.delete(leaderOf(state, player));
-  for (const { id } of invitations.by('from', player)) invitations.update(id, { isDeclined: true });
+  declineSent(state);
   if (!members.get(player)) return;
   if (!isActive(state, player)) return removeMember(state, player);
   absent.put({ player, leavesAt: now + ABSENT_MS_MAX });
@@ -89,7 +103,28 @@ export function noteReturn(state: PartyContext): void {
   if (state.absent.delete(state.player)) reviewLeader(state, state.player);
 }
 
+/** Runs after a player has changed realms. */
+export function noteTravel(state: PartyContext): void {
+  declineSent(state);
+  removeMember(state, state.player);
+}
+
+function invitationsIn(state: PartyContext): Invitations & { insert(row: Omit<Invitation, 'id'>): unknown } {
+  return 'invites' in state ? state.invites : state.invitations;
+}
+
+function declineSent(state: PartyContext): void {
+  for (const invitation of invitationsIn(state).by('from', state.player)) decline(state, invitation);
+}
+
+function decline(state: PartyContext, { id = 0, from, player }: Invitation): void {
+  if ('invites' in state) state.invites.update({ from, player }, { isDeclined: true });
+  else state.invitations.update(id, { isDeclined: true });
+}
+
 function invitationFrom(state: PartyContext, from: number): Invitation | undefined {
-  const found = state.invitations.by('from', from).find(({ player }) => player === state.player);
+  const found = invitationsIn(state)
+    .by('from', from)
+    .find(({ player }) => player === state.player);
   return found !== undefined && found.expiresAt > state.now && isOpen(state, found) ? found : undefined;
 }

@@ -4,6 +4,7 @@
 import { call, reject } from '../authoring/index.ts';
 import type { PartySizes } from './party-options.ts';
 import { formParty, leaderOf, type PartyContext, partyOf, type PartyState, queueColumn } from './party-tables.ts';
+import { reach } from '../world/findings/rule-reach.ts';
 
 /** A new ticket is matched at once. This check finds matches after a publish, or after a full outbox. */
 const CHECK_EVERY_MS = 30_000;
@@ -48,24 +49,39 @@ export function checkTicket(state: PartyState, ticket: Ticket, { queues }: Party
   match(state, ticket.queue, size);
 }
 
-function match(state: PartyState, queue: string, size: number): void {
-  const chosen = oldestThatFill(candidates(state, queue, size), size);
+function match(state: PartyState, queue: string, size: number, skipped: readonly number[] = []): void {
+  const chosen = oldestThatFill(candidates(state, queue, size, skipped), size);
+  const far = chosen.filter((ticket) => isOutOfReach(state, ticket)).map((ticket) => ticket.leader);
+  if (far.length > 0) return match(state, queue, size, [...skipped, ...far]);
   const players = chosen.flatMap(({ leader }) => partyOf(state, leader));
   const [leader] = players;
   if (leader === undefined) return;
   if (state.trySend('matched', { queue, players }, { player: leader })) formParty(state, players);
 }
 
+/** A member may be travelling, or their rows may lie behind a cut. Such a ticket must not hold up the realm's queue. */
+function isOutOfReach(state: PartyState, { leader }: Ticket): boolean {
+  const residents = reach.realm?.residents;
+  if (residents === undefined) return false;
+  const isFar = (player: number): boolean => !residents.has(player) || residents.isStranded?.(player) === true;
+  return isFar(leader) || partyOf(state, leader).some(isFar);
+}
+
 /**
  * Returns the oldest tickets of each size, as many as a match could use. The oldest tickets of the whole queue wouldn't
  * do: pairs that wait for a third player would hide every lone player behind them.
  */
-function candidates({ tickets }: PartyState, queue: string, places: number): readonly Ticket[] {
+function candidates(
+  { tickets }: PartyState,
+  queue: string,
+  places: number,
+  skipped: readonly number[],
+): readonly Ticket[] {
   const found: Ticket[] = [];
   for (let size = 1; size <= places; size++) {
-    found.push(...tickets.range('line', { where: { queue, size }, max: Math.floor(places / size) }));
+    found.push(...tickets.range('line', { where: { queue, size }, max: Math.floor(places / size) + skipped.length }));
   }
-  return found.sort((one, other) => one.number - other.number);
+  return found.filter(({ leader }) => !skipped.includes(leader)).sort((one, other) => one.number - other.number);
 }
 
 /** Takes each ticket, oldest first, if younger ones can fill the remaining places. Returns none if no group fills. */

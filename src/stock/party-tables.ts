@@ -3,9 +3,11 @@
 // `party-members.ts` and `party-queue.ts` write their rules with them. No table depends on the options, so a publish
 // that changes those converts nothing.
 import { type ContextOf, event, feature, t, table } from '../authoring/index.ts';
-import type { Column } from '../wire/columns.ts';
+import { type Column, column } from '../wire/columns.ts';
+import { integer } from '../wire/schema.ts';
 import { PARTY_MEMBERS_MAX, type PartySizes, QUEUE_NAME_MAX } from './party-options.ts';
 import { isRevised } from '../world/core/revision.ts';
+import { removed } from '../authoring/core/table.ts';
 
 export const playerList = t.list(t.player, PARTY_MEMBERS_MAX);
 export const queueName = t.text(1, QUEUE_NAME_MAX);
@@ -35,23 +37,50 @@ export function partyDefinition(sizes: PartySizes) {
       isDeclined: t.flag,
     }).checkedBy(onlyDeleted),
     /** A ticket stands for its leader's whole party, which has `size` members. */
-    tickets: table({
+    tickets: ticketTable(t.serial),
+    matched: event({ queue: queueColumn(sizes), players: playerList }),
+  });
+}
+
+function ticketTable(number: typeof t.serial) {
+  return table({
       leader: t.player.key,
-      number: t.serial,
+      number,
       queue: queueName,
       size: t.int,
       since: t.int,
       checkAt: t.time,
     })
       .index({ line: ['queue', 'size', 'number'] })
-      .checkedBy(onlyDeleted),
-    matched: event({ queue: queueColumn(sizes), players: playerList }),
+      .checkedBy(onlyDeleted);
+}
+
+/** Each realm counts its own tickets, so no number is unique. */
+const realmSerial: typeof t.serial = column(integer(1, Number.MAX_SAFE_INTEGER), { traits: ['auto', 'index'] });
+
+/** In a world with `realms: true`, each row lives with a player. A key can't change, so invitations get a new table. */
+// oxlint-disable-next-line typescript/explicit-module-boundary-types -- rules take their types from the inferred one
+export function realmPartyDefinition(sizes: PartySizes) {
+  const { members, absent, matched } = partyDefinition(sizes).parts;
+  return feature('linearizable', {
+    members: members.ownedBy('player'),
+    absent: absent.ownedBy('player'),
+    invitations: removed,
+    invites: table({ from: t.player.key, player: t.player.key.index, expiresAt: t.time, isDeclined: t.flag })
+      .checkedBy(onlyDeleted)
+      .ownedBy('from'),
+    tickets: ticketTable(realmSerial).ownedBy('leader'),
+    matched,
   });
 }
 
-export type PartyContext = ContextOf<ReturnType<typeof partyDefinition>>;
+type WorldContext = ContextOf<ReturnType<typeof partyDefinition>>;
+type RealmContext = ContextOf<ReturnType<typeof realmPartyDefinition>>;
 /** Timers have no calling player. */
-export type PartyState = Omit<PartyContext, 'player'>;
+export type PartyState = Omit<WorldContext, 'player' | 'invitations'>;
+export type PartyContext = PartyState &
+  Pick<WorldContext, 'player'> &
+  (Pick<WorldContext, 'invitations'> | Pick<RealmContext, 'invites'>);
 interface Members {
   readonly members: Pick<PartyState['members'], 'get'>;
 }

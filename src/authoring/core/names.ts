@@ -14,8 +14,16 @@ export class Names {
 
   constructor(features: Readonly<Record<string, SomeFeature>>) {
     this.#features = features;
-    // The steps of a feature share their parts.
-    this.#names = new Map(Object.entries(features).map(([name, { parts }]) => [parts, name]));
+    // The steps of a feature share their parts. Only a stock feature's plan may have others.
+    const all = Object.entries(features);
+    this.#names = new Map(
+      all.flatMap(([name, each]) => [each.parts, each['~plan']?.parts].map((parts) => [parts, name])),
+    );
+  }
+
+  /** Returns the parts that a feature has in this world. */
+  partsOf(name: string): SomeFeature['parts'] | undefined {
+    return this.#features[name]?.['~plan'].parts;
   }
 
   /** `asker` names the feature that uses this one, for messages. */
@@ -51,6 +59,8 @@ export interface MadeStock<Name extends string = string> extends SomeFeature {
   readonly name: Name;
   /** Throws `InvalidInputError` if the feature can't work beside the studio's features. Your rules don't use it. */
   readonly '~stock': (own: readonly SomeFeature[]) => void;
+  /** Returns the plan for a world whose API level knows realms. Your rules don't use it. */
+  readonly '~planFor'?: (world: { readonly hasRealms: boolean }) => SomeFeature['~plan'];
 }
 
 export function isMadeStock(value: unknown): value is MadeStock {

@@ -31,6 +31,8 @@ import { routesOf } from '../../world/homes/routes-feature.ts';
 /** A player who returns within this time needs no other log. */
 const KEPT_MS = 3_600_000;
 const RENEW_MS = 60_000;
+/** A realm renews its subscriptions outside its home this rarely, because all realms share those logs. */
+const FAR_RENEW_MS = 600_000;
 /** The region asks again after this time, if it had no room or still lacks a player's first rows. */
 const ASK_AGAIN_MS = 5_000;
 
@@ -86,7 +88,10 @@ export function copiesFeature(
       if (isBlank(state)) for (const { player } of state.visitors.players) welcome(state, player, senders, nowMs);
     },
     after(state, context) {
-      renewOverdue(state, senders, context.nowMs);
+      const near = renewOverdue(state, senders, context);
+      // The next renewal makes up for one that finds no room.
+      for (const sender of near.length === 0 ? [] : owned)
+        ask(state, { sender, to: context.here.realm?.shard ?? 0 }, near, context);
       askSenders(state, senders, context);
     },
     due(state) {
@@ -132,10 +137,17 @@ function forgetOverdue({ players, asks }: Copies, nowMs: number): void {
   }
 }
 
-function renewOverdue({ players, asks, visitors }: Copies, { names, digest }: Senders, nowMs: number): void {
+/** Returns the players whom only the realm's home must hear of. */
+function renewOverdue(
+  { players, asks, visitors }: Copies,
+  { names, digest }: Senders,
+  context: EntryContext,
+): readonly number[] {
+  const { nowMs } = context;
+  const near: number[] = [];
   for (let room = MIRRORED_PLAYERS_MAX; room > 0; room--) {
     const row = players.oldest;
-    if (row === undefined || (row.senders === digest && row.renewsAtMs > nowMs)) return;
+    if (row === undefined || (row.senders === digest && row.renewsAtMs > nowMs)) break;
     const { player, copies, forgetsAtMs } = row;
     const isHere = visitors.players.has(player);
     players.updateLast(player, {
@@ -146,8 +158,16 @@ function renewOverdue({ players, asks, visitors }: Copies, { names, digest }: Se
       forgetsAtMs: isHere ? null : (forgetsAtMs ?? nowMs + KEPT_MS),
     });
     // A player who has left is renewed too, because their `joined` won't wait for new rows.
-    asks.put({ player, atMs: nowMs });
+    if (row.senders === digest && sparesFarLogs(row.renewsAtMs, context)) near.push(player);
+    else asks.put({ player, atMs: nowMs });
   }
+  return near;
+}
+
+/** A player's first renewal in each period goes to all senders. Each log's periods begin at another time. */
+function sparesFarLogs(renewsAtMs: number, { here, nowMs }: EntryContext): boolean {
+  const periodOf = (ms: number): number => Math.floor((ms + here.number * RENEW_MS) / FAR_RENEW_MS);
+  return here.realm !== undefined && periodOf(renewsAtMs - RENEW_MS - ASK_AGAIN_MS) === periodOf(nowMs);
 }
 
 function askSenders(state: Copies, { names, owned }: Senders, context: EntryContext): void {

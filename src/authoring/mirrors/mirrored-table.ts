@@ -10,7 +10,7 @@ import type { FeatureState } from '../core/feature-state.ts';
 import type { SomeFeature } from '../core/plan.ts';
 import type { ReadRows, Row } from '../core/rows.ts';
 import type { MirrorSource, Sender } from './mirror-source.ts';
-import { type Table, isTable } from '../core/table.ts';
+import { isTable } from '../core/table.ts';
 
 /** The methods by which a regional rule reads the mirror of a table. */
 export interface MirroredTable<Row> {
@@ -24,9 +24,12 @@ const SHOWN_NAME_MAX = 12;
 /** Throws `InvalidInputError` unless a region can mirror the table. */
 export function mirroredTable(feature: SomeFeature, table: string): MirrorSource<MirroredTable<Row>> {
   const columns = columnsToMirror(feature, table);
-  const isOwned = (feature.parts[table] as Table).owner !== undefined;
   return {
-    senderIn: (names, asker) => ({ ...senderOf(names.of(feature, asker), table, columns), isOwned }),
+    senderIn(names, asker) {
+      const name = names.of(feature, asker);
+      const part = names.partsOf(name)?.[table];
+      return { ...senderOf(name, table, columns), isOwned: isTable(part) && part.owner !== undefined };
+    },
     read: (row) => byName(columns, row as Row),
     understands: (row) =>
       Object.entries(columns).every(([name, column]) => sentIn(row as Row, name, column) !== undefined),

@@ -8,6 +8,7 @@
 //    so it makes nobody leave.
 // 4. If a `joined` may use holdings, a new player's `joined` waits for their `holdings.open`. Only that command can
 //    open them, because its session tells whether the player may give goods away (`system/restrictions.ts`).
+// 5. With realms, each home hears of its own players. `world/homes/online-marks.ts` keeps a traveller's rules in turn.
 // This feature is written by hand. A studio's feature can't call others' rules, or continue its work in later entries.
 import { done } from '../../base/errors.ts';
 import { firstOf } from '../../base/slices.ts';
@@ -25,6 +26,9 @@ import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { isRevised } from '../../world/core/revision.ts';
 import { type AwaitingHoldings, callHandler } from '../../world/core/visit-handler.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
+import type { MarkingVisits } from '../../world/homes/online-marks.ts';
+import { realmsIn } from '../../world/realms/realms-feature.ts';
+import { createMarks, type Marks, marksInSlots } from './marks-table.ts';
 
 /** A gateway has missed three heartbeats after this time. */
 export const SILENT_MS = 15_000;
@@ -98,20 +102,31 @@ function create() {
     undoLog,
   );
   const tables = [stays, players, owed] as readonly unknown[] as readonly Table[];
-  const endWait: AwaitingHoldings['endWait'] = (player, context) => {
+  const marking: MarkingVisits & Marks = {
+    ...createMarks(undoLog),
+    isTold: (player) => players.get(player)?.isTold === true,
+    noteHoldings: (player) => void (opening.has(player) && opening.update(player, { untilMs: 0 })),
+  };
+  const welcome: AwaitingHoldings['endWait'] = (player, context) => {
     if (!opening.has(player)) return;
     opening.delete(player);
     players.update(player, { isTold: true });
     if (players.get(player)?.stays.length === 0) owed.insert({ player });
-    for (const call of nestedContextOf(context).commandsNamed(JOINED)) handle(context, call, player);
+    for (const call of callsOf(JOINED, context)) handle(context, call, player);
   };
-  return { undoLog, tables, stays, players, owed, opening, endWait };
+  // Inside `holdings.open`, a rule would run without a look at the marks.
+  const endWait: AwaitingHoldings['endWait'] = (player, context) =>
+    marking.online.has(player) ? marking.noteHoldings(player) : welcome(player, context);
+  return { ...marking, undoLog, tables, stays, players, owed, opening, welcome, endWait };
 }
 type State = ReturnType<typeof create>;
 
-const stored = withLaterTables(ofTables<State>(create), ({ opening }) => [opening]);
+const released = withLaterTables(ofTables<State>(create), ({ opening }) => [opening]);
+const stored = withLaterTables(released, ({ online }) => [online], 2);
 
 export const visits: Feature<State> = visitsBy(SILENT_MS);
+/** A part in the slots changes the letters between shards, so only a world with `realms: true` gets it. */
+export const realmVisits: Feature<State> = { ...visits, slots: marksInSlots };
 
 /** Builds the feature. The log suspects a gateway that has sent nothing for `silentMs`. */
 export function visitsBy(silentMs: number): Feature<State> {
@@ -204,18 +219,17 @@ function change({ players, owed, opening }: State, stay: number, player: number,
 }
 
 /** Calls `joined` or `left` for as many players as one entry allows. */
-function notifyFeatures({ players, owed, opening, endWait }: State, context: EntryContext): void {
+function notifyFeatures({ players, owed, opening, welcome }: State, context: EntryContext): void {
   const { nowMs } = context;
   if (owed.size === 0 && (opening.dueMs ?? Infinity) > nowMs) return;
   const ledger = awaitedLedger(context);
-  const within = nestedContextOf(context);
-  const hearers = { joined: within.commandsNamed(JOINED), left: within.commandsNamed(LEFT) };
+  const hearers = { joined: callsOf(JOINED, context), left: callsOf(LEFT, context) };
   const most = Math.max(1, hearers.joined.length, hearers.left.length);
   let room = Math.ceil(TOLD_PER_ENTRY_MAX / most);
   for (; room > 0; room--) {
     const first = opening.first('untilMs');
     if (first === undefined || first.untilMs > nowMs) break;
-    endWait(first.player, context);
+    welcome(first.player, context);
   }
   // Copy the rows, because the loop changes the table.
   for (const { player } of [...firstOf(owed, room)]) {
@@ -231,9 +245,21 @@ function notifyFeatures({ players, owed, opening, endWait }: State, context: Ent
   }
 }
 
+/** With realms, a feature that has only one of the two rules needs the marks of both. */
+function callsOf(rule: string, context: EntryContext): readonly string[] {
+  if (realmsIn(context.here).length === 0) return nestedContextOf(context).commandsNamed(rule);
+  return runningFeaturesOf(context).flatMap(({ feature }) =>
+    feature.needs.includes(VISITS) ? `${feature.name}.${rule}` : [],
+  );
+}
+
 /** With homes, the rule may run a little later, when the slots that it needs have arrived. */
 function handle(context: EntryContext, call: string, player: number): void {
-  if (homeHooksOf(context)?.handles(call, player) !== true) callHandler(nestedContextOf(context), call, player);
+  if (homeHooksOf(context)?.handles(call, player) === true) return;
+  const within = nestedContextOf(context);
+  const exists =
+    realmsIn(context.here).length === 0 || [JOINED, LEFT].some((rule) => within.commandsNamed(rule).includes(call));
+  if (exists) callHandler(within, call, player);
 }
 
 /** Returns the ledger, if a feature with `joined` has `holdings`. Entries before the revision wait for none. */

@@ -8,14 +8,14 @@ import { NOT_HERE, REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { nothing } from '../../wire/schema.ts';
 import { JOINED, LEFT, visitor, VISITS } from '../../wire/accounts/visit-calls.ts';
 import { type Command, command, type CommandContext, type Feature } from '../../world/core/feature.ts';
-import { holdsMaps } from '../../world/maps/plots.ts';
+import { holdsMaps, type WorldMaps } from '../../world/maps/plots.ts';
 import { runRule, type RuleOptions } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import type { StateExtension } from '../core/state-extension.ts';
 import { atlasesIn } from '../maps/world-maps.ts';
 import type { FeaturePlan, Run } from '../core/plan.ts';
 import { hasJoined, isWaiting, regionVisits, type Visitors, type Waiting } from '../../world/visits/region-visits.ts';
-import { visits } from './visits-feature.ts';
+import { realmVisits, visits } from './visits-feature.ts';
 import { whereabouts } from '../events/whereabouts.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { mirroredIn } from '../mirrors/mirror-source.ts';
@@ -47,11 +47,11 @@ export function visitNeeds(plan: FeaturePlan): readonly string[] {
 }
 
 /** Returns the features that track players for a world with these features. Most worlds need none. */
-export function visitFeatures(plans: readonly FeaturePlan[], hasMaps: boolean): readonly Feature[] {
+export function visitFeatures(plans: readonly FeaturePlan[], maps: WorldMaps | undefined): readonly Feature[] {
   const needs = plans.flatMap(visitNeeds);
-  const tracksRegions = hasMaps || needs.includes(REGION_VISITS) || plans.some(takesFromGroups);
+  const tracksRegions = maps !== undefined || needs.includes(REGION_VISITS) || plans.some(takesFromGroups);
   return [
-    ...(needs.includes(VISITS) ? [visits as Feature] : []),
+    ...(needs.includes(VISITS) ? [(maps?.atlas.hasRealms === true ? realmVisits : visits) as Feature] : []),
     ...(tracksRegions ? [whereabouts as Feature, regionVisits as Feature] : []),
   ];
 }

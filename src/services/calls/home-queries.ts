@@ -41,6 +41,7 @@ export class HomeQueries {
       const next = way === undefined ? this.around(call, home, place, outcome) : this.next(call, place, way);
       if (next === undefined) {
         if (outcome.kind === 'done' && place.silent === home) this.#shared.add(call.name);
+        else if (outcome.kind === 'done' && place.silent === hubOf(call)) this.#shared.delete(call.name);
         return query.settle(outcome);
       }
       if (next.log === next.silent || place.mustGather === true)

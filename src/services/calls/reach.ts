@@ -36,7 +36,9 @@ export class Reach {
     this.#clock = clock;
     this.#site = home?.site === undefined ? undefined : home.number;
     this.#patientUntilMs = clock.monotonicMs() + OTHER_SITES_MS;
-    const needed = groupsUsedBy(topology, node).filter(({ number, site }) => site === undefined || number === this.#site);
+    const needed = groupsUsedBy(topology, node).filter(
+      ({ number, site }) => site === undefined || number === this.#site,
+    );
     this.#unreached = new Set(needed.map(({ number }) => number));
   }
 

@@ -37,7 +37,8 @@ export class EventProbes {
   ask(log: number, then: Probed): void {
     const { clock } = this.#o;
     const line = this.#lines.get(log);
-    const nextMs = (line?.askedAtMs ?? -Infinity) + (this.#o.isFar?.(log) === true ? FAR_PROBE_EVERY_MS : PROBE_EVERY_MS);
+    const nextMs =
+      (line?.askedAtMs ?? -Infinity) + (this.#o.isFar?.(log) === true ? FAR_PROBE_EVERY_MS : PROBE_EVERY_MS);
     if (line === undefined || (line.waiting.length === 0 && nextMs <= clock.monotonicMs())) this.#send(log, [then]);
     else if (line.waiting.push(then) === 1) clock.wakeAt(nextMs, () => this.#send(log, line.waiting));
   }

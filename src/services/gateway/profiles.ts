@@ -110,7 +110,7 @@ export class Profiles {
         if (outcome.kind !== 'done') return resolve(this.#o.realmNames?.find(players) ?? new Map());
         const names = new Map(outcome.value.map(({ player, name }) => [player, name]));
         const place = outcome.order ?? 0;
-this.#keepNames(players.map((player) => ({ player, name: names.get(player) ?? NAMELESS, place })));
+        this.#keepNames(players.map((player) => ({ player, name: names.get(player) ?? NAMELESS, place })));
         resolve(names);
       }),
     );

@@ -23,6 +23,8 @@ export interface VisitsOptions {
   readonly clock: Clock;
   readonly node: number;
   readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'>;
+  /** Returns the way to the log that gets the reports. The default is `calls`. */
+  home?(): Pick<GroupCalls, 'serve'>;
 }
 
 export class Visits {
@@ -138,7 +140,7 @@ export class Visits {
     if (news.run !== this.#run) return;
     // The feature may be back before anybody has looked.
     if (!this.#isAsked) return void this.#timers.after(AGAIN_MS, () => this.#send(news));
-    this.#o.calls.serve(TELL_VISITS, tellVisits, news, (outcome) => {
+    (this.#o.home?.() ?? this.#o.calls).serve(TELL_VISITS, tellVisits, news, (outcome) => {
       if (this.#timers.isStopped || news.run !== this.#run) return;
       if (outcome.kind !== 'done') return void this.#timers.after(AGAIN_MS, () => this.#send(news));
       this.#isNotifying = false;

@@ -32,7 +32,15 @@ export class KeptPushes {
 
   keep({ topic, group, except, frame }: Omit<KeptPush, 'isTaken'>, atMs: number): void {
     // The frame may be a view of a much larger buffer.
-    const push: Kept = { topic, group, except, frame: new Uint8Array(frame), isTaken: false, atMs, number: this.#count++ };
+    const push: Kept = {
+      topic,
+      group,
+      except,
+      frame: new Uint8Array(frame),
+      isTaken: false,
+      atMs,
+      number: this.#count++,
+    };
     this.#all = this.#all.with(push);
     this.#byTopic.set(topic, (this.#byTopic.get(topic) ?? Queue.of<Kept>()).with(push));
     this.#bytes += frame.length;

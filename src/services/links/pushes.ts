@@ -109,7 +109,10 @@ export class Pushes {
     for (const push of unsent) this.#send(push);
   }
 
-  #publish(push: Pick<NewsOf<'relay'>, 'player' | 'region' | 'frame'>, groups: Iterable<number> = this.#neighbours?.groups.keys() ?? []): void {
+  #publish(
+    push: Pick<NewsOf<'relay'>, 'player' | 'region' | 'frame'>,
+    groups: Iterable<number> = this.#neighbours?.groups.keys() ?? [],
+  ): void {
     for (const group of groups) this.#send({ ...push, kind: 'relay', group });
   }
 
@@ -130,8 +133,13 @@ export class Pushes {
     const to = relayFor(realms.directory, self, this.#o);
     if (realms.directory.relays.includes(to)) return this.#sendTo(to, push);
     const served = realms.beside(push.group);
-    const reached = groups.values().filter((group) => !served.includes(group.number) && relayFor(group, self, this.#o) !== self);
-    this.#publish(push, reached.map(({ number }) => number));
+    const reached = groups
+      .values()
+      .filter((group) => !served.includes(group.number) && relayFor(group, self, this.#o) !== self);
+    this.#publish(
+      push,
+      reached.map(({ number }) => number),
+    );
   }
 
   #sendTo(to: NodeId, push: Relayed): void {

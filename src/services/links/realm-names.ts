@@ -66,7 +66,9 @@ export class RealmNames {
 
   async #serve(body: Uint8Array): Promise<Uint8Array> {
     const { known, sought } = decodeWith(request, body);
-    await this.#kept.put(known.map(({ player, name, place }) => ({ key: `${player}`, value: name, place, forMs: KEPT_MS })));
+    await this.#kept.put(
+      known.map(({ player, name, place }) => ({ key: `${player}`, value: name, place, forMs: KEPT_MS })),
+    );
     const found = await this.#kept.get(sought.map(String));
     return encodeWith(reply, found.kind === 'done' ? found.value.map((name) => name ?? null) : []);
   }

@@ -69,7 +69,8 @@ export class Relay {
     // Without subscriptions, every gateway has got the push.
     if (this.#subscriptions.size === 0) return;
     const isSent = unreached.length < gateways.length;
-    if (region > 0 || (topic > 0 && !isSent)) this.#kept.keep({ topic, group, except, frame }, this.#o.clock.monotonicMs());
+    if (region > 0 || (topic > 0 && !isSent))
+      this.#kept.keep({ topic, group, except, frame }, this.#o.clock.monotonicMs());
   }
 
   /** Returns whether a gateway of the group has subscribed to the player. */
@@ -150,7 +151,10 @@ export class Relay {
   }
 
   #isExcepted(gateway: NodeId, { except }: Pick<Push, 'except'>): boolean {
-    return except !== undefined && this.#realms?.beside(except).some((group) => this.#gatewaysOf(group).has(gateway)) === true;
+    return (
+      except !== undefined &&
+      this.#realms?.beside(except).some((group) => this.#gatewaysOf(group).has(gateway)) === true
+    );
   }
 
   #detour(push: Push, unreached: readonly NodeId[]): void {

@@ -66,7 +66,8 @@ export class Subscriptions {
   isConfirmed(number: number): boolean {
     const { peers } = this.#o;
     return [...this.#confirmed].every(
-      ([relay, known]) => known >= number || this.#far.includes(relay) || (known === UNCONFIRMED && !peers.connected(relay)),
+      ([relay, known]) =>
+        known >= number || this.#far.includes(relay) || (known === UNCONFIRMED && !peers.connected(relay)),
     );
   }
 

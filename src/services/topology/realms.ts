@@ -64,7 +64,9 @@ export function regionsServedBy(topology: Regions & Nodes, node: NodeId): readon
 /** Returns the groups without the homes and sites of other realms. */
 export function groupsUsedBy(topology: Nodes & Pick<Topology, 'groups'>, node: NodeId): Topology['groups'] {
   const own = realmOfNode(topology, node);
-  const foreign = new Set<unknown>(topology.realms?.flatMap((realm) => (realm === own ? [] : [realm.site, realm.shard])));
+  const foreign = new Set<unknown>(
+    topology.realms?.flatMap((realm) => (realm === own ? [] : [realm.site, realm.shard])),
+  );
   return topology.groups.filter(({ number, site }) => !foreign.has(number) && !foreign.has(site));
 }
 

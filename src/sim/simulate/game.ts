@@ -733,7 +733,7 @@ function needsRegions(features: readonly Feature[]): boolean {
 
 /** Clocks that jump would have a log take every gateway for dead, with all players there. */
 function patient(feature: Feature): Feature {
-  return feature.name === VISITS ? (visitsBy(FOREVER_MS) as Feature) : feature;
+  return feature.name === VISITS ? ({ ...feature, ...visitsBy(FOREVER_MS) } as Feature) : feature;
 }
 
 /** The players are the test's own. */

@@ -53,7 +53,7 @@ export interface HomeHooks {
   runsTimer(timer: DueTimer, run: () => void): boolean;
   /** Returns whether the feature's due work waits for slots. */
   isPaused(feature: Feature): boolean;
-  /** Returns whether a player has holdings in any shard. Only the hub knows. */
+  /** Returns whether a player has holdings in any shard. A home knows that only while it has their slot. */
   hasHoldings(player: number): boolean;
   /** Returns a player's home. Only the hub always knows it, and other shards guess. */
   homeOf(player: number): number;

@@ -35,6 +35,7 @@ import { residentsOf } from './residents.ts';
 import type { Residents } from '../partitions/slot-part.ts';
 import { gathers, noteOrder } from './kept-bags.ts';
 import { orderLine } from './order-lines.ts';
+import { realmsIn } from '../realms/realms-feature.ts';
 
 /** Features with owned rows run no further timers while this many wait for slots. */
 const OWNED_TIMERS_MAX = 1_024;
@@ -150,7 +151,8 @@ export class HomeLog implements HomeHooks {
 
   handles(call: string, player: number): boolean {
     if (this.guard.needs !== undefined) return false;
-    this.#submit(this.#work({ kind: 'handler', rule: call, feature: featureOf(call), player }));
+    const origin = realmsIn(this.shard.here).length > 0 ? this.shard.number : 0;
+    this.#submit(this.#work({ kind: 'handler', rule: call, feature: featureOf(call), player, origin }));
     return true;
   }
 
@@ -194,7 +196,7 @@ export class HomeLog implements HomeHooks {
 
   hasHoldings(player: number): boolean {
     const { shard } = this;
-    return shard.has(player) ? shard.shards.hasHoldings(player) : !shard.state.unopened.has(player);
+    return shard.has(player) ? shard.shards.hasHoldings(player) : shard.isHub && !shard.state.unopened.has(player);
   }
 
   homeOf(player: number): number {

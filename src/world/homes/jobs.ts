@@ -12,7 +12,7 @@ import { ACROSS_SHARDS } from '../findings/rule-reach.ts';
 import { ALWAYS_EVENTS_MAX } from '../core/outboxes.ts';
 import { isRevised } from '../core/revision.ts';
 import { refused } from '../shards/state.ts';
-import type { Job } from './home-state.ts';
+import { firstIn, type Job } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
 import { isBehind, NEW_JOB, park, timerBefore, waitingTimers } from './lines.ts';
 import { borrow, lend, notePartners, noteWanted, OVERDUE_MS, sendAway } from './loans.ts';
@@ -23,6 +23,7 @@ import { isOwnFeature } from '../core/stock-mark.ts';
 import { followsLateDraw, underNewRules, withDraw } from './draws.ts';
 import { awaitsHold } from './doubts.ts';
 import { isRealmsOrder } from './kept-bags.ts';
+import { isMarked, lateLineOf } from './online-marks.ts';
 
 /** With this many jobs, a log refuses calls that would have to wait. With half as many, it stops taking events. */
 export const JOBS_MAX = 65_536;
@@ -61,12 +62,17 @@ export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | unde
   if (mustAskAgain(shard, job)) return UNDONE;
   const isRefused = job.id === NEW_JOB && isCall(work) && shard.state.jobs.size >= JOBS_MAX;
   if (isBehind(shard, job)) return isRefused ? UNDONE : waitInLine(shard, job, run);
+  if (followsLateHandler(shard, job)) return void park(shard, job, lateIn(job, work.player));
   if (!shard.canDecide) return void park(shard, job, { dueMs: 0 });
   if (shard.perRealm.has(work.rule) && !shard.isResident(work.player)) return isRefused ? UNDONE : sendHome(shard, job);
   if (shard.isHub && !job.needs.every((player) => shard.has(player))) return gather(shard, job, job.needs);
   const tried = tryJob(shard, job, { run });
   if (tried.isKept) return decided(shard, tried);
   return isRefused ? UNDONE : seekMissing(shard, withDraw(shard, job, tried.hasDrawn), tried);
+}
+
+function followsLateHandler({ state }: Shard, { work, sender, isLate }: Job): boolean {
+  return isMarked(work) && sender === 0 && !isLate && firstIn(state.jobs, lateLineOf(work)) !== undefined;
 }
 
 function mustAskAgain(shard: Shard, job: Job): boolean {
@@ -277,5 +283,6 @@ function hasSpends(shard: Shard, { feature, rule }: Work): boolean {
 
 /** Late work keeps its order for each player. A player's `joined` and `left` stay in their own line. */
 function lateIn({ line, isLate, work }: Job, player: number): Partial<Job> {
+  if (isMarked(work) && line !== '') return { isLate: true, line: lateLineOf(work) };
   return { isLate: true, line: isLate || work.kind === 'handler' ? line : `late ${line} ${player}` };
 }

@@ -17,6 +17,7 @@ import { makeDeal, type Terms, termsOf, withPartners } from './deals.ts';
 import { doubt, noteRepair } from './doubts.ts';
 import { announceMove } from './realm-moves.ts';
 import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
+import { noteArrival } from './online-marks.ts';
 
 /** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
 export const OVERDUE_MS: number = 2 * AWAY_MS;
@@ -149,6 +150,7 @@ function keepAtHome(shard: Shard, origin: number, { player, layout, ticket }: Sl
   // Only the hub can give a slot another layout.
   const number = layout === shard.layout ? shard.layoutNumber : 0;
   state.residents.put({ player, ticket, layout: origin === hub ? number : (state.residents.get(player)?.layout ?? 0) });
+  noteArrival(shard, player);
   if (origin !== hub) return;
   shards.tables.homes.delete(player);
   shards.tables.hints.delete(player);

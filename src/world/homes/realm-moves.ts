@@ -9,6 +9,7 @@ import { realmWithLog } from '../../wire/topology/realms.ts';
 import { realmsIn } from '../realms/realms-feature.ts';
 import { newJob, park } from './lines.ts';
 import type { Shard } from './shard.ts';
+import { markTraveller } from './online-marks.ts';
 
 /** The hub calls it while it has the player's slot. It keeps the slot until the rules of `.travelled` have run. */
 export function announceMove(shard: Shard, player: number, homes: readonly [from: number, to: number]): void {
@@ -16,6 +17,7 @@ export function announceMove(shard: Shard, player: number, homes: readonly [from
   const [from, to] = homes.map((log) => realmWithLog(realmsIn(here), log)?.name);
   // A new player gets their first home by a move too.
   if (from === undefined || to === undefined || from === to || !shard.shards.hasHoldings(player)) return;
+  markTraveller(shard, player);
   const traveller = { player, from, to };
   means.tell(playerId(player), TRAVELLED_PUSH, traveller);
   for (const { feature } of parts.filter((part) => Object.hasOwn(part.feature.commands, TRAVELLED))) {

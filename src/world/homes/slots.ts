@@ -11,6 +11,7 @@ import type { Shard } from './shard.ts';
 import { bookDeparture } from './books.ts';
 import { SENDER_PREFIX } from '../../wire/events/mirrors.ts';
 import { isBagNumber } from '../../wire/economy/bags.ts';
+import { VISITS } from '../../wire/accounts/visit-calls.ts';
 
 /** A feature's row takes at least about this many bytes in a slot. */
 const ROW_BYTES = 32;
@@ -50,8 +51,8 @@ function putRows({ ledger, owning }: Shard, { player, goods, parts }: Slot): voi
     feature.slots?.put?.(state, player, rest.get(name));
     rest.delete(name);
   }
-  // A removed mirror needs no subscriptions.
-  const unknown = rest.keys().find((name) => !name.startsWith(SENDER_PREFIX));
+  // A removed mirror needs no subscriptions, and a world without `joined` or `left` no marks.
+  const unknown = rest.keys().find((name) => !name.startsWith(SENDER_PREFIX) && name !== VISITS);
   if (unknown === undefined) return;
   throw new InvalidInputError(`player ${player} has rows of "${unknown}", which this shard lacks: publish it again`);
 }

@@ -13,6 +13,7 @@ import type { Job } from './home-state.ts';
 import { timerBefore } from './lines.ts';
 import type { Shard } from './shard.ts';
 import { Needs, timerLine } from './slot-watch.ts';
+import { isMarked, takesTurn } from './online-marks.ts';
 
 export const NO_REPLY: Uint8Array = new Uint8Array(0);
 
@@ -88,6 +89,7 @@ function runWork(shard: Shard, work: Work, tried: Try): void {
   } else if (part === undefined) {
     tried.reply = refusal('unknown-call', shard.step.index);
   } else if (kind === 'handler') {
+    if (isMarked(work) && !takesTurn(shard, work)) return;
     means.answer({
       session: 0,
       number: 0,

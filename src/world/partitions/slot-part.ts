@@ -33,6 +33,8 @@ export interface SlotGuard {
 /** Says who lives in the realm of a rule with `perRealm`. */
 export interface Residents {
   has(player: number): boolean;
+  /** Returns whether a resident's slot has been away for so long that a rule would wait in vain. */
+  isStranded?(player: number): boolean;
   /** Returns the residents' slots that are away, as they left. */
   lent(): readonly Slot[];
   /** Returns the players whose rows in this table don't count. */

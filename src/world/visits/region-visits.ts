@@ -33,6 +33,7 @@ import { UndoLog } from '../tables/undo-log.ts';
 import { callHandler } from '../core/visit-handler.ts';
 import { playerTable, TableZoning } from '../partitions/table-zoning.ts';
 import { ABSENT_MS, attempt, zoneGuardOf, playerSubject } from '../division/zone-guard.ts';
+import { realmsIn } from '../realms/realms-feature.ts';
 
 /** A player may be missing for this long before they count as gone. */
 export const RETURN_MS = 5_000;
@@ -260,6 +261,11 @@ function sendNews({ players, unsent }: Visitors, context: EntryContext): void {
   const { here, nowMs, emit } = context;
   const to = here.homeOf(WHEREABOUTS);
   if (unsent.size === 0) return;
+  // With realms, a player's home says where they are.
+  if (realmsIn(here).length > 0) {
+    for (const { player } of [...firstOf(unsent, REPORTED_MAX)]) unsent.delete(player);
+    return;
+  }
   if (to === undefined || !hasSpareRoom(context, to)) {
     for (const { player, atMs } of [...unsent]) if (atMs <= nowMs) unsent.update(player, { atMs: nowMs + NO_ROOM_MS });
     return;
