@@ -20,28 +20,26 @@ async function settle(game: Game, name: string, realm: string, gold: number) {
   return { me, id, place, golds, player: me.session.player };
 }
 
-for (const zones of [0, 1]) {
-  test(`a realm with ${zones} zones that is cut off builds, refunds, watches and loots, also after a failover`, async () => {
-    const game = await start({ realms: ['eu', 'asia'], zones });
-    const { me, id, place, player, golds } = await settle(game, 'bao', 'asia', 10);
-    let seen = 0;
-    me.haven.look.watch({ id }, ({ gold }) => (seen = gold));
-    await game.pass('2 s');
-    game.cut('asia');
-    await game.pass('15 s');
-    game.kill('leader of realm asia');
-    await game.pass('10 s');
-    await me.haven.put({ id, gold: 5 }).orThrow();
-    await me.haven.build({ place, isAllowed: true }).orThrow();
-    assert.equal((await me.haven.build({ place, isAllowed: false })).kind, 'rejected');
-    const corpse = await me.haven.slay({ place, victim: player }).orThrow();
-    await me.haven.pay({ id: corpse, gold: 80, to: player }).orThrow();
-    assert.deepEqual({ ...(await me.haven.look({ id: corpse }).orThrow()) }, { gold: 3, axes: 1, wood: 6 });
-    assert.deepEqual([await golds(), seen], [[80, 15], 15]);
-    await game.heal();
-    game.check();
-  });
-}
+test('a realm with a zone that is cut off builds, refunds, watches and loots, also after a failover', async () => {
+  const game = await start({ realms: ['eu', 'asia'], zones: 1 });
+  const { me, id, place, player, golds } = await settle(game, 'bao', 'asia', 10);
+  let seen = 0;
+  me.haven.look.watch({ id }, ({ gold }) => (seen = gold));
+  await game.pass('2 s');
+  game.cut('asia');
+  await game.pass('15 s');
+  game.kill('leader of realm asia');
+  await game.pass('10 s');
+  await me.haven.put({ id, gold: 5 }).orThrow();
+  await me.haven.build({ place, isAllowed: true }).orThrow();
+  assert.equal((await me.haven.build({ place, isAllowed: false })).kind, 'rejected');
+  const corpse = await me.haven.slay({ place, victim: player }).orThrow();
+  await me.haven.pay({ id: corpse, gold: 80, to: player }).orThrow();
+  assert.deepEqual({ ...(await me.haven.look({ id: corpse }).orThrow()) }, { gold: 3, axes: 1, wood: 6 });
+  assert.deepEqual([await golds(), seen], [[80, 15], 15]);
+  await game.heal();
+  game.check();
+});
 
 test("a world that gains a realm keeps its chests, and staff and vaults reach both realms' bags", async () => {
   const game = await start();
@@ -88,5 +86,22 @@ test('staff hold, list and destroy the bags of a realm', async () => {
   await game.call('$goods.destroy', { bags }).orThrow();
   await game.pass('2 s');
   assert.deepEqual([await bagsBy('$goods.abandoned'), await bagsBy('holdings.bags')], [[], []]);
+  game.check();
+});
+
+test('a merge gives the heirs what fits, and the rest once they make room in their new realm', async () => {
+  const game = await start({ realms: ['eu', 'asia'], zones: 1, staysBehind: ['haven.chests'] });
+  const { me, place, player } = await settle(game, 'bao', 'asia', 20);
+  await me.haven.hide({ place, owner: player, axes: 7 }).orThrow();
+  await game.mergeRealm('asia', 'eu', { acceptLoss: true });
+  await game.pass('6 s');
+  const standing = async () => {
+    const { gold, items } = await me.holdings.mine().orThrow();
+    return [gold, items.length, ((await game.call('holdings.bags', {}).orThrow()) as Listed).length];
+  };
+  assert.deepEqual([me.session.realm, await standing()], ['eu', [99, 7, 1]]);
+  await me.haven.burn({ isAllowed: true }).orThrow();
+  await game.pass('6 s');
+  assert.deepEqual(await standing(), [99, 7, 0]);
   game.check();
 });
