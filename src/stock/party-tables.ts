@@ -44,15 +44,15 @@ export function partyDefinition(sizes: PartySizes) {
 
 function ticketTable(number: typeof t.serial) {
   return table({
-      leader: t.player.key,
-      number,
-      queue: queueName,
-      size: t.int,
-      since: t.int,
-      checkAt: t.time,
-    })
-      .index({ line: ['queue', 'size', 'number'] })
-      .checkedBy(onlyDeleted);
+    leader: t.player.key,
+    number,
+    queue: queueName,
+    size: t.int,
+    since: t.int,
+    checkAt: t.time,
+  })
+    .index({ line: ['queue', 'size', 'number'] })
+    .checkedBy(onlyDeleted);
 }
 
 /** Each realm counts its own tickets, so no number is unique. */
