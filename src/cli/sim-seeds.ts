@@ -128,8 +128,8 @@ async function runAll(options: SeedsOptions, terminal: Terminal, tally: Tally): 
     if (seed >= options.from + options.count) return undefined;
     tally.isStopped = isStopping;
     if (isStopping || performance.now() - beganMs > options.endsAfterMs) return undefined;
-    const { worldFile, beforeFile, shards, topologyName, chaosMs } = options;
-    return { seed: seed++, worldFile, beforeFile, shards, topologyName, chaosMs };
+    const { worldFile, beforeFile, shards, topologyName, hasRealms, chaosMs } = options;
+    return { seed: seed++, worldFile, beforeFile, shards, topologyName, hasRealms, chaosMs };
   }, take);
   unlisten();
   progress.finish();
@@ -158,6 +158,10 @@ function summary(tally: Tally, options: SeedsOptions, seconds: number): string {
   const changes = Object.entries(tally.changes).map(([kind, times]) => `${kind} ${times}`);
   // A run ends where a promise breaks, so that then little is asked of anybody.
   const silent = failed === '' ? unasked(tally).join(', ') : '';
+  const [counted, advice] =
+    options.hasRealms === true
+      ? ['calls that were done', 'Run more seeds']
+      : ['decided calls of your features', 'Export nextAction to call it'];
   return [
     ...tally.notChecked.map((what) => `not checked: ${what}`),
     ...(changes.length === 0 ? [] : [`finished changes: ${changes.toSorted().join(', ')}`]),
@@ -165,8 +169,8 @@ function summary(tally: Tally, options: SeedsOptions, seconds: number): string {
     `${tally.seeds} seeds in ${seconds.toFixed(1)} s: ${simulated.toFixed(0)} simulated seconds, ` +
       `${tally.steps} steps, ${tally.decided} decided calls; ` +
       `${failed === '' ? kept : `FAILED: ${failed}`}`,
-    ...(own === '' ? [] : [`decided calls of your features: ${own}`]),
-    ...(silent === '' ? [] : [`NOT CALLED: ${silent}, so nothing is known about it. Export nextAction to call it`]),
+    ...(own === '' ? [] : [`${counted}: ${own}`]),
+    ...(silent === '' ? [] : [`NOT CALLED: ${silent}, so nothing is known about it. ${advice}`]),
     '',
   ].join('\n');
 }
@@ -244,8 +248,11 @@ async function notify(
 }
 
 /** The command that repeats the run, for a shell; `npm run` is there in a clone only. */
-function again(seed: number, { worldFile, beforeFile, shards, topologyName, chaosMs }: SeedsOptions): string {
-  const own = worldFile === undefined ? '' : ` --world ${shellWord(worldFile)}`;
+function again(
+  seed: number,
+  { worldFile, beforeFile, shards, topologyName, hasRealms, chaosMs }: SeedsOptions,
+): string {
+  const own = worldFile === undefined ? (hasRealms === true ? ' --realms' : '') : ` --world ${shellWord(worldFile)}`;
   const before = beforeFile === undefined ? '' : ` --before ${shellWord(beforeFile)}`;
   const split = shards === undefined ? '' : ` --shards ${shards}`;
   const nodes = topologyName === undefined ? '' : ` --topology ${topologyName}`;

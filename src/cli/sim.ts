@@ -31,6 +31,7 @@ interface SimOptions {
   readonly before?: string;
   readonly shards?: number;
   readonly topology?: TopologyName;
+  readonly realms: boolean;
   readonly minutes?: number;
   readonly chaos?: number;
   /** The names of some, or all. */
@@ -63,6 +64,11 @@ export function simCommand(program: Command): void {
     .option('--before <file>', 'with --world: the earlier file; each run changes from it to the new one', folder)
     .option('--shards <n>', 'with --world: split the economy into this many logs', wholeNumber(1, SHARDS_MAX))
     .addOption(topologyOption())
+    .addOption(
+      new Option('--realms', 'simulate our own world with realms, travel, auctions and merges')
+        .default(false)
+        .conflicts(['world', 'topology', 'planted']),
+    )
     .option('--minutes <n>', 'start no new seed after this many minutes', wholeNumber(1, 100_000))
     .option('--chaos <span>', 'how long to inject faults in each run (default: chosen by the seed)', chaosSpan)
     .addOption(
@@ -130,6 +136,7 @@ async function act(options: SimOptions, command: Command): Promise<void> {
       beforeFile: options.before,
       shards: options.shards,
       topologyName: options.topology,
+      hasRealms: options.realms,
       endsAfterMs: options.minutes === undefined ? Infinity : options.minutes * 60_000,
       chaosMs: options.chaos,
       out: options.out,

@@ -15,6 +15,7 @@ import type { Plan } from '../sim/plan/plan.ts';
 import { stockDeedsIn } from '../sim/play/deeds.ts';
 import { asSmall, changingWorld, simulatedWith, stockWorld, worldOf, type WorldUnderTest } from '../sim/play/worlds.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
+import { drawRealmPlan } from '../sim/realms/realm-plan.ts';
 
 export interface WorldFiles {
   /** `undefined`: the stock world. */
@@ -25,11 +26,14 @@ export interface WorldFiles {
   readonly shards?: number | undefined;
   /** The topology of a new world. By default, the world file chooses it. */
   readonly topologyName?: TopologyName | undefined;
+  /** Chooses the simulator's own world with realms. */
+  readonly hasRealms?: boolean | undefined;
 }
 
 /** Throws `StartError` with what to change in the files. */
 export async function loadWorld(files: WorldFiles): Promise<WorldUnderTest> {
   const { worldFile, beforeFile, topologyName } = files;
+  if (files.hasRealms === true) return (await import('../sim/realms/realm-run.ts')).realmsUnderTest();
   if (worldFile === undefined) return topologyName === 'small' ? asSmall(stockWorld) : stockWorld;
   const today = await readDrawnWorldFile(worldFile);
   if (beforeFile === undefined) return worldIn(today, files);
@@ -53,9 +57,10 @@ export async function loadWorld(files: WorldFiles): Promise<WorldUnderTest> {
 
 /** What happens in a run of the seed in this world. */
 export function planOf(
-  { seed, chaosMs }: { readonly seed: number; readonly chaosMs: number | undefined },
+  { seed, chaosMs, hasRealms }: { readonly seed: number; readonly chaosMs: number | undefined } & Partial<WorldFiles>,
   { topology, codeChanges, stores, hasMarkets, isPublishable }: WorldUnderTest,
 ): Plan {
+  if (hasRealms === true) return drawRealmPlan(seed, chaosMs);
   const plan = drawPlan({
     seed,
     topology,

@@ -9,7 +9,6 @@ import { logRules } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { economyScopeOf, type EconomyScope } from '../world/economy-replay.ts';
-import type { EconomyActivity } from '../world/checks/economy-activity.ts';
 import { tracksPlayers } from '../world/test-players/standing-players.ts';
 import { createVersionedMachine } from '../world/group-machine.ts';
 import { lostHistory } from './checks/settled-topology.ts';
@@ -28,12 +27,11 @@ import { areWorkshopsAnswered, countRareItems } from './drills/rare-items.ts';
 import { countPurchases, openSaga } from './drills/sagas.ts';
 import { rotMemory } from './drills/rot-drill.ts';
 import { JudgedWorld } from './judged-world.ts';
-import { type ChangeCounts, Growth } from './nemesis/growth.ts';
+import { Growth } from './nemesis/growth.ts';
 import { SIM_TICK_MS } from './plan/motion-plan.ts';
 import { hasNewCode, isNewCode, type Plan } from './plan/plan.ts';
 import { checkEconomy } from './checks/economy-checks.ts';
-import type { Subject } from './checks/unchecked.ts';
-import { type Invariant, isLiveness } from './checks/violation.ts';
+import { isLiveness } from './checks/violation.ts';
 import { Walkers } from './drills/walkers.ts';
 import {
   asSmall,
@@ -49,6 +47,7 @@ import { evolvingWorld } from './play/evolving-world.ts';
 import { marketWorld } from './play/market-world.ts';
 import { replay } from './checks/replay.ts';
 import { Foragers } from './wilds/foragers.ts';
+import type { Note, Verdict } from './verdict.ts';
 
 /** Players who walk are in the world by then. */
 const FORAGE_US = 900_000;
@@ -65,32 +64,15 @@ const CONVERGE_ELECTIONS_MAX = 27;
 /** What was lost on a link is noticed by the next comparison. */
 const SPREAD_MS_MAX = 8_000;
 
-export interface Verdict {
-  readonly result: 'ok' | 'safety' | 'liveness';
-  readonly invariant: Invariant | undefined;
-  readonly what: string;
-  readonly steps: number;
-  readonly virtualMs: number;
-  /** Equal for equal seeds, on every machine. */
-  readonly digest: string;
-  readonly decided: number;
-  /** Of those, what features decided themselves, and not the log before them, by feature. */
-  readonly decidedOf: Readonly<Record<string, number>>;
-  /** Lists the subjects whose checks had something to check in this run. */
-  readonly exercised: readonly Subject[];
-  /** Counts the changes of the topology and the publishes that were finished. */
-  readonly changes: ChangeCounts;
-  readonly unavailable: number;
-  readonly uncertain: number;
-  /** Counts what happened in a world with a catalogue or with requests. */
-  readonly economy?: EconomyActivity;
-}
-
-/** Told of everything worth a mark in a timeline; lane 0 is the whole world. `look`: what it is like at that moment. */
-export type Note = (atMs: number, lane: number, what: string, look: () => ClusterLook) => void;
+export type { Note, Verdict };
 
 /** `untilMs`: what comes later in the run is not asked for. */
 export async function runPlan(plan: Plan, world: WorldUnderTest, note?: Note, untilMs?: number): Promise<Verdict> {
+  if (plan.realms !== undefined) {
+    // It brings the whole client, which no other run needs.
+    const { RealmRun } = await import('./realms/realm-run.ts');
+    return new RealmRun(plan, plan.realms, note).verdict();
+  }
   // The space of players who stand still takes the place of the one that walkers need.
   const played = arePlayersPlaced(world) ? { ...plan, motion: undefined } : plan;
   const drawn = peopled(plan, world);

@@ -57,6 +57,7 @@ function seedSteps(seed: number, scale: number): readonly Step[] {
     ...tested('zones', 'ZONE_SEEDS', 500),
     ...played('sim', 2, 125, 'sim'),
     ...played('sim-small', 1, 125, 'sim --topology small'),
+    ...played('sim-realms', 1, 100, 'sim --realms'),
     ...played('sim-loot', 1, 20, `sim ${LOOT}`),
     ...played('sim-quest', 1, 20, `sim ${QUEST}`),
     ...played('twin-loot', 1, 20, 'test --twin --world examples/loot.ts'),

@@ -104,6 +104,7 @@ type Reader =
   | 'get'
   | 'status'
   | 'of'
+  | 'here'
   | 'has'
   | 'kindsOf'
   | 'rows'

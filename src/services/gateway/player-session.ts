@@ -336,7 +336,9 @@ export class PlayerSession implements Viewer {
     void travels.plan(this.player, given.value.realm).then((args) => {
       if (this.#isEnded) return;
       this.#ask({ ...frame, call: call.name, args }, call, ({ kind }) => {
-        if (kind === 'done' && args.shard !== 0) this.depart();
+        if (args.shard === 0) return;
+        if (kind === 'done') this.depart();
+        else if (kind === 'rejected') travels.cancel(this.player, args);
       });
     });
   }

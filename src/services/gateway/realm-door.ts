@@ -128,9 +128,8 @@ export class RealmDoor {
     return reply === undefined ? 'realm-away' : reply.place === SEATED ? undefined : 'realm-full';
   }
 
-  /** Frees the seat of a player who won't come back. */
-  free(player: number): void {
-    const { realm } = this;
+  /** Frees the seat of a player who won't come back, or won't come at all. */
+  free(player: number, realm: RealmPlan | undefined = this.realm): void {
     if (realm !== undefined) void this.#seats.ask(realm, 'free', [player]);
   }
 

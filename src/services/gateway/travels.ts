@@ -9,7 +9,7 @@ import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { nearbyShards, shardsOf } from '../topology/homes.ts';
-import { realmOfNode, realmsOf } from '../topology/realms.ts';
+import { realmOfLog, realmOfNode, realmsOf } from '../topology/realms.ts';
 import type { RealmDoor } from './realm-door.ts';
 
 /** This covers a first connection across an ocean, or an election. */
@@ -17,7 +17,7 @@ const PROBE_MS = 2_000;
 
 export interface TravelsOptions {
   readonly route: AskingRoute;
-  readonly door: Pick<RealmDoor, 'reserve'>;
+  readonly door: Pick<RealmDoor, 'reserve' | 'free'>;
 }
 
 type Setting = Pick<NodeSetting, 'topology' | 'node' | 'playerRoom'>;
@@ -46,6 +46,11 @@ export class Travels {
     if (answers.includes(false)) return { shard: 0, obstacle: 'realm-away' };
     const obstacle = lacksRoom(shard) ? 'realm-full' : await this.#o.door.reserve(realm, player);
     return obstacle === undefined ? { shard, obstacle: null } : { shard: 0, obstacle };
+  }
+
+  /** Gives back the seat that `plan` has reserved. */
+  cancel(player: number, { shard }: Departure): void {
+    this.#o.door.free(player, realmOfLog(this.#setting.topology, shard));
   }
 
   #answers(group: number): Promise<boolean> {

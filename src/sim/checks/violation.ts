@@ -33,6 +33,7 @@
  * - `MIRROR` a mirror shows a state that was never committed, goes back, or doesn't catch up.
  * - `PARTY` a player has two parties or tickets, or a ticket is matched twice or split.
  * - `ZONE` a move between zones loses or doubles a row, a command or an event, or never ends; or two logs serve a tile.
+ * - `TRAVEL` a move between realms loses or doubles goods, a row, a call or a fare, or leaves its player in the wrong realm.
  * - `CHARACTER` another account or a banned one opens a character's session, or a character lacks its account's sanction.
  * - `IDENTITY` after a restore or a loss, a number of a player or session is given out again, or an old token works.
  * - `STAY` a player is had by a region under what his gateway did not give it, under less than before, or
@@ -98,6 +99,7 @@ export type Invariant =
   | 'MIRROR'
   | 'PARTY'
   | 'ZONE'
+  | 'TRAVEL'
   | 'IDENTITY'
   | 'LOOK'
   | 'TAKEN'

@@ -384,10 +384,15 @@ export class Cluster {
   #network(random: Random): Network {
     const { invariants, regionInvariants, spaceInvariants, plan, queue } = this.#setting;
     const { network } = plan;
+    const { oceanUs = 0 } = network;
+    const siteOf = (node: NodeId): string | undefined => this.world.topology.nodes.find(({ id }) => id === node)?.site;
     return new Network({
       queue,
       random,
-      latencyUs: (from, to) => network.latencyUs + (network.isWide ? wideUs(from, to) : 0),
+      latencyUs: (from, to) =>
+        network.latencyUs +
+        (network.isWide ? wideUs(from, to) : 0) +
+        (oceanUs > 0 && siteOf(from) !== siteOf(to) ? oceanUs : 0),
       jitterUsMax: network.jitterUsMax,
       lost: network.lost,
       doubled: network.doubled,

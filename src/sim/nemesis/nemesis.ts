@@ -10,7 +10,7 @@ import { logFeaturesOf } from '../../services/topology/topology.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { World } from '../cluster/setting.ts';
-import { type Sides, type Way, waysOf } from './cuts.ts';
+import { type Sides, type Way, waysAroundRealm, waysOf } from './cuts.ts';
 import type { Drive } from '../machine/drive.ts';
 import { loseCopy, loseStore, spareDrive } from './lost-disks.ts';
 import type { Operator } from './operator.ts';
@@ -18,6 +18,8 @@ import { type CutShape, describeFault, type Fault, type Plan, type Target } from
 import type { GlobalHost } from '../cluster/global-host.ts';
 import type { RegionHost } from '../cluster/region-host.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
+import { shardsOf } from '../../services/topology/homes.ts';
+import { findRealm, realmsOf } from '../../services/topology/realms.ts';
 
 /** A global node is killed after so long, handed over or not. */
 const GLOBAL_US = 450_000;
@@ -51,10 +53,11 @@ export class Nemesis {
     this.#random = new Random(`nemesis ${plan.seed}`);
   }
 
-  schedule(): void {
+  /** The plan's times count from `fromMs`. */
+  schedule(fromMs: number = 0): void {
     const { queue, note } = this.#cluster.world;
     for (const fault of this.#plan.faults) {
-      queue.at(fault.atMs * 1_000, () => {
+      queue.at((fromMs + fault.atMs) * 1_000, () => {
         note?.(0, describeFault(fault));
         const undo = this.#begin(fault);
         if (undo !== undefined) this.#last(fault, undo, fault.forMs * 1_000);
@@ -156,6 +159,8 @@ export class Nemesis {
         return undefined;
       case 'cut':
         return this.#flapping(fault);
+      case 'cut-realm':
+        return this.#cutRealm(fault);
       case 'slow-links':
         return this.slow(this.#choose(fault.target), 'isolated', fault.extraMs);
       case 'wipe-copy':
@@ -324,6 +329,12 @@ export class Nemesis {
     };
   }
 
+  #cutRealm({ realm: name, breaks }: Extract<Fault, { kind: 'cut-realm' }>): (() => void) | undefined {
+    const { topology } = this.#cluster.world;
+    const realm = findRealm(topology, name);
+    return realm && this.block(waysAroundRealm(topology, realm), breaks ? BREAKS_MS_MAX : Infinity);
+  }
+
   /** A disk that rots while its machine is off. */
   #rot(node: number, drive: Drive, file: 'journal' | 'checkpoint'): () => void {
     this.#cluster.kill(node, true);
@@ -338,7 +349,13 @@ export class Nemesis {
 
   #choose(target: Target): number {
     if ('node' in target) return this.#cluster.today(target.node);
-    const { globals, regions } = this.#cluster;
+    const { globals, regions, world } = this.#cluster;
+    if ('realm' in target) {
+      const realm = realmsOf(world.topology).find(({ name }) => name === target.realm);
+      if (target.log === 'maps') return this.#choose({ primaryOf: realm?.region ?? 0 });
+      const home = target.log === 'home' ? realm?.shard : undefined;
+      return this.#choose({ leaderOf: home ?? shardsOf(world.topology)[0]?.number ?? 0 });
+    }
     if ('leaderOf' in target) {
       return this.#cluster.leaderOf(target.leaderOf) ?? this.#random.pick([...globals.keys()]) ?? 1;
     }

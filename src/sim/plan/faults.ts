@@ -26,10 +26,10 @@ import { drawRegions, drawStore, type StoreShare, type RegionDraw } from './regi
 import { inWilds } from '../wilds/wild-plan.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
-/** `region-faults.ts`, `growth-plan.ts` and `new-code.ts` have the others. */
+/** `region-faults.ts`, `growth-plan.ts`, `realm-plan.ts` and `new-code.ts` have the others. */
 type GroupKind = Exclude<
   Fault['kind'],
-  'wipe-copy' | 'rot-copy' | 'lose-store' | 'move' | 'new-code' | 'publish' | 'hunt-changes'
+  'wipe-copy' | 'rot-copy' | 'lose-store' | 'move' | 'new-code' | 'publish' | 'hunt-changes' | 'cut-realm'
 >;
 
 const KINDS: readonly GroupKind[] = [

@@ -11,7 +11,12 @@ import type { MotionPlan } from './motion-plan.ts';
 const LATENCY_US = 200;
 const SYNC_US_MAX = 500;
 /** Whom a fault strikes: a node by its id, or who leads a group or is a region's primary at that moment. */
-export type Target = { readonly node: number } | { readonly leaderOf: number } | { readonly primaryOf: number };
+export type Target =
+  | { readonly node: number }
+  | { readonly leaderOf: number }
+  | { readonly primaryOf: number }
+  /** A plan can't know the numbers of logs that its operator adds. */
+  | { readonly realm: string; readonly log: 'hub' | 'home' | 'maps' };
 
 export type CutShape =
   /** All links of the target, or only those that lead to it, or away from it. */
@@ -70,6 +75,7 @@ export type Fault = { readonly atMs: number; readonly forMs: number } & (
       /** Heals and comes back with this period; 0 does not. */
       readonly flapMs: number;
     }
+  | { readonly kind: 'cut-realm'; readonly realm: string; readonly breaks: boolean }
   | { readonly kind: 'slow-links'; readonly target: Target; readonly extraMs: number }
   | { readonly kind: 'slow-disk'; readonly target: Target; readonly syncMs: number }
   | { readonly kind: 'hung-disk'; readonly target: Target }
@@ -132,8 +138,29 @@ export interface GrowthStep {
   readonly undoAfterMs?: number;
 }
 
+/** The operator adds this realm, or merges it `into` another. */
+export interface RealmStep {
+  /** A step at 0 ends before the faults begin. */
+  readonly atMs: number;
+  readonly realm: string;
+  readonly into?: string;
+}
+
+/** The times of such a plan count from the moment at which all its players have entered. */
+export interface RealmsPlan {
+  /** The world begins with these realms, and each with so many zones. */
+  readonly first: readonly string[];
+  readonly zones: number;
+  readonly steps: readonly RealmStep[];
+  /** Players use the whole shipped client, and the nodes' own spaces. */
+  readonly isWalking: boolean;
+  readonly pingMs: number;
+}
+
 export interface NetworkPlan {
   readonly latencyUs: number;
+  /** A link between two sites takes this much longer. */
+  readonly oceanUs?: number;
   readonly jitterUsMax: number;
   /** Global nodes stand in different regions of the planet. */
   readonly isWide: boolean;
@@ -188,6 +215,8 @@ export interface Plan {
   readonly readsAnywhere: boolean;
   /** The changes that the operator asks for. Without this list the topology stays in files, as during an upgrade from 0.2.0. */
   readonly growth?: readonly GrowthStep[];
+  /** With it, `realms/realm-run.ts` plays the plan in a world of its own. */
+  readonly realms?: RealmsPlan;
   readonly faults: readonly Fault[];
   /** What is demanded afterwards, besides being whole again. */
   readonly drill: Drill;
@@ -286,6 +315,7 @@ export function describeFault(fault: Fault): string {
 
 function describeTarget(target: Target): string {
   if ('node' in target) return `node ${target.node}`;
+  if ('realm' in target) return `leader of the ${target.log} of ${target.realm}`;
   return 'leaderOf' in target ? `leader of group ${target.leaderOf}` : `primary of region ${target.primaryOf}`;
 }
 

@@ -557,7 +557,7 @@ export class SimulatedGame implements Growth {
   }
 
   leftBehind(
-    { session }: { session: { player: number; realm?: string } },
+    { session }: { session: { player: number; realm: string | undefined } },
     realm = session.realm,
   ): readonly RowLeftBehind[] {
     return this.#leftBehind.of(session.player, realm);

@@ -6,7 +6,7 @@ import { realmsOf, regionsOfRealm } from '../../services/topology/realms.ts';
 import type { Traveller } from '../../wire/accounts/travel.ts';
 import { serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { FIND_PERSONAL, findPersonal, type PersonalPage, type PersonalRow } from '../../wire/personal.ts';
-import { staysBehind } from '../../world/personal/left-behind.ts';
+import { studioFeatures } from '../../world/core/stock-mark.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { describeValue } from './story.ts';
 
@@ -69,8 +69,10 @@ export class LeftBehind {
       page = serviceValue(FIND, machine.query(serviceQuery(FIND, { player, from: page?.next ?? null }), 0, 0));
       found.push(...(page?.rows ?? []));
     } while (page?.next);
+    const own = studioFeatures(world.features);
     return found
-      .filter(({ of }) => staysBehind(world.features, of) && !this.#accepted.includes(of))
+      .filter(({ of }) => own.some(({ name }) => of.startsWith(`${name}.`)))
+      .filter(({ of }) => !of.includes('$') && !this.#accepted.includes(of))
       .map(({ of: table, row }) => ({ table, row }));
   }
 }

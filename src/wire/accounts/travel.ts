@@ -1,6 +1,6 @@
 // Describes a player's travel to another realm: the client's call, and the calls between gateways and logs.
 //
-// docs/internals/travel.md explains the steps.
+// docs/internals/homes.md explains the steps.
 import { shape } from '../calls/call-shape.ts';
 import { HOMES } from '../economy/homes.ts';
 import { type Infer, integer, list, nothing, nullable, object, oneOf, text } from '../schema.ts';
