@@ -2,7 +2,6 @@
 //
 // By hand, because this floor knows neither Node's Buffer nor a browser's btoa.
 // Source: RFC 4648, section 5, without padding.
-import { ByteWriter } from './bytes.ts';
 import { InvalidInputError } from './errors.ts';
 
 const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
@@ -26,7 +25,8 @@ export function toBase64Url(bytes: Uint8Array): string {
 
 /** Throws `InvalidInputError` for any text that `toBase64Url` does not make. */
 export function fromBase64Url(text: string): Uint8Array {
-  const writer = new ByteWriter(text.length);
+  const bytes = new Uint8Array(Math.floor((text.length * 6) / 8));
+  let length = 0;
   let bits = 0;
   let held = 0;
   for (const digit of text) {
@@ -36,9 +36,9 @@ export function fromBase64Url(text: string): Uint8Array {
     bits += 6;
     if (bits < 8) continue;
     bits -= 8;
-    writer.u8((held >> bits) & 255);
+    bytes[length++] = held >> bits;
     held &= (1 << bits) - 1;
   }
   if (held !== 0 || bits >= 6) throw new InvalidInputError('base64url has no loose bits');
-  return writer.finish();
+  return bytes;
 }

@@ -201,6 +201,11 @@ export class CallBook {
     return over;
   }
 
+  /** The gateway has answered all that it took, so the frames in flight haven't happened. `linkLost` must follow. */
+  untaken(): void {
+    for (const call of this.#inFlight.splice(0)) call.frame = 0;
+  }
+
   /** The link is gone: what was in flight may have happened, and is due again on the next link. */
   linkLost(): void {
     for (const call of this.#inFlight.splice(0)) {

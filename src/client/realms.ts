@@ -62,7 +62,10 @@ function ping(url: string, Socket: SocketConstructor, clock: ClientClock): Promi
       },
       frames: () => end(Math.round(clock.nowMs() - sentAtMs)),
       binary() {},
-      closed: () => end(),
+      closed() {
+        resolve(undefined);
+        cancel();
+      },
     });
     const cancel = clock.after(PING_MS_MAX, end);
   });

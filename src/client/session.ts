@@ -219,6 +219,7 @@ export class ClientSession {
   closed(link: number, code: number, nowMs: number): readonly SessionEffect[] {
     if (this.#link?.number !== link) return this.#advance(nowMs);
     if (code === closings['signed-out'].code) this.#isSignedOut = true;
+    if (code === closings.departed.code) this.#book.untaken();
     this.#linkLost(nowMs, code === closings['node-leaving'].code || code === GOING_AWAY);
     if (code === closings.replaced.code) {
       this.#forgetPlayer(unavailable());
@@ -334,7 +335,7 @@ export class ClientSession {
     if (loggedIn !== undefined) {
       this.#accept(login, loggedIn);
       this.#book.home = loggedIn.region;
-      if (loggedIn.realm !== this.realm) this.#book.followHome();
+      if (this.realm && loggedIn.realm !== this.realm) this.#book.followHome();
       this.realm = loggedIn.realm;
       this.#settleLogin(decided);
       this.#proven(nowMs);

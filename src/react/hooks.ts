@@ -12,9 +12,11 @@ import {
 } from '../client/stores/session-store.ts';
 import type { Store } from '../client/stores/store.ts';
 import type { Pushed, WatchedCall } from '../client/world-calls.ts';
+import type { Realm } from '../client/realms.ts';
+import { type RealmSource, realmsStore } from '../client/stores/realms-store.ts';
 
-/** The result of `useSession`: the player, the state of their connection, and the functions `enter` and `close`. */
-export interface SessionHook<Me> extends SessionState<Me>, Pick<SessionStore<Me>, 'enter' | 'close'> {}
+/** The result of `useSession`: the player, the state of their connection, and the functions of the session store. */
+export interface SessionHook<Me> extends SessionState<Me>, Pick<SessionStore<Me>, 'enter' | 'close' | 'inLine'> {}
 
 /**
  * Returns the page's player. `start` runs once for the page, such as `() => world.enter()`. All components get the same
@@ -29,7 +31,13 @@ export function useSession<Me extends EnteredPlayer>(start?: WayIn<Me>, name?: s
   });
   // A log-in form would otherwise show for one frame.
   return useMemo(
-    () => ({ ...session, state: starts ? 'entering' : session.state, enter: store.enter, close: store.close }),
+    () => ({
+      ...session,
+      state: starts ? 'entering' : session.state,
+      enter: store.enter,
+      close: store.close,
+      inLine: store.inLine,
+    }),
     [session, starts, store],
   );
 }
@@ -68,6 +76,11 @@ export function usePush<Value>(push: Pushed<Value> | undefined, listener: (value
 /** Returns the last `max` values of a push, the oldest first. The default is 100. */
 export function usePushes<Value>(push: Pushed<Value> | undefined, max?: number): readonly Value[] {
   return useStore(useMemo(() => pushStore(push, max), [push, max]));
+}
+
+/** Returns the realms of the entrance or of `me.session`, with their loads and pings. It's `undefined` at first. */
+export function useRealms(source: RealmSource): readonly Realm[] | undefined {
+  return useStore(realmsStore(source));
 }
 
 function useStore<Value>({ subscribe, get }: Store<Value>): Value {

@@ -467,7 +467,12 @@ function watchCache({ ports: { cache, clock }, troubles }: NodeSetting): EngineW
 }
 
 function watchLogIns({ ports: { clock }, troubles }: NodeSetting, { parts }: Gateway): EngineWatch {
-  return watchEngine({ clock, troubles, about: 'log-ins', trouble: () => parts.accounts.trouble() });
+  return watchEngine({
+    clock,
+    troubles,
+    about: 'log-ins',
+    trouble: () => parts.accounts.trouble() ?? parts.door?.trouble(),
+  });
 }
 
 function watchIdentities({ ports: { clock }, troubles }: NodeSetting, identities: Identities): EngineWatch {

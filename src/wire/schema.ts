@@ -4,6 +4,7 @@
 // sent (`parse`, from JSON), groups store and answer in bytes (`encode`, `decode`), and the client's
 // types are inferred (`Infer`). Everything is bounded: a text has a longest length, a list a highest
 // count, a number its least and greatest value, so that hostile input is refused before it costs.
+// The makers are marked as free of side effects, so that a browser's bundle drops the schemas that it doesn't use.
 import { ByteReader, ByteWriter, copyOf, isEqual } from '../base/bytes.ts';
 import { InvalidInputError, invariant } from '../base/errors.ts';
 import { roundDecimals } from './decimals.ts';
@@ -31,6 +32,7 @@ export interface Schema<Value> {
   decode(reader: ByteReader): Value;
 }
 
+/* @__NO_SIDE_EFFECTS__ */
 export function formOf(schema: Pick<Schema<unknown>, 'form'>): Form {
   return schema.form ?? { kind: 'any' };
 }
@@ -132,6 +134,7 @@ export function decodeWith<Value>(schema: Schema<Value>, bytes: Uint8Array): Val
  * Returns the schema of a safe integer from `min` to `max`, both included. If `min` is negative, both bounds must be
  * within ±(2^52 - 1).
  */
+/* @__NO_SIDE_EFFECTS__ */
 export function integer(min: number, max: number): Schema<number> {
   const bitsMax = min < 0 ? ZIGZAG_MAX : Number.MAX_SAFE_INTEGER;
   invariant(-bitsMax <= min && min <= max && max <= bitsMax, 'an integer schema fits its bytes');
@@ -161,6 +164,7 @@ export function integer(min: number, max: number): Schema<number> {
  * Returns the schema of a text with `min` to `max` UTF-16 units. If you pass `pattern`, the text must match it, and
  * `rule` describes it in errors.
  */
+/* @__NO_SIDE_EFFECTS__ */
 export function text(min: number, max: number, pattern?: RegExp, rule?: string): Schema<string> {
   // Half a surrogate pair would come out of UTF-8 as another text.
   const check = (value: string): boolean =>
@@ -189,6 +193,7 @@ export function text(min: number, max: number, pattern?: RegExp, rule?: string):
 }
 
 /** Returns the schema of `true` or `false`. */
+/* @__NO_SIDE_EFFECTS__ */
 export function boolean(): Schema<boolean> {
   return {
     form: { kind: 'flag' },
@@ -229,6 +234,7 @@ export function oneOf<const Word extends string>(words: readonly Word[]): Schema
 }
 
 /** Returns the schema of a list with up to `max` values. */
+/* @__NO_SIDE_EFFECTS__ */
 export function list<Value>(of: Schema<Value>, max: number): Schema<readonly Value[]> {
   return {
     form: { kind: 'list', of: formOf(of), max },
@@ -274,6 +280,7 @@ export function distinct<Value extends string | number>(of: Schema<readonly Valu
 }
 
 /** Wraps a schema, so that it also accepts `null`. A missing value becomes `null`. */
+/* @__NO_SIDE_EFFECTS__ */
 export function nullable<Value>(of: Schema<Value>): Schema<Value | null> {
   return {
     form: { kind: 'optional', of: formOf(of) },
@@ -294,6 +301,7 @@ export function nullable<Value>(of: Schema<Value>): Schema<Value | null> {
  * Returns the schema of up to `max` raw bytes, such as a password hash. Players' calls can't use it, because they're
  * JSON.
  */
+/* @__NO_SIDE_EFFECTS__ */
 export function octets(max: number): Schema<Uint8Array> {
   return {
     parse(input, path) {
@@ -319,6 +327,7 @@ export type ObjectOf<Described extends Fields> = { readonly [Name in keyof Descr
  * Returns the schema of an object with these fields, which are encoded in this order. It refuses unknown fields, so
  * that a misspelled optional field is noticed.
  */
+/* @__NO_SIDE_EFFECTS__ */
 export function object<Described extends Fields>(fields: Described): Schema<ObjectOf<Described>> {
   const names = Object.keys(fields);
   const members: readonly Member[] = names.map((name) => ({ name, schema: fields[name] as Schema<unknown> }));

@@ -11,6 +11,9 @@ export interface EnteredPlayer {
   readonly session: {
     readonly state?: ClientState;
     on?(listener: (state: ClientState) => void): Stop;
+    readonly realm?: string | undefined;
+    readonly place?: number | undefined;
+    onPlace?(listener: () => void): Stop;
     close(): void;
   };
   readonly account?: object;
@@ -27,6 +30,10 @@ export interface SessionState<Me> {
   readonly state: 'idle' | 'entering' | ClientState;
   /** Says why the last attempt failed. A refusal is a `CallError` with a `reason`. */
   readonly error: Error | undefined;
+  /** The player's realm, in a world that has realms. */
+  readonly realm?: string;
+  /** The position in a queue while the player waits in one, with 1 for the next. */
+  readonly place?: number;
 }
 
 /** The player of a page, and the functions that change them. */
@@ -38,10 +45,13 @@ export interface SessionStore<Me> extends Store<SessionState<Me>> {
   readonly enter: (way: WayIn<Me>) => Promise<Me | undefined>;
   /** Enters only if the store is `idle`. So code that a hot reload runs again opens no second connection. */
   readonly enterOnce: (way: WayIn<Me>) => void;
+  /** Pass it to `world.enter({ inLine })`. The player then waits in a queue, and `place` shows the position. */
+  readonly inLine: (place: number) => void;
   /** Closes the connection, and cancels all attempts. The device still remembers its player. */
   readonly close: () => void;
 }
 
+const FIELDS = ['me', 'state', 'error', 'realm', 'place'] as const;
 const stores = new Map<string, unknown>();
 
 /** Returns the page's session store. It's always the same one, so pass a `name` only for a second player. */
@@ -57,7 +67,8 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
   #me: Me | undefined;
   /** A later character reaches its account through this player's connection. */
   #owner: Me | undefined;
-  #stopListening: Stop | undefined;
+  #stops: readonly (Stop | undefined)[] = [];
+  #place: number | undefined;
   #error: Error | undefined;
   readonly #attempts = new Set<object>();
   #lastAttempt: Promise<unknown> = Promise.resolve();
@@ -77,6 +88,11 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
     if (this.get().state === 'idle') void this.enter(way);
   };
 
+  readonly inLine = (place: number): void => {
+    this.#place = place;
+    this.#show();
+  };
+
   readonly close = (): void => {
     this.#attempts.clear();
     this.#error = undefined;
@@ -92,6 +108,7 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
     } catch (cause) {
       error = cause instanceof Error ? cause : new Error(String(cause));
     }
+    this.#place = undefined;
     if (!this.#attempts.delete(attempt)) return void me?.session.close();
     this.#error = error;
     if (me !== undefined) this.#become(me);
@@ -103,8 +120,8 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
     const former = [this.#me, this.#owner];
     if (me?.account === undefined || me.account !== this.#owner?.account) this.#owner = me;
     this.#me = me;
-    this.#stopListening?.();
-    this.#stopListening = me?.session.on?.(() => this.#show());
+    for (const stop of this.#stops) stop?.();
+    this.#stops = [me?.session.on?.(() => this.#show()), me?.session.onPlace?.(() => this.#show())];
     for (const each of new Set(former)) if (each !== me && each !== this.#owner) each?.session.close();
   }
 
@@ -112,8 +129,8 @@ class PageSession<Me extends EnteredPlayer> implements SessionStore<Me> {
     const linked = this.#me === undefined ? 'logged-out' : (this.#me.session.state ?? 'ready');
     const me = linked === 'ready' || linked === 'connecting' ? this.#me : undefined;
     const state = this.#attempts.size > 0 ? 'entering' : linked;
-    const before = this.get();
-    if (me !== before.me || state !== before.state || this.#error !== before.error)
-      this.#value.set({ me, state, error: this.#error });
+    const [realm, place] = [me?.session.realm, state === 'entering' ? this.#place : me?.session.place];
+    const next: SessionState<Me> = { me, state, error: this.#error, ...(realm && { realm }), ...(place && { place }) };
+    if (FIELDS.some((field) => next[field] !== this.get()[field])) this.#value.set(next);
   }
 }

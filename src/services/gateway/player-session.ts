@@ -224,14 +224,14 @@ export class PlayerSession implements Viewer {
 
   /** The client then resumes, and learns of its realm. */
   #leaveIfAnswered(): void {
-    if (this.#hasDeparted && this.#outstanding === 0) this.close('node-leaving');
+    if (this.#hasDeparted && this.#outstanding === 0) this.close('departed');
   }
 
   close(why: CloseName): void {
     if (this.#isEnded) return;
     const { code, reason } = closings[why];
     if (why === 'node-leaving' && this.#wantsGateways) this.#nameGateways();
-    if (why === 'signed-out' || this.#hasDeparted) this.#gateway.parts.door?.free(this.player);
+    if (this.#hasDeparted) this.#gateway.parts.door?.free(this.player);
     this.ended();
     this.#link.close(code, reason);
   }
@@ -491,7 +491,8 @@ export class PlayerSession implements Viewer {
     const isQueued = isResume && this.#queued === proof.value.player;
     const knock = { loggedIn: proof.value, isResume, isQueued, wish: frame.realm, findsGateways: this.#wantsGateways };
     this.#isLoggingIn = true;
-    void this.#outcomeOf(frame, door.admit(knock, realm).then(done<Admission>)).then((decided) => {
+    const admitting: Promise<Outcome<Admission>> = door.admit(knock, realm).then((admission) => done(admission));
+    void this.#outcomeOf(frame, admitting).then((decided) => {
       const { outcome, sentOn }: Admission = decided.kind === 'done' ? decided.value : { outcome: decided };
       this.#isLoggingIn = false;
       if (sentOn !== undefined) return this.#sendOn(frame, sentOn, outcome);
@@ -533,6 +534,7 @@ export class PlayerSession implements Viewer {
     this.#ownCalls += 1;
     void this.#outcomeOf(frame, work).then((outcome) => {
       this.#ownCalls -= 1;
+      if (frame.call === 'account.logOut' && outcome.kind === 'done') this.#gateway.parts.door?.free(this.player);
       this.#answer(frame.id, outcome);
       // Banned players may go on with their account.
       if (sanctions.isOver(identity)) this.sanctioned();

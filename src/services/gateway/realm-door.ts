@@ -18,7 +18,7 @@ import type { AskingRoute } from '../calls/group-calls.ts';
 import { Timers } from '../core/timers.ts';
 import type { LinkedSetting } from '../links/node-links.ts';
 import { RealmLoads } from '../realms/realm-loads.ts';
-import { RealmSeats } from '../realms/realm-seats.ts';
+import { KEEP_EVERY_MS, RealmSeats } from '../realms/realm-seats.ts';
 import { highestOf } from '../topology/growth.ts';
 import { hasHomes, nearbyShards, shardsOf } from '../topology/homes.ts';
 import { featuresNow } from '../topology/log-rules.ts';
@@ -30,7 +30,6 @@ import { addressesOf, listRealms } from './realm-list.ts';
 import type { Residence } from './residence.ts';
 import { isUnplaced, shardIn } from './token.ts';
 
-const KEEP_EVERY_MS = 5_000;
 /** The head of a queue asks every second. Later places ask less often, and still within the time of an offered seat. */
 const ASK_MS = { min: 1_000, perPlace: 10, max: 10_000 };
 const SETTLE = { name: 'shards.settle', shape: settlePlayer };
@@ -94,7 +93,7 @@ export class RealmDoor {
   }
 
   async list(): Promise<RealmList> {
-    const counts = this.realm && (await this.#loads.counts());
+    const counts = this.realm && (await this.#loads.counts()).filter(({ name }) => this.#leadsTo(this.#named(name)));
     return { here: this.#here, realms: counts ? listRealms(this.#setting.topology, this.#loads.open, counts) : [] };
   }
 
@@ -124,7 +123,7 @@ export class RealmDoor {
 
   /** Holds a seat for a traveller. Returns why it can't, or `undefined`. */
   async reserve(realm: RealmPlan, player: number): Promise<'realm-full' | 'realm-away' | undefined> {
-    const reply = await this.#seats.ask(realm, 'reserve', [player]);
+    const reply = this.#leadsTo(realm) ? await this.#seats.ask(realm, 'reserve', [player]) : undefined;
     return reply === undefined ? 'realm-away' : reply.place === SEATED ? undefined : 'realm-full';
   }
 
@@ -146,8 +145,16 @@ export class RealmDoor {
     });
   }
 
+  /** Tells the operator if other realms can't send players here. */
+  trouble(): string | undefined {
+    const { topology, node } = this.#setting;
+    const realm = placesPlayers(topology) && this.#here === '' ? this.realm : undefined;
+    if (realm?.state !== 'open' || addressesOf(topology, realm, 0).length > 0) return undefined;
+    const command = `bluemarble node set ${nodePlan(topology, node).name} --url wss://HOST`;
+    return `No gateway of the realm ${realm.name} has a public address, so other realms can't send players there. Run \`${command}\``;
+  }
+
   adopt(): void {
-    this.#seats.adopt();
     this.#loads.adopt();
   }
 
@@ -223,6 +230,12 @@ export class RealmDoor {
     return !isListed && shard > highestOf(topology).log
       ? undefined
       : (realmOfLog(topology, shard) ?? this.#seats.realm);
+  }
+
+  /** A player would be stranded in a realm whose gateways no client can find. */
+  #leadsTo(realm: RealmPlan | undefined): boolean {
+    if (realm === undefined) return false;
+    return realm.name === this.#seats.realm?.name || addressesOf(this.#setting.topology, realm, 0).length > 0;
   }
 
   #named(wish: string | undefined): RealmPlan | undefined {

@@ -20,6 +20,10 @@ import { Seats } from './seats.ts';
 
 /** This includes opening a link across an ocean. */
 export const KEEPER_MS_MAX = 2_000;
+/** Gateways with players report them this often. */
+export const KEEP_EVERY_MS = 5_000;
+/** A keeper that has heard nothing for this long may have missed requests, so it counts as new. */
+const GAP_MS = 2 * KEEP_EVERY_MS;
 
 export function keepersOf(topology: Topology, { region }: RealmPlan): readonly NodeId[] {
   return findRegion(topology, region)?.copies ?? [];
@@ -29,7 +33,9 @@ export class RealmSeats {
   readonly #setting: LinkedSetting;
   /** Has the last valid reply of each realm. While its keeper answers, nobody waits for the others. */
   readonly #valid = new Map<string, SeatReply>();
-  #kept: { readonly seats: Seats; readonly sinceMs: number } | undefined;
+  readonly #seats = new Seats();
+  #sinceMs = 0;
+  #askedAtMs = -Infinity;
   #own: { readonly topology: Topology; readonly realm: RealmPlan | undefined } | undefined;
 
   constructor(setting: LinkedSetting) {
@@ -45,12 +51,6 @@ export class RealmSeats {
     if (this.#own?.topology !== topology)
       this.#own = { topology, realm: realmOfNode(topology, node) ?? realmsOf(topology)[0] };
     return this.#own.realm;
-  }
-
-  /** A node that is no keeper any more would miss requests, so it forgets its counts. */
-  adopt(): void {
-    const { topology, node } = this.#setting;
-    if (this.#kept && this.realm && !keepersOf(topology, this.realm).includes(node)) this.#kept = undefined;
   }
 
   /** Returns `undefined` if no keeper answers. */
@@ -77,9 +77,11 @@ export class RealmSeats {
 
   #answer({ kind, players }: SeatRequest): SeatReply {
     const { node: keeper, ports } = this.#setting;
-    const { seats, sinceMs } = (this.#kept ??= { seats: new Seats(), sinceMs: Math.floor(ports.clock.wallMs()) });
-    seats.advance(ports.clock.monotonicMs(), this.realm?.playersMax ?? Infinity);
+    const [seats, nowMs] = [this.#seats, ports.clock.monotonicMs()];
+    if (nowMs - this.#askedAtMs > GAP_MS) this.#sinceMs = Math.floor(ports.clock.wallMs());
+    this.#askedAtMs = nowMs;
+    seats.advance(nowMs, this.realm?.playersMax ?? Infinity);
     const [place = 0] = players.map((player) => seats[kind](player));
-    return { keeper, sinceMs, place, ...seats.load };
+    return { keeper, sinceMs: this.#sinceMs, place, ...seats.load };
   }
 }

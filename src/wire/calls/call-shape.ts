@@ -14,6 +14,7 @@ export interface Shape<Args, Value, Refusal extends string = string> {
 }
 
 /** Describes a call's arguments, result and refusals, for `command`, `query` and `update`. */
+/* @__NO_SIDE_EFFECTS__ */
 export function shape<Args, Value, Refusal extends string>(
   args: Schema<Args>,
   value: Schema<Value>,

@@ -94,7 +94,8 @@ export type CloseName =
   | 'binary-before-entering'
   | 'too-many-log-ins'
   | 'banned'
-  | 'signed-out';
+  | 'signed-out'
+  | 'departed';
 
 export interface Closing {
   readonly code: number;
@@ -123,6 +124,7 @@ export const closings: Readonly<Record<CloseName, Closing>> = {
   },
   banned: { code: 4009, reason: 'banned: call moderation.mine for the reason and the end' },
   'signed-out': { code: 4010, reason: 'signed-out: this session was ended, so log in again' },
+  departed: { code: 4011, reason: 'departed: resume to find your realm; no unanswered call was taken' },
 };
 
 /** What a player asks. `args` are unchecked: the call's own schema does that. */

@@ -67,17 +67,17 @@ export type ServerMotion =
   | { readonly kind: 'tick'; readonly timeMs: number; readonly avatars: readonly Avatar[] }
   | { readonly kind: 'correction'; readonly correction: Correction };
 
-/** Client to server. */
+/** Client to server. A client writes no other bytes, so its bundle does without `ByteWriter`. */
 export function encodeUpdate(update: MotionUpdate): Uint8Array {
-  return new ByteWriter(21)
-    .u8(UPDATE)
-    .u32(update.sequence)
-    .u32(update.timeMs)
-    .i32(update.lat)
-    .i32(update.lon)
-    .u16(update.north)
-    .u16(update.east)
-    .finish();
+  const view = new DataView(new ArrayBuffer(21));
+  view.setUint8(0, UPDATE);
+  view.setUint32(1, update.sequence, true);
+  view.setUint32(5, update.timeMs, true);
+  view.setInt32(9, update.lat, true);
+  view.setInt32(13, update.lon, true);
+  view.setInt16(17, update.north, true);
+  view.setInt16(19, update.east, true);
+  return new Uint8Array(view.buffer);
 }
 
 /** Throws `InvalidInputError` for every other kind or length and for places that are not on Earth. */

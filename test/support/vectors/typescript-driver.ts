@@ -59,6 +59,7 @@ interface Command extends MotionUpdate {
   readonly abandonGuest?: true;
   readonly remember?: true;
   readonly inLine?: true;
+  readonly realm: string;
   readonly replaceLostGuest?: true;
 }
 
@@ -283,7 +284,9 @@ class Game {
       case 'closed':
         return this.#socket?.emit('close', command);
       case 'logIn':
-        return settles(client.prove(byPassword(command, command.remember && this.#keys), inLine));
+        return settles(
+          client.prove(byPassword(command, command.remember && this.#keys), { ...inLine, realm: command.realm }),
+        );
       case 'register':
         return settles(client.prove(byRegistering(command)));
       case 'guest':
@@ -308,6 +311,10 @@ class Game {
         return settles(this.#player().account.unlinkEmail({ password }));
       case 'logOut':
         return settles(this.#player().session.logOut(command));
+      case 'realms':
+        return settles(client.state === 'ready' ? client.realms() : this.#entrance().realms());
+      case 'travel':
+        return settles(client.travel(command.realm));
       case 'store':
         return (this.#stored = JSON.parse(JSON.stringify(client.session)));
       case 'resume':

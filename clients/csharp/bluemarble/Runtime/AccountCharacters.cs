@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 namespace BlueMarble
 {
     /// <summary>Why a call about characters is rejected.</summary>
-    public enum CharacterRefusal { None, Other, TooManyCharacters, NoSuchCharacter, FirstCharacter, AccountBanned, AccountErased, NotTheAccount, WorldFull }
+    public enum CharacterRefusal { None, Other, TooManyCharacters, NoSuchCharacter, FirstCharacter, AccountBanned, AccountErased, NotTheAccount, WorldFull, UnknownRealm }
 
     /// <summary>The characters of an account, and its room for more.</summary>
     public sealed class AccountCharacterList
@@ -71,6 +71,7 @@ namespace BlueMarble
                 case "account-erased": return CharacterRefusal.AccountErased;
                 case "not-the-account": return CharacterRefusal.NotTheAccount;
                 case "world-full": return CharacterRefusal.WorldFull;
+                case "unknown-realm": return CharacterRefusal.UnknownRealm;
                 default: return CharacterRefusal.Other;
             }
         }
@@ -92,7 +93,11 @@ namespace BlueMarble
         /// Logs this client in as a character of <paramref name="account"/>, which is another client. It logs in again through
         /// the account, so keep pumping both. The account's own client plays the first character.
         /// </summary>
-        public Task<Outcome<LoggedIn, CharacterRefusal>> PlayAsync(Client account, long player, CancellationToken cancel = default(CancellationToken))
+        public Task<Outcome<LoggedIn, CharacterRefusal>> PlayAsync(Client account, long player, CancellationToken cancel = default(CancellationToken)) =>
+            PlayAsync(account, player, cancel, null);
+
+        /// <summary>The same, with the options <c>InLine</c> and <c>Realm</c>. By default, a new character lives in its account's realm.</summary>
+        public Task<Outcome<LoggedIn, CharacterRefusal>> PlayAsync(Client account, long player, CancellationToken cancel, EnterOptions options)
         {
             if (account == null) throw new ArgumentNullException(nameof(account));
             if (account == this) throw new ArgumentException("A character needs a client of its own. Make a new Client, and pass it the account's.", nameof(account));
@@ -100,7 +105,7 @@ namespace BlueMarble
             {
                 _owner = account;
                 _ownedLogIn = _session.LogIns + 1;
-                return _session.LogIn(Proof.ByAccount(account.Account.Characters, player), null, entered =>
+                return _session.LogIn(Proof.ByAccount(account.Account.Characters, player), InLineOf(options), options?.Realm ?? account.Realm, entered =>
                 {
                     if (entered.IsDone) OpenHoldings(() => settle(entered));
                     else settle(entered);

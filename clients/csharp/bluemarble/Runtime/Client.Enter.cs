@@ -51,6 +51,8 @@ namespace BlueMarble
         BadEmail,
         /// <summary>Another player has verified this address since the code was sent.</summary>
         EmailTaken,
+        /// <summary>No realm has the name in <see cref="EnterOptions.Realm"/>.</summary>
+        UnknownRealm,
     }
 
     /// <summary>A player who has entered.</summary>
@@ -63,6 +65,7 @@ namespace BlueMarble
             Session = value["session"].AsLong;
             Token = value["token"].AsString;
             Region = value["region"].AsString;
+            Realm = value["realm"].AsString;
             IsGuest = value["isGuest"].AsBool;
             IsRemembered = value["isRemembered"].AsBool;
         }
@@ -72,6 +75,9 @@ namespace BlueMarble
 
         /// <summary>The region of the gateway.</summary>
         public string Region { get; }
+
+        /// <summary>The player's realm, or null in a world without realms.</summary>
+        public string Realm { get; }
 
         /// <summary>Whether only this device knows the player. Guests can't give gold or items away.</summary>
         public bool IsGuest { get; }
@@ -146,15 +152,19 @@ namespace BlueMarble
         /// arrived. It needs no log-in, and changes none.
         /// </summary>
         public Task<Outcome<Nothing, EmailRefusal>> SendCodeAsync(string email, CodePurpose purpose, CancellationToken cancel = default(CancellationToken)) =>
-            _main.Run(Email.SendCode, cancel, settle => _email.AskForCode(email, purpose, settle));
+            _main.Run(Email.SendCode, cancel, settle => _sideCalls.Ask(Email.AskingForCode(email, purpose), (outcome, gateway) => settle(Email.Known(outcome))));
 
         /// <summary>Continues a <see cref="StoredSession"/> without a password, also in another process.</summary>
         public Task<Outcome<LoggedIn, EnterRefusal>> ResumeAsync(string storedSession, CancellationToken cancel = default(CancellationToken)) =>
-            _main.Run(Enter, cancel, settle => _session.Resume(BlueMarble.StoredSession.Parse(storedSession), settle));
+            ResumeAsync(storedSession, cancel, null);
+
+        /// <summary>The same, and it waits in the queue of a full realm if the options have <see cref="EnterOptions.InLine"/>.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> ResumeAsync(string storedSession, CancellationToken cancel, EnterOptions options) =>
+            _main.Run(Enter, cancel, settle => _session.Resume(BlueMarble.StoredSession.Parse(storedSession), InLineOf(options), settle));
 
         /// <summary>Logs in and opens no holdings.</summary>
         internal Task<Outcome<LoggedIn, EnterRefusal>> ProveAsync(Proof proof, EnterOptions options = null) =>
-            _main.Run(Enter, CancellationToken.None, settle => _session.LogIn(proof, InLineOf(options), settle));
+            _main.Run(Enter, CancellationToken.None, settle => _session.LogIn(proof, InLineOf(options), options?.Realm, settle));
 
         private DeviceKeys KeysFor(EnterOptions options) => options != null && options.Remember ? _keys : null;
 
@@ -167,7 +177,7 @@ namespace BlueMarble
 
         private Task<Outcome<LoggedIn, EnterRefusal>> EnterBy(Proof proof, EnterOptions options, CancellationToken cancel, Func<Outcome, Outcome> explain = null)
         {
-            return _main.Run(Enter, cancel, settle => _session.LogIn(proof, InLineOf(options), entered =>
+            return _main.Run(Enter, cancel, settle => _session.LogIn(proof, InLineOf(options), options?.Realm, entered =>
             {
                 if (entered.IsDone) OpenHoldings(() => settle(entered));
                 else settle(explain?.Invoke(entered) ?? entered);
@@ -205,6 +215,7 @@ namespace BlueMarble
                 case "token-invalid": return EnterRefusal.TokenInvalid;
                 case "token-expired": return EnterRefusal.TokenExpired;
                 case Email.Missing: return EnterRefusal.NoEmail;
+                case "unknown-realm": return EnterRefusal.UnknownRealm;
                 case "bad-email": return EnterRefusal.BadEmail;
                 case "email-taken": return EnterRefusal.EmailTaken;
                 case DeviceStoreException.Reason: return EnterRefusal.DeviceStoreFailed;

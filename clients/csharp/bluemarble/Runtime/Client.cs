@@ -31,7 +31,7 @@ namespace BlueMarble
         private readonly MainThread _main = new MainThread();
         private readonly Watches _watches;
         private readonly DeviceKeys _keys;
-        private readonly Email _email;
+        private readonly SideCalls _sideCalls;
         private readonly Dictionary<string, Action<JsonValue>> _listeners = new Dictionary<string, Action<JsonValue>>();
 
         /// <summary>Connects once a player enters.</summary>
@@ -47,7 +47,7 @@ namespace BlueMarble
             IReadOnlyList<Uri> addresses = Gateways.Of(gateways);
             _session = new Session(addresses, options);
             _keys = new DeviceKeys(options.Device ?? Platform.DeviceStore(), addresses);
-            _email = new Email(() => new Session(addresses, options));
+            _sideCalls = new SideCalls(() => new Session(addresses, options));
             _watches = new Watches(_session, _main);
             Position = new Position(_session, _main);
             Account = new Account(_session, _main, _keys);
@@ -67,7 +67,7 @@ namespace BlueMarble
         /// <summary>The number of the player who is logged in, or 0.</summary>
         public long Player => _session.LoggedIn?.Player ?? 0;
 
-        /// <summary>The player's place in the line of log-ins, also when the client logs in again by itself. 1 is next.</summary>
+        /// <summary>The player's place in the line of log-ins or of a full realm, also when the client logs in again by itself. 1 is next.</summary>
         public long? PlaceInLine
         {
             get { lock (_main.Gate) return _session.PlaceInLine; }
@@ -92,7 +92,7 @@ namespace BlueMarble
                     _session.Pump();
                     Position.Pump();
                     _watches.Pump();
-                    _email.Pump();
+                    _sideCalls.Pump();
                 }
                 _main.Deliver();
             }
@@ -178,7 +178,7 @@ namespace BlueMarble
             lock (_main.Gate)
             {
                 _session.Close();
-                _email.Close();
+                _sideCalls.Close();
                 _main.IsClosed = true;
             }
             _main.Deliver();

@@ -41,8 +41,11 @@ namespace BlueMarble
     /// <summary>How a player enters the world.</summary>
     public sealed class EnterOptions
     {
-        /// <summary>Gets the place in the line while many log in at once. Without it, the log-in gives up after some seconds.</summary>
+        /// <summary>Gets the place in the line while many log in at once, or the realm is full. Without it, the log-in gives up after some seconds.</summary>
         public Action<long> InLine { get; set; }
+
+        /// <summary>The realm for a new player. The default is the nearest with room. A player who has a realm already goes there.</summary>
+        public string Realm { get; set; }
 
         /// <summary>Remembers the player on this device, which also keeps the key of any guest. <c>EnterAsync()</c> then needs no password.</summary>
         public bool Remember { get; set; }

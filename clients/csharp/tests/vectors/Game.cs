@@ -95,7 +95,7 @@ namespace BlueMarble.Vectors
             string email = command["email"].AsString;
             string code = command["code"].AsString;
             bool isTyped = command["typed"].AsBool;
-            var entering = new EnterOptions { Remember = command["remember"].AsBool, ReplaceLostGuest = command["replaceLostGuest"].AsBool };
+            var entering = new EnterOptions { Realm = command["realm"].AsString, Remember = command["remember"].AsBool, ReplaceLostGuest = command["replaceLostGuest"].AsBool };
             if (command["inLine"].AsBool) entering.InLine = place => Report("inLine", place);
             switch (action)
             {
@@ -116,6 +116,8 @@ namespace BlueMarble.Vectors
                 case "linkEmail": Await(action, _client.Account.LinkEmailAsync(email, code, password)); break;
                 case "unlinkEmail": Await(action, _client.Account.UnlinkEmailAsync(password)); break;
                 case "logOut": Await(action, _client.LogOutAsync(command["abandonGuest"].AsBool)); break;
+                case "realms": Await(action, _client.RealmsAsync()); break;
+                case "travel": Await(action, _client.TravelAsync(command["realm"].AsString)); break;
                 case "store": _stored = _client.StoredSession; break;
                 case "resume": _client.ResumeAsync(_stored); break;
                 case "call": Await(label, _client.CallAsync(command["call"].AsString, command["args"], OptionsIn(command))); break;

@@ -155,6 +155,9 @@ namespace BlueMarble
             EndWaiting(false);
         }
 
+        /// <summary>Another realm has other tiles in its layers.</summary>
+        public void ChangeRealm() => _chunks.Forget();
+
         /// <summary>
         /// Ignores the answers to updates that left before the player was put somewhere, because they would undo newer steps.
         /// Also ignores a place on another map, which a push will bring.

@@ -77,6 +77,7 @@ namespace BlueMarble
         private long _grantedWish;
         private int _entering;
         private long _player;
+        private string _realm;
         private bool _isOut;
         private bool _wantsThings;
         private bool _isAskingForThings;
@@ -170,6 +171,8 @@ namespace BlueMarble
         }
 
         internal WorldClock Clock { get; }
+
+        internal bool IsReentering => _lane.Reentry != null || (_stay.Current != null && _stay.Map == null);
 
         private bool CanSend => _session.ProvenSocket?.BufferedBytes <= BufferedBytesMax;
 
@@ -285,6 +288,15 @@ namespace BlueMarble
                 _others.Forget();
                 if (_player != 0) _pose.Forget();
             }
+            // All realms use the same places.
+            if (_realm != null && _realm != _session.Realm)
+            {
+                _things.Forget();
+                _others.Forget();
+                _others.Crossed();
+                _stay.ChangeRealm();
+            }
+            _realm = _session.Realm;
             _player = _session.LoggedIn.Player;
             _things.Linked();
             _enterAtMs = 0;

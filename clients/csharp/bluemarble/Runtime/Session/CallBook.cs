@@ -108,6 +108,13 @@ namespace BlueMarble
             return isOver;
         }
 
+        /// <summary>The gateway has answered all that it took, so the frames in flight haven't happened.</summary>
+        public void Untaken()
+        {
+            foreach (Request call in _inFlight) call.Frame = 0;
+            _inFlight.Clear();
+        }
+
         /// <summary>What was in flight may have happened, and is due again on the next connection.</summary>
         public void LinkLost()
         {
@@ -131,6 +138,22 @@ namespace BlueMarble
             }
             _session = session;
             NextNumber = firstNumber;
+            ForgetNumbers();
+        }
+
+        /// <summary>The player is in another realm, which doesn't serve the former region.</summary>
+        public void FollowHome()
+        {
+            if (StandsIn != null) StandsIn = Home;
+            foreach (Request call in _active)
+            {
+                if (call.Region != null) call.Region = call.NamedRegion ?? Home;
+            }
+        }
+
+        /// <summary>No log that gets the next commands knows the earlier ones. So those that may have happened are uncertain.</summary>
+        public void ForgetNumbers()
+        {
             foreach (Request call in _active.ToArray())
             {
                 if (call.Number > 0) ForgetNumber(call);

@@ -82,6 +82,7 @@ namespace BlueMarble
         private double _movedAtMs = double.NegativeInfinity;
         private readonly Func<double> _jitter;
         private int _at;
+        private int _leads;
         private int _failures;
         // Connections that couldn't be opened since the last one that could.
         private int _unopened;
@@ -136,6 +137,13 @@ namespace BlueMarble
             if (!list["isFull"].AsBool || named.Count == 0 || nowMs - _movedAtMs < MoveEveryMs) return false;
             _movedAtMs = nowMs;
             return true;
+        }
+
+        /// <summary>The connection has ended, and the player belongs at these gateways. Without any, the game's addresses go on in turn.</summary>
+        public void Lead(List<Uri> named)
+        {
+            _gateways = named.Concat(_given).Distinct().ToList();
+            _at = named.Count > 0 ? 0 : _leads = (_leads + 1) % _gateways.Count;
         }
 
         public void Reached()

@@ -11,6 +11,7 @@ namespace BlueMarble
     {
         public double AtMs;
         public Action<long> InLine;
+        public string Realm;
         public Action<Outcome> Settle;
     }
 
@@ -38,13 +39,17 @@ namespace BlueMarble
         {
             Proof = proof;
             Asker = asker;
+            Realm = asker?.Realm;
             _limits = limits;
             _askedAtMs = asker?.AtMs ?? double.PositiveInfinity;
             _deadlineMs = _askedAtMs + Math.Max(Waits ? FirstPlaceMs : 0, limits.DeadlineMs);
             _unavailableAtMs = _askedAtMs + Math.Max(Waits ? FirstPlaceMs : 0, limits.UnavailableMs);
         }
 
-        public Proof Proof { get; }
+        public Proof Proof { get; private set; }
+
+        /// <summary>A new player wants to live in this realm.</summary>
+        public string Realm { get; set; }
 
         /// <summary>Null if nobody waits for this log-in.</summary>
         public Asker Asker { get; }
@@ -76,7 +81,7 @@ namespace BlueMarble
             _frame = frame;
             _sentAtMs = nowMs;
             return JsonValue.Object().With("id", frame).With("call", Proof.Call).With("args", args).WithOptional("commandId", Proof.Nonce)
-                .WithOptional("slip", Proof.IsResumption ? null : slip).With("calls", calls).WithOptional("device", Proof.Device);
+                .WithOptional("slip", Proof.IsResumption ? null : slip).With("calls", calls).WithOptional("device", Proof.Device).WithOptional("realm", Realm);
         }
 
         /// <summary>False if the log-in must be repeated.</summary>
@@ -99,6 +104,15 @@ namespace BlueMarble
             RetryAtMs = nowMs + Math.Max(outcome.RetryAfterMs, RetryMsMin);
             if (Waits && outcome.PlaceInLine != null) _unavailableAtMs = _deadlineMs = nowMs + PlaceMs;
             return RetryAtMs > _unavailableAtMs && !_mayHaveHappened;
+        }
+
+        /// <summary>The session is open, and goes on by `resumption`. A registration has happened, so it can't end as unavailable.</summary>
+        public void SentOn(Proof resumption, double nowMs)
+        {
+            _mayHaveHappened |= Proof.Nonce != null;
+            _unavailableAtMs = Math.Max(_unavailableAtMs, nowMs + _limits.UnavailableMs);
+            _frame = 0;
+            Proof = resumption;
         }
 
         public void LinkLost()

@@ -76,8 +76,7 @@ namespace BlueMarble
             return proof.Remembering(keys, () => ByEmail(email, password, keys));
         }
 
-        public static Proof AskingForCode(string email, string purpose) =>
-            new Proof("account.sendCode", () => JsonValue.Object().With("email", email).With("purpose", purpose)) { OpensNoSession = true };
+        public static Proof Asking(string call, JsonValue args) => new Proof(call, () => args) { OpensNoSession = true };
 
         public static Proof ByRegistering(string name, string password, DeviceKeys keys)
         {

@@ -61,6 +61,7 @@ namespace BlueMarble
         public long Number;
         // The frame whose answer is awaited, or 0.
         public long Frame;
+        public readonly string NamedRegion;
         public string Region;
         // The update that has the player's place at the call.
         public uint? Step;
@@ -83,7 +84,7 @@ namespace BlueMarble
                 if (outcome.IsDone) outcome.Cause = new Cause { Call = name, Region = facts.IsRegional ? Region : null };
                 settle(outcome);
             };
-            Region = options?.Region;
+            Region = NamedRegion = options?.Region;
             if (!IsName(name) || (Region != null && !IsName(Region))) throw new FormatException("names of calls and regions have 1 to " + NameMax + " characters");
             _name = name;
             _args = Checked(args);

@@ -40,19 +40,19 @@ namespace BlueMarble
         private Proof NextProof => _isSignedOut && _again != null && _again.HasPassword ? null : _again;
 
         /// <summary>Ends what went on before, and logs in. With `inLine` it waits for its turn. Returns what gives it up.</summary>
-        public Action LogIn(Proof proof, Action<long> inLine, Action<Outcome> settle)
+        public Action LogIn(Proof proof, Action<long> inLine, string realm, Action<Outcome> settle)
         {
             Leave();
-            return Begin(proof, new Asker { AtMs = NowMs, InLine = inLine, Settle = settle });
+            return Begin(proof, new Asker { AtMs = NowMs, InLine = inLine, Realm = realm, Settle = settle });
         }
 
-        public Action Resume(StoredSession stored, Action<Outcome> settle)
+        public Action Resume(StoredSession stored, Action<long> inLine, Action<Outcome> settle)
         {
             if (stored == null) return Refuse(settle, Outcome.Rejected("token-invalid", "this text is no stored session"));
             Leave();
             _atOne = stored.AtOne;
             _firstNumber = stored.NextNumber;
-            return Begin(Proof.ByToken(stored.Token, _atOne), new Asker { AtMs = NowMs, Settle = settle });
+            return Begin(Proof.ByToken(stored.Token, _atOne), new Asker { AtMs = NowMs, InLine = inLine, Settle = settle });
         }
 
         /// <summary>The account has changed: the player goes on as `next` once all answers under way have come. `changed` replaces a password in memory.</summary>
@@ -134,11 +134,11 @@ namespace BlueMarble
             else Refused(login, frame.Outcome);
         }
 
-        private void Admitted(Proof proof, LoggedIn loggedIn, Outcome outcome)
+        private void Accept(Proof proof, LoggedIn loggedIn)
         {
             LoggedIn = loggedIn;
             LastPlayer = loggedIn.Player;
-            _book.Home = loggedIn.Region;
+            _placeInLine = null;
             _book.BeginSession(loggedIn.Session, proof.IsResumption ? _firstNumber : 1);
             // A gateway that is cut off may still resume a session that was signed out.
             if (!proof.IsResumption)
@@ -147,8 +147,15 @@ namespace BlueMarble
                 _again = again != null && again.HasPassword && !_keepsCredentials ? null : again;
                 _isSignedOut = false;
             }
+        }
+
+        private void Admitted(Proof proof, LoggedIn loggedIn, Outcome outcome)
+        {
+            Accept(proof, loggedIn);
+            _book.Home = loggedIn.Region;
+            if (Realm != null && loggedIn.Realm != Realm) _book.FollowHome();
+            Realm = loggedIn.Realm;
             _isOver = false;
-            _placeInLine = null;
             _link.Proven(NowMs);
             State = ClientState.Ready;
             // The token belongs in no log of the game.
@@ -158,7 +165,7 @@ namespace BlueMarble
 
         private void Refused(Login login, Outcome outcome)
         {
-            Proof next = login.Proof.IsResumption ? NextProof : null;
+            Proof next = login.Proof.IsResumption && login.Asker == null ? NextProof : null;
             if (next != null) LoggedIn = null;
             else if (outcome.Kind == OutcomeKind.Rejected) next = login.Proof.Refused(outcome);
             if (next == null) FailLogin(outcome);

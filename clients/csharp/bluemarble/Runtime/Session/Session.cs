@@ -23,6 +23,7 @@ namespace BlueMarble
         private const int CloseReplaced = 4003;
         private const int CloseNodeLeaving = 4006;
         private const int CloseSignedOut = 4010;
+        private const int CloseDeparted = 4011;
 
         public static readonly Outcome ClosedOutcome = Outcome.Unavailable(RetryAfterMs, "the client is disposed");
 
@@ -157,6 +158,7 @@ namespace BlueMarble
                 RunCallbacks();
             }
             if (_framesInPump < FramesPerPumpMax) Expire(NowMs);
+            RepeatSteps();
             Advance();
         }
 
@@ -173,6 +175,7 @@ namespace BlueMarble
             ForgetPlayer(ClosedOutcome);
             DropLink();
             State = ClientState.Closed;
+            RepeatSteps();
             RunCallbacks();
         }
 
@@ -201,6 +204,7 @@ namespace BlueMarble
         private void Closed(int code)
         {
             if (code == CloseSignedOut) _isSignedOut = true;
+            if (code == CloseDeparted) _book.Untaken();
             LinkLost(code == CloseNodeLeaving || code == CloseGoingAway);
             if (code != CloseReplaced) return;
             ForgetPlayer(Outcome.Unavailable(RetryAfterMs, "the player has logged in elsewhere"));
@@ -240,6 +244,11 @@ namespace BlueMarble
             if (push == NamedGateways.Push)
             {
                 if (_dialer.Learn(value, NowMs) && link.Stage == LinkStage.Open) DropLink();
+                return;
+            }
+            if (push == SentOnPush)
+            {
+                SentOn(value);
                 return;
             }
             if (push == KnownCalls.Push) Calls.Read(value);
