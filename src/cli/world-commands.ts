@@ -99,7 +99,7 @@ export function upCommand(program: Command, script: string): void {
     .summary('start a world')
     .description('Starts a new world, or the one in the folder, and shows its state until Ctrl-C.')
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
-    .option('--kill-button', "with --page: let the page kill a region's primary, to show a failover")
+    .option('--kill-button', "with --page: let the page kill a region's primary, or cut a realm off")
     .option('--bots <file>', 'run this program of yours while the world runs, as `bluemarble run` does', folder)
     .option('--players <n>', 'simulated players who walk and trade', wholeNumber(0, PLAYERS_MAX), 0)
     .option('--for <span>', 'stop after this time and print a report: 30s, 5m', duration)

@@ -367,8 +367,9 @@ async function partition({ network, view, machines }: Operated, { sides, fault }
   }
 }
 
-async function heal({ network, machines }: Operated): Promise<Answer> {
-  const healed = network.heal();
+async function heal({ network, machines }: Operated, { only }: Asked): Promise<Answer> {
+  const healed = only === undefined ? network.heal() : network.faults.filter((name) => name === only);
+  if (typeof only === 'string') network.lift(only);
   const silent = await Promise.all(healed.map((name) => machines?.notifyAll({ kind: 'lay', name, links: [] }) ?? []));
   const text = healed.length === 0 ? 'no link was faulty' : `healed: ${healed.join('; ')}${unheard(silent.flat())}`;
   return { kind: 'network', text, faults: network.faults };

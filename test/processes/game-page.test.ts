@@ -100,17 +100,22 @@ test('only the page itself kills a server, with its key, and only if the operato
   const press = async (region: string) =>
     ({ kind: 'killed', node: `${pressed.push(region)}`, successor: 'b' }) as const;
   const options = { folder, port: 0, gateways: () => GATEWAY };
-  const [plain, page] = [await openGamePage(options), await openGamePage({ ...options, killButton: { press } })];
+  const [plain, page] = [
+    await openGamePage(options),
+    await openGamePage({ ...options, killButton: { press, cut: press, mend: press } }),
+  ];
   t.after(() => Promise.all([plain.close(), page.close()]));
   const authorization = `Bearer ${new URL(page.address).hash.slice(1)}`;
-  const send = async (address: string, headers: Record<string, string>, method = 'POST') =>
-    (await fetch(new URL('/bluemarble/kill/east', address), { method, headers })).status;
-  assert.equal(new URL(plain.address).hash, '');
-  assert.equal(await send(plain.address, { authorization }), 405);
-  assert.equal(await send(page.address, {}), 403);
-  assert.equal(await send(page.address, { authorization: 'Bearer other' }), 403);
-  assert.equal(await send(page.address, { authorization, origin: 'http://other.example' }), 403);
-  assert.equal(await send(page.address, { authorization }, 'GET'), 404);
-  assert.equal(await send(page.address, { authorization }), 200);
-  assert.deepEqual(pressed, ['east']);
+  for (const deed of ['kill', 'cut', 'mend']) {
+    const send = async (address: string, headers: Record<string, string>, method = 'POST') =>
+      (await fetch(new URL(`/bluemarble/${deed}/east`, address), { method, headers })).status;
+    assert.equal(new URL(plain.address).hash, '');
+    assert.equal(await send(plain.address, { authorization }), 405);
+    assert.equal(await send(page.address, {}), 403);
+    assert.equal(await send(page.address, { authorization: 'Bearer other' }), 403);
+    assert.equal(await send(page.address, { authorization, origin: 'http://other.example' }), 403);
+    assert.equal(await send(page.address, { authorization }, 'GET'), 404);
+    assert.equal(await send(page.address, { authorization }), 200);
+  }
+  assert.deepEqual(pressed, ['east', 'east', 'east']);
 });

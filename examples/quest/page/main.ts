@@ -10,6 +10,7 @@ import { showHint } from './panels/hint.ts';
 import { showKillButton } from './panels/kill-button.ts';
 import { showLadder } from './panels/ladder.ts';
 import { showParty } from './panels/party.ts';
+import { showRealms } from './panels/realms.ts';
 import { showSignposts } from './panels/signposts.ts';
 import { showSmallMap } from './panels/small-map.ts';
 import { enterGame, sayRetrying } from './panels/title.ts';
@@ -56,7 +57,8 @@ const followers = [
 const entered = await untilDecided(() => game.me.position.enter(), sayRetrying);
 if (entered.kind === 'done') {
   const steering = listen(game, orders, stage);
-  showKillButton(entered.value.region);
+  showRealms(game, orders);
+  showKillButton(game);
   part('title').hidden = true;
   part('interface').hidden = false;
   drawFrame = (elapsedMs) => {

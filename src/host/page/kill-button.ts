@@ -1,14 +1,18 @@
-// Kills a region's primary when the game's page asks for it, and starts that node again five seconds later.
+// Kills a region's primary or cuts a realm off when the game's page asks for it, and undoes that after a while.
 //
 // `bluemarble up --page FOLDER --kill-button` uses it to show a failover in the game itself. It refuses while any node
-// is down, so repeated clicks never take a second copy of a log.
+// is down, so repeated clicks never take a second copy of a log. It never heals a fault that an operator has laid.
 import type { KillAnswer } from '../../adapters/node/http/game-page.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Answer, Question } from '../supervisor/questions.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil } from '../core/waits.ts';
+import { HEALTHY } from '../faults/network.ts';
 
 const DOWN_MS = 5_000;
+/** A page that reloads in a cut realm can't log in, so it couldn't mend the link. */
+const CUT_MS = 120_000;
+const OTHER_FAULTS = 'Some links are faulty already. `bluemarble fault heal` mends them all.';
 const FAILOVER_MS_MAX = 15_000;
 /** A log with fewer copies has no majority without one of them. */
 const COPIES_MIN = 3;
@@ -23,6 +27,7 @@ export class KillButton {
   #isPressed = false;
   #isClosed = false;
   #cancelRestart: (() => void) | undefined;
+  #cut: { readonly fault: string; readonly answer: KillAnswer; cancelMending(): void } | undefined;
 
   constructor(ask: Ask, clock: Clock) {
     this.#ask = ask;
@@ -30,11 +35,47 @@ export class KillButton {
   }
 
   /** Resolves once another node runs the region. The restart follows even if the page has closed. */
-  async press(region: string): Promise<KillAnswer> {
+  press(region: string): Promise<KillAnswer> {
+    return this.#alone(() => this.#kill(region));
+  }
+
+  /** Cuts the links between this realm and all other nodes. During a cut, it reports that cut. */
+  cut(realm: string): Promise<KillAnswer> {
+    return this.#alone(async () => {
+      const view = await this.#view();
+      if (this.#cut !== undefined && view?.linkFaults.includes(this.#cut.fault) === true) return this.#cut.answer;
+      if (!isWhole(view)) return refused(NOT_WHOLE);
+      if (view.realms?.some((each) => each.realm === realm) !== true) return refused('This world has no such realm.');
+      if (view.linkFaults.length > 0) return refused(OTHER_FAULTS);
+      const laid = await this.#ask({
+        kind: 'partition',
+        sides: `realm:${realm} / rest`,
+        fault: { ...HEALTHY, cut: 'silent' },
+      });
+      const fault = laid?.kind === 'network' ? laid.faults.at(-1) : undefined;
+      if (fault === undefined || this.#isClosed)
+        return refused("The cut wasn't confirmed. `bluemarble status` shows the links.");
+      this.#cut?.cancelMending();
+      const cancelMending = this.#clock.wakeAt(this.#clock.monotonicMs() + CUT_MS, () => void this.mend());
+      this.#cut = { fault, answer: { kind: 'cut', realm, forMs: CUT_MS }, cancelMending };
+      return this.#cut.answer;
+    });
+  }
+
+  async mend(): Promise<KillAnswer> {
+    const cut = this.#cut;
+    if (cut !== undefined && (await this.#ask({ kind: 'heal', only: cut.fault }))?.kind !== 'network')
+      return refused("The world didn't answer. `bluemarble fault heal` mends all links.");
+    cut?.cancelMending();
+    if (this.#cut === cut) this.#cut = undefined;
+    return { kind: 'mended' };
+  }
+
+  async #alone(act: () => Promise<KillAnswer>): Promise<KillAnswer> {
     if (this.#isPressed) return refused(NOT_WHOLE);
     this.#isPressed = true;
     try {
-      return await this.#kill(region);
+      return await act();
     } finally {
       this.#isPressed = false;
     }
@@ -43,11 +84,12 @@ export class KillButton {
   close(): void {
     this.#isClosed = true;
     this.#cancelRestart?.();
+    this.#cut?.cancelMending();
   }
 
   async #kill(region: string): Promise<KillAnswer> {
     const view = await this.#view();
-    if (view === undefined || view.nodes.some(({ condition }) => condition !== 'up')) return refused(NOT_WHOLE);
+    if (!isWhole(view)) return refused(NOT_WHOLE);
     const log = view.regions.find((each) => each.region === region);
     if (log === undefined) return refused('This world has no such region.');
     if (log.copies.length < COPIES_MIN) return refused(`${region} has too few copies to do without a server.`);
@@ -77,6 +119,10 @@ export class KillButton {
     const answer = await this.#ask({ kind: 'status' });
     return answer?.kind === 'status' ? answer.view : undefined;
   }
+}
+
+function isWhole(view: WorldView | undefined): view is WorldView {
+  return view?.nodes.every(({ condition }) => condition === 'up') === true;
 }
 
 function refused(sentence: string): KillAnswer {

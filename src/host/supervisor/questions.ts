@@ -16,7 +16,8 @@ export type Question =
   | { readonly kind: NodeAction; readonly nodes: readonly string[] }
   /** `sides` as `partition.ts` reads them. */
   | { readonly kind: 'partition'; readonly sides: string; readonly fault: LinkFault }
-  | { readonly kind: 'heal' }
+  /** `only` names one fault. */
+  | { readonly kind: 'heal'; readonly only?: string }
   | SkipQuestion
   /** Saves all regions, unless it names one. */
   | { readonly kind: 'checkpoint'; readonly region?: string }

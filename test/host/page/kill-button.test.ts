@@ -6,19 +6,33 @@ import { KillButton } from '../../../src/host/page/kill-button.ts';
 
 function worldOf(names: readonly string[]) {
   const [down, timers] = [new Set<string>(), new Set<() => void>()];
+  const faults = new Set<string>();
   const ask = async (question: Question) => {
+    if (question.kind === 'partition') faults.add(question.sides);
+    if (question.kind === 'heal') faults.delete(question.only ?? assert.fail('it heals everything'));
+    if (question.kind === 'partition' || question.kind === 'heal')
+      return { kind: 'network', text: '', faults: [...faults] } as const;
     if (question.kind === 'kill') down.add(question.nodes.join());
     if (question.kind === 'restart') down.delete(question.nodes.join());
     const nodes = names.map((name) => ({ name, condition: down.has(name) ? 'killed' : 'up' }));
     const regions = [{ region: 'east', copies: nodes, primary: names.find((name) => !down.has(name)) }];
     const kind = question.kind === 'status' ? 'status' : 'acted';
-    return { kind, view: { nodes, regions }, deeds: [{ done: true }] } as unknown as Answer;
+    return {
+      kind,
+      view: { nodes, regions, realms: [{ realm: 'eu' }, { realm: 'asia' }], linkFaults: [...faults] },
+      deeds: [{ done: true }],
+    } as unknown as Answer;
   };
   const wakeAt = (_: number, wake: () => void) => {
     timers.add(wake);
     return () => void timers.delete(wake);
   };
-  return { down, timers, button: new KillButton(ask, { monotonicMs: () => 0, wallMs: () => 0, defer() {}, wakeAt }) };
+  return {
+    down,
+    timers,
+    faults,
+    button: new KillButton(ask, { monotonicMs: () => 0, wallMs: () => 0, defer() {}, wakeAt }),
+  };
 }
 
 test('many clicks kill one node, and the next click works once that node has restarted', async () => {
@@ -41,4 +55,18 @@ test('a world that has ended restarts no node', async () => {
   await button.press('east');
   button.close();
   assert.equal(timers.size, 0);
+});
+
+test("the page cuts one realm of a whole world off for a while, and leaves an operator's faults alone", async () => {
+  const { button, faults, timers, down } = worldOf(['a', 'b', 'c']);
+  assert.equal((await button.cut('asia,a')).kind, 'refused');
+  down.add('a');
+  assert.equal((await button.cut('asia')).kind, 'refused');
+  down.clear();
+  assert.deepEqual(await button.cut('asia'), await button.cut('eu'));
+  assert.deepEqual([...faults], ['realm:asia / rest']);
+  faults.add('a / b');
+  for (const wake of timers) wake();
+  assert.equal((await button.cut('eu')).kind, 'refused');
+  assert.deepEqual([...faults], ['a / b']);
 });

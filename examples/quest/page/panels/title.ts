@@ -3,9 +3,10 @@ import { connect } from 'bluemarble/client';
 import type world from '../../world.ts';
 import { pick } from '../art/noise.ts';
 import type { Me } from '../play/game.ts';
-import { sentenceFor } from '../play/sentences.ts';
+import { sentenceFor, sentenceInLine } from '../play/sentences.ts';
 import { untilDecided } from '../play/until-decided.ts';
 import { part, partOf } from './elements.ts';
+import { describeRealm } from './realms.ts';
 
 const BEGINNINGS = ['Ar', 'Bel', 'Cal', 'Dor', 'El', 'Fen', 'Gal', 'Ivo', 'Lor', 'Mar', 'Ros', 'Tam', 'Wil'] as const;
 const MIDDLES = ['', 'a', 'an', 'e', 'en', 'i', 'o', 'or'] as const;
@@ -31,7 +32,17 @@ export function enterGame(): Promise<Me> {
   });
   play.disabled = false;
   if (known !== null) void submit();
+  else void offerRealms();
   return promise;
+}
+
+async function offerRealms(): Promise<void> {
+  const listed = await connect<typeof world>().realms();
+  if (listed.kind !== 'done') return;
+  part('first-realm').append(
+    ...listed.value.map((realm) => new Option(`${realm.name}: ${describeRealm(realm)}`, realm.name)),
+  );
+  part('realm-choice').hidden = listed.value.length < 2;
 }
 
 export function sayRetrying(): void {
@@ -43,8 +54,9 @@ async function logIn(heroName: string): Promise<Me | string> {
   // The account has a password, because guests can't use the auction.
   const name = remembered('quest.account', `hero-${crypto.randomUUID().slice(0, 13)}`);
   const password = remembered('quest.password', crypto.randomUUID());
-  const inLine = (place: number) => (part('title-status').textContent = `You are number ${place} in line.`);
-  const enter = () => connect<typeof world>().enter({ name, password }, { inLine }).outcome();
+  const inLine = (place: number) => (part('title-status').textContent = sentenceInLine(place));
+  const realm = partOf('first-realm', HTMLSelectElement).value || undefined;
+  const enter = () => connect<typeof world>().enter({ name, password }, { inLine, realm }).outcome();
   const entered = await untilDecided(enter, sayRetrying);
   if (entered.kind !== 'done') return sentenceFor(entered);
   const me = entered.value;

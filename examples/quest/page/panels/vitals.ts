@@ -3,7 +3,7 @@ import { hero } from '../art/heroes.ts';
 import { distance } from '../art/land.ts';
 import { GOLD } from '../art/palette.ts';
 import type { Game } from '../play/game.ts';
-import { CONNECTION } from '../play/sentences.ts';
+import { CONNECTION, sentenceInLine } from '../play/sentences.ts';
 import { BOSS } from '../view/scene.ts';
 import { coins, element, fill, meter, part, partOf } from './elements.ts';
 import { announce } from './notices.ts';
@@ -32,6 +32,7 @@ export function showVitals(game: Game): void {
     ({ by, hp }) => hp === 0 && announce('You have fallen', `The ${by} was too strong. You rise in a moment.`),
   );
   me.session.on((state) => (part('connection').textContent = CONNECTION[state]));
+  me.session.onPlace((place) => (part('connection').textContent = sentenceInLine(place)));
 }
 
 /** Draws the bars that follow the scene. Call it once for each frame. */

@@ -2,7 +2,7 @@
 import { Signal } from '../play/game.ts';
 import { part } from './elements.ts';
 
-const WINDOWS = ['bag', 'vendor', 'auction', 'party', 'ladder'] as const;
+const WINDOWS = ['bag', 'vendor', 'auction', 'party', 'ladder', 'realms'] as const;
 export type WindowName = (typeof WINDOWS)[number];
 
 export const openWindow = new Signal<WindowName | 'none'>('none');

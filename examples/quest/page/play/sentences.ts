@@ -22,6 +22,9 @@ const REFUSALS: Readonly<Record<string, string>> = {
   'not-yours': 'That belongs to another hero.',
   offline: 'A hero of the party is offline.',
   'party-full': 'The party is full.',
+  'realm-away': "That realm can't be reached now. You stay here.",
+  'realm-closed': 'That realm takes no more heroes.',
+  'realm-full': 'That realm is full. Try again later.',
   'region-full': 'The world is full. Try again in a minute.',
   'too-far': 'That is too far away.',
   'too-fast': 'You are typing too fast. Wait a moment.',
@@ -33,11 +36,13 @@ const REFUSALS: Readonly<Record<string, string>> = {
 
 export const CONNECTION: Readonly<Record<ClientState, string>> = {
   ready: '',
-  connecting: 'The connection was lost. Reconnecting …',
+  connecting: 'Reconnecting …',
   replaced: 'You are playing in another window. Reload this page to play here.',
   'logged-out': 'You are logged out. Reload the page to play on.',
   closed: 'The connection is closed. Reload the page to play on.',
 };
+
+export const sentenceInLine = (place: number): string => `You are number ${place} in line.`;
 
 export function sentenceFor(outcome: Exclude<Outcome<unknown>, { kind: 'done' }>): string {
   if (outcome.kind === 'rejected' && outcome.reason === 'bad-arguments')

@@ -20,7 +20,12 @@ import { StartError } from '../start-error.ts';
 const BUILT: string = fileURLToPath(new URL('../../../../dist/', import.meta.url));
 const BUILT_PATH = /^\/(?:client\/(?:stores\/)?index|parts\/(?:client|stores)-[\w-]+)\.js$/;
 const CLIENT_PREFIX = '/bluemarble';
-const KILL_PREFIX = `${CLIENT_PREFIX}/kill/`;
+/** The name of a region or a realm follows each path. */
+const BUTTONS = [
+  ['/bluemarble/kill/', 'press'],
+  ['/bluemarble/cut/', 'cut'],
+  ['/bluemarble/mend/', 'mend'],
+] as const;
 const KEY_BYTES = 16;
 const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
 const CONNECTIONS_MAX = 256;
@@ -42,6 +47,9 @@ const TYPES: Readonly<Record<string, string>> = {
 export type KillAnswer =
   /** `successor` is absent if no other node took the region in time. */
   | { readonly kind: 'killed'; readonly node: string; readonly successor: string | undefined }
+  /** The link is mended by itself after `forMs`. */
+  | { readonly kind: 'cut'; readonly realm: string; readonly forMs: number }
+  | { readonly kind: 'mended' }
   | { readonly kind: 'refused'; readonly sentence: string };
 
 export interface GamePageOptions {
@@ -50,8 +58,8 @@ export interface GamePageOptions {
   readonly port: number;
   /** The addresses that `connect()` tries on this page; separated by commas. Empty while there is no world. */
   gateways(): string;
-  /** With this, `POST /bluemarble/kill/REGION` works for callers who have the key in the page's address. */
-  readonly killButton?: { press(region: string): Promise<KillAnswer> } | undefined;
+  /** With this, callers who have the key in the page's address can post to the paths of `BUTTONS`. */
+  readonly killButton?: Record<(typeof BUTTONS)[number][1], (name: string) => Promise<KillAnswer>> | undefined;
 }
 
 export interface GamePage {
@@ -99,12 +107,13 @@ async function answer(request: IncomingMessage, options: GamePageOptions, key: s
   const path = pathOf(request.url ?? '/');
   if (path === undefined) return refusal(400, 'This address is damaged.');
   if (request.method === 'GET' || request.method === 'HEAD') return fileAt(path, options);
-  if (request.method !== 'POST' || options.killButton === undefined || !path.startsWith(KILL_PREFIX))
+  const [prefix = '', deed] = BUTTONS.find(([start]) => path.startsWith(start)) ?? [];
+  if (request.method !== 'POST' || options.killButton === undefined || deed === undefined)
     return refusal(405, 'This page takes only GET and HEAD.');
   if (!isSameToken(request.headers.authorization, key))
     return refusal(403, 'This page lacks the current key. Open the address that `bluemarble up` has printed.');
-  const killed = await options.killButton.press(path.slice(KILL_PREFIX.length));
-  return { code: 200, type: 'application/json', body: JSON.stringify(killed) };
+  const result = await options.killButton[deed](path.slice(prefix.length));
+  return { code: 200, type: 'application/json', body: JSON.stringify(result) };
 }
 
 function fileAt(path: string, { folder, gateways }: GamePageOptions): Reply {
