@@ -17,6 +17,8 @@ import { decodeCommand, decodeQuery, decodeReply, serviceCommand } from '../../w
 import { callerOf } from '../../wire/calls/query-caller.ts';
 import { REPORTED_MAX, reportVisits } from '../../wire/accounts/region-visits.ts';
 import type { RunningFeature } from '../../world/core/running-features.ts';
+import type { Plots } from '../../world/maps/plots.ts';
+import { PLOTS } from '../../world/terrain/terrain.ts';
 import { readable } from '../../world/core/replies.ts';
 
 /** A primary compares this often. A newcomer's command doesn't wait for that. */
@@ -39,6 +41,7 @@ export class Arrivals {
   readonly #o: ArrivalsOptions;
   #parts: readonly RunningFeature[] | undefined;
   #isAsked = false;
+  #hasChannels = false;
   #isStarted = false;
   #isReporting = false;
   #isDeferred = false;
@@ -89,7 +92,10 @@ export class Arrivals {
     const [name] = call.split('.');
     const { feature, state } = parts.find((each) => each.feature.name === name || each.feature.formerly === name) ?? {};
     const visitors = visitorsIn(parts);
-    if (player === 0 || visitors === undefined || feature === undefined || !waitsForJoin(feature)) return false;
+    if (player === 0 || visitors === undefined || feature === undefined) return false;
+    // Until a player has their seat, a rule would act on the first channel.
+    if (!waitsForJoin(feature))
+      return this.#hasChannels && feature.needs.includes(PLOTS) && !visitors.players.has(player);
     return !hasJoined(visitors, player, feature) || isWaiting(state, player);
   }
 
@@ -103,7 +109,11 @@ export class Arrivals {
 
   get #hasVisits(): boolean {
     const parts = this.#o.parts();
-    if (parts !== this.#parts) [this.#parts, this.#isAsked] = [parts, visitorsIn(parts) !== undefined];
+    if (parts === this.#parts) return this.#isAsked;
+    [this.#parts, this.#isAsked] = [parts, visitorsIn(parts) !== undefined];
+    this.#hasChannels = parts.some(
+      ({ feature, state }) => feature.name === PLOTS && (state as Plots).register.hasChannels,
+    );
     return this.#isAsked;
   }
 

@@ -56,10 +56,9 @@ export class Channels {
 
   /** Spreads entering players over the zones. Returns whether this one enters in another log. */
   sendsOn(player: number, seating: Seating): boolean {
-    const { stays, seats, copies } = this.#plots;
+    const { stays, seats } = this.#plots;
     const { map } = stays.of(player);
-    if (map.channelSize === undefined) return false;
-    if (seats.isSent(player)) return !copies.serves(map.plot);
+    if (map.channelSize === undefined || seats.isSent(player)) return false;
     if (this.#mayKeep(map, player, seating) || this.#withNearCompanion(map, player, seating)) return false;
     const channel = this.#choice.inEmptierLog(map, player, seating);
     if (channel !== undefined) this.#lead(player, channel);

@@ -92,6 +92,12 @@ export class Plots implements Terrain {
     return this.channels.sendsOn(player, seatingOf(context));
   }
 
+  hasSentOn(player: number, context: EntryContext): boolean {
+    if (this.seats.rows.get(player)?.map !== null) return false;
+    this.copies.link = zoneHooksOf(context)?.link;
+    return !this.copies.serves(this.stays.of(player).map.plot);
+  }
+
   stayOf(player: number): LaidStay {
     const stay = this.stays.of(player);
     return this.impulses.mayHaveRows ? this.impulses.addTo(player, stay) : stay;

@@ -80,6 +80,8 @@ export interface Waiting {
 /** The state of a feature that may send an entering player to another zone. */
 interface Sending {
   sendsOn(player: number, context: EntryContext): boolean;
+  /** Whether an earlier entry has sent the player on. They stand here until the primary's next tick. */
+  hasSentOn(player: number, context: EntryContext): boolean;
 }
 
 type Named = Pick<Feature, 'name' | 'formerly'>;
@@ -99,7 +101,10 @@ export const regionVisits: Feature<Visitors> = vouched<Feature<Visitors>>({
       for (const { player, isHere } of changes) {
         if (room === 0) break;
         if (!isHere) miss(state, player, context);
-        if (!isHere || withPlayer(JOINED, player, context, () => arrive(state, player, hearers, context))) room -= 1;
+        // After a report that is done, the primary would report this player again at once.
+        if (isHere && isSent('hasSentOn', player, hearers, context)) absent += 1;
+        else if (!isHere || withPlayer(JOINED, player, context, () => arrive(state, player, hearers, context)))
+          room -= 1;
         else absent += 1;
       }
       sendNews(state, context);
@@ -210,7 +215,7 @@ function arrive(
   context: EntryContext,
 ): boolean {
   const known = players.get(player);
-  if (known === undefined && isSentOn(player, hearers, context)) return true;
+  if (known === undefined && isSent('sendsOn', player, hearers, context)) return true;
   if (known?.leavesAtMs !== null) unsent.put({ player, atMs: context.nowMs });
   const ready = hearers.filter(
     ({ feature, state }) => isAmong(known?.told ?? [], feature) || !isWaiting(state, player),
@@ -221,9 +226,14 @@ function arrive(
 }
 
 /** Such a player joins in the log that they go to, so `joined` finds the things around them. */
-function isSentOn(player: number, hearers: readonly RunningFeature[], context: EntryContext): boolean {
+function isSent(
+  how: keyof Sending,
+  player: number,
+  hearers: readonly RunningFeature[],
+  context: EntryContext,
+): boolean {
   if (zoneGuardOf(context) === undefined) return false;
-  return hearers.some(({ state }) => (state as Partial<Sending>).sendsOn?.(player, context) === true);
+  return hearers.some(({ state }) => (state as Partial<Sending>)[how]?.(player, context) === true);
 }
 
 function miss({ players, unsent }: Visitors, player: number, context: EntryContext): void {
