@@ -3,6 +3,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, t, table, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import { tileAt } from '../../../src/base/zone-tiles.ts';
+import { BLOCK_SHIFT, isPlotIn, originOf, PLOT_COUNT } from '../../../src/world/terrain/plot-grid.ts';
+import { EAST, ZonedRegion } from '../../sim/steps/zones/zoned-region.ts';
+import { by } from '../../support/zoned-logs.ts';
 
 const room = { rows: ['..'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const keep = feature('regional', {
@@ -33,3 +37,19 @@ for (const opener of ['the region', 'a zone']) {
     });
   });
 }
+
+test('a log of 0.3.0 still gives a zone instances by its share of the plots', () => {
+  const sixteenth = tileAt(originOf(PLOT_COUNT - 1), BLOCK_SHIFT);
+  const inZone = [1, 2].map((revision) => {
+    const all = new ZonedRegion(
+      world({ keep, tally }, { apiLevel: 3, stock: [] }).filter(({ promise }) => promise === 'regional'),
+      revision,
+    );
+    all.join();
+    assert.equal(all.region.append('$zones.seal', { ...sixteenth, to: EAST, players: [] }).kind, 'done');
+    for (let number = 1; number <= 32; number++)
+      assert.equal(all.region.append('keep.open', null, by(1, number)).kind, 'done');
+    return all.region.rows<{ plot: number }>('$plots.plots').filter(({ plot }) => isPlotIn(plot, sixteenth)).length;
+  });
+  assert.deepEqual(inZone, [2, 16]);
+});
