@@ -1,42 +1,34 @@
-// Plays `examples/quest` in a world of several sites, and counts what its players cost each log.
+// Plays `examples/quest` in a world of several realms, and counts what its players cost each log.
 //
 // It's simulated: shipped nodes and clients run in one process, in virtual time, without sockets or disks. Work takes
-// no time, so latencies show only the network. A seed always gives the same figures. `planet/shape.ts` has the world.
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+// no time, so latencies show only the network. A seed always gives the same figures. `planet/world.ts` has the world.
 import { StartError } from '../src/adapters/node/start-error.ts';
-import type { Feature } from '../src/world/core/feature.ts';
-import { studioFolder } from '../test/support/studio-folder.ts';
-import { useClientTime, useRealTime } from './planet/client-time.ts';
+import { restartClientTime, useClientTime, useRealTime } from './planet/client-time.ts';
 import { type Call, startBots, startTravellers, travel } from './planet/play.ts';
-import { countOf, cutRows, latencyRows, logRows, type Stretch } from './planet/report.ts';
-import { shapeOf, type Site } from './planet/shape.ts';
+import { changedCosts, costRows, type Costs, realmCosts, type SizedCosts } from './planet/realm-costs.ts';
+import { countOf, cutRows, latencyRows, logRows, mustStayIn, type Stretch } from './planet/report.ts';
 import { PlanetWorld } from './planet/world.ts';
 import { prove } from './proof.ts';
 import { type Row, table } from './spread.ts';
-import { checkBots } from './whole-game/quest-bots.ts';
-import { writeGame } from './whole-game/towns.ts';
+import { checkBots, forgetBots } from './whole-game/quest-bots.ts';
 
-const DEFAULTS = { players: 80, sites: 2, shards: 3, zones: 4, 'warm-up': 40, seconds: 60, cut: 0, travellers: 40 };
-const MAY_BE_ZERO = ['zones', 'cut'];
+/** `players` and `zones` are for each realm. With `against`, a world with that many realms is compared. */
+const DEFAULTS = { realms: 2, against: 0, players: 40, zones: 0, 'warm-up': 40, seconds: 60, cut: 0, travellers: 0 };
+const MAY_BE_ZERO = ['against', 'zones', 'cut', 'travellers'];
 /** A world needs this long to become quiet after a change. */
 const SETTLE_SECONDS = 10;
-const IDLE_SECONDS = 20;
+const IDLE_SECONDS = 10;
 const ROUND_TRIPS = 2;
+/** A few bots play by chance. So a comparison repeats a small world with further seeds, until it has this many realms. */
+const COMPARED_REALMS_MIN = 6;
 
 type Settings = Readonly<typeof DEFAULTS>;
 
 export async function benchPlanet(seed: number, words: readonly string[]): Promise<void> {
   const settings = settingsIn(words);
-  const clients = useClientTime(seed);
+  useClientTime();
   try {
-    const game = await loadGame(settings.players);
-    const world = new PlanetWorld(shapeOf(settings, game), game, clients, seed);
-    const tables = await measure(world, settings);
-    const books = await world.run('the check of the books', checkBots());
-    const named = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
-    const run = `Seed ${seed}, ${world.topology.nodes.length} nodes, ${named.join(' ')}`;
-    process.stdout.write([`${run}\n${books}\n`, ...tables.map(([title, rows]) => table(rows, title))].join('\n'));
+    await (settings.against === 0 ? play(seed, settings) : compare(seed, settings));
   } finally {
     useRealTime();
   }
@@ -50,32 +42,36 @@ function settingsIn(words: readonly string[]): Settings {
     if (Number(value) === 0 && !MAY_BE_ZERO.includes(name)) throw new StartError(`${name} must be at least 1.`);
     return [name, Number(value)] as const;
   });
-  const chosen: Partial<Settings> = Object.fromEntries(given);
-  // By default each site has one home, beside the hub.
-  const settings = { ...DEFAULTS, shards: (chosen.sites ?? DEFAULTS.sites) + 1, ...chosen };
-  if (settings.cut > 0 && settings.sites < 2) throw new StartError('A cut needs a second site. Add sites=2.');
+  const settings = { ...DEFAULTS, ...Object.fromEntries(given) };
+  const { realms, against, cut } = settings;
+  if (against === 1 || (realms === 1 && cut + against > 0))
+    throw new StartError('A cut or a comparison needs at least 2 realms in each world.');
   return settings;
 }
 
-async function loadGame(players: number): Promise<readonly Feature[]> {
-  await import('bluemarble/register');
-  // `main.ts` removes all temporary folders.
-  const file = writeGame(join(import.meta.dirname, '..'), studioFolder({ after: () => {} }), players);
-  return ((await import(pathToFileURL(file).href)) as { default: readonly Feature[] }).default;
+async function compare(seed: number, settings: Settings): Promise<void> {
+  const sizes: SizedCosts[] = [];
+  for (const realms of [settings.against, settings.realms]) {
+    const runs: Costs[] = [];
+    while (runs.length * (realms - 1) < COMPARED_REALMS_MIN)
+      runs.push(await play(seed + runs.length, { ...settings, realms }));
+    sizes.push({ realms, runs });
+  }
+  print("an added realm's work for one player's second, with its idle work", costRows(sizes));
+  const changed = changedCosts(sizes);
+  prove(changed.length === 0, changed.join(', and '));
 }
 
-/** Returns the tables with their titles. */
-async function measure(world: PlanetWorld, settings: Settings): Promise<[string, Row[]][]> {
-  const { players, seconds, cut } = settings;
-  const { sites } = world.shape;
-  await world.start();
+/** Plays in one world, and prints its tables once the bots' books are checked. */
+async function play(seed: number, settings: Settings): Promise<Costs> {
+  const { realms, zones, players, seconds, travellers, cut } = settings;
+  await import('bluemarble/register');
+  const { default: game } = await import('../examples/quest/world.ts');
+  const world = new PlanetWorld(game, restartClientTime(seed), seed);
+  await world.grow(realms, zones);
   await world.pass(SETTLE_SECONDS);
   const idle = await counted(world, () => world.pass(IDLE_SECONDS));
-
-  const travellers = await world.run("the travellers' log-in", startTravellers(world, settings.travellers));
-  await world.run('the first trips', travel(travellers, 1));
-  const trips = await counted(world, () => world.run('the trips', travel(travellers, ROUND_TRIPS)));
-  for (const { session } of travellers) session.close();
+  const tables = travellers === 0 ? [] : [await changeMaps(world, travellers)];
 
   const calls: Call[] = [];
   await world.run("the bots' log-in", startBots(world, players, calls));
@@ -84,25 +80,52 @@ async function measure(world: PlanetWorld, settings: Settings): Promise<[string,
   const played = await counted(world, () => world.pass(seconds));
   const [done, rejected] = [countOf(calls, 'done'), countOf(calls, 'rejected')];
   prove(done > rejected, `only ${done} calls were done, and ${rejected} rejected`);
-  const tables: [string, Row[]][] = [
-    ["for one player's second, above idle", logRows(world.topology, played, idle, players * seconds)],
-    [`for one of ${trips.value} map changes, above idle`, logRows(world.topology, trips, idle, trips.value)],
-    ['medians of the calls that were done', latencyRows(sites, calls.splice(0))],
-  ];
-  if (cut === 0) return tables;
+  tables.push(
+    ["for one player's second, above idle", logRows(world.topology, played, idle, realms * players * seconds)],
+    ['medians of the calls that were done', latencyRows(world.realms, calls.splice(0))],
+  );
+  const [, far] = world.realms;
+  if (far !== undefined && cut > 0) {
+    const repair = world.cutOff(far);
+    await world.pass(cut);
+    tables.push(
+      [`attacks while ${far.name} is cut off for ${cut} s`, cutRows(world.realms, calls)],
+      ['medians during the cut', latencyRows(world.realms, calls)],
+    );
+    repair();
+    await world.pass(SETTLE_SECONDS);
+  }
 
-  const far = sites[1] as Site;
-  const repair = world.cutOff(far);
-  await world.pass(cut);
-  tables.push([`attacks while ${far.name} is cut off for ${cut} s`, cutRows(sites, calls)]);
-  repair();
+  const books = await world.run('the check of the books', checkBots());
+  forgetBots();
+  const named = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
+  process.stdout.write(`Seed ${seed}, ${world.topology.nodes.length} nodes, ${named.join(' ')}\n${books}\n\n`);
+  for (const [title, rows] of tables) print(title, rows);
+  return realmCosts(world.topology, played, players);
+}
+
+/** Only the travellers of one zone change maps, so every other log must stay idle. */
+async function changeMaps(world: PlanetWorld, count: number): Promise<[string, Row[]]> {
+  const { log, travellers, all } = await world.run("the travellers' log-in", startTravellers(world, count));
+  await world.run('the first trips', travel(travellers, 1));
   await world.pass(SETTLE_SECONDS);
-  return tables;
+  const idle = await counted(world, () => world.pass(IDLE_SECONDS));
+  const trips = await counted(world, () => world.run('the trips', travel(travellers, ROUND_TRIPS)));
+  for (const { me } of all) me.session.close();
+  mustStayIn(log, trips, idle);
+  return [
+    `for one of ${trips.value} map changes, above standing still`,
+    logRows(world.topology, trips, idle, trips.value),
+  ];
 }
 
 async function counted<Value>(world: PlanetWorld, work: () => Promise<Value>): Promise<Stretch & { value: Value }> {
   const fromMs = performance.now();
   world.counts.take();
   const value = await work();
-  return { value, work: world.counts.take(), seconds: (performance.now() - fromMs) / 1_000 };
+  return { value, ...world.counts.take(), seconds: (performance.now() - fromMs) / 1_000 };
+}
+
+function print(title: string, rows: readonly Row[]): void {
+  process.stdout.write(`${table(rows, title)}\n`);
 }

@@ -91,7 +91,7 @@ async function run(
 ): Promise<readonly LoadStep[]> {
   const times = { warmUpMs: warmUpSeconds * 1_000, forMs: seconds * 1_000 };
   const plan = { program: programOf(ROOT), bots: side.bots, players: [players], ...times };
-  const report = await runLoadSteps(side.start(players, port ?? (await freeBasePort())), plan, { clock, progress });
+  const report = await runLoadSteps(side.start(port ?? (await freeBasePort())), plan, { clock, progress });
   const problems = [...report.problems, ...report.steps.flatMap((step) => missingWork(step, seconds))];
   for (const { processes } of report.steps)
     progress(`cores: ${processes.map(({ name, cores }) => `${name} ${cores.toFixed(2)}`).join(', ')}`);

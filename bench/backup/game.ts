@@ -33,7 +33,7 @@ export async function benchGame(
   { rounds, players, seconds }: Readonly<Record<'rounds' | 'players' | 'seconds', number>>,
 ): Promise<void> {
   const [side, proxy] = [sideNamed('small'), await countingProxy(address)];
-  const world = side.start(players, await freeBasePort());
+  const world = side.start(await freeBasePort());
   prove(world instanceof TemporaryWorld, 'the game runs in no world');
   // The order of the turns changes, so a drift favours neither side.
   const counted = Array.from({ length: 2 * rounds }, (_, at) => at % 4 === 0 || at % 4 === 3);

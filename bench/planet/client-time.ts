@@ -7,10 +7,11 @@ interface Timer {
 }
 
 const replaced: (() => void)[] = [];
+let clock = new VirtualClock();
+let random = Math.random;
 
 /** Call it before the game loads, because the guards of rules wrap these functions. */
-export function useClientTime(seed: number): VirtualClock {
-  const clock = new VirtualClock();
+export function useClientTime(): void {
   const after = (ms: number, wake: () => void): (() => void) =>
     clock.wakeAt(clock.monotonicMs() + Math.max(1, Math.ceil(ms)), wake);
   const setTimeout = (wake: () => void, ms = 0): Timer => ({ cancel: after(ms, wake) });
@@ -25,7 +26,13 @@ export function useClientTime(seed: number): VirtualClock {
   replace(globalThis, { setTimeout, setInterval, clearTimeout: clear, clearInterval: clear });
   replace(performance, { now: () => clock.monotonicMs() });
   replace(Date, { now: () => clock.wallMs() });
-  replace(Math, { random: seededFractions(() => `bots ${seed}`) });
+  replace(Math, { random: () => random() });
+}
+
+/** Call it for each new world. The timers of earlier bots never run. */
+export function restartClientTime(seed: number): VirtualClock {
+  clock = new VirtualClock();
+  random = seededFractions(() => `bots ${seed}`);
   return clock;
 }
 

@@ -16,17 +16,30 @@ export interface Work {
   messages: number;
 }
 
+export interface Counted {
+  readonly work: ReadonlyMap<number, Work>;
+  /** The messages that the nodes of added realms sent or got, by kind. One between two realms counts for both. */
+  readonly inRealms: ReadonlyMap<string, number>;
+}
+
 export class LogCounts {
+  readonly #realmOf: (node: NodeId) => string | undefined;
+  #inRealms = new Map<string, number>();
   #work = new Map<number, Work>();
   readonly #lastIndex = new Map<number, number>();
   /** An answer names only its ask, so this has the log of each open ask. */
   readonly #asked = new Map<string, number>();
 
-  /** Returns the work of each log since the last call. */
-  take(): ReadonlyMap<number, Work> {
-    const work = this.#work;
-    this.#work = new Map();
-    return work;
+  /** `realmOf` returns `undefined` for the first realm. */
+  constructor(realmOf: (node: NodeId) => string | undefined) {
+    this.#realmOf = realmOf;
+  }
+
+  /** Returns the counts since the last call. */
+  take(): Counted {
+    const counted = { work: this.#work, inRealms: this.#inRealms };
+    [this.#work, this.#inRealms] = [new Map(), new Map()];
+    return counted;
   }
 
   watch(log: number, machine: StateMachine): StateMachine {
@@ -52,6 +65,10 @@ export class LogCounts {
     const ask = message.kind === 'answer' ? `${to} ${from} ${message.number}` : '';
     this.#of(this.#asked.get(ask) ?? logNamedBy(message)).messages += 1;
     this.#asked.delete(ask);
+    const realms = new Set([this.#realmOf(from), this.#realmOf(to)]);
+    const kind = realms.size === 1 ? message.kind : `${message.kind} across realms`;
+    realms.delete(undefined);
+    this.#inRealms.set(kind, (this.#inRealms.get(kind) ?? 0) + realms.size);
   }
 
   #of(log: number): Work {
@@ -59,6 +76,10 @@ export class LogCounts {
     this.#work.set(log, work);
     return work;
   }
+}
+
+export function sumOf(counts: Iterable<number>): number {
+  return [...counts].reduce((sum, count) => sum + count, 0);
 }
 
 /** An entry without a command only moves the log's time on, so that timers run. */

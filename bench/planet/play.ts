@@ -1,70 +1,77 @@
 // What the planet's players do: some only change maps, and the others play the whole game.
-import { type Me, sleep, untilDone } from '../../examples/quest/bots/bot.ts';
+import { type Bot, type Me, sleep, untilDone } from '../../examples/quest/bots/bot.ts';
+import { takePortal } from '../../examples/quest/bots/walking.ts';
 import type quest from '../../examples/quest/world.ts';
 import type { Outcome } from '../../src/base/errors.ts';
 import { connect, type Entrance } from '../../src/client/index.ts';
-import { mustBeDone, mustEqual } from '../proof.ts';
+import { tileOwnersOf } from '../../src/services/topology/growth.ts';
+import type { RealmPlan } from '../../src/wire/topology/realms.ts';
+import { mustEqual, prove } from '../proof.ts';
+import { LightBot } from '../whole-game/light-bot.ts';
 import { startBot } from '../whole-game/quest-bots.ts';
-import type { Site } from './shape.ts';
 import type { PlanetWorld } from './world.ts';
 
 const LOG_IN_EVERY_MS = 50;
 const TRIP_MS = 2_000;
 
 export interface Call {
-  readonly site: Site;
+  readonly realm: string;
   readonly name: string;
   /** It's absent while the call is under way. */
   end?: { readonly kind: Outcome<unknown>['kind']; readonly afterMs: number };
 }
 
-function logIn(world: PlanetWorld, site: Site, name: string): Promise<Me> {
+function logIn(world: PlanetWorld, realm: RealmPlan, name: string): Promise<Me> {
   // The socket never dials this address.
-  const entrance = connect<typeof quest>('ws://127.0.0.1:1', { WebSocket: world.socketTo(site) });
-  return entrance.enter({ name, password: 'long enough' });
+  const entrance = connect<typeof quest>('ws://127.0.0.1:1', { WebSocket: world.socketTo(realm) });
+  return entrance.enter({ name, password: 'long enough' }, { realm: realm.name });
 }
 
-/** They play in the first site, and watch no query. */
-export function startTravellers(world: PlanetWorld, count: number): Promise<Me[]> {
-  const start = async (_: unknown, number: number): Promise<Me> => {
+/** They enter the last realm. `travellers` has those who land in its newest zone, which is `log`. */
+export async function startTravellers(
+  world: PlanetWorld,
+  count: number,
+): Promise<{ log: number; travellers: Bot[]; all: Bot[] }> {
+  const realm = world.realms.at(-1) as RealmPlan;
+  const start = async (_: unknown, number: number): Promise<Bot> => {
     await sleep(number * LOG_IN_EVERY_MS);
-    const me = await logIn(world, world.shape.sites[0] as Site, `traveller${number}`);
+    const me = await logIn(world, realm, `traveller${number}`);
     await untilDone(() => me.position.enter());
     await sleep(TRIP_MS);
-    return me;
+    return new LightBot(me);
   };
-  return Promise.all(Array.from({ length: count }, start));
+  const all = await Promise.all(Array.from({ length: count }, start));
+  const log = world.topology.regions.findLast(({ zoneOf }) => zoneOf === realm.region)?.number ?? realm.region;
+  const owners = tileOwnersOf(world.topology, realm.region);
+  const travellers = all.filter(({ map }) => map && owners.logAt(map.placeOf({ x: 0, y: 0 })) === log);
+  prove(travellers.length > 0, 'no traveller has landed in the newest zone. Give the run more travellers');
+  return { log, travellers, all };
 }
 
-/**
- * Takes each traveller to the meadow and back. Returns the number of map changes, and throws unless all succeed.
- * Changes share entries, so each costs less with more travellers.
- */
-export async function travel(travellers: readonly Me[], roundTrips: number): Promise<number> {
+/** Walks each traveller through the portals, to the meadow and back. Returns the number of map changes, or throws. */
+export async function travel(travellers: readonly Bot[], roundTrips: number): Promise<number> {
   const maps = Array.from({ length: roundTrips }, () => ['meadow', 'town']).flat();
-  const go = async ({ session, position }: Me, number: number): Promise<void> => {
+  const go = async (bot: Bot, number: number): Promise<void> => {
     await sleep((number * TRIP_MS) / travellers.length);
     for (const map of maps) {
-      mustBeDone('a map change', await session.client.ask('places.settle', { map }));
+      await takePortal(bot);
       await sleep(TRIP_MS);
-      mustEqual("a traveller's map", position.map?.name, map);
+      mustEqual("a traveller's map", bot.map?.name, map);
     }
   };
   await Promise.all(travellers.map(go));
   return travellers.length * maps.length;
 }
 
-/** Gives each site an equal run of the bots, so that a town's bots share a site. They add their calls to `calls`. */
+/** Starts `count` bots in each realm. They add their calls to `calls`. */
 export async function startBots(world: PlanetWorld, count: number, calls: Call[]): Promise<void> {
-  const { sites } = world.shape;
-  const start = async (_: unknown, number: number): Promise<void> => {
-    await sleep((number % (count / sites.length)) * LOG_IN_EVERY_MS);
-    const site = sites[Math.floor((number * sites.length) / count)] as Site;
-    const entrance = { enter: () => logIn(world, site, `player${number}`) } as Entrance<typeof quest>;
+  const start = async (realm: RealmPlan, number: number): Promise<void> => {
+    await sleep(number * LOG_IN_EVERY_MS);
+    const entrance = { enter: () => logIn(world, realm, `bot${realm.region}x${number}`) } as Entrance<typeof quest>;
     const { client } = (await startBot(entrance, number)).session;
     const ask = client.ask.bind(client);
     client.ask = async (name, args, options) => {
-      const call: Call = { site, name };
+      const call: Call = { realm: realm.name, name };
       const fromMs = performance.now();
       calls.push(call);
       const outcome = await ask(name, args, options);
@@ -72,5 +79,7 @@ export async function startBots(world: PlanetWorld, count: number, calls: Call[]
       return outcome;
     };
   };
-  await Promise.all(Array.from({ length: count }, start));
+  await Promise.all(
+    world.realms.flatMap((realm) => Array.from({ length: count }, (_, number) => start(realm, number))),
+  );
 }

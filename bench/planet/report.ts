@@ -1,18 +1,19 @@
 // Turns the planet's counts and calls into the rows of its tables.
 import { shardsOf } from '../../src/services/topology/homes.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
+import type { RealmPlan } from '../../src/wire/topology/realms.ts';
 import { prove } from '../proof.ts';
 import type { Row } from '../spread.ts';
-import { NO_LOG, type Work } from './log-counts.ts';
+import { type Counted, NO_LOG, sumOf, type Work } from './log-counts.ts';
 import type { Call } from './play.ts';
-import type { Site } from './shape.ts';
 
 const [ATTACK, LOOT] = ['field.attack', 'field.pick'];
 const CALLS_SHOWN = 3;
+/** Timers and renewals take a few entries meanwhile. A change across zones takes more than one in each log. */
+const STRAY_SHARE_MAX = 0.1;
 
 /** The work of each log during a stretch of virtual time. */
-export interface Stretch {
-  readonly work: ReadonlyMap<number, Work>;
+export interface Stretch extends Counted {
   readonly seconds: number;
 }
 
@@ -30,7 +31,7 @@ export function logRows(topology: Topology, busy: Stretch, idle: Stretch, units:
       .filter(({ count }) => count > 0)
       .sort((a, b) => b.count - a.count);
     const counts = {
-      entries: shown(added(({ entries }) => [...entries.values()].reduce((sum, count) => sum + count, 0))),
+      entries: shown(added(({ entries }) => sumOf(entries.values()))),
       queries: shown(added(({ queries }) => queries)),
       messages: shown(added(({ messages }) => messages)),
     };
@@ -39,29 +40,41 @@ export function logRows(topology: Topology, busy: Stretch, idle: Stretch, units:
   });
 }
 
-/** Throws unless each site has attacked and looted. */
-export function latencyRows(sites: readonly Site[], calls: readonly Call[]): Row[] {
-  return sites.map((site) => {
+/** Throws if another log has worked for the map changes. `busy.value` is their number. */
+export function mustStayIn(log: number, busy: Stretch & { readonly value: number }, idle: Stretch): void {
+  for (const [other, { entries }] of busy.work) {
+    const idleEntries = sumOf(idle.work.get(other)?.entries.values() ?? []) * Math.ceil(busy.seconds / idle.seconds);
+    const isQuiet = other === log || sumOf(entries.values()) <= idleEntries + Math.ceil(busy.value * STRAY_SHARE_MAX);
+    prove(isQuiet, `map changes in log ${log} took entries in log ${other}: ${[...entries].join(' ')}`);
+  }
+}
+
+/** Throws unless each realm has attacked and looted. */
+export function latencyRows(realms: readonly RealmPlan[], calls: readonly Call[]): Row[] {
+  return realms.map((realm) => {
     const cells = (name: string, title: string): Row => {
-      const times = doneMs(callsOf(calls, site, name)).sort((a, b) => a - b);
-      prove(times.length > 0, `no ${name} was done in ${site.name}. Give the run more players or seconds`);
+      const times = doneMs(callsOf(calls, realm, name)).sort((a, b) => a - b);
+      prove(times.length > 0, `no ${name} was done in ${realm.name}. Give the run more players or seconds`);
       return {
         [`${title}, ms`]: String(times[Math.floor(times.length / 2)]),
         [`${title}, done`]: String(times.length),
       };
     };
-    return { site: site.name, ...cells(ATTACK, 'attack'), ...cells(LOOT, 'loot') };
+    return { realm: realm.name, ...cells(ATTACK, 'attack'), ...cells(LOOT, 'loot') };
   });
 }
 
-/** Throws unless each site has tried to attack. Call it before the repair, which lets waiting calls succeed. */
-export function cutRows(sites: readonly Site[], calls: readonly Call[]): Row[] {
-  return sites.map((site) => {
-    const attacks = callsOf(calls, site, ATTACK);
-    prove(attacks.length > 0, `nobody in ${site.name} attacked during the cut. Give the run more players`);
+/** Throws unless each realm has tried to attack. Call it before the repair, which lets waiting calls succeed. */
+export function cutRows(realms: readonly RealmPlan[], calls: readonly Call[]): Row[] {
+  return realms.map((realm) => {
+    const attacks = callsOf(calls, realm, ATTACK);
+    prove(attacks.length > 0, `nobody in ${realm.name} attacked during the cut. Give the run more players`);
     const [done, rejected] = [countOf(attacks, 'done'), countOf(attacks, 'rejected')];
     const cells = { done, 'rejected by a rule': rejected, 'failed or waiting': attacks.length - done - rejected };
-    return { site: site.name, ...Object.fromEntries(Object.entries(cells).map(([name, count]) => [name, `${count}`])) };
+    return {
+      realm: realm.name,
+      ...Object.fromEntries(Object.entries(cells).map(([name, count]) => [name, `${count}`])),
+    };
   });
 }
 
@@ -69,8 +82,8 @@ export function countOf(calls: readonly Call[], kind: 'done' | 'rejected'): numb
   return calls.filter(({ end }) => end?.kind === kind).length;
 }
 
-function callsOf(calls: readonly Call[], site: Site, name: string): readonly Call[] {
-  return calls.filter((call) => call.site === site && call.name === name);
+function callsOf(calls: readonly Call[], realm: RealmPlan, name: string): readonly Call[] {
+  return calls.filter((call) => call.realm === realm.name && call.name === name);
 }
 
 function doneMs(calls: readonly Call[]): number[] {
@@ -90,6 +103,6 @@ function logNames(topology: Topology): ReadonlyMap<number, string> {
 }
 
 /** Quiet logs need four decimals. */
-function shown(count: number): string {
+export function shown(count: number): string {
   return String(Number(Number(count.toFixed(4)).toPrecision(3)));
 }

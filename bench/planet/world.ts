@@ -1,40 +1,47 @@
 // Runs a world of shipped nodes in this process, in virtual time, with the delays of `--wan` but without their jitter.
-import { setImmediate as turn } from 'node:timers/promises';
+//
+// It starts as the default world in Europe, with one realm. It then grows by the changes that an operator would send.
 import { sleep } from '../../examples/quest/bots/bot.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { Random } from '../../src/base/random.ts';
-import type { Socket, SocketConstructor } from '../../src/client/connection.ts';
+import type { SocketConstructor } from '../../src/client/connection.ts';
 import { wanDelays } from '../../src/host/faults/wan.ts';
+import { worldFeatures } from '../../src/presets/registry.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import type { StateMachine } from '../../src/protocols/state-machine.ts';
-import type { PlayerLink, PlayerListener } from '../../src/runtime/ports.ts';
-import { movingZones, withChosenTiles, withZoneSplit, zoneOfSplit } from '../../src/services/changes/zone-edits.ts';
+import { awaitedBy, type TopologyChange, withChange } from '../../src/services/changes/changes.ts';
+import { nodesForRealm, withFirstRealms } from '../../src/services/changes/first-realms.ts';
 import type { NodeProbe } from '../../src/services/node-probe.ts';
-import { nodeName, seedTopology, type Topology } from '../../src/services/topology/topology.ts';
+import { findRegion } from '../../src/services/topology/growth.ts';
+import { realmsOf } from '../../src/services/topology/realms.ts';
+import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
+import type { RealmPlan } from '../../src/wire/topology/realms.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
+import { type Carry, deferUntilRead, memorySocket, tickUntil } from '../../test/support/memory-socket.ts';
 import { SeedWorld } from '../../test/support/seed-world.ts';
 import type { VirtualClock } from '../../test/support/virtual-clock.ts';
 import { prove } from '../proof.ts';
 import { LogCounts } from './log-counts.ts';
-import type { Shape, Site, Zone } from './shape.ts';
-
-type Listener = (event: { readonly code: number; readonly data: unknown }) => void;
 
 const PATIENCE_MS = 180_000;
 const POLL_MS = 100;
+const FIRST = 'eu';
+/** Realms take turns among these data centres of `--wan`. */
+const CENTRES = [FIRST, 'asia', 'na-east', 'na-west'];
 /** The default world has a node for each data centre, with that centre's name. */
 const ONE_WAY_MS = new Map(
   wanDelays(seedTopology({ world: 'wan' })).map(({ from, to, fault }) => [`${from} ${to}`, fault.delayMs]),
 );
 
 export class PlanetWorld {
-  readonly counts: LogCounts = new LogCounts();
-  readonly shape: Shape;
+  /** The site of each node of an added realm. It has the realm's name. */
+  readonly #sites = new Map<NodeId, string | undefined>();
+  readonly counts: LogCounts = new LogCounts((node) => this.#sites.get(node));
+  readonly #centres = new Map<string | undefined, string>([[undefined, FIRST]]);
   readonly #world: SeedWorld;
   readonly #clients: VirtualClock;
-  #links = 0;
 
-  constructor(shape: Shape, game: readonly Feature[], clients: VirtualClock, seed: number) {
-    this.shape = shape;
+  constructor(game: readonly Feature[], clients: VirtualClock, seed: number) {
     this.#clients = clients;
     const watched = ({ number }: { readonly number: number }, machine: StateMachine) =>
       this.counts.watch(number, machine);
@@ -46,15 +53,20 @@ export class PlanetWorld {
     }
     const random = new Random(`nodes ${seed}`);
     const entropy = { bytes: (length: number) => Uint8Array.from({ length }, () => random.uint32()) };
-    this.#world = new ProbedWorld(shape.topology, game, undefined, () => ({ entropy }));
+    const founded = withFirstRealms(
+      withAllFeatures(seedTopology({ world: 'planet' }), game),
+      [FIRST],
+      worldFeatures(game),
+    );
+    this.#world = new ProbedWorld(founded, game, undefined, () => ({ entropy }));
     const { clock, network } = this.#world;
-    // A real loop reads all that has arrived before it does deferred work. That is how commands share an entry.
-    clock.defer = (run) => void clock.wakeAt(clock.monotonicMs(), run);
+    deferUntilRead(clock);
     // Nodes may wake between two milliseconds, but a real wall clock gives whole ones. Entries rely on that.
     const wallMs = clock.wallMs.bind(clock);
     clock.wallMs = () => Math.floor(wallMs());
+    const centreOf = (node: NodeId): string | undefined => this.#centres.get(this.#sites.get(node));
     network.overhear = (from, to, frame) => {
-      network.travelMs = ONE_WAY_MS.get(`${shape.siteOf(from).centre} ${shape.siteOf(to).centre}`) ?? 1;
+      network.travelMs = ONE_WAY_MS.get(`${centreOf(from)} ${centreOf(to)}`) ?? 1;
       this.counts.sent(from, to, frame);
     };
   }
@@ -63,36 +75,49 @@ export class PlanetWorld {
     return this.#first.topology();
   }
 
+  get realms(): readonly RealmPlan[] {
+    return realmsOf(this.topology);
+  }
+
   /** A global node, because gateways may not change the topology. */
   get #first() {
     return this.#world.node(nodeId(1));
   }
 
-  /** Waits for all nodes, and splits off the zones. */
-  async start(): Promise<void> {
+  /** Grows the world until it has this many realms, each with this many zones. */
+  async grow(realms: number, zones: number): Promise<void> {
     const isReady = (): boolean => [...this.#world.nodes.values()].every((node) => node.isReady());
     await this.run(
       'the start',
       until(() => isReady() && (this.topology.revision ?? 0) > 0),
     );
-    for (const zone of this.shape.zones) await this.run('a split', this.#split(zone));
+    for (let at = 1; at < realms; at++) {
+      const centre = CENTRES[at % CENTRES.length] ?? FIRST;
+      const name = `${centre}${Math.floor(at / CENTRES.length) + 1}`;
+      this.#centres.set(name, centre);
+      await this.#make(nodesForRealm(name));
+      await this.#make({ kind: 'add-realm', name, nodes: [], playersMax: null });
+    }
+    for (const { name, site, region } of this.realms) {
+      for (let nonce = 1; nonce <= zones; nonce++) {
+        const [from, on] = [findRegion(this.topology, region)?.name ?? '', `${name}-zone-${nonce}`];
+        await this.#make({ ...nodesForRealm(name), nodes: [on], role: 'region', site });
+        await this.#make({ kind: 'split-zone', from, on, around: null, map: null, nonce });
+      }
+    }
+    await this.run('the growth', until(isReady));
   }
 
   /** Moves the clocks until the work is over. `ms` is the time that it should take. */
   async run<Value>(what: string, work: Promise<Value>, ms = 0): Promise<Value> {
-    const progress = { isOver: false };
-    const end = (): void => void (progress.isOver = true);
-    work.then(end, end);
-    for (let passedMs = 0; !progress.isOver; passedMs++) {
-      if (passedMs > ms + PATIENCE_MS) {
-        const lines = this.#world.lines.filter(({ level }) => level !== 'info').slice(-5);
-        prove(false, `${what} doesn't end. The last warnings are ${JSON.stringify(lines)}`);
-      }
-      this.#world.clock.advance(1);
+    const { clock, failures, lines } = this.#world;
+    const isOver = await tickUntil(work, ms + PATIENCE_MS, () => {
+      clock.advance(1);
       this.#clients.advance(1);
-      await turn();
-      if (this.#world.failures.length > 0) throw this.#world.failures[0];
-    }
+      if (failures.length > 0) throw failures[0];
+    });
+    const warnings = lines.filter(({ level }) => level !== 'info').slice(-5);
+    prove(isOver, `${what} doesn't end. The last warnings are ${JSON.stringify(warnings)}`);
     return work;
   }
 
@@ -100,79 +125,49 @@ export class PlanetWorld {
     return this.run('a pause', sleep(seconds * 1_000), seconds * 1_000);
   }
 
-  /** Breaks all links between this site and the others. Its players keep their gateway. Returns the repair. */
-  cutOff(site: Site): () => void {
+  /** Breaks all links between an added realm and the others. Its players keep their gateway. Returns the repair. */
+  cutOff({ site }: RealmPlan): () => void {
     const { network, nodes } = this.#world;
-    const isInside = (node: NodeId): boolean => this.shape.siteOf(node) === site;
+    const isInside = (node: NodeId): boolean => this.#sites.get(node) === site;
     const outside = [...nodes.keys()].filter((node) => !isInside(node));
     const pairs = [...nodes.keys()].filter(isInside).flatMap((a) => outside.map((b) => [a, b] as const));
     for (const pair of pairs) network.cut(...pair);
     return () => pairs.forEach((pair) => network.mend(...pair));
   }
 
-  /** Players are near their gateway, so their frames take no time. */
-  socketTo(site: Site): SocketConstructor {
-    const gateway = this.#world.node(site.gateway).players as PlayerListener;
-    const soonOn = (clock: VirtualClock) => (run: () => void) => Boolean(clock.wakeAt(clock.monotonicMs(), run));
-    const [toGateway, toClient] = [soonOn(this.#world.clock), soonOn(this.#clients)];
-    const nextNumber = (): number => ++this.#links;
-    return class implements Socket {
-      binaryType = '';
-      readonly bufferedAmount = 0;
-      readonly #listeners = new Map<string, Listener>();
-      readonly #link: PlayerLink = {
-        number: nextNumber(),
-        sendText: (text) => this.#emit('message', text),
-        sendBinary: (bytes) => this.#emit('message', new Uint8Array(bytes).buffer),
-        queuedBytes: () => 0,
-        close: (code) => void this.#emit('close', '', code),
-      };
-
-      constructor() {
-        toGateway(() => {
-          gateway.opened(this.#link);
-          this.#emit('open', '');
-        });
-      }
-
-      addEventListener(type: string, listener: Listener): void {
-        this.#listeners.set(type, listener);
-      }
-
-      send(data: string | Uint8Array): void {
-        toGateway(() => (typeof data === 'string' ? gateway.text(this.#link, data) : gateway.binary(this.#link, data)));
-      }
-
-      close(): void {
-        toGateway(() => gateway.closed(this.#link));
-      }
-
-      #emit(type: string, data: unknown, code = 0): boolean {
-        return toClient(() => this.#listeners.get(type)?.({ code, data }));
-      }
-    };
+  /** The gateway is a replica of the realm's region. Players are near it, so their frames take no time. */
+  socketTo({ region }: RealmPlan): SocketConstructor {
+    const gateway = this.#world.node(findRegion(this.topology, region)?.copies.at(-1) ?? nodeId(1));
+    const soonOn =
+      (clock: VirtualClock): Carry =>
+      (deliver) =>
+        void clock.wakeAt(clock.monotonicMs(), deliver);
+    return memorySocket(gateway.players, soonOn(this.#world.clock), soonOn(this.#clients));
   }
 
-  async #split({ region, copies, tiles }: Zone): Promise<void> {
-    const { regions, nodes } = this.topology;
-    const [primary] = copies as [NodeId];
-    const from = regions.find(({ number }) => number === region)?.name ?? '';
-    const change = { from, on: nodeName({ nodes }, primary), around: null, nonce: primary };
-    const facts = { code: { features: this.#world.features }, running: nodes.map(({ name }) => name) };
-    const edit = (before: Topology): Topology | string => {
-      if (zoneOfSplit(before, change)) return before;
-      const split = withZoneSplit(before, change, facts);
-      if (typeof split === 'string') return split;
-      const zone = zoneOfSplit(split, change);
-      const placed = split.regions.map((plan) => (plan === zone ? { ...plan, copies } : plan));
-      return withChosenTiles({ ...split, regions: placed }, zone?.number ?? 0, tiles);
+  /** Sends a change, starts its nodes, and waits until it's finished. */
+  async #make(change: TopologyChange): Promise<void> {
+    const facts = () => ({
+      code: { features: this.#world.features },
+      running: this.topology.nodes.map(({ name }) => name),
+    });
+    const send = async (): Promise<void> => {
+      for (let isDone = false; !isDone; await sleep(POLL_MS)) {
+        const result = await this.#first.changeTopology((now) => withChange(now, change, facts()));
+        if (result.kind === 'refused') prove(false, `the world refused ${change.kind}: ${result.sentence}`);
+        isDone = result.kind === 'done';
+      }
+      for (const { id, site } of this.topology.nodes.filter((node) => !this.#world.nodes.has(node.id))) {
+        this.#sites.set(id, site);
+        this.#world.start(id, this.topology);
+      }
+      await until(() => {
+        const awaited = awaitedBy(this.topology, change, facts());
+        prove(typeof awaited !== 'string', `${change.kind} has failed: ${String(awaited)}`);
+        return awaited.length === 0;
+      });
     };
-    for (let isDone = false; !isDone; await sleep(2 * POLL_MS)) {
-      const result = await this.#first.changeTopology(edit);
-      if (result.kind === 'refused') prove(false, `the world refused a zone: ${result.sentence}`);
-      isDone = result.kind === 'done';
-    }
-    await until(() => movingZones(this.topology, region).length === 0);
+    await this.run(change.kind, send());
   }
 }
 

@@ -11,9 +11,9 @@ import type world from '../../examples/quest/world.ts';
 import type { Entrance } from '../../src/client/index.ts';
 import { Books } from './books.ts';
 import { LightBot } from './light-bot.ts';
-import { homeOf, PLAYERS_PER_TOWN } from './towns.ts';
 
-const RAIDERS_PER_TOWN = 3;
+/** Three of every 40 bots raid. */
+const [RAIDERS, AMONG] = [3, 40];
 const TOWN_MS = 30_000;
 const HUNT_MS = 60_000;
 const CHAT_EVERY_SECONDS = 300;
@@ -29,14 +29,13 @@ const kills = { meadow: 0, vault: 0 };
 export async function startBot(entrance: Entrance<typeof world>, number: number): Promise<Me> {
   const me = await entrance.enter({ inLine: () => {} });
   await untilDone(() => me.position.enter());
-  const isRaider = number % PLAYERS_PER_TOWN < RAIDERS_PER_TOWN;
-  await settle(me, homeOf(number, !isRaider && number % 5 < 3 ? 'meadow' : 'town'));
+  const isRaider = number % AMONG < RAIDERS;
   const bot = new LightBot(me);
   bots.push({ bot, books: new Books(bot) });
   me.field.slew.on(() => (kills[bot.map?.isInstance ? 'vault' : 'meadow'] += 1));
   setInterval(() => bot.isOnline && say(bot, 'town', CHAT_EVERY_SECONDS / 10), 10_000);
   if (isRaider) raiders.push(bot);
-  void (isRaider ? raid(bot) : live(bot));
+  void (isRaider ? raid(bot) : live(bot, number % 5 < 3));
   return me;
 }
 
@@ -63,14 +62,10 @@ export async function checkBots(): Promise<string> {
   return `The books of ${bots.length - inDoubt} of ${bots.length} bots were checked, and are right. ${played}`;
 }
 
-/** `towns.ts` adds this command. */
-async function settle({ session }: Me, map: string): Promise<void> {
-  for (;;) {
-    const outcome = await session.client.ask('places.settle', { map });
-    if (outcome.kind === 'done') return;
-    if (outcome.kind === 'rejected') throw new Error(`A bot can't go to ${map}: ${outcome.reason}.`);
-    await sleep(1_000);
-  }
+/** Call it before this process plays in another world. */
+export function forgetBots(): void {
+  for (const list of [bots, raiders]) list.length = 0;
+  Object.assign(kills, { meadow: 0, vault: 0 });
 }
 
 async function raid(bot: LightBot): Promise<void> {
@@ -82,12 +77,16 @@ async function raid(bot: LightBot): Promise<void> {
   }
 }
 
-async function live(bot: LightBot): Promise<void> {
+async function live(bot: LightBot, huntsFirst: boolean): Promise<void> {
+  while (bot.isOnline && huntsFirst && bot.map?.name !== 'meadow') {
+    await sleep(500);
+    await takePortal(bot);
+  }
   for (let share = Math.random(); bot.isOnline; share = 0.7 + 0.6 * Math.random()) {
     do await sleep(500);
     while (bot.isOnline && !(bot.goods && bot.whileHere()()));
     const isHere = bot.whileHere();
-    const isTown = bot.map?.name.startsWith('town') === true;
+    const isTown = bot.map?.name === 'town';
     const endsAt = Date.now() + share * (isTown ? TOWN_MS : HUNT_MS);
     await equipBest(bot);
     while (isHere() && Date.now() < endsAt) await (isTown ? stroll(bot) : hunt(bot));

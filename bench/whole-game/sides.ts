@@ -1,4 +1,5 @@
 // The servers that `whole-game.ts` compares, each with its bots.
+import { cpSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { startSideProcess } from '../../src/adapters/node/processes/side-process.ts';
@@ -11,14 +12,13 @@ import { studioFolder } from '../../test/support/studio-folder.ts';
 import { buildCheckout, isCheckout } from '../checkout.ts';
 import { COLYSEUS, fetchColyseus } from '../fetch-colyseus.ts';
 import { FOLDER_VARIABLE } from './colyseus-game.ts';
-import { writeGame } from './towns.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
 
 export interface Side {
   readonly name: string;
   readonly bots: string;
-  start(players: number, port: number): LoadedServers;
+  start(port: number): LoadedServers;
 }
 
 export function programOf(root: string): readonly string[] {
@@ -35,13 +35,20 @@ export function sideNamed(word: string): Side {
 }
 
 function questSide(name: string, root: string, topology?: string): Side {
+  const game = join(root, 'examples/quest');
+  if (!readFileSync(join(game, 'rules/maps.ts'), 'utf8').includes('channels:'))
+    throw new StartError(
+      `The game of ${name} has no channels, so all bots would share one town. Run that checkout's own benchmark.`,
+    );
   buildCheckout(root);
   return {
     name,
     bots: join(import.meta.dirname, 'quest-bots.ts'),
-    start(players, port) {
+    start(port) {
       // `main.ts` removes all temporary folders.
-      const world = writeGame(root, studioFolder({ after: () => {} }, root), players);
+      const folder = studioFolder({ after: () => {} }, root);
+      cpSync(game, folder, { recursive: true });
+      const world = join(folder, 'world.ts');
       return new TemporaryWorld({ program: programOf(root), world, port, topology }, systemClock);
     },
   };
@@ -51,7 +58,7 @@ function colyseusSide(): Side {
   const folder = fetchColyseus();
   process.env[FOLDER_VARIABLE] = folder;
   const bots = join(import.meta.dirname, 'colyseus-bots.ts');
-  return { name: COLYSEUS, bots, start: (_, port) => startColyseus(folder, port) };
+  return { name: COLYSEUS, bots, start: (port) => startColyseus(folder, port) };
 }
 
 function startColyseus(folder: string, port: number): LoadedServers {

@@ -3,18 +3,17 @@
 // Sockets, disks and clocks are stand-ins, so each run does the same work on any machine. Audit logs are real files.
 import { Session } from 'node:inspector/promises';
 import { mock } from 'node:test';
-import { setImmediate as turn } from 'node:timers/promises';
 import { GCProfiler, getHeapStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { openAuditLog } from '../../src/adapters/node/audit/audit-log-file.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { useQueryRunner } from '../../src/base/query-runner.ts';
-import type { Socket, SocketConstructor } from '../../src/client/connection.ts';
+import type { SocketConstructor } from '../../src/client/connection.ts';
 import { connect, type Player } from '../../src/client/index.ts';
-import type { PlayerLink } from '../../src/runtime/ports.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
+import { type Carry, deferUntilRead, memorySocket, tickUntil } from '../support/memory-socket.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
 
 /** `entries` counts each copy that applies one. Frames for one player in one millisecond are one of `playerWrites`. */
@@ -22,7 +21,6 @@ const NO_WORK = { messages: 0, sentBytes: 0, diskWrites: 0, syncs: 0, entries: 0
 
 /** Each count is for the whole world: the client, the gateway and all copies. */
 export type Counts = Record<'calls' | 'allocatedBytes' | keyof typeof NO_WORK, number>;
-type Listener = (event: { readonly code: number; readonly data: unknown }) => void;
 
 const PATIENCE_MS = 60_000;
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -65,7 +63,6 @@ export class CountedWorld {
   readonly #world: SeedWorld;
   #io = { ...NO_WORK };
   readonly #arrived: (() => void)[] = [];
-  #links = 0;
 
   constructor(features: readonly Feature[], folder: string, tuned: Partial<Topology> = {}) {
     this.#world = new SeedWorld(tuned, features, undefined, (node) => ({
@@ -73,9 +70,7 @@ export class CountedWorld {
       openOutcomes: () => new VirtualDisk(),
       tap: (_log, tapped) => void (this.#io.entries += Number('applied' in tapped)),
     }));
-    // A real loop reads all that has arrived before it does deferred work. That is how commands share a write.
-    const { clock } = this.#world;
-    clock.defer = (run) => void clock.wakeAt(clock.monotonicMs(), run);
+    deferUntilRead(this.#world.clock);
     this.#world.network.overhear = (_from, _to, frame) => this.#sent(frame.length);
     for (const disk of [...this.#world.disks.values(), ...this.#world.copyDisks.values()]) {
       disk.conduct = {
@@ -99,16 +94,12 @@ export class CountedWorld {
 
   /** Moves the clocks until the work is over. */
   async run<Value>(work: Promise<Value>): Promise<Value> {
-    const progress = { isOver: false };
-    const end = (): void => void (progress.isOver = true);
-    work.then(end, end);
-    for (let passedMs = 0; !progress.isOver; passedMs++) {
-      if (passedMs > PATIENCE_MS) throw new Error("The world doesn't answer.");
+    const isOver = await tickUntil(work, PATIENCE_MS, () => {
       this.#world.clock.advance(1);
       clientNowMs += 1;
       mock.timers.tick(1);
-      await turn();
-    }
+    });
+    if (!isOver) throw new Error("The world doesn't answer.");
     if (this.#world.failures.length > 0) throw this.#world.failures[0];
     return work;
   }
@@ -133,51 +124,17 @@ export class CountedWorld {
   }
 
   #socket(node: NodeId): SocketConstructor {
-    const gateway = this.#world.node(node).players;
     const arrived = this.#arrived;
-    const carry = (frame: string | Uint8Array, deliver: () => void): boolean => {
-      this.#sent(frame.length);
+    const carry: Carry = (deliver, frame) => {
+      if (frame !== undefined) this.#sent(frame.length);
       if (arrived.push(deliver) === 1) queueMicrotask(() => arrived.splice(0).forEach((each) => each()));
-      return true;
     };
     let writtenAtMs = -1;
-    const toPlayer = (frame: string | Uint8Array, listener: Listener | undefined): boolean => {
+    return memorySocket(this.#world.node(node).players, carry, (deliver, frame) => {
       const nowMs = this.#world.clock.monotonicMs();
       if (writtenAtMs !== nowMs) this.#io.playerWrites += 1;
       writtenAtMs = nowMs;
-      const data = typeof frame === 'string' ? frame : new Uint8Array(frame).buffer;
-      return carry(frame, () => listener?.({ code: 0, data }));
-    };
-    const nextNumber = (): number => ++this.#links;
-    return class implements Socket {
-      binaryType = '';
-      readonly bufferedAmount = 0;
-      readonly #listeners = new Map<string, Listener>();
-      readonly #link: PlayerLink = {
-        number: nextNumber(),
-        sendText: (text) => toPlayer(text, this.#listeners.get('message')),
-        sendBinary: (bytes) => toPlayer(bytes, this.#listeners.get('message')),
-        queuedBytes: () => 0,
-        close: (code) => this.#listeners.get('close')?.({ code, data: '' }),
-      };
-
-      constructor() {
-        gateway?.opened(this.#link);
-        queueMicrotask(() => this.#listeners.get('open')?.({ code: 0, data: '' }));
-      }
-
-      addEventListener(type: string, listener: Listener): void {
-        this.#listeners.set(type, listener);
-      }
-
-      send(data: string | Uint8Array): void {
-        if (typeof data === 'string') carry(data, () => gateway?.text(this.#link, data));
-        else carry(data, () => gateway?.binary(this.#link, data));
-      }
-
-      close(): void {
-        gateway?.closed(this.#link);
-      }
-    };
+      carry(deliver, frame);
+    });
   }
 }

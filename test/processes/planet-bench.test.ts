@@ -7,7 +7,7 @@ import { untilNight } from '../support/nightly.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 const BENCHMARK = new URL('../../bench/planet.ts', import.meta.url).href;
-const SMALL = ['players=20', 'zones=2', 'travellers=4', 'warm-up=5', 'seconds=20', 'cut=5'];
+const SMALL = ['players=10', 'zones=1', 'travellers=30', 'warm-up=20', 'seconds=20', 'cut=15'];
 
 test('the planet benchmark plays, checks its books, and repeats its figures', { skip: untilNight }, async (t) => {
   const script = `await (await import(${JSON.stringify(BENCHMARK)})).benchPlanet(1, ${JSON.stringify(SMALL)});`;
@@ -16,6 +16,6 @@ test('the planet benchmark plays, checks its books, and repeats its figures', { 
   const run = async (): Promise<string> => (await promisify(execFile)(process.execPath, words, { env })).stdout;
   const [first, second] = await Promise.all([run(), run()]);
   assert.match(first, /The books of \d+ of 20 bots were checked, and are right/);
-  assert.match(first, /\| hub economy \| 0\.\d+ \|/);
+  assert.match(first, /\| region realm-asia1 \| 0\.\d+ \|/);
   assert.equal(second, first);
 });
