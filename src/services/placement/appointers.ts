@@ -272,7 +272,9 @@ export class Appointers {
     this.#listed = new Set(topology.regions.map(({ number }) => number));
     this.#home = homeGroupOf(topology, self)?.number ?? this.#world;
     const held = { regions: topology.regions.filter((region) => holdersOf(region).includes(self)) };
-    const followed = placementGroups({ groups: groupsUsedBy(topology, self) });
+    const used = new Set(groupsUsedBy(topology, self));
+    // This node may hold the logs of a merged realm.
+    const followed = placementGroups(topology).filter((plan) => used.has(plan) || watchedBy(held, plan).includes(self));
     // A site may have become a realm.
     for (const plan of placementGroups(topology)) if (!followed.includes(plan)) this.#all.delete(plan.number);
     for (const plan of followed) {

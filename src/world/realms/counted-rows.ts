@@ -3,7 +3,7 @@
 // `$realms` answers with it. It leaves out the engine's hidden tables, which mean nothing to an operator.
 import type { CountedRows } from '../../wire/topology/realm-rows.ts';
 import type { RunningFeature } from '../core/running-features.ts';
-import { isOwnFeature } from '../core/stock-mark.ts';
+import { isStudios } from '../core/duties.ts';
 import { editedTilesIn } from '../layers/layer-edits.ts';
 
 export function countedRows(parts: readonly RunningFeature[]): readonly CountedRows[] {
@@ -15,7 +15,7 @@ export function countedRows(parts: readonly RunningFeature[]): readonly CountedR
 
 function rowsOf({ feature, state }: RunningFeature): readonly CountedRows[] {
   const { name, shownTables } = feature;
-  if (feature.tables === undefined) return isOwnFeature(feature) ? [{ of: name, unit: 'state', count: 1 }] : [];
+  if (feature.tables === undefined) return isStudios(feature) ? [{ of: name, unit: 'state', count: 1 }] : [];
   return feature.tables(state).flatMap((table): readonly CountedRows[] => {
     const tiles = editedTilesIn(table);
     if (tiles !== undefined) return [{ of: table.name, unit: 'edited tile', count: tiles }];

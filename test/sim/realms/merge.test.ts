@@ -5,9 +5,10 @@ import { simulate } from 'bluemarble/test';
 import { sampleOf } from '../../support/sample.ts';
 import settled from '../../support/settled-realms.ts';
 
+const staysBehind = ['camp.chests', 'camp.signs', 'camp.mines', 'camp.moles'] as const;
 const ACCEPTED = { acceptLoss: true };
 const start = (options: object = { realms: ['eu', 'asia'] }) =>
-  simulate(settled, { walking: true, pingMs: 150, ...options });
+  simulate(settled, { walking: true, pingMs: 150, staysBehind, ...options });
 type Game = Awaited<ReturnType<typeof start>>;
 
 /** The player keeps 70 gold, and has 30 in a chest. */
@@ -26,7 +27,7 @@ test('a merge names the rows, tiles and goods of all zones, and changes nothing 
   await game.split('asia', { map: 'town' });
   await chen.camp.dig().orThrow();
   await assert.rejects(game.mergeRealm('asia', 'eu'), ({ message }: Error) => {
-    assert.deepEqual(message.match(/(?<=^ {2})camp\..*/gm), [
+    assert.deepEqual(message.match(/(?<=^ {2})[\w.$]+: .*/gm), [
       'camp.chests: 2 rows stay behind.',
       'camp.chests: the goods go to their heirs (60 gold and 0 items in 2 bags).',
       'camp.land: 2 edited tiles stay behind.',
