@@ -15,6 +15,8 @@ import { hueOf } from './look.ts';
 import { NodeList } from './node-list.tsx';
 import { brief, cellsOf, conditionOf, deedsOf, listed, meanwhile, PROMISES, shownAs } from './words.ts';
 import { isServed, type Series, type WorldModel } from './world-model.ts';
+import { withFewRealms } from '../wire/status/realm-views.ts';
+import { realmRegionName } from '../wire/topology/realms.ts';
 
 /** A lag below this many entries is none to speak of. */
 const LAG_TOP = 20;
@@ -58,20 +60,24 @@ interface HealthProps {
   readonly model: WorldModel;
   readonly drills: DrillProps;
   readonly growth: GrowthProps;
+  /** Among many realms, the panel shows the logs of this one. */
+  readonly realm?: string | undefined;
 }
 
-export function Health({ model, drills, growth }: HealthProps): JSX.Element {
+export function Health({ model, drills, growth, realm }: HealthProps): JSX.Element {
   const [showsAllZones, setShowsAllZones] = useState(false);
   const { look, facts } = model;
   if (look === undefined || facts === undefined) return <p class="soft">Nothing is known yet.</p>;
-  const regions = regionsWithZones(look.view.regions).flatMap(({ region, zones }) => [
+  const few = withFewRealms(look.view, realm);
+  const standings = look.standings.filter(({ region }) => few.regions.some((each) => each.region === region));
+  const regions = regionsWithZones(few.regions).flatMap(({ region, zones }) => [
     regionRow(region, zones, { model, growth }),
     ...notableZones(zones, showsAllZones ? Infinity : ZONES_LISTED_MAX).map((zone) =>
       regionRow(zone, [], { model, growth }),
     ),
   ]);
-  const hidden = look.view.regions.length - regions.length;
-  const groups = look.view.groups.map((group) => groupRow(group, model));
+  const hidden = few.regions.length - regions.length;
+  const groups = few.groups.map((group) => groupRow(group, model));
   const waits = meanwhile(facts.features, look.standings);
   return (
     <>
@@ -79,7 +85,7 @@ export function Health({ model, drills, growth }: HealthProps): JSX.Element {
       <Sentences title="Not finished" kind="unfinished" of={look.view.unfinished ?? []} />
       <section>
         <h2>What players can do</h2>
-        <Promises model={model} standings={look.standings} />
+        <Promises model={model} standings={standings} />
         {waits.map((sentence) => (
           <p key={sentence} class="meanwhile">
             {sentence}
@@ -243,7 +249,7 @@ function Row({
       style={hue === undefined ? {} : { '--hue': `var(--${isCut ? 'soft' : hue})` }}
     >
       <summary>
-        <b title={name}>{name}</b>
+        <b title={name}>{name.replace(realmRegionName(''), '')}</b>
         <span class="who">
           {hue === undefined && <span class="hidden">led by </span>}
           {who}

@@ -26,6 +26,8 @@ import type { SupportProps } from './support.tsx';
 import { countsIn, Tables } from './tables.ts';
 import { nearestTown } from './town-names.ts';
 import { WorldModel } from './world-model.ts';
+import { realmMarks } from './realm-marks.ts';
+import { RealmStage } from './realm-stage.tsx';
 
 const ANSWER_MS = 12_000;
 const PROGRESS_EVERY_MS = 1_000;
@@ -57,6 +59,8 @@ let answer = '';
 let chosen = 0;
 /** Whom support looks at: any name of a player. */
 let supported = '';
+/** The realm whose maps are shown. Without one, a world with realms shows their globe. */
+let realm: string | undefined;
 let searches = 0;
 let isShowing = false;
 /** The nodes that the world had when this page was loaded. */
@@ -89,6 +93,7 @@ const maps = new MapStage({
   nameOf,
   own: () => player.onMap,
 });
+const realmStage = new RealmStage(chooseRealm);
 const player: Player = new Player({
   gatewaysNear: (place) => nearestGateways(place, model.look?.view.nodes ?? [], firstNodes ?? []),
   calls: () => model.facts?.calls ?? [],
@@ -104,6 +109,7 @@ const stream: Stream = new Stream(`${location.origin.replace('http', 'ws')}/v1/w
   notify(frame) {
     const before = model.facts;
     if (frame.kind === 'found') return went(frame);
+    if (frame.kind === 'realm') return maps.model.isFollowing ? follow(frame.player, frame.realm) : undefined;
     if (frame.kind === 'maps' || frame.kind === 'scene') return maps.heard(frame);
     model.heard(frame, Date.now());
     if (frame.kind === 'named') names.heard(frame.names);
@@ -160,21 +166,41 @@ async function opened(facts: WorldFacts, before: WorldFacts | undefined): Promis
   show();
 }
 
-/** Shows the maps if the world has some, and otherwise the globe. */
+/** Shows the maps if the world has some, and otherwise the globe. A world with realms has both. */
 async function openStage(facts: WorldFacts, isPast: boolean = false): Promise<void> {
   stage.isHidden = facts.hasMaps === true;
-  maps.isHidden = facts.hasMaps !== true || isPast;
-  if (facts.hasMaps !== true) await openGlobe(facts);
+  if (facts.realms?.includes(realm ?? '') !== true) realm = undefined;
+  realmStage.isHidden = !showsRealms(facts);
+  maps.isHidden = facts.hasMaps !== true || isPast || showsRealms(facts);
+  if (facts.hasMaps !== true || showsRealms(facts)) await openGlobe(facts);
+}
+
+function showsRealms(facts: WorldFacts): boolean {
+  return facts.realms !== undefined && realm === undefined;
+}
+
+function chooseRealm(next: string | undefined): void {
+  if (next === realm) return;
+  realm = next;
+  if (next !== undefined) stream.lookAtRealm(next);
+  maps.forget();
+  if (shown.facts !== undefined) void openStage(shown.facts, replay !== undefined);
+}
+
+/** The world names the right realm if the player stands in another. */
+function follow(whom: number, where = realm ?? model.facts?.realms?.[0]): void {
+  chooseRealm(where);
+  maps.follow(whom);
 }
 
 /** Anew where there are other regions, as in a story of another world. */
 async function openGlobe(facts: WorldFacts): Promise<void> {
-  const regions = JSON.stringify(facts.regions);
+  const regions = JSON.stringify([facts.regions, facts.hasMaps]);
   if (regions === globeOf) return;
   globeOf = regions;
   land ??= fetch(`land.json?${build}`).then((answer) => answer.json() as Promise<Topology>);
   try {
-    stage.open(await land, facts);
+    (facts.realms === undefined ? stage : realmStage).open(await land, facts);
   } catch (cause) {
     say(`There is no globe: ${cause instanceof Error ? cause.message : String(cause)}`);
   }
@@ -271,7 +297,7 @@ async function enter(name: string, password: string): Promise<void> {
   await player.enter({ name, password }, stage.middle);
   if (!player.isIn) return;
   if (!hasMaps()) return stage.focusStreets();
-  maps.follow(player.player);
+  follow(player.player);
   maps.focus();
 }
 
@@ -301,7 +327,7 @@ function find(whom: string): void {
 }
 
 function went({ name, player: found }: Pick<PlayerFound, 'name' | 'player'>): void {
-  if (found !== null && found > 0 && hasMaps()) return maps.follow(found);
+  if (found !== null && found > 0 && hasMaps()) return follow(found);
   const isThere = found !== null && stage.find(found);
   // Support says it, too.
   if (!isThere && !operator.mayOrder)
@@ -366,11 +392,12 @@ function playShown(): PlayProps {
 
 function drillsShown(regions: readonly string[]): DrillProps {
   const { facts, look } = shown;
+  const realms = look?.view.realms?.filter(({ nodes }) => nodes.length > 0);
   return {
     hasGlobe: facts?.hasMaps !== true,
     hasServers: facts?.isOneProcess !== true,
     view: look?.view,
-    centres: centresOf(facts?.nodes ?? [], regions),
+    centres: realms?.map(({ realm: name, nodes }) => ({ name, nodes })) ?? centresOf(facts?.nodes ?? [], regions),
     drill,
     mayOrder: operator.mayOrder,
     answer,
@@ -394,7 +421,7 @@ function growthShown(): GrowthProps {
 }
 
 function mapsShown(): MapNotesProps | undefined {
-  if (shown.facts?.hasMaps !== true) return undefined;
+  if (shown.facts?.hasMaps !== true || showsRealms(shown.facts)) return undefined;
   const onSupport = operator.mayOrder ? (whom: number) => find(String(whom)) : undefined;
   return { stage: maps, isPast: replay !== undefined, nameOf, onSupport };
 }
@@ -402,6 +429,7 @@ function mapsShown(): MapNotesProps | undefined {
 function themed(): void {
   stage.themed();
   maps.themed();
+  realmStage.themed();
 }
 
 function draw(into: Element): void {
@@ -412,6 +440,8 @@ function draw(into: Element): void {
       ? [Date.now() - SPAN_MS, Date.now()]
       : [replay.story.fromMs, replay.story.toMs];
   const regions = facts?.regions.map(({ name }) => name) ?? [];
+  const marks = realmMarks(shown.look?.view.realms ?? [], facts?.nodes ?? []);
+  realmStage.show(marks);
   render(
     <Page
       model={shown}
@@ -432,6 +462,7 @@ function draw(into: Element): void {
       }
       drills={drillsShown(regions)}
       maps={mapsShown()}
+      realms={facts?.realms && { marks, chosen: realm, onChoose: chooseRealm }}
       growth={growthShown()}
       changes={changes}
       features={featuresShown(regions)}

@@ -16,6 +16,7 @@ import { TimeLine, type TimeProps } from './time-line.tsx';
 import { clock, stateOf, whole } from './words.ts';
 import { Work } from './work.tsx';
 import type { WorldModel } from './world-model.ts';
+import { RealmChoice, type RealmChoiceProps } from './realm-stage.tsx';
 
 export const TABS = ['Health', 'Numbers', 'Features', 'Support', 'Play'] as const;
 export type Tab = (typeof TABS)[number];
@@ -33,6 +34,8 @@ export interface PageProps {
   readonly time: TimeProps;
   /** It's `undefined` in a world without maps. */
   readonly maps: MapNotesProps | undefined;
+  /** It's `undefined` while the world is one realm. */
+  readonly realms: RealmChoiceProps | undefined;
   /** While the world is shown as it was. */
   readonly replay: ReplayProps | undefined;
   onTab(tab: Tab): void;
@@ -53,6 +56,7 @@ export function Page(props: PageProps): JSX.Element {
           {then}
           <span role="status">{state.text}</span>
         </p>
+        {props.realms !== undefined && <RealmChoice {...props.realms} />}
         <Find onFind={props.onFind} />
         <button type="button" class="quiet" onClick={props.onTheme} aria-label="Light or dark">
           ◐
@@ -63,7 +67,9 @@ export function Page(props: PageProps): JSX.Element {
       <aside>
         <Tabs tab={tab} onTab={props.onTab} />
         <div role="tabpanel" class="panel" aria-label={tab}>
-          {tab === 'Health' && <Health model={model} drills={drills} growth={props.growth} />}
+          {tab === 'Health' && (
+            <Health model={model} drills={drills} growth={props.growth} realm={props.realms?.chosen} />
+          )}
           {tab === 'Numbers' && <Work model={model} />}
           {tab === 'Features' && <Features {...props.features} />}
           {tab === 'Support' && <Support key={props.support.searches} {...props.support} />}

@@ -24,6 +24,7 @@ export class Stream {
   #hasHeard = false;
   #failures = 0;
   #near = 0;
+  #realm: string | undefined;
   #sceneRequest: SceneRequest | undefined;
 
   constructor(url: string, listener: StreamListener) {
@@ -37,6 +38,12 @@ export class Stream {
     if (player === this.#near) return;
     this.#near = player;
     this.#say({ near: player });
+  }
+
+  /** Asks for the maps of this realm from now on. */
+  lookAtRealm(realm: string): void {
+    this.#realm = realm;
+    this.#say({ realm });
   }
 
   /** Asks for the scenes of a map from now on, or for none. */
@@ -57,6 +64,7 @@ export class Stream {
     this.#listenTo(socket);
     socket.binaryType = 'arraybuffer';
     socket.addEventListener('open', () => {
+      if (this.#realm !== undefined) this.#say({ realm: this.#realm });
       if (this.#near > 0) this.#say({ near: this.#near });
       if (this.#sceneRequest !== undefined) this.#say({ map: this.#sceneRequest });
     });

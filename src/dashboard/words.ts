@@ -101,7 +101,7 @@ export function shownAs(promise: PromiseKind): ShownPromise {
 export function deedsOf(promise: ShownPromise, features: readonly FeatureFacts[]): readonly string[] {
   const all = features.filter((feature) => shownAs(feature.promise) === promise);
   const verbs = all.flatMap(({ name, isOwn }) => (isOwn ? [] : (VERBS.get(name) ?? [])));
-  const own = all.filter(({ isOwn }) => isOwn);
+  const own = all.filter(({ name, isOwn }) => isOwn && !name.startsWith('$'));
   const others = (own.length + verbs.length === 0 ? all : own).map(({ name }) => name);
   if (others.length === 0) return verbs;
   return [...verbs, `use ${others.length > FEATURES_NAMED_MAX ? `${others.length} features` : others.join(', ')}`];

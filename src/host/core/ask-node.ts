@@ -220,7 +220,9 @@ export class Shares {
 
   /** Asks the region nodes that the topology has now. Call it again after the topology has changed. */
   start(): void {
-    const { nodes, regions } = this.#options.topology();
+    const { nodes, regions, realms } = this.#options.topology();
+    // The globe of a world with realms shows no single players.
+    if (realms !== undefined) return this.stop();
     const holders = new Set(regions.flatMap(holdersOf));
     const gateways = nodes.filter(({ id, kind }) => kind === 'region' && !holders.has(id));
     this.#askOnly([...nodes.filter(({ id }) => holders.has(id)), ...gateways.slice(0, GATEWAYS_ASKED_MAX)]);

@@ -5,7 +5,7 @@
 import { outlineOf } from '../../adapters/earth/land.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock, PlayerLink, PlayerListener } from '../../runtime/ports.ts';
-import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import type { Topology } from '../../services/topology/topology.ts';
 import type { Share } from '../../wire/page/share.ts';
 import {
   type AuditFact,
@@ -20,20 +20,18 @@ import {
 } from '../../wire/page/watch.ts';
 import { NEWEST_PARCELS_MAX, newestParcels } from '../../demo/land.ts';
 import { nameOf, ownerOfName } from '../../system/names.ts';
-import { joinedMapAnswers } from '../../wire/page/joined-map-views.ts';
-import { MAPS_ORIGIN } from '../../world/terrain/terrain.ts';
-import { regionAt } from '../../world/space/region-map.ts';
 import { worldName } from '../../world/names/world-name.ts';
 import type { NodeView, Sample } from '../status/view.ts';
 import { mostAdvancedCopies, isSagas } from '../status/audits.ts';
 import type { Watch } from '../status/watch.ts';
 import { repeat } from '../core/waits.ts';
-import { askNode, type CopyReader, SHARE_EVERY_MS, Shares } from '../core/ask-node.ts';
+import { type CopyReader, SHARE_EVERY_MS, Shares } from '../core/ask-node.ts';
 import { happenedElsewhere, Happenings, RecentActions } from './happenings.ts';
 import { LiveInvariants } from './live-invariants.ts';
 import { MapFeed } from './map-feed.ts';
 import { CrowdView, PageStream } from './page-stream.ts';
 import { standingsOf, underWay } from './page-facts.ts';
+import { MapPrimaries } from './map-primaries.ts';
 
 /** Whose land is where changes seldom. */
 const LAND_EVERY_MS = 3_000;
@@ -68,7 +66,7 @@ export class PageBroadcaster implements PlayerListener {
   readonly #recentActions: RecentActions;
   readonly #shares: Shares;
   readonly #copies: CopyReader;
-  readonly #maps = new MapFeed((path) => this.#askForMaps(path));
+  readonly #maps: MapFeed;
   /** A frame for the pages; empty before anything is known. */
   #land = '';
   #topology: Topology;
@@ -88,6 +86,11 @@ export class PageBroadcaster implements PlayerListener {
       return this.#topology.regions.find((region) => region.number === number)?.name;
     });
     this.#copies = options.copies;
+    const primaries = new MapPrimaries({ ...options, view: () => this.#latest?.watch.view });
+    this.#maps = new MapFeed(
+      async (path, realm) => (this.#facts.hasMaps === true ? primaries.ask(path, realm) : undefined),
+      (player) => primaries.realmOf(player),
+    );
     this.#shares = new Shares({
       ...options,
       players: () => [...new Set([...this.#pages.values()].map(({ near }) => near))].filter((near) => near > 0),
@@ -196,20 +199,6 @@ export class PageBroadcaster implements PlayerListener {
     const actions = this.#recentActions.take();
     const text = actions && JSON.stringify(actions);
     for (const page of this.#pages.values()) if (text !== undefined) page.offer(text);
-  }
-
-  /** Asks the primaries of the maps' region and its zones, by the latest look. Until placement names one, that is the first copy. */
-  async #askForMaps(path: string): Promise<Uint8Array | undefined> {
-    const { regions, nodes } = this.#topology;
-    const own = this.#facts.hasMaps === true ? regionAt(regions, MAPS_ORIGIN)?.number : undefined;
-    const logs = regions.filter(({ number, zoneOf = number, isSpare }) => zoneOf === own && isSpare !== true);
-    const isPrimary = ({ id, name }: NodePlan): boolean =>
-      logs.some((plan) => {
-        const view = this.#latest?.watch.view.regions.find(({ region }) => region === plan.name);
-        return view?.primary === undefined ? id === plan.copies[0] : name === view.primary;
-      });
-    const asked = nodes.filter(isPrimary).map((node) => askNode(node, path, this.#options.authorization()));
-    return joinedMapAnswers(await Promise.all(asked));
   }
 
   /** Beyond `NEWEST_PARCELS_MAX` parcels those that were claimed last are shown. */

@@ -16,6 +16,7 @@ import { leaderStatus, type Sample } from '../status/view.ts';
 import { zoneTiles } from '../status/zone-view.ts';
 import { centresOf } from '../faults/wan.ts';
 import { studioFeatures } from '../../world/core/stock-mark.ts';
+import { nodesOfRealm, realmOfLog } from '../../services/topology/realms.ts';
 
 /** Where players are is no feature of a log, and waits all the same when nobody holds a region. */
 const POSITIONS: FeatureFacts = { name: 'position', promise: 'ephemeral', isOwn: false };
@@ -40,6 +41,7 @@ export function factsOf(topology: Topology, features: WorldFeatures, build: stri
     features: [...featuresOf(topology, features), POSITIONS],
     calls: callsOf(topology, features),
     ...(hasMaps(features.all) && { hasMaps: true }),
+    ...(topology.realms && { realms: topology.realms.flatMap(({ name, state }) => (state === 'merged' ? [] : name)) }),
     // Without the rest of the address, in which passwords may stand.
     engines: Object.fromEntries(
       Object.entries(topology.engines ?? {}).map(([server, address]) => [server, address.split(':')[0] ?? '']),
@@ -70,7 +72,13 @@ function featuresOf(topology: Topology, { all, own }: WorldFeatures): readonly F
   for (const { name, promise, shownTables = {} } of studioFeatures(own))
     if (Object.keys(shownTables).length > 0) promises.set(name, promise);
   return [...promises].map(([name, promise]) => {
-    return { name, promise, isOwn: own.some((feature) => feature.name === name) };
+    const isOwned = topology.realms && all.some((each) => each.name === name && (each.slots?.owned.length ?? 0) > 0);
+    return {
+      name,
+      promise,
+      isOwn: own.some((feature) => feature.name === name),
+      ...(isOwned && { hasOwnedRows: true }),
+    };
   });
 }
 
@@ -119,9 +127,12 @@ export function standingsOf(
     const leader = leaderStatus(sample, plan.name)?.node;
     return { plan, leader: leader !== undefined && reach.most(leader, plan.members) ? leader : undefined };
   });
-  return namedRegions(topology).map((region) => {
+  const living = namedRegions(topology).filter(({ number }) => realmOfLog(topology, number)?.state !== 'merged');
+  return living.map((region) => {
     const gateway = gatewayOf(topology, region, sample);
     if (gateway === undefined) return { region: region.name, gateway, waiting: features.map(({ name }) => name) };
+    const shard = realmOfLog(topology, region.number)?.shard;
+    const home = groups.find(({ plan }) => plan.number === shard);
     const zones = zonesOf(topology, region.number).filter(({ isSpare }) => isSpare !== true);
     const isServed = (log: RegionPlan, promise: FeatureFacts['promise']): boolean => {
       const primary = primaryOf(topology, log, gateway);
@@ -135,7 +146,8 @@ export function standingsOf(
       const { name, promise } = feature;
       if (promise === 'convergent' || promise === 'tunable') return gateway.store !== undefined;
       if (promise === 'linearizable') {
-        const leader = groups.find(({ plan }) => plan.features.includes(name))?.leader;
+        const isAtHome = home !== undefined && (feature.hasOwnedRows ?? home.plan.features.includes(name));
+        const leader = (isAtHome ? home : groups.find(({ plan }) => plan.features.includes(name)))?.leader;
         return leader !== undefined && reach.one(gateway.name, leader);
       }
       const logs = [region, ...zones.filter((zone) => promise === 'ephemeral' || zone.features.includes(name))];
@@ -165,13 +177,13 @@ function reachIn(topology: Topology, { statuses }: Pick<Sample, 'statuses'>): Re
   return { one, most };
 }
 
-/** The first of the region's nodes that answers, as its players' clients try them; else any gateway. */
+/** The first of the region's nodes that answers, as its players' clients try them; else any gateway of its realm. */
 function gatewayOf(
-  { nodes }: Topology,
-  { copies }: RegionPlan,
+  topology: Topology,
+  { number, copies }: RegionPlan,
   { statuses }: Pick<Sample, 'statuses'>,
 ): NodeStatus | undefined {
-  const gateways = nodes.filter(({ kind }) => kind === 'region');
+  const gateways = nodesOfRealm(topology, realmOfLog(topology, number)).filter(({ kind }) => kind === 'region');
   const nearest = copies.flatMap((id) => gateways.find((node) => node.id === id) ?? []);
   return [...nearest, ...gateways].map(({ name }) => statuses.get(name)).find((status) => status !== undefined);
 }

@@ -36,6 +36,7 @@ export class PageStream {
   #lastHappening = 0;
   #near = 0;
   #sceneRequest: SceneRequest | undefined;
+  #realm: string | undefined;
   #land = '';
   #isAsking = false;
 
@@ -53,6 +54,11 @@ export class PageStream {
   /** What the page looks at, while it shows a map. */
   get sceneRequest(): SceneRequest | undefined {
     return this.#sceneRequest;
+  }
+
+  /** The realm whose maps the page looks at, if it has named one. */
+  get realm(): string | undefined {
+    return this.#realm;
   }
 
   /** Whether the page can take a large frame now. */
@@ -98,8 +104,9 @@ export class PageStream {
   /** Ends the link for what no page of ours says. */
   said(text: string): void {
     try {
-      const { seen, near, who, find, map, hidesMap } = fromPage.parse(JSON.parse(text), 'message');
+      const { seen, near, who, find, map, realm, hidesMap } = fromPage.parse(JSON.parse(text), 'message');
       if (seen !== null) this.#seen = Math.max(this.#seen, Math.min(seen, this.#sent));
+      if (realm !== null) this.#realm = realm;
       if (near !== null) this.#near = near;
       if (map !== null || hidesMap === true) this.#sceneRequest = map ?? undefined;
       if (find !== null) void this.#ask({ find });

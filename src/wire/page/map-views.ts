@@ -132,6 +132,13 @@ export interface MapViews {
   readonly scenes: readonly MapScene[];
 }
 
+/** Tells a page that the player whom it follows stands in another realm. */
+export interface FollowedRealm {
+  readonly kind: 'realm';
+  readonly realm: string;
+  readonly player: number;
+}
+
 /** Equal requests get equal texts. */
 export function sceneRequestText({ map, player, thing, tilesFrom, blocks }: SceneRequest): string {
   const row = blocks ? [blocks.step, blocks.x, blocks.y, blocks.count] : [];

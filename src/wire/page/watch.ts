@@ -10,7 +10,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { ZoneTile } from '../../base/zone-tiles.ts';
 import type { Place } from '../calls/calls.ts';
 import type { OwnCall, PromiseKind } from '../calls/feature-calls.ts';
-import { type MapList, type MapScene, type SceneRequest, sceneRequest } from './map-views.ts';
+import { type FollowedRealm, type MapList, type MapScene, type SceneRequest, sceneRequest } from './map-views.ts';
 import { boolean, type Form, integer, list, nullable, object, type Schema, text } from '../schema.ts';
 import type { WorldView } from '../status/world-view.ts';
 
@@ -33,6 +33,8 @@ export interface WorldFacts {
   readonly isOneProcess?: boolean;
   /** The world has maps, which the page shows in place of the globe. */
   readonly hasMaps?: boolean;
+  /** Names the realms that aren't merged. It's absent while the world is one realm. */
+  readonly realms?: readonly string[];
 }
 
 /** Units of 1e-7 degree; from west (included) eastward to east (excluded). */
@@ -60,6 +62,8 @@ export interface FeatureFacts {
   readonly promise: PromiseKind;
   /** A studio's own. */
   readonly isOwn: boolean;
+  /** Its players' rows live in their realm. Only a world with realms says so. */
+  readonly hasOwnedRows?: boolean;
 }
 
 /** Returns true if players can call this stock feature. A studio's feature of that name doesn't count. */
@@ -202,7 +206,16 @@ export interface Land {
   readonly parcels: readonly ParcelFacts[];
 }
 
-export type FromWorld = WorldFacts | Look | PlayerActions | PlayerNameList | PlayerFound | Land | MapList | MapScene;
+export type FromWorld =
+  | WorldFacts
+  | Look
+  | PlayerActions
+  | PlayerNameList
+  | PlayerFound
+  | Land
+  | MapList
+  | MapScene
+  | FollowedRealm;
 
 /** What a page says, one thing or several. */
 export interface FromPage {
@@ -216,6 +229,8 @@ export interface FromPage {
   readonly find: string | null;
   /** Which map it looks at from now on. */
   readonly map: SceneRequest | null;
+  /** Whose maps it looks at from now on. The default is the first realm. */
+  readonly realm: string | null;
   /** It's true once the page shows no map any more. */
   readonly hidesMap: boolean | null;
 }
@@ -229,6 +244,7 @@ export const fromPage: Schema<FromPage> = object({
   who: nullable(list(count, WHO_MAX)),
   find: nullable(text(1, 64)),
   map: nullable(sceneRequest),
+  realm: nullable(text(1, 32)),
   hidesMap: nullable(boolean()),
 });
 
