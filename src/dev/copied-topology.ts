@@ -8,6 +8,7 @@ import { MOVES_MAX } from '../services/topology/growth-fields.ts';
 import { storeCopies } from '../services/topology/store-plan.ts';
 import type { RegionPlan, Topology } from '../services/topology/topology.ts';
 import type { FeatureVersions } from '../world/core/feature-versions.ts';
+import { ownerOf } from '../services/topology/log-places.ts';
 
 const MEMBERS = 3;
 /** The copied log has the real topology. The simulated nodes write theirs over it, because that has a later revision. */
@@ -15,10 +16,30 @@ const REVISIONS_AHEAD = 1_000_000;
 /** A zone that begins empty gets this many of its tiles, the largest first. Each move takes time. */
 const REFILLED_TILES_MAX = 32;
 
+/** All realms run the same rules, and one process can't simulate hundreds. */
+const REALMS_COPIED_MAX = 3;
+
 export interface LogStart {
   readonly featureVersions: FeatureVersions;
   /** Whether the log begins with its real state, and not only with some rows. */
   readonly isWhole: boolean;
+}
+
+/** Leaves out the logs of all but the first open realms. Returns the topology itself if it has only a few realms. */
+export function withFirstRealmsOnly(real: Topology): Topology {
+  const { realms: all = [], tiles = [], moves = [] } = real;
+  if (all.length <= REALMS_COPIED_MAX) return real;
+  const realms = all.filter(({ state }) => state === 'open').slice(0, REALMS_COPIED_MAX);
+  const isKept = (log: Pick<LogPlan, 'number' | 'site'>): boolean =>
+    realms.some((realm) => realm === ownerOf(real, log));
+  return {
+    ...real,
+    realms,
+    groups: real.groups.filter(isKept),
+    regions: real.regions.filter(isKept),
+    tiles: tiles.filter(({ region }) => isKept({ number: region })),
+    moves: moves.filter(({ region }) => isKept({ number: region })),
+  };
 }
 
 /** `logs` has the copied logs by number. A region and its zones are all whole, or none of them is. */

@@ -26,8 +26,9 @@ import type { Feature, Surroundings } from '../world/core/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
 import type { Table } from '../world/tables/table.ts';
 import { haveSameMoves, letterCountsIn } from '../world/zones/lost-moves.ts';
-import { copiedTopology } from './copied-topology.ts';
+import { copiedTopology, withFirstRealmsOnly } from './copied-topology.ts';
 import { eventStateIn } from '../world/core/events.ts';
+import { logsOf } from '../services/changes/unfinished-changes.ts';
 
 /** Of one log: a larger one is thinned out. A simulated world with so much takes about two seconds of a processor. */
 const STATE_BYTES_MAX = 2_000_000;
@@ -64,10 +65,12 @@ export async function copiedWorld(
   const logs = new Map<number, CopiedLog>();
   const { topology } = world;
   const changed = changedLogs({ ...change, topology, logs: withZones(topology, withAllShards(topology, change.logs)) });
-  for (const family of Map.groupBy(changed, familyOf).values()) {
+  const few = withFirstRealmsOnly(topology);
+  const copied = changed.filter(({ number }) => logsOf(few).some((plan) => plan.number === number));
+  for (const family of Map.groupBy(copied, familyOf).values()) {
     const members: OpenedLog[] = [];
     for (const log of family) members.push(await opened(log, { code, topology, alive }));
-    for (const [number, copy] of copiesOf(members, code)) logs.set(number, copy);
+    for (const [number, copy] of copiesOf(members, code, few === topology)) logs.set(number, copy);
   }
   const copies = [...logs.values()];
   const { digest } = world.own;
@@ -79,7 +82,7 @@ export async function copiedWorld(
   );
   return {
     world: {
-      topology: copiedTopology(topology, logs),
+      topology: copiedTopology(few, logs),
       states: new Map([...logs].map(([number, { state }]) => [number, state])),
       wallMs: Math.max(systemClock.wallMs(), ...copies.map(({ timeMs }) => timeMs)),
       digest,
@@ -127,8 +130,13 @@ async function opened(log: ChangedLog, { code, topology, alive }: Copying): Prom
 }
 
 /** All logs of a family are copied whole, or none is. A thinned region or hub gets the rows of its zones or homes. */
-function copiesOf(family: readonly OpenedLog[], code: WorldCode): readonly (readonly [number, CopiedLog])[] {
-  if (family.every(mayStayWhole) && fitTogether(family))
+function copiesOf(
+  family: readonly OpenedLog[],
+  code: WorldCode,
+  hasAllRealms: boolean,
+): readonly (readonly [number, CopiedLog])[] {
+  // A whole state would name the logs of the realms that the copy lacks.
+  if (hasAllRealms && family.every(mayStayWhole) && fitTogether(family))
     return family.map((log) => [
       log.number,
       { ...described(log), state: log.whole.ruled.machine.snapshot(), isWhole: true },

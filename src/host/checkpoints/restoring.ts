@@ -53,6 +53,7 @@ import { refusalFor, type RestoreRisk, type Risks, skippedEntries } from './rest
 import { noteRestore } from '../../adapters/node/audit/audit-history.ts';
 import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { ByteReader } from '../../base/bytes.ts';
+import { realmOfLog } from '../../services/topology/realms.ts';
 
 /** The suffix of a folder that may be half written, and is ignored. */
 const DRAFT = '.draft';
@@ -265,6 +266,11 @@ function findIn(world: World, region: string, wanted: RestoreOptions, markStep =
   const { code, beyond } = wanted;
   const topology = withZoneFeatures(world.topology, code.features);
   const plan = regionIn({ topology }, region);
+  const realm = realmOfLog(topology, plan.number);
+  if (realm?.into) {
+    const sentence = `Nothing was restored, because the realm ${realm.name} is ${realm.state}, and its goods go to ${realm.into}. Only \`bluemarble up --backup\` brings it back.`;
+    return { kind: 'refused', sentence, isBinding: true };
+  }
   const change = changeOf(topology, plan);
   if (change !== undefined) {
     const cure = `Let that finish in the running world, or cancel it with \`bluemarble world members ${plan.name} --cancel\`.`;

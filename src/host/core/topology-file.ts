@@ -91,11 +91,12 @@ function read(file: string, judge: (json: unknown) => Topology): Topology {
  * history of the world fills is left out.
  */
 export function printTopology(topology: Topology, own: readonly Feature[] = []): string {
-  const { world, nodes, groups, regions, store, operatorPort } = withAllFeatures(topology, own);
+  const { world, nodes, groups, regions, realms, store, operatorPort } = withAllFeatures(topology, own);
   const plans = {
     nodes,
     groups: groups.map(({ founders: _, ...group }) => group),
     regions,
+    ...(realms && { realms }),
   };
   const lists = Object.entries(plans).map(([name, items]) => {
     const lines = items.map((item) => `    ${JSON.stringify(item)}`);

@@ -14,6 +14,7 @@ import { changeOf, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
 import { ADDED_KINDS, type AddedKind, addedKindOf } from '../../wire/topology/node-kinds.ts';
 import { listed } from '../../base/listed.ts';
+import { nodesOfRealm } from '../topology/realms.ts';
 
 /** `null` leaves a setting as it is. */
 interface GatewaySettings {
@@ -108,7 +109,8 @@ function withNode(now: Topology, name: string, change: AddNodes): Topology | str
   if (fault !== undefined) return fault;
   const { role, url, playersMax } = change;
   const free = freePorts(now, host);
-  const site = change.site ?? now.nodes.find((node) => node.host === host)?.site;
+  // On a machine with several realms, the first one gets the node.
+  const site = change.site ?? [...nodesOfRealm(now), ...now.nodes].find((node) => node.host === host)?.site;
   const node: NodePlan = {
     id: nextNodeId(now),
     name,

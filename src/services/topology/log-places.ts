@@ -34,6 +34,7 @@ export function namesNear(topology: Topology, names: readonly string[], log?: Lo
   return names.filter((name) => near.has(name));
 }
 
-function ownerOf(topology: Regions, { number, site }: Log): RealmPlan | undefined {
+/** Returns the realm of any log, also of a site's group. */
+export function ownerOf(topology: Regions, { number, site }: Log): RealmPlan | undefined {
   return site === undefined ? realmOfLog(topology, number) : realmOfSite(topology, site);
 }

@@ -116,7 +116,7 @@ class Run implements Rehearsed {
 
   async play(): Promise<void> {
     const { copy, before, after = before } = this.#o;
-    const regions = namedRegions(copy.topology).map(({ name }) => name as Region);
+    const regions = playedRegions(copy.topology).map(({ name }) => name as Region);
     const players: object[] = [];
     const isOnMaps = hasMaps(before.features);
     for (const [index, { region, inZone }] of startsIn(copy.topology).entries()) {
@@ -240,7 +240,7 @@ export function faultName(message: string): string {
 /** One player stands in each of the first zones. The others are spread over the regions. */
 function startsIn(topology: Topology): readonly { readonly region: RegionPlan; readonly inZone?: Place }[] {
   const { tiles = [], moves = [] } = topology;
-  const regions = namedRegions(topology);
+  const regions = playedRegions(topology);
   const inZones = regions.flatMap((region) =>
     zonesOf(topology, region.number).flatMap(({ number }) => {
       const own = [...tiles.filter(({ log }) => log === number), ...moves.filter(({ to }) => to === number)];
@@ -251,6 +251,15 @@ function startsIn(topology: Topology): readonly { readonly region: RegionPlan; r
   );
   const spread = Array.from({ length: PLAYERS }, (_, index) => regions[index % regions.length] ?? []).flat();
   return [...spread.map((region) => ({ region })), ...inZones.slice(0, PLAYERS)];
+}
+
+/** Nobody plays in a realm that isn't open. A realm goes by its own name, which a region of the Earth may have too. */
+function playedRegions(topology: Topology): readonly RegionPlan[] {
+  const open = topology.realms?.filter(({ state }) => state === 'open');
+  return namedRegions(topology).flatMap((plan) => {
+    const name = open === undefined ? plan.name : open.find(({ region }) => region === plan.number)?.name;
+    return name === undefined ? [] : { ...plan, name };
+  });
 }
 
 function numberOf(player: object): number {
