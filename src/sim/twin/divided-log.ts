@@ -137,6 +137,7 @@ export class DividedLog implements FeatureWatcher {
     this.#now = undefined;
     tried.isPerZone = reach.perZoneRuns > perZoneRuns;
     if (reach.perRealmRuns > perRealmRuns) choices.realm = recordedRealm(context);
+    if (choices.realm !== undefined) choices.realmRegion = context.here?.realm?.region;
     choices.playerRealms = reach.playerRealms;
     const guard = this.#watch.ledger?.guard;
     if (guard instanceof SlotWatch) tried.keptBy = guard.needs?.cause;

@@ -6,6 +6,7 @@ import type { HomeLog } from '../../world/homes/home-log.ts';
 import { homeHooksOf } from '../../world/division/home-hooks.ts';
 import type { Residents } from '../../world/partitions/slot-part.ts';
 import type { RuleContext } from './rule-run.ts';
+import { residentsOf } from '../../world/homes/residents.ts';
 
 /** Returns `undefined` in a log without homes. */
 export function recordedRealm(context: RuleContext): Residents | undefined {
@@ -17,8 +18,10 @@ export function recordedRealm(context: RuleContext): Residents | undefined {
   // The hub lists those who live elsewhere.
   const [named, away] = [playersIn(isHub ? shards.tables.homes : state.residents), playersIn(lent)];
   const has = (player: number): boolean => named.has(player) !== isHub;
+  const stranded = new Set([...away].filter((player) => residentsOf(shard).isStranded?.(player)));
   return {
     has,
+    isStranded: (player) => stranded.has(player),
     lent: () => lent,
     guests(table) {
       const owners = new Set(Array.from(table, (row) => row[table.plan.owner ?? ''] as number));

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { feature, holdings, mirror, push, t, table, takes, tilemaps, world } from 'bluemarble';
 import { chat, mail, parties } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
+import { playTwin } from '../../../src/sim/simulate/twin-play.ts';
 
 const town = { rows: ['....', '....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
 const party = parties({ max: 3, queues: { cave: { size: 3 } } });
@@ -195,4 +196,11 @@ test('a player whose rows lie behind a cut holds up no queue', async () => {
   assert.deepEqual(heard, [[], ['match'], ['match'], ['match']]);
   await game.heal();
   game.check();
+});
+
+test("a realm's parties and matches pass the twin test", async () => {
+  const { difference, rules } = await playTwin({ features: worldWith(), nextAction: party.nextAction, seed: 1 });
+  assert.equal(difference, null);
+  const { succeeded = 0, inHub } = rules.find(({ rule }) => rule === 'parties.queue') ?? {};
+  assert.deepEqual([succeeded > 0, inHub], [true, 0]);
 });
