@@ -49,6 +49,7 @@ import { kindsOf } from './core/part-kind.ts';
 import { withChangeHandler } from './changed/changed-in-realm.ts';
 import { travelFeature } from './travel/travel-feature.ts';
 import { refuseTravelRules } from './travel/travel-rules.ts';
+import { regionsInRealms } from './travel/realm-routes.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -199,7 +200,15 @@ function describedIn(name: string, { parts, '~plan': plan }: SomeFeature, o: Who
     (former, kind) => kind.extendPlan?.(name, former, o.features) ?? former,
     withChangeHandler(name, placed),
   );
-  return { name, plan: extended, names, requests, isAmongBags, routeOf: (event) => routeTo(takersOf(event), plan) };
+  const inRealms = o.maps?.atlas.hasRealms === true ? regionsInRealms : undefined;
+  return {
+    name,
+    plan: extended,
+    names,
+    requests,
+    isAmongBags,
+    routeOf: (event) => routeTo(takersOf(event), plan, inRealms),
+  };
 }
 
 /** A client has its own `session` and `position`, and `await` would call a `then`. */

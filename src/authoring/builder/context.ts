@@ -51,9 +51,15 @@ export interface Send<Events> {
 }
 /**
  * Where an event goes. `{ region }` and `{ player }` choose one region for its regional handlers. Only linearizable
- * features can pass `{ player }`. A number names the only log that gets the event.
+ * features can pass `{ player }`. A number names the only log that gets the event. With `realms: true`, `{ realm }` and
+ * `{ everyRealm: true }` take the place of `{ region }`.
  */
-export type Destination = number | { readonly region: string } | { readonly player: number };
+export type Destination =
+  | number
+  | { readonly region: string }
+  | { readonly player: number }
+  | { readonly realm: string }
+  | { readonly everyRealm: true };
 
 /** The type of `context.trySend`. It sends an event, or returns `false` if the queue to the other log is full. */
 export interface TrySend<Events> {

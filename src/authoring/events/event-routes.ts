@@ -17,9 +17,11 @@ export interface Taker extends Handler {
   readonly isOnMaps?: boolean;
 }
 
+/** A world with `realms: true` passes `inRealms`, which then chooses the regions. */
 export function routeTo(
   takers: readonly Taker[],
   { apiLevel, guarantee }: Pick<FeaturePlan, 'apiLevel' | 'guarantee'>,
+  inRealms?: (here: Surroundings, aim: unknown) => readonly number[],
 ): Pick<Route, 'to' | 'aimed' | 'emitIn'> {
   if (!supports({ apiLevel }, 'event-routes')) return { to: (here) => takers.map(({ name }) => here.homeOf(name)) };
   const inGroups = takers.filter((taker) => taker.guarantee !== 'regional');
@@ -32,6 +34,7 @@ export function routeTo(
   const isOnMaps = takers.some((taker) => taker.isOnMaps === true);
   const mapsRegion = (here: Surroundings): number | undefined => (isOnMaps ? here.regionAt?.(MAPS_ORIGIN) : undefined);
   const allRegions = (here: Surroundings): readonly number[] => {
+    if (inRealms !== undefined && reachesRegions) return inRealms(here, undefined);
     const only = mapsRegion(here);
     if (only !== undefined) return [only];
     // A region takes each event in its own log, whichever of its zones has sent it.
@@ -42,7 +45,7 @@ export function routeTo(
     ...(inGroups.some(({ owner }) => owner !== undefined) ? { emitIn: emitToHomes.bind(undefined, inGroups) } : {}),
     to: (here) => logs(here, allRegions(here)),
     aimed(here, aim) {
-      if (reachesRegions) return logs(here, regionsBy(aim, here, mapsRegion(here)));
+      if (reachesRegions) return logs(here, inRealms?.(here, aim) ?? regionsBy(aim, here, mapsRegion(here)));
       throw new InvalidInputError('no regional feature handles this event: leave out { player } or { region }');
     },
   };

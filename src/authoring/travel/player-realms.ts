@@ -23,7 +23,7 @@ export interface PlayerRealms {
 
 type Log = Surroundings & Served<ResidentsService>;
 
-const PLAYER_REALMS: PlayerRealms = Object.freeze({
+export const PLAYER_REALMS: PlayerRealms = Object.freeze({
   of(player: number) {
     const { log } = reach;
     if (log === undefined || log.holds !== undefined)

@@ -29,6 +29,7 @@ import type { RecordedEntry } from './play-record.ts';
 import { chanceBy, type Choices, noChoices, type Rule, type RuleContext, type RuleRun } from './rule-run.ts';
 import { type FeatureWatcher, watchedFeature } from './watched-feature.ts';
 import { recordedRealm } from './realm-record.ts';
+import { realmsIn } from '../../world/realms/realms-feature.ts';
 
 const TRIED_PUSH = '$tried';
 
@@ -138,6 +139,7 @@ export class DividedLog implements FeatureWatcher {
     tried.isPerZone = reach.perZoneRuns > perZoneRuns;
     if (reach.perRealmRuns > perRealmRuns) choices.realm = recordedRealm(context);
     if (choices.realm !== undefined) choices.realmRegion = context.here?.realm?.region;
+    choices.knownRealms = { log: this.here.number, realms: realmsIn(given.here) };
     choices.playerRealms = reach.playerRealms;
     const guard = this.#watch.ledger?.guard;
     if (guard instanceof SlotWatch) tried.keptBy = guard.needs?.cause;

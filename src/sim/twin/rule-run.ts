@@ -7,6 +7,7 @@ import type { EventContext, CommandContext } from '../../world/core/feature.ts';
 import type { PlotRow } from '../../world/maps/plot-register.ts';
 import type { Effects } from './effects.ts';
 import type { Residents } from '../../world/partitions/slot-part.ts';
+import type { ResidentsService } from '../../world/division/home-hooks.ts';
 
 /** Each kind of rule gets only some of these fields. */
 export type RuleContext = CommandContext & EventContext;
@@ -45,6 +46,7 @@ export interface Choices {
   realm?: Residents | undefined;
   /** Such a rule sends its events to this region. */
   realmRegion?: number | undefined;
+  knownRealms?: ReturnType<ResidentsService['knownRealms']>;
   /** Has the realms that the rule has asked for, by player. */
   playerRealms?: ReadonlyMap<number, string> | undefined;
 }

@@ -55,6 +55,7 @@ export class WholeLog {
         features: () => all,
         sanctions: () => sanctions,
         residents: () => this.#left.realm,
+        knownRealms: () => this.#left.knownRealms,
         realmOf: (player) => this.#left.playerRealms?.get(player),
       },
     );

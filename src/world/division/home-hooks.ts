@@ -10,6 +10,7 @@ import type { UndoLog } from '../tables/undo-log.ts';
 import type { ShardsAudit } from '../../wire/economy/shard-calls.ts';
 import { type Served, SERVICES } from '../core/engine-services.ts';
 import { type FeaturesService, runningFeaturesOf } from '../core/log-features.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
 
 export interface DueTimer {
   readonly feature: string;
@@ -89,6 +90,8 @@ export function homeHooksOf(context: {
 /** The twin test tells its whole log who lives in a rule's realm. */
 export interface ResidentsService {
   readonly residents: () => Residents | undefined;
+  /** Names the log that ran the rule, and the realms that it knew. */
+  readonly knownRealms: () => { readonly log: number; readonly realms: readonly RealmPlan[] } | undefined;
   readonly realmOf: (player: number) => string | undefined;
 }
 
