@@ -44,6 +44,8 @@ function depart({ shard, obstacle }: Departure, context: CommandContext): Decisi
   if (homes === undefined || from === undefined || to === undefined) return rejected('realm-closed');
   if (from === to) return done(null);
   if (to.state !== 'open' || homes.isDrained(shard)) return rejected('realm-closed');
+  // Without holdings, the hub couldn't tell this player from a new one.
+  if (!homes.hasHoldings(player)) return rejected('travel-refused', 'not-open');
   const takeBack = nestedContextOf(context).mark();
   const reason = askRules({ from: from.name, to: to.name }, context);
   if (reason !== undefined) {

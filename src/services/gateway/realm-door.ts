@@ -168,7 +168,9 @@ export class RealmDoor {
     const named = isUnplaced(token) ? undefined : shardIn(token);
     if (!placesPlayers(this.#setting.topology)) return named ?? this.#later(knock, own, NO_HOME);
     const home = await this.#o.residence.of(player);
-    if (home !== undefined) return home.shard || (named ?? this.#settle(knock, own));
+    // The hub has no row of a resident without holdings. A token that names an added realm is outdated then.
+    const kept = named !== undefined && this.#realmOf(named)?.site ? undefined : named;
+    if (home !== undefined) return home.shard || (kept ?? this.#settle(knock, own));
     // The token's realm may be able to vouch for the player.
     const isOfOther = named !== undefined && this.#realmOf(named)?.name !== own.name;
     return isOfOther ? named : this.#later(knock, own, NO_HOME);

@@ -16,7 +16,7 @@ import { realmOfLog, realmOfNode } from '../topology/realms.ts';
 /** The hub's push is quicker, but pushes may be lost. */
 const REVIEW_MS = 2_000;
 
-/** Says where a player lives. A player without a home has the gateway's realm, and the shard 0. */
+/** Says where a player lives. A player without a home has the first realm, and the shard 0. */
 export interface Home {
   readonly realm: RealmPlan;
   readonly shard: number;
@@ -100,7 +100,7 @@ export class Residence {
     const inHub = await this.#ask(shardsOf(this.#setting.topology)[0]?.number, rest);
     return players.map((player) => {
       const shard = atHome.get(player) || inHub.get(player);
-      const realm = shard ? realmOfLog(this.#setting.topology, shard) : own;
+      const realm = shard === undefined ? undefined : realmOfLog(this.#setting.topology, shard);
       if (shard !== undefined && realm !== undefined) return { realm, shard };
       return atHome.has(player) ? 'doubted' : 'silent';
     });

@@ -32,6 +32,7 @@ const parts = feature('linearizable', {
   deeds: table({ id: t.id, player: t.player.key, deed: signed, gold: signed, items: signed }).ownedBy('player'),
   /** A row stands for one change of realm, or for its fare. */
   trips: table({ player: t.player.key, id: t.id, from: realm, to: realm, isFare: t.flag }).ownedBy('player'),
+  parcels: table({ player: t.player.key, deed: t.int.key, at: t.time }).ownedBy('player'),
   lots: table({
     seller: t.player.key,
     deed: t.int,
@@ -51,14 +52,20 @@ const fieldParts = feature('regional', {
   heroes: mirror(parts, 'heroes'),
   present: table({ player: t.player.key }),
   drops: table({ player: t.player.key, deed: t.int.key, at: t.time }),
+  posted: event({ player: t.player, deed: t.int }),
   dropped: event({ player: t.player, deed: t.int }),
 });
 
-type Books = Pick<ContextOf<typeof parts>, 'deeds' | 'heroes'>;
+type Books = Pick<ContextOf<typeof parts>, 'goods' | 'deeds' | 'heroes'>;
 
 function note({ deeds, heroes }: Books, player: number, deed: number, { gold = 0, items = 0 } = {}): void {
   deeds.insert({ player, deed, gold, items });
   heroes.add(player, { deeds: 1 });
+}
+
+function payLoot(call: Books, { player, deed }: { readonly player: number; readonly deed: number }): void {
+  call.goods.earn(player, 5);
+  note(call, player, deed, { gold: 5 });
 }
 
 const market = parts
@@ -115,14 +122,19 @@ const market = parts
     goods.pass(bidder, seller, { gold: price });
     note(call, bidder, -deed, { gold: -price, items: 1 });
   })
-  .on(
-    fieldParts,
-    'dropped',
-    (call, { player, deed }) => {
-      call.goods.earn(player, 5);
-      note(call, player, deed, { gold: 5 });
+  .on(fieldParts, 'dropped', payLoot, { owner: 'player' })
+  // These two rules must follow the hero to their realm.
+  .on(fieldParts, 'posted', ({ parcels, now }, loot) => void parcels.insert({ ...loot, at: now + DROP_MS }), {
+    owner: 'player',
+    ...PER_REALM,
+  })
+  .at(
+    'parcels.at',
+    (call, parcel) => {
+      call.parcels.delete(parcel);
+      payLoot(call, parcel);
     },
-    { owner: 'player' },
+    PER_REALM,
   )
   .joined(({ heroes, player }) => void heroes.add(player, { links: 1 }))
   .left(({ heroes, player }) => void heroes.add(player, { links: -1 }))
@@ -143,7 +155,7 @@ const field = fieldParts
   .queries({ seen: ({ heroes, realms, player }) => ({ realm: realms.here(), deeds: heroes.get(player)?.deeds ?? 0 }) })
   .at('drops.at', ({ drops, send }, { player, deed }) => {
     drops.delete({ player, deed });
-    send('dropped', { player, deed });
+    send(deed % 2 === 0 ? 'dropped' : 'posted', { player, deed });
   })
   .joined(({ present, player }) => void present.insert({ player }))
   .left(({ present, player }) => void present.delete(player));

@@ -197,6 +197,22 @@ test('a realm that is cut off in the middle of a travel sends the traveller away
   assert.deepEqual(await (await game.player('ann')).harbour.me().orThrow(), { ...IN_ASIA, realm: 'eu' });
 });
 
+test("a player without holdings can't travel, and a merge still takes them along", async () => {
+  const { game } = await start('grown');
+  const bare = connect(game, 'asia-1');
+  const who = { name: 'bao', password: 'of a simulated player' };
+  const { session, token } = (
+    await bare.ask({ call: 'account.register', args: who, commandId: 'a nonce of 16 or more' })
+  ).value;
+  const travel = { call: 'session.travel', args: { realm: 'eu' }, commandId: `${session}.1` };
+  assert.partialDeepStrictEqual(await bare.ask(travel), { reason: 'travel-refused', detail: 'not-open' });
+  await game.mergeRealm('asia', 'eu', { acceptLoss: true });
+  await game.pass('3 s');
+  assert.ok(bare.link.isClosed);
+  const resumed = await connect(game, 'asia-2').ask({ call: 'account.resume', args: { token } });
+  assert.partialDeepStrictEqual(resumed, { reason: 'token-expired' });
+});
+
 test('each character travels alone, a banned player stays, and held goods pay no fare', async () => {
   const { game, ann } = await start('founded', { walking: false });
   const { player: other } = await ann.account.characters.create().orThrow();
