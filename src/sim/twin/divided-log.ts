@@ -138,7 +138,6 @@ export class DividedLog implements FeatureWatcher {
     this.#now = undefined;
     tried.isPerZone = reach.perZoneRuns > perZoneRuns;
     if (reach.perRealmRuns > perRealmRuns) choices.realm = recordedRealm(context);
-    if (choices.realm !== undefined) choices.realmRegion = context.here?.realm?.region;
     choices.knownRealms = { log: this.here.number, realms: realmsIn(given.here) };
     choices.playerRealms = reach.playerRealms;
     const guard = this.#watch.ledger?.guard;

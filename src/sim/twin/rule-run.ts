@@ -44,8 +44,6 @@ export interface Choices {
   readonly restrictions: Map<number, Restriction | undefined>;
   /** Only a rule with `perRealm` has it. */
   realm?: Residents | undefined;
-  /** Such a rule sends its events to this region. */
-  realmRegion?: number | undefined;
   knownRealms?: ReturnType<ResidentsService['knownRealms']>;
   /** Has the realms that the rule has asked for, by player. */
   playerRealms?: ReadonlyMap<number, string> | undefined;

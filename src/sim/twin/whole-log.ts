@@ -49,7 +49,7 @@ export class WholeLog {
     const { all } = this.features;
     const sanctions = all.find(({ feature }) => feature.stockName === SANCTIONS)?.state as SanctionList | undefined;
     this.#here = withServices<Surroundings, RevisionService & FeaturesService & SanctionsService & ResidentsService>(
-      { ...here, regionAt: (place) => this.#left.realmRegion ?? here.regionAt?.(place) },
+      here,
       {
         revision: () => REVISION,
         features: () => all,
