@@ -52,7 +52,7 @@ export interface TwinSeed extends Pick<GameOptions, 'seed' | 'shards' | 'zones'>
 }
 
 export interface Face {
-  readonly session: { readonly player: number };
+  readonly session: { readonly player: number; readonly realm?: string | undefined };
   readonly position: Position;
 }
 
@@ -142,10 +142,13 @@ class TwinPlay {
   }
 
   async #call(player: Face, { call, args }: Deed): Promise<void> {
+    const { realm } = player.session;
     // The judge compares the exceptions of rules.
     const outcome = await callDrawn(this.#game, player, { call, args }, this.#region);
     if (outcome?.kind === 'done') this.#actions.learn(player.session.player, call, outcome.value);
     if (outcome?.kind !== 'uncertain' || !this.#isCalm || this.#o.accept?.includes(call) === true) return;
+    // A player's new home doesn't know the answers of their former one.
+    if (player.session.realm !== realm) return;
     const where = `for player ${player.session.player}`;
     this.#unended ??= { rule: call, kind: 'answer', where, divided: 'no answer', whole: 'the rule decides' };
   }
