@@ -32,6 +32,8 @@ const ROUNDS_MIN = 3;
 const JUMPS_MS: readonly number[] = [900, 1_500, 4_900, 29_900, 59_900];
 /** Only the last round comes this late, because most of a game's rows are gone by then. */
 const LAST_JUMPS_MS: readonly number[] = [59_900, 599_900, 3_599_900];
+/** A change of realm ends open calls at once. A call that no log answers takes longer than this. */
+const SENT_ON_MS_MAX = 3_000;
 const THINK_MS_MAX = 20;
 /** Letters arrive within this time, so that none looks overdue after a jump. */
 const SETTLE_MS = 60;
@@ -52,7 +54,7 @@ export interface TwinSeed extends Pick<GameOptions, 'seed' | 'shards' | 'zones'>
 }
 
 export interface Face {
-  readonly session: { readonly player: number; readonly realm?: string | undefined };
+  readonly session: { readonly player: number };
   readonly position: Position;
 }
 
@@ -85,6 +87,7 @@ class TwinPlay {
   readonly #actions: TwinActions;
   readonly #edge: Place;
   readonly #players: Face[] = [];
+  readonly #travellers = new Set<Face | undefined>();
   #isCalm = true;
   #unended: TwinDifference | undefined;
 
@@ -142,13 +145,14 @@ class TwinPlay {
   }
 
   async #call(player: Face, { call, args }: Deed): Promise<void> {
-    const { realm } = player.session;
+    const { queue } = this.#game.judged.cluster.world;
+    const askedMs = queue.nowMs;
     // The judge compares the exceptions of rules.
     const outcome = await callDrawn(this.#game, player, { call, args }, this.#region);
     if (outcome?.kind === 'done') this.#actions.learn(player.session.player, call, outcome.value);
     if (outcome?.kind !== 'uncertain' || !this.#isCalm || this.#o.accept?.includes(call) === true) return;
     // A player's new home doesn't know the answers of their former one.
-    if (player.session.realm !== realm) return;
+    if (this.#travellers.has(player) && queue.nowMs - askedMs < SENT_ON_MS_MAX) return;
     const where = `for player ${player.session.player}`;
     this.#unended ??= { rule: call, kind: 'answer', where, divided: 'no answer', whole: 'the rule decides' };
   }
@@ -158,6 +162,7 @@ class TwinPlay {
     const homes = shardsOf(this.#topology).filter(({ name }) => homeFault(this.#topology, name) === undefined);
     const [player, shard] = [this.#random.pick(this.#players), this.#random.pick(homes)];
     await this.#game.wait(this.#random.integer(0, 2 * THINK_MS_MAX));
+    if (this.#topology.realms !== undefined) this.#travellers.add(player);
     // Nobody waits for the move. A later one may replace it, or the game may end first.
     if (player !== undefined) this.#game.moveToShard(player, shard?.name as Group).catch(() => undefined);
   }

@@ -8,6 +8,7 @@ import { isAuthored } from './feature-roles.ts';
 import type { RuleRun } from './rule-run.ts';
 import { AT_THE_END, type Contrast, type TwinDifference } from './twin-report.ts';
 import type { WholeLog } from './whole-log.ts';
+import { OTHER_REALM } from '../../world/findings/realm-bounds.ts';
 
 /** One log runs at most this many timers before a call. With more, it lets calls overtake them too. */
 const DUE_PER_ENTRY_MAX = 256;
@@ -57,8 +58,10 @@ export class TimerLine {
   }
 
   /** Checks a call by the rows that it has found in the whole log. */
-  overtaken({ kind, context, choices }: RuleRun, { found, foundByKey }: Effects): Contrast | undefined {
+  overtaken({ kind, context, choices }: RuleRun, { found, foundByKey, decision }: Effects): Contrast | undefined {
     if (kind !== 'command' && kind !== 'request') return undefined;
+    // Only the whole log has found the other realm's row, and the answer doesn't depend on it.
+    if (decision?.kind === 'rejected' && decision.reason === OTHER_REALM) return undefined;
     for (const { rule, table: name, column, key, forMs, isResting } of this.#due.values()) {
       const table = this.#whole.tables.get(name);
       if (isResting || forMs >= context.nowMs || table === undefined) continue;

@@ -80,6 +80,8 @@ export const FIRST_REVISIONS = {
   'passed-replies': 1,
   /** The hub counts the rules for which it borrows players of several homes. */
   'counted-gatherings': 2,
+  /** A feature that holds goods can't go while slots may still bring its records to the hub. */
+  'swept-records': 2,
   /** Logs from the number 1,024 on have bags, whose numbers lie below those of the others. */
   'low-bags': 2,
   /** A player's timer goes to the zone of that player's map. `perZone` doesn't make another zone's tiles look free. */

@@ -62,7 +62,7 @@ function unlistable(hub: Shard, before: RunningFeatures, next: RunningFeatures):
 /** Only the hub can release the goods of a removed feature. So it must have the whole record by then. */
 function lostRecords({ isHub, state, layout, here }: Shard, before: RunningFeatures, next: RunningFeatures): string[] {
   const sweep = state.sweep.get();
-  const isSweeping = (sweep.isOfAll || sweep.layout !== layout) && isRevised(here, 'api-level-4');
+  const isSweeping = (sweep.isOfAll || sweep.layout !== layout) && isRevised(here, 'swept-records');
   const carries = ({ feature }: RunningFeature): boolean =>
     feature.goods !== undefined && feature.slots?.take !== undefined;
   return before.all.filter(carries).flatMap(({ feature: { name, goods }, state: own }) => {

@@ -83,7 +83,7 @@ const nextAction: DrawDeed = (random, player, { players }) => {
 };
 
 test('the twin test agrees on lists, bids and sales in two realms', async () => {
-  for (let seed = 1; seed <= Number(process.env['TWIN_SEEDS'] ?? 2); seed++) {
+  for (const seed of [13, 2]) {
     const { difference, rules } = await playTwin({ features: game, nextAction, seed, zones: 0 });
     assert.deepEqual({ seed, difference }, { seed, difference: null });
     for (const call of ['bid', 'close', 'sellers'])
