@@ -39,7 +39,7 @@ test('a hero plays quest on two continents', { skip: untilNight || withoutBrowse
   await sees(page, 'realm-list', /asia6 online/);
   await picture(page, 'realms');
   await press(page, 'Travel to asia');
-  await sees(page, 'banner', 'Realm asia');
+  await sees(page, 'realm', 'Realm asia');
   await picture(page, 'arrived');
 
   await press(page, 'Cut the link');

@@ -29,18 +29,22 @@ export function showParty(game: Game): void {
   field.cleared.on(() => announce('Victory!', 'The Warden has fallen. Take the loot before the Vault closes.'));
 }
 
-function heroRow(game: Game, player: number, action: HTMLElement | false): HTMLElement {
-  return keyed(player, element('div', 'row', element('b', 'words', game.nameOf(player)), action));
+function heroRow(game: Game, player: number, ...actions: (HTMLElement | false)[]): HTMLElement {
+  return keyed(player, element('div', 'row', element('b', 'words', game.nameOf(player)), ...actions));
 }
 
 function memberRow(game: Game, { leader, members }: Party, player: number): HTMLElement {
-  const { parties, session } = game.me;
+  const { parties, session, position, field } = game.me;
   if (player === session.player)
     return heroRow(game, player, members.length > 1 && button('Leave the party', () => game.act(parties.leave())));
   const remove = button(`Remove ${game.nameOf(player)}`, () => game.act(parties.kick({ player })), 'Remove');
+  // A busy town has several channels.
+  const isApart = position.map?.name === 'town' && !position.map.others.has(player);
+  const join = button(`Join ${game.nameOf(player)}`, () => game.act(field.meet({ friend: player })), 'Join');
   return heroRow(
     game,
     player,
+    isApart && join,
     leader === session.player ? remove : player === leader && element('small', 'quiet', 'Leader'),
   );
 }

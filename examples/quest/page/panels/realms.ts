@@ -4,7 +4,7 @@ import { realmsStore } from 'bluemarble/stores';
 import type { Game } from '../play/game.ts';
 import type { Orders } from '../play/orders.ts';
 import { button, element, fill, part } from './elements.ts';
-import { announce } from './notices.ts';
+import { toast } from './notices.ts';
 import { openWindow, toggleWindow } from './windows.ts';
 
 export function showRealms(game: Game, orders: Orders): void {
@@ -15,7 +15,7 @@ export function showRealms(game: Game, orders: Orders): void {
     if (!(await game.act(session.travel(name)))) return;
     // The hero's last goal lies in the former realm.
     if (position.point) orders.walk(position.point);
-    announce(`Realm ${name}`, 'You have brought all that you own.');
+    toast(`You have arrived in ${name} with all that you own.`);
   };
   const rowOf = (realm: Realm) => {
     const { name } = realm;

@@ -1,5 +1,6 @@
 // The title screen. It makes up an account for this browser and suggests a name, so one click starts the game.
 import { connect } from 'bluemarble/client';
+import { realmsStore } from 'bluemarble/stores';
 import type world from '../../world.ts';
 import { pick } from '../art/noise.ts';
 import type { Me } from '../play/game.ts';
@@ -32,17 +33,20 @@ export function enterGame(): Promise<Me> {
   });
   play.disabled = false;
   if (known !== null) void submit();
-  else void offerRealms();
+  else void promise.then(offerRealms());
   return promise;
 }
 
-async function offerRealms(): Promise<void> {
-  const listed = await connect<typeof world>().realms();
-  if (listed.kind !== 'done') return;
-  part('first-realm').append(
-    ...listed.value.map((realm) => new Option(`${realm.name}: ${describeRealm(realm)}`, realm.name)),
-  );
-  part('realm-choice').hidden = listed.value.length < 2;
+/** Keeps the choice of realms current. Returns a function that ends that. */
+function offerRealms(): () => void {
+  const select = partOf('first-realm', HTMLSelectElement);
+  return realmsStore(connect<typeof world>()).subscribe((realms = []) => {
+    for (const realm of realms) {
+      const known = [...select.options].find(({ value }) => value === realm.name);
+      (known ?? select.appendChild(new Option('', realm.name))).text = `${realm.name}: ${describeRealm(realm)}`;
+    }
+    part('realm-choice').hidden = realms.length < 2;
+  });
 }
 
 export function sayRetrying(): void {
