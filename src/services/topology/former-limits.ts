@@ -6,11 +6,12 @@ import { highestOf } from './growth.ts';
 import { shardsOf } from './homes.ts';
 import { FIRST_MACHINES_MAX } from './network.ts';
 import type { Topology } from './topology.ts';
+import { FORMER_LOGS_MAX, FORMER_NODES_MAX } from '../../wire/widened.ts';
 
 export function formerLimitFaults(topology: Topology): readonly string[] {
   const counts = [
-    ['nodes', topology.nodes.length, 2_048],
-    ['logs', highestOf(topology).log, 1_000],
+    ['nodes', topology.nodes.length, FORMER_NODES_MAX],
+    ['logs', highestOf(topology).log, FORMER_LOGS_MAX],
     ['shards', shardsOf(topology).length, FIRST_SHARDS_MAX],
     ['invited machines', topology.network?.machines.length ?? 0, FIRST_MACHINES_MAX],
   ] as const;

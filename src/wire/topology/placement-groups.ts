@@ -14,6 +14,7 @@ import {
 } from './placement.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object } from '../schema.ts';
 import { LOGS_MAX, NODES_MAX } from './topology-calls.ts';
+import { FORMER_NODES_MAX, widenedList } from '../widened.ts';
 
 /** While a group has so many former panels, its witnesses don't change again. */
 export const FORMER_PANELS_MAX = 16;
@@ -32,7 +33,12 @@ const panels = object({ version: count, current: panel, former: formerPanels });
 export type Panels = Infer<typeof panels>;
 
 /** `wanted` are the group's members in the witness's topology, and `living` are all its global nodes. */
-const enlistment = object({ witness: nodeId, version: count, wanted: witnessList, living: list(nodeId, NODES_MAX) });
+const enlistment = object({
+  witness: nodeId,
+  version: count,
+  wanted: witnessList,
+  living: widenedList(nodeId, FORMER_NODES_MAX, NODES_MAX),
+});
 export type Enlistment = Infer<typeof enlistment>;
 
 /** `stamp` counts the group's changes. `handedTo` is the group that has appointed the region since this epoch. */

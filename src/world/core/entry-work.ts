@@ -12,7 +12,7 @@ import { LATER } from '../../wire/economy/journeys.ts';
 import type { RowEdit } from '../../wire/personal.ts';
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
 import { Blame } from './blame.ts';
-import { isRevised } from './revision.ts';
+import { isRevised, revisionHas } from './revision.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { Duties } from './duties.ts';
 import { EntryEffects, EntryMarks, type Mark } from './entry-marks.ts';
@@ -42,6 +42,7 @@ import { HOLDINGS } from '../../wire/economy/goods.ts';
 import { EntryMoves } from './entry-moves.ts';
 import type { Decide, Division, EntryMeans, NoteSession } from './division.ts';
 import { EntryContexts } from './entry-contexts.ts';
+import { underFormerLimits } from '../../wire/widened.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -514,7 +515,9 @@ export class EntryWork {
     const { part, call } = asked;
     this.#enter(part.feature, command.call, command.player);
     this.#reaches(part.feature);
-    const args = argsOf(call.args, command.args);
+    const args = revisionHas(step.revision, 'large-topologies')
+      ? argsOf(call.args, command.args)
+      : underFormerLimits(() => argsOf(call.args, command.args));
     if (args instanceof InvalidInputError) return refusal('invalid-input', step.index, args.message);
     const { player, session } = command;
     noteCall(command.call, player, args, call.args);
