@@ -58,6 +58,7 @@ import { benchWatchers } from './watchers.ts';
 import { benchWholeGame } from './whole-game.ts';
 import { benchZones } from './zones.ts';
 import { benchTopology } from './topology.ts';
+import { benchCentral } from './central.ts';
 
 export interface Benchmark {
   readonly measures: string;
@@ -244,6 +245,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       measures: 'how long a node takes to adopt a change of the largest topology',
       rounds: 9,
       run: benchTopology,
+    },
+    central: {
+      measures: 'what auth and the hub use for 300 log-ins and 100 ladder events a second',
+      rounds: 10,
+      unit: 'seconds',
+      run: benchCentral,
     },
     'one-home': {
       measures: "what a home's leader uses as its heroes grow to 10,000",

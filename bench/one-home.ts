@@ -1,6 +1,6 @@
 // Grows one home of quest's economy, with real sockets, disks and live queries, and reads what its leader uses.
 //
-// Heroes neither walk nor fight, and there's no auction or ladder. Calls leave on time, however slow the answers are.
+// Heroes neither walk nor fight. Calls leave on time, however slow the answers are.
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StartError } from '../src/adapters/node/start-error.ts';

@@ -1,9 +1,14 @@
-// Replaces quest's file of this name. It keeps the mirrors and the event that reach a home, but has no maps or fights.
-import { event, feature, mirror, t } from 'bluemarble';
+// Replaces quest's file of this name. It keeps the mirrors and events that reach a home, but has no fights.
+import { event, feature, mirror, t, tilemaps } from 'bluemarble';
 import { goods } from '../../examples/quest/rules/goods.ts';
 import { heroParts } from '../../examples/quest/rules/hero-parts.ts';
 
+const plain = { width: 4_000, height: 4_000, objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+
 export const fieldParts = feature('regional', {
+  maps: tilemaps({ plain }, { start: 'plain', metresPerTile: 1, realms: true }),
+  scored: event({ player: t.player, points: t.int }),
+  climbed: event({ player: t.player }),
   gear: mirror(goods),
   experience: mirror(heroParts, 'experience'),
   earned: event({ player: t.player, xp: t.int }),

@@ -5,16 +5,24 @@ import { connect, type Pending, type Player } from '../../src/client/index.ts';
 import { untilDone } from '../proof.ts';
 import { FIRST_GOODS } from './first-goods.ts';
 import type world from './world.ts';
+import { REALM } from './realm.ts';
 
 /** The heroes of `quest-shards` make these calls in an hour, counted from their 6th to their 15th minute. */
-export const CALLS_PER_HOUR = { slay: 210, pick: 224, sellStack: 27, equip: 21, drink: 20, sell: 16, buy: 13 };
+const OWN_CALLS = { slay: 210, pick: 224, sellStack: 27, equip: 21, drink: 20, sell: 16, buy: 13 };
+/** They also bid this often in their first three minutes. Here each lot gets one bid, which buys it. */
+const SALES = 15;
+/** The field sends a hero's score once a minute. */
+export const CALLS_PER_HOUR = { ...OWN_CALLS, open: SALES, bid: SALES, score: 60 };
 export type Action = keyof typeof CALLS_PER_HOUR;
 
 /** Quest's wolves and bandits drop these kinds, with these chances in percent. */
 const DROPS = weighted({ gold: 90, pelt: 60, flask: 25, axe: 15, mail: 12, sword: 10, amulet: 3 });
 const XP = 23;
-/** Heroes stand a kilometre apart, so nobody sees another. */
-const [SPACING, HEROES_PER_ROW] = [100_000, 100];
+/** Heroes stand 28 m apart, so nobody sees another. */
+const [SPACING, HEROES_PER_ROW] = [28, 142];
+/** One of so many heroes has the auction and the ladder open. The home runs each list once for a whole gateway. */
+const HEROES_PER_WATCHER = 50;
+const BUYOUT = 5;
 
 type Me = Player<typeof world>;
 type ValueOf<Query> = Query extends () => Pending<infer Value, string> ? Value : never;
@@ -27,6 +35,8 @@ export function weighted<Key extends string>(weights: Record<Key, number>): read
 }
 
 export class Hero {
+  /** The open lots of all heroes, the oldest first. */
+  static readonly #lots: { readonly seller: Hero; readonly lot: number; readonly kind: string }[] = [];
   readonly #me: Me;
   readonly #random: Random;
   readonly #expected = new Map<string, number>([['gold', FIRST_GOODS.gold]]);
@@ -34,16 +44,23 @@ export class Hero {
   #wares: ValueOf<Me['shop']['catalogue']> = [];
   #equipped: number | undefined;
 
-  /** Resolves once the hero stands in the region, and both live queries have answered. */
+  /** Resolves once the hero stands in the region, and their live queries have answered. */
   static async enter(url: string, number: number, random: Random): Promise<Hero> {
-    const me = await connect<typeof world>(url).enter({ remember: false, inLine: () => {} });
-    const place = { lat: SPACING * Math.floor(number / HEROES_PER_ROW), lon: SPACING * (number % HEROES_PER_ROW) };
-    await untilDone('position.enter', async () => me.position.enter(place));
+    const me = await connect<typeof world>(url).enter({ remember: false, realm: REALM, inLine: () => {} });
+    // `enter` leaves the holdings closed if the economy is too busy.
+    while ((await me.holdings.mine()).kind !== 'done') await me.holdings.open();
+    const place = { y: SPACING * (1 + Math.floor(number / HEROES_PER_ROW)), x: SPACING * (number % HEROES_PER_ROW) };
+    await untilDone('position.enter', async () => me.position.enter());
+    await untilDone('field.stand', async () => me.field.stand(place));
     const hero = new Hero(me, random);
     // A refused watch resumes by itself.
     const ignore = (): void => {};
     await new Promise((shown) => me.holdings.mine.watch((goods) => shown((hero.#goods = goods)), ignore));
     await new Promise((shown) => me.shop.catalogue.watch((wares) => shown((hero.#wares = wares)), ignore));
+    if (number % HEROES_PER_WATCHER === 0) {
+      await new Promise((shown) => me.market.lots.watch(shown, ignore));
+      await new Promise((shown) => me.ladder.best.watch(shown, ignore));
+    }
     return hero;
   }
 
@@ -57,7 +74,7 @@ export class Hero {
     const [{ field, heroes }, random, goods] = [this.#me, this.#random, this.#goods];
     if (goods === undefined) return undefined;
     const hasRoom = goods.bag.used < goods.bag.size;
-    const spare = random.pick(goods.items.filter(({ slot }) => !slot));
+    const spare = random.pick(goods.items.filter(({ slot, locked }) => !slot && !locked));
     const ware = (kind: string) => this.#wares.find((each) => each.kind === kind);
     const sale = (kind: string, count: number) => ({ [kind]: -count, gold: count * (ware(kind)?.sellsFor ?? 0) });
     switch (action) {
@@ -69,6 +86,12 @@ export class Hero {
         const props = ware(kind)?.slot ? { bonus: random.integer(0, 3), crit: random.integer(0, 10) } : null;
         return hasRoom ? this.#booked(field.pick({ kind, count, props }), { [kind]: count }) : undefined;
       }
+      case 'score':
+        return this.#booked(field.score({ points: XP }), {});
+      case 'open':
+        return spare && this.#open(spare);
+      case 'bid':
+        return hasRoom ? this.#bid() : undefined;
       case 'drink':
         return this.#has('flask') > 0 ? this.#booked(field.drink({}), { flask: -1 }) : undefined;
       case 'buy': {
@@ -103,6 +126,23 @@ export class Hero {
 
   close(): void {
     void this.#me.session.close();
+  }
+
+  async #open({ id: lot, kind }: { readonly id: number; readonly kind: string }): Promise<string> {
+    const outcome = await this.#me.market.open({ item: lot, buyout: BUYOUT });
+    if (outcome.kind === 'done') Hero.#lots.push({ seller: this, lot, kind });
+    return outcome.kind;
+  }
+
+  /** Without a lot, the hero opens one instead. A bid that fails ends the benchmark, so the seller books at once. */
+  #bid(): Promise<string> | undefined {
+    if (this.#has('gold') < BUYOUT || Hero.#lots[0]?.seller === this) return undefined;
+    const offered = Hero.#lots.shift();
+    if (offered === undefined) return this.act('open');
+    const { seller, lot, kind } = offered;
+    seller.#book({ [kind]: -1, gold: BUYOUT });
+    const bid = this.#me.market.bid({ seller: seller.#me.session.player, lot, gold: BUYOUT });
+    return this.#booked(bid, { [kind]: 1, gold: -BUYOUT });
   }
 
   async #booked(call: PromiseLike<{ readonly kind: string }>, change: Amounts): Promise<string> {

@@ -1,6 +1,6 @@
 // Starts twelve real nodes: three for the hub and the other groups, three for one home, three for a region, three gateways.
 //
-// All but the hub's nodes form a site, so every new player gets that home.
+// All but the hub's nodes form an added realm. The first realm lies on the hub's nodes, and stays empty.
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { systemClock } from '../../src/adapters/node/clock.ts';
@@ -14,7 +14,7 @@ import { studioFolder } from '../../test/support/studio-folder.ts';
 import { prove } from '../proof.ts';
 
 export const [HOME, LEADER] = ['economy-2', 'home-1'];
-const SITE = 'realm';
+export const REALM = 'measured';
 const [REGION_IDS, GATEWAY_IDS, HOME_IDS] = [
   [4, 5, 6],
   [7, 8, 9],
@@ -34,11 +34,16 @@ export function startRealm(port: number): TemporaryWorld {
   return new TemporaryWorld({ program: PROGRAM, world, port, topology }, systemClock);
 }
 
-/** Adds the home, and gives it a leader that leads nothing else. */
+/** Adds the realm, and gives its home a leader that leads nothing else. */
 export async function openHome(world: TemporaryWorld): Promise<void> {
   await world.ready();
-  await operate(world, 'shard', 'add', HOME, '--site', SITE, '--no-simulation');
-  for (const [group, node] of Object.entries({ [HOME]: LEADER, [`site-${SITE}`]: 'home-2' }))
+  await operate(world, 'realm', 'add', REALM, '--players-max', '20000', '--no-simulation');
+  await lead(world, { [HOME]: LEADER, [`site-${REALM}`]: 'home-2' });
+}
+
+/** Gives each of these groups that leader. */
+export async function lead(world: TemporaryWorld, leaders: Readonly<Record<string, string>>): Promise<void> {
+  for (const [group, node] of Object.entries(leaders))
     if (!(await groupsLedBy(world, node)).includes(group)) await operate(world, 'node', 'transfer', group, node);
 }
 
@@ -63,18 +68,18 @@ function realmTopology(basePort: number): Topology {
   const three = (ids: readonly number[], role: string, kind: NodePlan['kind']): NodePlan[] =>
     ids.map((id, at) => {
       const ports = { peerPort: basePort + 50 + id, httpPort: basePort + id };
-      return { id: nodeId(id), name: `${role}-${at + 1}`, kind, host: '127.0.0.1', site: SITE, ...ports };
+      return { id: nodeId(id), name: `${role}-${at + 1}`, kind, host: '127.0.0.1', site: REALM, ...ports };
     });
   const nodes = [
-    ...small.nodes.filter(({ kind }) => kind === 'global'),
+    ...small.nodes
+      .filter(({ kind }) => kind === 'global')
+      .map((node) => ({ ...node, kind: 'region', isCombined: true }) as const),
     ...three(REGION_IDS, 'region', 'region'),
     ...three(GATEWAY_IDS, 'gateway', 'region').map((node) => ({ ...node, isGateway: true })),
     ...three(HOME_IDS, 'home', 'global'),
   ];
-  const [members, copies] = [HOME_IDS.map(nodeId), REGION_IDS.map(nodeId)];
-  const group = { number: 5, name: `site-${SITE}`, members, features: ['placement'], site: SITE };
-  const region = { number: 101, name: SITE, westLon: -HALF_GLOBE, eastLon: HALF_GLOBE, copies, site: SITE };
-  // Nobody walks, so the slowest tick leaves more of the machine to the economy.
-  const regions = [{ ...region, features: [], ground: 'everywhere', tickMs: 1_000 } as const];
-  return { ...small, nodes, groups: [...small.groups, group], regions };
+  const region = { number: 101, name: 'eu', westLon: -HALF_GLOBE, eastLon: HALF_GLOBE, copies: [1, 2, 3].map(nodeId) };
+  // Nobody walks, so the slowest tick leaves more of the machine to the economy. An added realm gets these settings too.
+  const regions = [{ ...region, features: [], ground: 'everywhere', tickMs: 1_000, sightMetres: 20 } as const];
+  return { ...small, nodes, regions };
 }

@@ -1,7 +1,9 @@
-// Quest's own heroes and shop. The field sends them quest's requests and events, but believes what a player claims.
-import { t, takes, world } from 'bluemarble';
+// Quest's own economy. The field sends it quest's requests and events, but believes what a player claims.
+import { feature, t, table, takes, world } from 'bluemarble';
 import { item, kind, props } from '../../examples/quest/rules/goods.ts';
 import { heroes } from '../../examples/quest/rules/heroes.ts';
+import { ladder } from '../../examples/quest/rules/ladder.ts';
+import { market } from '../../examples/quest/rules/market.ts';
 import { shop } from '../../examples/quest/rules/shop.ts';
 import { fieldParts } from './field-parts.ts';
 import { FIRST_GOODS } from './first-goods.ts';
@@ -11,6 +13,12 @@ const ware = { kind, count: t.int(1, 20) };
 const field = fieldParts
   .commands({
     slay: takes({ xp: t.int }, ({ send, player }, { xp }) => void send('earned', { player, xp })),
+    stand: takes(
+      { x: t.int, y: t.int },
+      ({ maps, move, player }, at) => void move(player, maps.get('plain').placeOf(at)),
+    ),
+    score: takes({ points: t.int }, ({ send, player }, { points }) => void send('scored', { player, points })),
+    climb: ({ send, player }) => void send('climbed', { player }),
     pick: takes({ ...ware, props: t.object(props).optional }, ({ ask }, drop) =>
       ask(heroes, 'loot', { drop: 1, ...drop }),
     ),
@@ -21,4 +29,14 @@ const field = fieldParts
   })
   .queries({ xp: ({ experience, player }) => experience.get(player)?.xp ?? 0 });
 
-export default world({ heroes, shop, field }, { apiLevel: 4, trade: false, stock: [], newPlayers: FIRST_GOODS });
+/** Quest's own ladder reaches the hub only when a season ends. So `central.ts` uses this worldwide one. */
+const board = feature('linearizable', {
+  ranks: table({ player: t.player.key, points: t.counter }).index({ board: ['points', 'player'] }),
+})
+  .on(fieldParts, 'climbed', ({ ranks }, { player }) => ranks.add(player, { points: 1 }))
+  .queries({ total: ({ ranks }) => ranks.all().reduce((sum, { points }) => sum + points, 0) });
+
+export default world(
+  { heroes, shop, market, ladder, board, field },
+  { apiLevel: 4, trade: false, stock: [], newPlayers: FIRST_GOODS },
+);
