@@ -12,7 +12,7 @@ import { LATER } from '../../wire/economy/journeys.ts';
 import type { RowEdit } from '../../wire/personal.ts';
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
 import { Blame } from './blame.ts';
-import { isRevised, revisionHas } from './revision.ts';
+import { isRevised } from './revision.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { Duties } from './duties.ts';
 import { EntryEffects, EntryMarks, type Mark } from './entry-marks.ts';
@@ -515,7 +515,7 @@ export class EntryWork {
     const { part, call } = asked;
     this.#enter(part.feature, command.call, command.player);
     this.#reaches(part.feature);
-    const args = revisionHas(step.revision, 'large-topologies')
+    const args = isRevised(this.#o.here, 'large-topologies')
       ? argsOf(call.args, command.args)
       : underFormerLimits(() => argsOf(call.args, command.args));
     if (args instanceof InvalidInputError) return refusal('invalid-input', step.index, args.message);
