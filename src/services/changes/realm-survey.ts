@@ -12,6 +12,7 @@ import { homesOfRealm } from '../topology/homes.ts';
 import { findRealm, realmOfNode, regionsOfRealm } from '../topology/realms.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
+import { isSystemName } from '../../system/system-features.ts';
 
 const AUDIT = { name: `${SHARDS}.audit`, shape: auditShards };
 
@@ -51,7 +52,9 @@ export async function surveyMerge(
       countBags(route, group),
     ]);
     if (rows.kind !== 'done' || bags === undefined) silent.push(name);
-    return { rows: rows.kind === 'done' ? rows.value : [], bags: bags?.tables ?? [] };
+    // Players lose nothing with the rows of system features.
+    const played = rows.kind === 'done' ? rows.value.filter(({ of }) => !isSystemName(of.split('.')[0] ?? '')) : [];
+    return { rows: played, bags: bags?.tables ?? [] };
   };
   const [[residents = 0], theirs, contents] = await Promise.all([
     Promise.all(homesOfRealm(topology, from).map(residentsOf)),
