@@ -42,6 +42,7 @@ export const SAMPLED_FILES: readonly string[] = [
   'test/processes/newest-lines.test.ts',
   'test/processes/old-history.test.ts',
   'test/processes/outside-calls.test.ts',
+  'test/processes/realm-life.test.ts',
   'test/processes/sim.test.ts',
   'test/processes/twin.test.ts',
   'test/processes/undo.test.ts',
