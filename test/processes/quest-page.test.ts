@@ -119,7 +119,7 @@ async function offerTheCrown(page: Page): Promise<void> {
 
 async function surviveTheGateway(page: Page, world: Up): Promise<void> {
   await order(world, { kind: 'kill', nodes: ['west'] });
-  await sees(page, 'connection', 'The connection was lost. Reconnecting');
+  await sees(page, 'connection', 'Reconnecting');
   await order(world, { kind: 'restart', nodes: ['west'] }, allUp);
   await page.locator('#connection:empty').waitFor({ state: 'attached' });
   await page.keyboard.press('Escape');
