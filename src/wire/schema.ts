@@ -130,11 +130,11 @@ export function decodeWith<Value>(schema: Schema<Value>, bytes: Uint8Array): Val
   return value;
 }
 
+/* @__NO_SIDE_EFFECTS__ */
 /**
  * Returns the schema of a safe integer from `min` to `max`, both included. If `min` is negative, both bounds must be
  * within ±(2^52 - 1).
  */
-/* @__NO_SIDE_EFFECTS__ */
 export function integer(min: number, max: number): Schema<number> {
   const bitsMax = min < 0 ? ZIGZAG_MAX : Number.MAX_SAFE_INTEGER;
   invariant(-bitsMax <= min && min <= max && max <= bitsMax, 'an integer schema fits its bytes');
@@ -160,11 +160,11 @@ export function integer(min: number, max: number): Schema<number> {
   };
 }
 
+/* @__NO_SIDE_EFFECTS__ */
 /**
  * Returns the schema of a text with `min` to `max` UTF-16 units. If you pass `pattern`, the text must match it, and
  * `rule` describes it in errors.
  */
-/* @__NO_SIDE_EFFECTS__ */
 export function text(min: number, max: number, pattern?: RegExp, rule?: string): Schema<string> {
   // Half a surrogate pair would come out of UTF-8 as another text.
   const check = (value: string): boolean =>
@@ -192,8 +192,8 @@ export function text(min: number, max: number, pattern?: RegExp, rule?: string):
   };
 }
 
-/** Returns the schema of `true` or `false`. */
 /* @__NO_SIDE_EFFECTS__ */
+/** Returns the schema of `true` or `false`. */
 export function boolean(): Schema<boolean> {
   return {
     form: { kind: 'flag' },
@@ -233,8 +233,8 @@ export function oneOf<const Word extends string>(words: readonly Word[]): Schema
   };
 }
 
-/** Returns the schema of a list with up to `max` values. */
 /* @__NO_SIDE_EFFECTS__ */
+/** Returns the schema of a list with up to `max` values. */
 export function list<Value>(of: Schema<Value>, max: number): Schema<readonly Value[]> {
   return {
     form: { kind: 'list', of: formOf(of), max },
@@ -279,8 +279,8 @@ export function distinct<Value extends string | number>(of: Schema<readonly Valu
   };
 }
 
-/** Wraps a schema, so that it also accepts `null`. A missing value becomes `null`. */
 /* @__NO_SIDE_EFFECTS__ */
+/** Wraps a schema, so that it also accepts `null`. A missing value becomes `null`. */
 export function nullable<Value>(of: Schema<Value>): Schema<Value | null> {
   return {
     form: { kind: 'optional', of: formOf(of) },
@@ -297,11 +297,11 @@ export function nullable<Value>(of: Schema<Value>): Schema<Value | null> {
   };
 }
 
+/* @__NO_SIDE_EFFECTS__ */
 /**
  * Returns the schema of up to `max` raw bytes, such as a password hash. Players' calls can't use it, because they're
  * JSON.
  */
-/* @__NO_SIDE_EFFECTS__ */
 export function octets(max: number): Schema<Uint8Array> {
   return {
     parse(input, path) {
@@ -323,11 +323,11 @@ type Fields = Record<string, Schema<unknown>>;
 /** The values of an object with these fields. */
 export type ObjectOf<Described extends Fields> = { readonly [Name in keyof Described]: Infer<Described[Name]> };
 
+/* @__NO_SIDE_EFFECTS__ */
 /**
  * Returns the schema of an object with these fields, which are encoded in this order. It refuses unknown fields, so
  * that a misspelled optional field is noticed.
  */
-/* @__NO_SIDE_EFFECTS__ */
 export function object<Described extends Fields>(fields: Described): Schema<ObjectOf<Described>> {
   const names = Object.keys(fields);
   const members: readonly Member[] = names.map((name) => ({ name, schema: fields[name] as Schema<unknown> }));

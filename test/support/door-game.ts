@@ -20,7 +20,13 @@ const CALLS = knownCalls({
 
 export async function start(shape: (typeof SHAPES)[number] | 'single', options: object = {}) {
   const realms = shape === 'founded' ? { realms: ['eu', 'asia'] } : {};
-  const game = await simulate(world, { walking: true, pingMs: 150, ...realms, ...options });
+  const game = await simulate(world, {
+    walking: true,
+    pingMs: 150,
+    staysBehind: ['field.flags'],
+    ...realms,
+    ...options,
+  });
   if (shape === 'grown') await game.addRealm('asia');
   return game;
 }

@@ -13,8 +13,8 @@ export interface Shape<Args, Value, Refusal extends string = string> {
   readonly refusals: readonly Refusal[];
 }
 
-/** Describes a call's arguments, result and refusals, for `command`, `query` and `update`. */
 /* @__NO_SIDE_EFFECTS__ */
+/** Describes a call's arguments, result and refusals, for `command`, `query` and `update`. */
 export function shape<Args, Value, Refusal extends string>(
   args: Schema<Args>,
   value: Schema<Value>,

@@ -33,7 +33,7 @@ export function enterGame(): Promise<Me> {
   });
   play.disabled = false;
   if (known !== null) void submit();
-  else void promise.then(offerRealms());
+  else form.addEventListener('submit', offerRealms());
   return promise;
 }
 
