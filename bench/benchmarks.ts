@@ -190,10 +190,10 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     'page-frames': { measures: 'a frame of the dashboard', rounds: 5, run: benchPageFrames },
     'page-watchers': { measures: 'what open dashboards cost a world', rounds: 3, run: benchPageWatchers },
     planet: {
-      measures: "each log's work for a player of examples/quest, in a simulated world of several sites",
+      measures: "each log's work for a player of examples/quest, in a simulated world of several realms",
       rounds: 1,
       unit: 'the seed',
-      words: 'players=80 sites=2 shards=3 zones=4 warm-up=40 seconds=60 cut=0 travellers=40',
+      words: 'realms=2 against=0 players=40 zones=0 warm-up=40 seconds=60 cut=0 travellers=0',
       run: async (seed, words) => (await import('./planet.ts')).benchPlanet(seed, words),
     },
     promotion: {

@@ -134,9 +134,11 @@ export class PlotCopies {
       const [scattered] = hasChannels ? this.#freeAfter(lastId * STRIDE) : [];
       return this.#plots.addInstance(blueprint, nowMs, this.#freeBeside(beside, lastId) ?? scattered);
     }
-    const near =
-      beside ?? (this.#plots.hasChannels && blueprint.isInstanced ? this.freePlotIn(link.number) : undefined);
-    const free = link.number === link.region ? this.#nextFree(near, this.#logInTurn()) : this.#nextReserved(near);
+    // Events from queues run in the region's own log, so that log deals its instances out. A zone with channels keeps its own.
+    const free =
+      link.number === link.region
+        ? this.#nextFree(beside, this.#logInTurn())
+        : this.#nextReserved(beside ?? (this.#plots.hasChannels ? this.freePlotIn(link.number) : undefined));
     if (free === undefined) return undefined;
     this.reserved.delete(free.plot);
     return this.#plots.addReserved(blueprint, free, nowMs);

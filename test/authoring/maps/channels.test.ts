@@ -260,6 +260,18 @@ test('each split takes an equal share of the players from all logs, and nobody c
   }
 });
 
+test("the region's own log deals its dungeons out, and their players come back to their channel", async () => {
+  const game = await start();
+  await game.split('eu');
+  const both = [await enter(game, 'ann'), await enter(game, 'bob')];
+  const ids = both.map(idOf);
+  for (const { field } of both) await field.descend({ lastsMs: 3_000 }).orThrow();
+  await game.pass('1 s');
+  assert.deepEqual(sizesOf(await logsOf(both)), [1, 1]);
+  await game.pass('4 s');
+  assert.deepEqual(both.map(idOf), ids);
+});
+
 test('a publish may resize channels and rename their map, but not take them away', async () => {
   const game = await start();
   const all = await crowd(game);
