@@ -151,18 +151,17 @@ export class RealmRun {
   /** Lots end, loot drops and players leave regions late. So a difference counts only if it stays. */
   async #judge(): Promise<void> {
     const endMs = this.#nowMs + REST_MS_MAX;
-    for (;;) {
-      const { books, cluster } = this.#game.judged;
-      const unrest = books.areAtRest && areOutboxesEmpty(cluster) ? undefined : 'goods or events are still under way';
-      const isLast = this.#nowMs >= endMs;
-      const fault =
-        unrest ??
-        this.#strayRow() ??
-        (await Promise.all(this.#travellers.map((each, place) => this.#faultOf(each, place)))).find(Boolean);
-      if (fault === undefined) return;
-      if (isLast) return this.#broken(unrest === undefined ? 'TRAVEL' : 'CONVERGE', fault);
+    const { books, cluster } = this.#game.judged;
+    let fault: string | undefined;
+    while (this.#nowMs < endMs) {
+      if (books.areAtRest && areOutboxesEmpty(cluster)) {
+        const asked = () => Promise.all(this.#travellers.map((each, place) => this.#faultOf(each, place)));
+        fault = this.#strayRow() ?? (await asked()).find(Boolean);
+        if (fault === undefined) return;
+      }
       await this.#game.wait(AGAIN_MS / 2);
     }
+    this.#broken(fault === undefined ? 'CONVERGE' : 'TRAVEL', fault ?? 'goods or events are still under way');
   }
 
   /** Each player has joined the region of their own realm, and has left all others. */

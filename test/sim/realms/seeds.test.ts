@@ -50,8 +50,8 @@ const PLANTED = [
     changes: [
       {
         file: 'world/homes/loans.ts',
-        from: '  noteDeparture(shard, slot);',
-        to: '  if (ticket === 0) slot.parts.length = 0;',
+        from: 'takeSlot(shard, player, ticket);',
+        to: '{ ...takeSlot(shard, player, ticket), ...(ticket === 0 && { parts: [] }) };',
       },
     ],
     found: /happened 0 times|their deeds make|threw/,
