@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '../../src/base/random.ts';
 import { connect, type Pending, type Player } from '../../src/client/index.ts';
-import { untilDone } from '../proof.ts';
+import { prove, untilDone } from '../proof.ts';
 import { FIRST_GOODS } from './first-goods.ts';
 import type world from './world.ts';
 import { REALM } from './realm.ts';
@@ -22,6 +22,7 @@ const XP = 23;
 const [SPACING, HEROES_PER_ROW] = [28, 142];
 /** One of so many heroes has the auction and the ladder open. The home runs each list once for a whole gateway. */
 const HEROES_PER_WATCHER = 50;
+const WATCH_MS_MAX = 60_000;
 const BUYOUT = 5;
 
 type Me = Player<typeof world>;
@@ -48,18 +49,23 @@ export class Hero {
   static async enter(url: string, number: number, random: Random): Promise<Hero> {
     const me = await connect<typeof world>(url).enter({ remember: false, realm: REALM, inLine: () => {} });
     // `enter` leaves the holdings closed if the economy is too busy.
-    while ((await me.holdings.mine()).kind !== 'done') await me.holdings.open();
+    await untilDone<unknown>('holdings.open', async () => {
+      const held = await me.holdings.mine();
+      return held.kind === 'rejected' ? me.holdings.open() : held;
+    });
     const place = { y: SPACING * (1 + Math.floor(number / HEROES_PER_ROW)), x: SPACING * (number % HEROES_PER_ROW) };
     await untilDone('position.enter', async () => me.position.enter());
     await untilDone('field.stand', async () => me.field.stand(place));
     const hero = new Hero(me, random);
-    // A refused watch resumes by itself.
-    const ignore = (): void => {};
-    await new Promise((shown) => me.holdings.mine.watch((goods) => shown((hero.#goods = goods)), ignore));
-    await new Promise((shown) => me.shop.catalogue.watch((wares) => shown((hero.#wares = wares)), ignore));
+    await watched('holdings.mine', (shown, refused) =>
+      me.holdings.mine.watch((goods) => shown((hero.#goods = goods)), refused),
+    );
+    await watched('shop.catalogue', (shown, refused) =>
+      me.shop.catalogue.watch((wares) => shown((hero.#wares = wares)), refused),
+    );
     if (number % HEROES_PER_WATCHER === 0) {
-      await new Promise((shown) => me.market.lots.watch(shown, ignore));
-      await new Promise((shown) => me.ladder.best.watch(shown, ignore));
+      await watched('market.lots', (shown, refused) => me.market.lots.watch(shown, refused));
+      await watched('ladder.best', (shown, refused) => me.ladder.best.watch(shown, refused));
     }
     return hero;
   }
@@ -158,4 +164,19 @@ export class Hero {
   #has(kind: string): number {
     return this.#expected.get(kind) ?? 0;
   }
+}
+
+type Listener = (value: unknown) => void;
+
+/** Waits for a watch's first result. A refused watch resumes by itself. */
+async function watched(call: string, watch: (shown: Listener, refused: Listener) => unknown): Promise<void> {
+  let refusal: unknown = null;
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const timer = setTimeout(() => resolve(false), WATCH_MS_MAX);
+  watch(
+    () => resolve(true),
+    (outcome) => (refusal = outcome),
+  );
+  prove(await promise, `${call} has shown nothing, and its last refusal is ${JSON.stringify(refusal)}`);
+  clearTimeout(timer);
 }
