@@ -37,6 +37,7 @@ import { benchRulesChange } from './rules-change.ts';
 import { benchSagas } from './sagas.ts';
 import { benchSaves } from './saves.ts';
 import { benchSessions } from './sessions.ts';
+import { benchFarFight } from './far-fight.ts';
 import { benchFarHome } from './far-home.ts';
 import { benchLoans } from './loans.ts';
 import { benchShards } from './shards.ts';
@@ -238,6 +239,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 1,
       words: 'numbers of sessions',
       run: asNode(benchSessions),
+    },
+    'far-fight': {
+      measures: 'attacks and loot in a realm in Asia, linked and cut off',
+      rounds: 60,
+      unit: 'seconds for each',
+      run: benchFarFight,
     },
     'far-home': { measures: 'a purchase from Asia, in a home there and in the hub', rounds: 40, run: benchFarHome },
     loans: { measures: 'what a call at home, a visit and a loan cost each log', rounds: 5, run: benchLoans },

@@ -2,7 +2,6 @@
 import { type Bot, type Me, sleep, untilDone } from '../../examples/quest/bots/bot.ts';
 import { takePortal } from '../../examples/quest/bots/walking.ts';
 import type quest from '../../examples/quest/world.ts';
-import type { Outcome } from '../../src/base/errors.ts';
 import { connect, type Entrance } from '../../src/client/index.ts';
 import { tileOwnersOf } from '../../src/services/topology/growth.ts';
 import type { RealmPlan } from '../../src/wire/topology/realms.ts';
@@ -10,15 +9,13 @@ import { mustEqual, prove } from '../proof.ts';
 import { LightBot } from '../whole-game/light-bot.ts';
 import { startBot } from '../whole-game/quest-bots.ts';
 import type { PlanetWorld } from './world.ts';
+import { type TimedCall, timeCalls } from '../timed-calls.ts';
 
 const LOG_IN_EVERY_MS = 50;
 const TRIP_MS = 2_000;
 
-export interface Call {
+export interface Call extends TimedCall {
   readonly realm: string;
-  readonly name: string;
-  /** It's absent while the call is under way. */
-  end?: { readonly kind: Outcome<unknown>['kind']; readonly afterMs: number };
 }
 
 function logIn(world: PlanetWorld, realm: RealmPlan, name: string): Promise<Me> {
@@ -69,15 +66,7 @@ export async function startBots(world: PlanetWorld, count: number, calls: Call[]
     await sleep(number * LOG_IN_EVERY_MS);
     const entrance = { enter: () => logIn(world, realm, `bot${realm.region}x${number}`) } as Entrance<typeof quest>;
     const { client } = (await startBot(entrance, number)).session;
-    const ask = client.ask.bind(client);
-    client.ask = async (name, args, options) => {
-      const call: Call = { realm: realm.name, name };
-      const fromMs = performance.now();
-      calls.push(call);
-      const outcome = await ask(name, args, options);
-      call.end = { kind: outcome.kind, afterMs: performance.now() - fromMs };
-      return outcome;
-    };
+    timeCalls(client, (call) => calls.push(Object.assign(call, { realm: realm.name })));
   };
   await Promise.all(
     world.realms.flatMap((realm) => Array.from({ length: count }, (_, number) => start(realm, number))),

@@ -33,7 +33,8 @@ export async function startBot(entrance: Entrance<typeof world>, number: number)
   const bot = new LightBot(me);
   bots.push({ bot, books: new Books(bot) });
   me.field.slew.on(() => (kills[bot.map?.isInstance ? 'vault' : 'meadow'] += 1));
-  setInterval(() => bot.isOnline && say(bot, 'town', CHAT_EVERY_SECONDS / 10), 10_000);
+  const talk = setInterval(() => bot.isOnline && say(bot, 'town', CHAT_EVERY_SECONDS / 10), 10_000);
+  me.session.on((state) => state === 'ended' && clearInterval(talk));
   if (isRaider) raiders.push(bot);
   void (isRaider ? raid(bot) : live(bot, number % 5 < 3));
   return me;

@@ -94,7 +94,7 @@ function withNewRealm(now: Topology, { name, nodes }: AddRealm, facts: ChangeFac
   const site = now.nodes.find((node) => nodes.includes(node.name) && node.site !== undefined)?.site ?? name;
   const other = now.realms?.find((realm) => realm.site === site);
   if (other !== undefined)
-    return `The nodes of site ${site} run the realm ${other.name}. Add others with \`bluemarble node add --site ${name}\`.`;
+    return `The nodes of site ${site} run the realm ${other.name}. Add others with \`bluemarble node add NAME --kind combined --site ${name}\`.`;
   const sited = addSite.edit(now, { kind: 'add-site', name: site, nodes }, facts);
   if (typeof sited === 'string') return sited;
   const region = regionFor(sited, { name, site }, facts);
