@@ -34,7 +34,7 @@ export async function startBot(entrance: Entrance<typeof world>, number: number)
   bots.push({ bot, books: new Books(bot) });
   me.field.slew.on(() => (kills[bot.map?.isInstance ? 'vault' : 'meadow'] += 1));
   const talk = setInterval(() => bot.isOnline && say(bot, 'town', CHAT_EVERY_SECONDS / 10), 10_000);
-  me.session.on((state) => state === 'ended' && clearInterval(talk));
+  me.session.on((state) => state === 'closed' && clearInterval(talk));
   if (isRaider) raiders.push(bot);
   void (isRaider ? raid(bot) : live(bot, number % 5 < 3));
   return me;
