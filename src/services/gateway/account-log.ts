@@ -219,9 +219,16 @@ export class AccountLog {
   /** The session of a token that players may still resume with. */
   read(token: string): LoggedIn | undefined {
     const facts = this.factsIn(token);
-    if (facts === undefined) return undefined;
+    if (facts === undefined || this.#namesLostHome(token, facts)) return undefined;
     const { player, session, expiresAtMs, isGuest = false } = facts;
     return { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered: false };
+  }
+
+  /** A session that a restore has kept may have travelled to a later realm. Its player would wait for that one for good. */
+  #namesLostHome(token: string, { shard = 0, isHome }: TokenFacts): boolean {
+    const [{ rewind }, { secrets, shards }] = [this.guard, this.#o];
+    if (isHome !== true || shard === 0 || shards?.calls?.logs.includes(shard) === true) return false;
+    return rewind !== undefined && readTokenSince(secrets, token, { ...rewind, kept: null }) === undefined;
   }
 
   /** The world keeps no secret. */

@@ -68,7 +68,8 @@ const UNREAD_BYTES_MAX: number = 512 * 1024;
 const RESUME = 'account.resume';
 /** It's for one link. The log also counts for each address and each network. */
 const CODE_REQUESTS = { everyMs: 60_000, burst: 5 };
-const REALM_LISTS = { everyMs: 1_000, burst: 10 };
+/** Lists of realms and travels make the gateway ask other realms, which no single link may flood. */
+const REALM_CALLS = { everyMs: 1_000, burst: 10 };
 
 export type { GatewayParts };
 
@@ -333,6 +334,8 @@ export class PlayerSession implements Viewer {
     const call = calls.find(DEPART.name);
     if (call === undefined || travels === undefined)
       return this.#answer(frame.id, rejected<TravelRefusal>('unknown-realm', 'this world has no realms'));
+    const tooFast = this.#tooFast({ name: frame.call, pace: REALM_CALLS });
+    if (tooFast !== undefined) return this.#answer(frame.id, tooFast);
     void travels.plan(this.player, given.value.realm).then((args) => {
       if (this.#isEnded) return;
       this.#ask({ ...frame, call: call.name, args }, call, ({ kind }) => {
@@ -388,7 +391,7 @@ export class PlayerSession implements Viewer {
     this.#lostNotices.note(places);
   }
 
-  #tooFast(call: GroupCall): Outcome<never> | undefined {
+  #tooFast(call: Pick<GroupCall, 'name' | 'pace'>): Outcome<never> | undefined {
     if (call.pace === undefined) return undefined;
     this.#paces ??= new CallPaces();
     return this.#paces.tooFast(call.name, call.pace, this.#gateway.parts.clock.monotonicMs());
@@ -482,6 +485,9 @@ export class PlayerSession implements Viewer {
   #proven(frame: PlayerFrame, proof: Outcome<LoggedIn>, admitted?: (session: LoggedIn) => void): void {
     const { door, sanctions } = this.#gateway.parts;
     const answer = (outcome: Outcome<LoggedIn>): void => {
+      // The session may have ended while the log-in waited. The client must then prove its player again.
+      if (outcome.kind === 'done' && sanctions.closingOf(outcome.value) === 'signed-out')
+        return this.close('signed-out');
       this.#loggedIn(frame, outcome);
       if (outcome.kind === 'done') admitted?.(outcome.value);
     };
@@ -493,12 +499,12 @@ export class PlayerSession implements Viewer {
     this.#isLoggingIn = true;
     const admitting: Promise<Outcome<Admission>> = door.admit(knock, realm).then((admission) => done(admission));
     void this.#outcomeOf(frame, admitting).then((decided) => {
-      const { outcome, sentOn }: Admission = decided.kind === 'done' ? decided.value : { outcome: decided };
+      const { outcome, sentOn, isStuck }: Admission = decided.kind === 'done' ? decided.value : { outcome: decided };
       this.#isLoggingIn = false;
       if (sentOn !== undefined) return this.#sendOn(frame, sentOn, outcome);
       this.#queued = outcome.kind === 'unavailable' && outcome.place !== undefined ? proof.value.player : 0;
-      // Somebody may have ended the session meanwhile.
-      answer(isResume ? sanctions.resumed(outcome) : outcome);
+      answer(outcome);
+      if (isStuck === true) this.close('node-leaving');
     });
   }
 
@@ -516,10 +522,9 @@ export class PlayerSession implements Viewer {
   }
 
   #listRealms(frame: PlayerFrame): void {
-    const { door, clock } = this.#gateway.parts;
+    const { door } = this.#gateway.parts;
     if (door === undefined) return this.#refuse(frame.id, 'unknown-call');
-    this.#paces ??= new CallPaces();
-    const tooFast = this.#paces.tooFast(frame.call, REALM_LISTS, clock.monotonicMs());
+    const tooFast = this.#tooFast({ name: frame.call, pace: REALM_CALLS });
     if (tooFast !== undefined) return this.#answer(frame.id, tooFast);
     void this.#outcomeOf(frame, door.list().then(done)).then((outcome) => this.#answer(frame.id, outcome));
   }

@@ -33,7 +33,7 @@ import { isUnplaced, shardIn } from './token.ts';
 /** The head of a queue asks every second. Later places ask less often, and still within the time of an offered seat. */
 const ASK_MS = { min: 1_000, perPlace: 10, max: 10_000 };
 const SETTLE = { name: 'shards.settle', shape: settlePlayer };
-const NO_HOME: Unavailable = { kind: 'unavailable', retryAfterMs: 250, detail: "the player's home doesn't answer" };
+const STUCK_RETRY_MS = 250;
 
 type Unavailable = Extract<Outcome<never>, { readonly kind: 'unavailable' }>;
 
@@ -49,9 +49,13 @@ export interface Knock {
 }
 
 /** With `sentOn`, the link closes, and only clients that don't know that push read `outcome`. */
-export type Admission =
+export type Admission = (
   | { readonly outcome: Outcome<LoggedIn>; readonly sentOn?: undefined }
-  | { readonly outcome: Outcome<LoggedIn> | undefined; readonly sentOn: SentOn };
+  | { readonly outcome: Outcome<LoggedIn> | undefined; readonly sentOn: SentOn }
+) & {
+  /** This gateway may be cut off. The link closes, because no client leaves a gateway that answers its resumes. */
+  readonly isStuck?: boolean;
+};
 
 export interface RealmDoorOptions {
   readonly route: AskingRoute;
@@ -106,7 +110,7 @@ export class RealmDoor {
     const home = await this.#homeOf(knock, own);
     if (typeof home !== 'number') return home;
     const realm = this.#realmOf(home);
-    if (realm === undefined) return this.#later(knock, own, NO_HOME);
+    if (realm === undefined) return this.#stuck(knock, own);
     const former = isUnplaced(loggedIn.token) ? undefined : this.#realmOf(shardIn(loggedIn.token));
     const token = former?.name === realm.name ? loggedIn.token : this.#o.accounts.withHome(loggedIn.token, home);
     if (token === undefined) return { outcome: isResume ? rejected('token-invalid') : { kind: 'uncertain' } };
@@ -166,14 +170,14 @@ export class RealmDoor {
   async #homeOf(knock: Knock, own: RealmPlan): Promise<number | Admission> {
     const { player, token } = knock.loggedIn;
     const named = isUnplaced(token) ? undefined : shardIn(token);
-    if (!placesPlayers(this.#setting.topology)) return named ?? this.#later(knock, own, NO_HOME);
+    if (!placesPlayers(this.#setting.topology)) return named ?? this.#stuck(knock, own);
     const home = await this.#o.residence.of(player);
     // The hub has no row of a resident without holdings. A token that names an added realm is outdated then.
     const kept = named !== undefined && this.#realmOf(named)?.site ? undefined : named;
     if (home !== undefined) return home.shard || (kept ?? this.#settle(knock, own));
     // The token's realm may be able to vouch for the player.
     const isOfOther = named !== undefined && this.#realmOf(named)?.name !== own.name;
-    return isOfOther ? named : this.#later(knock, own, NO_HOME);
+    return isOfOther ? named : this.#stuck(knock, own);
   }
 
   /** Gives a new player their first home, or lets the client choose. */
@@ -186,12 +190,12 @@ export class RealmDoor {
     const realm = takingRealm(topology, this.#named(wish) ?? own) ?? own;
     // The player couldn't leave a realm that is away.
     if (realm.name !== own.name && (await this.reserve(realm, loggedIn.player)) === 'realm-away')
-      return this.#later(knock, own, { ...NO_HOME, detail: `the realm ${realm.name} doesn't answer` });
+      return this.#stuck(knock, own, `the realm ${realm.name}`);
     const site = realm.name === own.name ? nodePlan(topology, node).site : (realm.site ?? undefined);
     const among = nearbyShards(topology, site, (log) => playerRoom?.isShardFull(log) === true);
     const hub = { group: shardsOf(topology)[0]?.number ?? 0, mode: 'command' } as const;
     const settled = await askService(this.#o.route, hub, SETTLE, { player: loggedIn.player, among });
-    return settled.kind === 'done' ? settled.value.log : this.#later(knock, own, NO_HOME);
+    return settled.kind === 'done' ? settled.value.log : this.#stuck(knock, own);
   }
 
   /** Returns the realms with room, or else those with a queue. After the gateway's own, the emptiest come first. */
@@ -218,6 +222,11 @@ export class RealmDoor {
   /** A log-in may have used up a ticket or a key. So it ends, and its player waits with the token. */
   #later({ loggedIn, isResume }: Knock, own: RealmPlan, outcome: Unavailable): Admission {
     return isResume ? { outcome } : { outcome: done(loggedIn), sentOn: this.#sentOn(loggedIn, own) };
+  }
+
+  #stuck(knock: Knock, own: RealmPlan, silent: string = "the player's home"): Admission {
+    const outcome = { kind: 'unavailable', retryAfterMs: STUCK_RETRY_MS, detail: `${silent} doesn't answer` } as const;
+    return { ...this.#later(knock, own, outcome), isStuck: true };
   }
 
   #sentOn(loggedIn: LoggedIn, realm: RealmPlan): SentOn {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { RewindGuard, type RewindGuardOptions } from '../../../src/services/gateway/rewind-guard.ts';
-import { issueToken } from '../../../src/services/gateway/token.ts';
+import { issueToken, withHome } from '../../../src/services/gateway/token.ts';
 import { withHistory } from '../../../src/services/topology/lineage.ts';
 import { laterRewind, type Rewind, rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
@@ -56,6 +56,15 @@ test('an accepted loss closes all links and ends all tokens, and players keep th
   assert.equal(again.player, ada.player);
   assert.equal(await resumed(world, again.token), 'done');
   assert.ok((await entered(world, 'register', 'cat')).player > ACCOUNTS_MAX);
+});
+
+test('a restore ends the token of a traveller whose realm it has removed, though it keeps their session', async () => {
+  const world = new TinyWorld();
+  const { token } = await entered(world, 'register', 'ada');
+  const travelled = withHome(world.secrets, token, undefined, 200) ?? assert.fail();
+  assert.equal(await resumed(world, travelled), 'done', 'the gateway may not have heard of the realm yet');
+  rewind(world, rewindToBackup(world.clock.wallMs(), world.clock.wallMs() + 1));
+  assert.deepEqual([await resumed(world, token), await resumed(world, travelled)], ['done', 'token-invalid']);
 });
 
 test('a topology keeps its rewind when a machine learns of another, and mentions none that never was', () => {
