@@ -512,7 +512,7 @@ function pollUntilReady({ setting, links }: SharedParts, role: NodeRole): Promis
   const { clock } = setting.ports;
   return new Promise((resolve) => {
     const poll = (): void => {
-      if (role.isReady() || (links.fence?.ahead.length ?? 0) > 0) resolve();
+      if (role.isReady() || (links.fence?.ahead.size ?? 0) > 0) resolve();
       else clock.wakeAt(clock.monotonicMs() + READY_POLL_MS, poll);
     };
     poll();

@@ -11,10 +11,11 @@ import { viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { worldFeatures } from '../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../src/presets/world-topology.ts';
 import { withChange } from '../../src/services/changes/changes.ts';
-import { withFirstRealms } from '../../src/services/changes/first-realms.ts';
+import { nodesForRealm, withFirstRealms } from '../../src/services/changes/first-realms.ts';
 import { goalOf } from '../../src/services/changes/log-members.ts';
 import { withShareAt, withSharesMoved } from '../../src/services/changes/machine-shares.ts';
 import { logsOf } from '../../src/services/changes/unfinished-changes.ts';
+import { withHistory } from '../../src/services/topology/lineage.ts';
 import { ownerOf } from '../../src/services/topology/log-places.ts';
 import type { Network } from '../../src/services/topology/network.ts';
 import { realmOfNode } from '../../src/services/topology/realms.ts';
@@ -108,4 +109,13 @@ test('a realm that would be refused gets no nodes, and a repeated command adds n
   assert.match(String(add(plain, 'a'.repeat(27))), /26 characters/);
   assert.equal(accepted(add(accepted(add(plain, 'asia')), 'asia')).nodes.length, 6);
   assert.equal(accepted(add(plain, 'eu')).nodes.length, 3);
+});
+
+test('a realm that another machine has added during a publish gets the published features', () => {
+  const withNodes = accepted(withChange(plain, nodesForRealm('asia'), factsOf(plain)));
+  const change = { kind: 'add-realm', name: 'asia', nodes: [], playersMax: null } as const;
+  const added = accepted(withChange(withNodes, change, factsOf(withNodes)));
+  const regions = plain.regions.map((plan) => ({ ...plan, features: [...plan.features, 'fishing'] }));
+  const [before, after] = [added, withHistory(added, { ...plain, regions })].map((each) => each.regions.at(-1));
+  assert.deepEqual(after, { ...before, features: regions[0]?.features });
 });

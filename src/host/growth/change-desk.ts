@@ -48,6 +48,12 @@ const CHOOSING: readonly TopologyChange['kind'][] = [
   'add-realm',
 ];
 
+const DIVIDING: Partial<Record<TopologyChange['kind'], string>> = {
+  'split-zone': 'a region is being split',
+  'add-shard': 'a shard is being added',
+  'add-realm': 'a realm is being added',
+};
+
 /** Says who wants a change, for the audit log. */
 interface Requester extends Pick<ChangeFacts, 'mayReturn'> {
   readonly by?: string | undefined;
@@ -109,7 +115,8 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   if (move !== undefined) return { kind: 'later', sentence: `Nothing was changed yet, because ${move.work}.` };
   const staffSalt = world.topology().salts?.staff ?? '';
   const ask = (): Promise<EditResult | undefined> => askOwnNode(world, change, view, question);
-  const result = await (change.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
+  const work = DIVIDING[change.kind];
+  const result = await (work === undefined ? ask() : beforeAnyPublish(world, work, ask));
   if (result === undefined) return forwarded(world, question);
   if (result.kind === 'refused') return result;
   if (result.kind === 'unavailable')
@@ -187,12 +194,13 @@ function renewalIn({ machines, home }: GrowingWorld): ChangeFacts['renewal'] {
   };
 }
 
-/** A publish checks its code against the zones in the topology, so it must not begin while a split is being written. */
+/** A publish checks its code against the zones, shards and realms, so it must not begin while one is being added. */
 async function beforeAnyPublish(
   { inHand }: GrowingWorld,
+  work: string,
   ask: () => Promise<EditResult | undefined>,
 ): Promise<EditResult | undefined> {
-  const asked = await inHand.during('a region is being split', async () => ({ result: await ask() }));
+  const asked = await inHand.during(work, async () => ({ result: await ask() }));
   return asked === undefined ? { kind: 'unavailable' } : asked.result;
 }
 

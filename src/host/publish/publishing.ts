@@ -125,6 +125,9 @@ export async function publishCode(
     if (unprepared !== undefined) return unprepared;
     const restarted = startingAt(world, home);
     if (restarted.length > 0) return { kind: 'later', text: `Not published: ${restarted.join(', ')} is starting.` };
+    // Another machine may have added these. Nobody has checked the code against them.
+    if (home.world().topology.groups.length > topology.groups.length)
+      return { kind: 'later', text: 'Not published: the world has just gained a realm, a shard or a site.' };
     // Record the code first, so that nodes that start from now on use it.
     const own = remembered(next);
     home.publish(topology, {

@@ -35,7 +35,7 @@ export interface ReleasesOptions extends WorldCode, Pick<WorldUpgradeOptions, 't
   readonly clock: Clock;
   readonly peers: Pick<Peers, 'send' | 'flush' | 'connected' | 'linked'>;
   /** See `links/publish-fence.ts`. */
-  readonly fence?: { readonly ahead: readonly NodeId[]; raise(): void } | undefined;
+  readonly fence?: { readonly ahead: ReadonlyMap<NodeId, number>; raise(): void } | undefined;
 }
 
 interface Announcement {
@@ -97,10 +97,9 @@ export class Releases {
   /** Whether the world has gone on to code that this node lacks. A single node may merely have restarted early. */
   get isOutdated(): boolean {
     const { fence, topology, self } = this.#o;
-    const ahead = fence?.ahead ?? [];
-    if (ahead.length === 0) return false;
+    if (fence === undefined || fence.ahead.size === 0) return false;
     const { members = [] } = homeGroupOf(topology, self) ?? {};
-    return members.filter((id) => ahead.includes(id)).length * 2 > members.length;
+    return members.filter((id) => fence.ahead.has(id)).length * 2 > members.length;
   }
 
   /** Whether a node decides by the same rules. An unlinked node counts as alike. */

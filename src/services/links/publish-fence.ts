@@ -39,9 +39,9 @@ export class PublishFence implements Peers {
     this.raise();
   }
 
-  /** Lists the nodes that need a publish that this one lacks. */
-  get ahead(): readonly NodeId[] {
-    return [...this.#ahead.keys()];
+  /** Has the nodes that need a publish that this one lacks. Every call of a player reads it. */
+  get ahead(): ReadonlyMap<NodeId, number> {
+    return this.#ahead;
   }
 
   /** Call it before a log takes this node's publish. */

@@ -65,6 +65,18 @@ export function withHistory(given: Topology, before: Topology): Topology {
   const { lost, rewind: rewound } = given;
   const topology = isRevisionOlder ? { ...before, ...(lost && { lost }), ...(rewound && { rewind: rewound }) } : given;
   const known = new Map([...before.groups, ...before.regions].map((plan) => [plan.number, plan]));
+  // A realm may have been added under other code than `before` has. All realms have the features of the first.
+  const realmRegions = topology.realms?.map(({ region }) => region) ?? [];
+  const first = known.get(realmRegions[0] ?? 0);
+  for (const plan of topology.regions) {
+    if (
+      first !== undefined &&
+      plan.began !== undefined &&
+      !known.has(plan.number) &&
+      realmRegions.includes(plan.number)
+    )
+      known.set(plan.number, { ...plan, features: first.features });
+  }
   const old = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
     if (known.get(plan.number) === plan) return plan;
     const { began: _, ...rest } = plan;

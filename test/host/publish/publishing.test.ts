@@ -16,6 +16,7 @@ import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
+import { withShards } from '../../../src/services/topology/shards.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const RULES = (reply: string, more = ''): string => `
@@ -159,6 +160,17 @@ test('a change is not published over features that came while it was tried', asy
   assert.deepEqual([kind, published], ['refused', []]);
   assert.match(text, /got other features while this change was tried/);
   assert.equal((await publishCode(changeable, { ...second, over: world.own?.digest })).kind, 'in-force');
+});
+
+test('a publish begins again if the world gains a realm or a shard while its nodes prepare', async (t) => {
+  const { read, world } = await stage(t);
+  const second = await read('second.ts', RULES('b'));
+  keepCode(world.folder, second);
+  const { changeable, published, asked } = running(world);
+  const [before, grown] = [world.topology, withShards(world.topology, 2, worldFeatures(second.features))];
+  Object.defineProperty(world, 'topology', { get: () => (asked.length === 0 ? before : grown) });
+  assert.deepEqual([(await publishCode(changeable, second)).kind, published.length], ['later', 0]);
+  assert.equal((await publishCode(changeable, second)).kind, 'in-force');
 });
 
 test('a world knows all code that was in force, also in a backup and on a machine that was away', async (t) => {
