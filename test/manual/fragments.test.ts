@@ -17,6 +17,7 @@ const PAGES = [
   ...filesIn('docs/build', '.md'),
   ...filesIn('docs/learn', '.md'),
   ...filesIn('docs/operate', '.md'),
+  'docs/scale/realms.md',
   'docs/scale/zones.md',
 ];
 const WORKING = [...filesIn('test/manual', '.ts'), ...filesIn('examples', '.ts')];
