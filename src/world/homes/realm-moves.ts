@@ -7,6 +7,7 @@ import type { Work } from '../../wire/economy/home-letters.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { realmWithLog } from '../../wire/topology/realms.ts';
 import { realmsIn } from '../realms/realms-feature.ts';
+import { firstIn } from './home-state.ts';
 import { newJob, park } from './lines.ts';
 import type { Shard } from './shard.ts';
 import { markTraveller } from './online-marks.ts';
@@ -27,7 +28,10 @@ export function announceMove(shard: Shard, player: number, homes: readonly [from
       ...{ session: 0, number: 0, origin: 0, serial: 0, secret: step.secret ?? null },
       seed: `${rule} ${player} ${step.index} ${step.timeMs}`,
     };
-    park(shard, newJob(shard, work), { line: `traveller ${player}`, needs: [player], dueMs: 0 });
+    const line = `traveller ${player} ${feature.name}`;
+    // The first job of a line may wait for a realm behind a cut. Later ones must not keep the traveller's slot here.
+    const needs = firstIn(shard.state.jobs, line) === undefined ? [player] : [];
+    park(shard, newJob(shard, work), { line, needs, dueMs: 0 });
   }
 }
 
