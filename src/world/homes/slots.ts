@@ -5,6 +5,7 @@
 // 3. Rows that a log still has of an arriving player join the slot. So older locks and newly owned rows find their home.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CountedSlot, Deal, Slot } from '../../wire/economy/home-letters.ts';
+import { isLockOfHome } from '../ledger/home-locks.ts';
 import type { Purse } from '../goods/stake.ts';
 import type { Transfer } from '../shards/events.ts';
 import type { Shard } from './shard.ts';
@@ -18,7 +19,7 @@ const ROW_BYTES = 32;
 
 export function takeSlot(shard: Shard, player: number, ticket: number): Slot {
   // The hub's features may show items that they have set aside.
-  if (shard.isHub) shard.ledger.copyLocked(player);
+  if (shard.isHub) shard.ledger.copyLocked(player, (item) => isLockOfHome(shard.owning, item));
   const parts = carriersOf(shard.owning, player).flatMap(({ feature, state }) => {
     const bytes = feature.slots?.take?.(state, player, shard.isHub);
     return bytes === undefined ? [] : [{ feature: feature.name, bytes }];

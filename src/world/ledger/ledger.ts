@@ -42,6 +42,8 @@ import { holderWriter, loadKind } from './saved-holders.ts';
 import { type Bag, bagNumber, FIRST_BAG, isBag, isBagNumber, spanOfBags } from '../../wire/economy/bags.ts';
 import { isRevised } from '../core/revision.ts';
 import { ClaimBook } from './claim-book.ts';
+import { runningFeaturesOf } from '../core/log-features.ts';
+import { isLockOfHome, type LockedItem } from './home-locks.ts';
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
 export type { Needed, OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from '../goods/stake.ts';
@@ -197,14 +199,16 @@ export class Ledger {
     return row === undefined ? undefined : itemView(row, this.rows);
   }
 
-  /** Reports a finding, unless the item is set aside or the rule has touched its owner. */
+  /** Reports a finding, unless the hub has set the item aside or the rule has touched its owner. */
   checkWithoutOwner(id: number, access: string): void {
     reach.realm?.needsHub('the search for an item without its owner');
     if (!reach.isChecking) return;
-    // This read fetches nobody. The hub has a copy of each item that is set aside.
+    // This read fetches nobody. The hub has a copy of each item that only it can free.
     const item = this.copyOf(id);
-    if (item === undefined) reach.exceedsShard('no-owner', access);
-    else if (item.lockedIn === 0 && !reach.hasTouched(item.owner)) reach.finds('no-owner', access);
+    if (item === undefined) return reach.exceedsShard('no-owner', access);
+    if (reach.hasTouched(item.owner)) return;
+    const parts = reach.log === undefined ? [] : runningFeaturesOf({ here: reach.log });
+    if (item.lockedIn === 0 || isLockOfHome(parts, item)) reach.finds('no-owner', access);
   }
 
   /** Returns the item's row if this player or bag owns it. */
@@ -403,9 +407,9 @@ export class Ledger {
   }
 
   /** Keeps copies of a player's locked items, before their slot leaves. */
-  copyLocked(player: number): void {
-    for (const { id, lockedIn } of this.#items.by('owner', player))
-      if (lockedIn !== 0) this.slots.copies.put(this.copyOf(id) as ItemCopy);
+  copyLocked(player: number, mayChange: (item: LockedItem) => boolean): void {
+    for (const item of this.#items.by('owner', player))
+      if (item.lockedIn !== 0 && !mayChange(item)) this.slots.copies.put(this.copyOf(item.id) as ItemCopy);
   }
 
   /** Returns an item's packed properties. Only a world with a catalogue has any. */
