@@ -164,6 +164,15 @@ export class DueRows implements DueWork, MovingTimers {
     }
   }
 
+  /** This log has become the row's home, so its timers with `perRealm` rest no longer. */
+  wake(table: Table<Row>, row: Row): void {
+    for (const { names, table: own, isPerRealm } of this.#columns) {
+      if (own !== table || isPerRealm !== true) continue;
+      const again = this.#postponed(names[0] as string, JSON.stringify(table.keyOf(row)));
+      if (again !== undefined) this.#again.put({ ...again, atMs: again.forMs });
+    }
+  }
+
   /** Of those that are seen to in their order. */
   #first(): Next | undefined {
     let first: Next | undefined;

@@ -7,6 +7,8 @@ import type { SlotGuard, SlotPart } from '../../world/partitions/slot-part.ts';
 import { keyName } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { TableZoning } from '../../world/partitions/table-zoning.ts';
+import { DueRows } from '../core/due-rows.ts';
+import type { Row } from '../core/rows.ts';
 import type { FeatureState } from '../core/feature-state.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import type { Described } from '../core/described.ts';
@@ -47,6 +49,12 @@ export function tableSlots(
         ...(recordsInSlots || !isInHub ? takeHeld(state, player) : []),
       ]);
       return taken.length === 0 ? undefined : encodeWith(carriedRows, taken);
+    },
+    adopt({ tables, due }, player) {
+      if (watching.perRealm.length === 0 || !(due instanceof DueRows)) return;
+      for (const table of tables as readonly Table<Row>[])
+        for (const row of table.plan.owner === undefined ? [] : table.peek(table.plan.owner, player))
+          due.wake(table, row);
     },
     put(state, player, bytes) {
       for (const row of bytes === undefined ? [] : decodeWith(carriedRows, bytes)) {

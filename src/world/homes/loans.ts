@@ -179,6 +179,7 @@ export function move(shard: Shard, player: number, wanted: number): void {
   shards.tables.homes.delete(player);
   state.loans.delete(player);
   state.moved.delete(player);
+  for (const part of shard.owning) part.feature.slots?.adopt?.(part.state, player);
 }
 
 export function forgetResident(shard: Shard, player: number, home: number): void {

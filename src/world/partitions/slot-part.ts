@@ -59,6 +59,8 @@ export interface SlotPart<State = unknown> {
   take?(state: State, player: number, isInHub?: boolean): Uint8Array | undefined;
   /** Stores the rows of an arriving player, also if older code wrote them. Throws if they don't fit. */
   put?(state: State, player: number, rows: Uint8Array | undefined): void;
+  /** The hub calls it when it becomes the home of a player whose slot it has borrowed. */
+  adopt?(state: State, player: number): void;
 }
 
 /** Lets a feature's due rows wait for slots one by one. Any other `advance` waits as a whole. */

@@ -272,3 +272,49 @@ test('records of held goods move into the slots with level 4, and return to the 
     assert.deepEqual([gold, stacks[0].count, stacks[0].locked], [100, 2, 0]);
   assert.deepEqual(homes.faults, []);
 });
+
+test('only its owner leads to an item that a home may free, so the hub never shows its old properties', () => {
+  const goods = holdings.with({ kinds: [{ kind: 'axe' }], props: { edge: t.int(0, 9) } });
+  const forge = feature('linearizable', { goods, rows: table({ player: t.player.key }).ownedBy('player') })
+    .commands({
+      open: takes({ price: t.int }, ({ goods, player }: Loose) => {
+        goods.hold(player, { items: [goods.make(player, 'axe', { edge: 1 })] });
+      }),
+      hone: takes({ id: t.int }, ({ goods, player }: Loose, { id }) => {
+        goods.free(player, { items: [id] });
+        goods.setProps(id, { edge: 2 }, player);
+        goods.hold(player, { items: [id] });
+      }),
+    })
+    .queries({
+      edge: takes({ id: t.int }, ({ goods }, { id }) => goods.kindsOf([id])[0]?.props.edge),
+      own: takes({ id: t.int }, ({ goods, player }, { id }) => goods.kindsOf([id], player)[0]?.props.edge),
+    });
+  const { homes, hub, asia } = opened(forge);
+  const [{ id }] = homes.goodsOf(1).items;
+  borrow(homes, [1], 100);
+  homes.pass(1_000);
+  assert.equal(homes.play(1, 'market.hone', { id }).kind, 'done');
+  assert.equal(asia.query(1, 'market.own', { id }).value, 2);
+  assert.partialDeepStrictEqual(hub.query(3, 'market.edge', { id }), { reason: 'across-shards' });
+});
+
+test('a timer that was due during a loan runs before the calls that have waited for its row', () => {
+  const { homes } = opened(market.commands({ note: ({ lots, player }) => lots.get(player)?.note }, PER_REALM));
+  homes.play(1, 'market.check');
+  borrow(homes, [1], 3_000);
+  homes.pass(2_000);
+  const answer = homes.ask(1, 'market.note');
+  homes.pass(2_000);
+  assert.equal(answer()?.value, 'checked 2');
+});
+
+test("a timer that was due during a loan runs at once if its player moves into the hub's realm", () => {
+  const { homes, hub } = opened();
+  homes.play(1, 'market.check');
+  borrow(homes, [1]);
+  homes.pass(2_000);
+  hub.serve('shards.move', { from: 1, upTo: 1, to: hub.number });
+  homes.pass(1_000);
+  assert.equal(hub.query(1, 'market.mine').value.note, 'checked 3');
+});
