@@ -18,9 +18,9 @@ import type { DueTimer, HomeHooks, HomeTraffic, TakenEvent } from '../division/h
 import { firstDue } from './home-state.ts';
 import { isHookWaiting, pursueHook, runHook } from './hooks-with-slots.ts';
 import { dueOwners, readLetters } from './inbox.ts';
-import { isCall, JOBS_MAX, type Outcome, pursue, resume } from './jobs.ts';
+import { JOBS_MAX, type Outcome, pursue, resume } from './jobs.ts';
 import { announceRules, AWAY_MS } from './letters.ts';
-import { newJob, OWNED_TIMERS } from './lines.ts';
+import { isCall, newJob, OWNED_TIMERS } from './lines.ts';
 import { borrow, move, seek, settleLoans } from './loans.ts';
 import { readGuarded } from './queries.ts';
 import type { Shard } from './shard.ts';

@@ -269,7 +269,16 @@ export function firstIn<Row extends object>(
   table: Pick<Table<Row>, 'inOrder'>,
   line: string | number,
 ): Row | undefined {
-  return table.inOrder('place', { from: `${line}\n`, below: `${line}\v`, max: 1 })[0];
+  return frontOf(table, line, 1)[0];
+}
+
+/** Returns the first `max` rows of a line. */
+export function frontOf<Row extends object>(
+  table: Pick<Table<Row>, 'inOrder'>,
+  line: string | number,
+  max: number,
+): readonly Row[] {
+  return table.inOrder('place', { from: `${line}\n`, below: `${line}\v`, max });
 }
 
 /** Returns the row that is due first, if its time has come. */

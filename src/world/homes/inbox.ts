@@ -6,9 +6,9 @@ import { decodeLetter, type JobAnswer, type Letter, type LetterBody } from '../.
 import { CHANGES_MAX } from '../tables/undo-log.ts';
 import { finish } from './answers.ts';
 import { firstDue, firstIn, type Job, type Peer } from './home-state.ts';
-import { isCall, JOBS_MAX, LACKING, type Outcome, SOON_MS, UNDONE } from './jobs.ts';
+import { JOBS_MAX, LACKING, type Outcome, SOON_MS, UNDONE } from './jobs.ts';
 import { post } from './letters.ts';
-import { newJob, park, wakeAll } from './lines.ts';
+import { isCall, newJob, park, wakeAll } from './lines.ts';
 import { followMove, forgetResident, noteWanted, postSlot, receive } from './loans.ts';
 import { noteOldCopy, OLD_COPY_MS } from './moved-slots.ts';
 import type { Shard } from './shard.ts';

@@ -14,7 +14,7 @@ import { isRevised } from '../core/revision.ts';
 import { refused } from '../shards/state.ts';
 import { firstIn, type Job } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
-import { isBehind, NEW_JOB, park, timerBefore, waitingTimers } from './lines.ts';
+import { isCall, isBehind, NEW_JOB, park, timerBefore, waitingTimers } from './lines.ts';
 import { borrow, lend, notePartners, noteWanted, OVERDUE_MS, sendAway } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { countSent } from './slots.ts';
@@ -45,10 +45,6 @@ export interface Outcome extends Pick<JobAnswer, 'result' | 'reply'> {
 
 export const UNDONE: Outcome = { result: 'undone', reply: NO_REPLY };
 export const LACKING: Outcome = { result: 'lacking', reply: NO_REPLY };
-
-export function isCall({ kind }: Work): boolean {
-  return kind === 'call' || kind === 'carried';
-}
 
 /** Other code may read a call's arguments in another way. Its caller must then ask again. */
 export function isOutdated(shard: Shard, work: Work): boolean {

@@ -3,9 +3,10 @@
 // Three kinds of line keep an order: a player's calls and events, one log's events to the hub, and a feature's timers.
 // A rule also waits for the due timers of the features that it touches. No step here looks at all jobs.
 import type { Work } from '../../wire/economy/home-letters.ts';
-import { firstIn, type Job, nextSerial, placeIn } from './home-state.ts';
+import { firstIn, frontOf, type Job, nextSerial, placeIn } from './home-state.ts';
 import type { Shard } from './shard.ts';
 import { type Needs, timerLine } from './slot-watch.ts';
+import { realmsIn } from '../realms/realms-feature.ts';
 import { linesOfOrder } from './order-lines.ts';
 
 /** A new job has this ID until it's stored, so it comes after all others. */
@@ -16,6 +17,8 @@ export const OWNED_TIMERS = '$owned';
 
 /** A job visits again only if its visit has crossed its partner's. */
 const VISITS_MAX = 3;
+/** An event passes at most this many waiting calls of its player. */
+const PASSED_CALLS_MAX = 32;
 
 export function newJob({ step }: Shard, work: Work, row: string | null = null): Job {
   return {
@@ -50,8 +53,26 @@ function lineOf({ kind, player, feature, origin }: Work): string {
   return kind === 'event' ? `log ${origin}` : '';
 }
 
-export function isBehind({ state: { jobs } }: Shard, { id, line }: Job): boolean {
-  return line !== '' && jobs.size > 0 && headsOf(jobs, line).some((first) => first.id < id);
+export function isCall({ kind }: Work): boolean {
+  return kind === 'call' || kind === 'carried';
+}
+
+export function isBehind(shard: Shard, { id, line, work }: Job): boolean {
+  const { jobs } = shard.state;
+  if (line === '' || jobs.size === 0) return false;
+  const heads = !isCall(work) && letsEventsPass(shard, line) ? firstEventIn(jobs, line) : headsOf(jobs, line);
+  return heads.some((first) => first.id < id);
+}
+
+/** With realms, a player's loot doesn't wait while their call crosses the ocean. No log has answered that call yet. */
+function letsEventsPass({ here }: Shard, line: string): boolean {
+  return line.startsWith('player ') && realmsIn(here).length > 0;
+}
+
+/** Returns the first event or request of a line, or the first call that they can't pass. */
+function firstEventIn(jobs: Shard['state']['jobs'], line: string): readonly Job[] {
+  const front = frontOf<Job>(jobs, line, PASSED_CALLS_MAX + 1);
+  return [front.find(({ work }) => !isCall(work)) ?? front[PASSED_CALLS_MAX] ?? []].flat();
 }
 
 /** Returns the first job of a line. A realm's order stands in several lines. */
@@ -113,6 +134,7 @@ export function wakeAll(shard: Shard, index: 'needing' | 'awaitedLog' | 'awaited
 
 function wakeFollowers(shard: Shard, { id, line }: Job): void {
   for (const next of headsOf(shard.state.jobs, line)) wake(shard, next);
+  if (letsEventsPass(shard, line)) for (const next of firstEventIn(shard.state.jobs, line)) wake(shard, next);
   wakeAll(shard, 'awaitedJob', id);
 }
 
