@@ -91,3 +91,18 @@ test('a stored quest keeps its lots and scores, and its prizes go to the best un
   assert.deepEqual(golds, [60 + 20 + 200, 60, 60 - 20 + 500, 60 + 100]);
   game.check();
 });
+
+test('no prize is paid again for a realm that was cut off for the whole counting', async () => {
+  const game: Loose = await simulate(world({ ladder, ...rest }, OPTIONS), { realms: ['eu', 'asia'] });
+  const heroes = [await game.player('ann', 'eu'), await game.player('bao', 'asia')];
+  for (const [at, hero] of heroes.entries()) {
+    await hero.position.enter();
+    await hero.field.score({ points: at + 1 }).orThrow();
+  }
+  await game.pass('2 s');
+  game.cut('asia');
+  for (const span of ['7 d', '2 d']) await game.pass(span);
+  await game.heal();
+  for (const span of ['10 s', '2 d']) await game.pass(span);
+  assert.equal((await game.call('holdings.audit').orThrow()).goldMinted, 60 + 60 + 500);
+});
