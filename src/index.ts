@@ -55,7 +55,6 @@ export type { Mirrorable } from './authoring/mirrors/mirror-source.ts';
 export type { MirroredGoods } from './authoring/goods/mirrored-goods.ts';
 export type { MirroredTable } from './authoring/mirrors/mirrored-table.ts';
 export { playerStatus, type PlayerStatuses } from './authoring/players/player-status.ts';
-export { type OwnRealm, ownRealm } from './authoring/homes/per-realm.ts';
 export type { PlayerStatus } from './world/core/player-status.ts';
 export { type PlayerNames, playerNames } from './authoring/players/player-names.ts';
 export { type Positions, positions } from './authoring/core/positions.ts';

@@ -1,10 +1,10 @@
 // A market whose lots belong to their sellers, for the tests of `perRealm`.
-import { event, feature, holdings, ownRealm, playerStatus, reject, t, table, takes } from '../../src/index.ts';
+import { event, feature, holdings, playerRealms, playerStatus, reject, t, table, takes } from '../../src/index.ts';
 
 const PER_REALM = { perRealm: true };
 const parts = feature('linearizable', {
   holdings,
-  realm: ownRealm,
+  realms: playerRealms,
   status: playerStatus,
   lots: table({
     seller: t.player.key,
@@ -49,8 +49,9 @@ export const market = parts
       announce: takes({ price: t.int(1, 9) }, ({ send }, listed) => send('listed', listed)),
       poke: takes({ player: t.player }, ({ send }, poked) => send('poked', poked)),
       check: ({ lots, player, now }) => void (lots.get(player) && lots.update(player, { checkAt: now + 1_000 })),
+      cheapest: ({ lots }) => lots.range('price', { max: 1 })[0]?.price ?? 0,
       priceOf: takes({ seller: t.player }, ({ lots }, { seller }) => lots.get(seller)?.price ?? 0),
-      isNeighbour: takes({ other: t.player }, ({ realm }, { other }) => realm.has(other)),
+      isNeighbour: takes({ other: t.player }, ({ realms }, { other }) => realms.isLocal(other)),
     },
     PER_REALM,
   )

@@ -111,6 +111,7 @@ type Reader =
   | 'status'
   | 'of'
   | 'here'
+  | 'isLocal'
   | 'has'
   | 'kindsOf'
   | 'rows'

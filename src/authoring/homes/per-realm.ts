@@ -4,9 +4,7 @@
 import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { JOINED, LEFT } from '../../wire/accounts/visit-calls.ts';
-import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
-import type { Capability } from '../core/capability.ts';
 import { rulesIn } from '../core/declared-steps.ts';
 import type { Described } from '../core/described.ts';
 import { storedTables } from '../core/part-kind.ts';
@@ -20,30 +18,6 @@ export interface PerRealm {
    */
   readonly perRealm?: boolean | undefined;
 }
-
-/** The methods by which a rule with `perRealm` asks about its realm. */
-export interface OwnRealm {
-  /** Returns whether a player lives in the rule's realm, online or not. */
-  has(player: number): boolean;
-}
-
-const OWN_REALM: OwnRealm = Object.freeze({
-  has(player: number) {
-    if (reach.realm !== undefined) return player > 0 && reach.realm.residents.has(player);
-    throw new InvalidInputError('this rule may run in any realm, so it has no ownRealm: give it { perRealm: true }');
-  },
-});
-
-/** The part by which a rule with `perRealm` asks whether a player lives in its realm. */
-export const ownRealm: Capability<OwnRealm, 'linearizable'> = {
-  kind: 'capability',
-  // It needs no feature's state, and every log has this one.
-  of: SANCTIONS,
-  guarantee: 'linearizable',
-  readsTables: true,
-  open: () => OWN_REALM,
-  look: () => OWN_REALM,
-};
 
 type Rule = ((...words: never[]) => unknown) & PerRealm & { readonly written?: unknown };
 

@@ -19,6 +19,8 @@ export interface PlayerRealms {
   of(player: number): string;
   /** Returns the realm whose maps the rule runs on. Only regional rules can ask. */
   here(): string;
+  /** Returns whether a player lives in the rule's realm, online or not. Only rules with `perRealm` can ask. */
+  isLocal(player: number): boolean;
 }
 
 type Log = Surroundings & Served<ResidentsService>;
@@ -37,6 +39,10 @@ export const PLAYER_REALMS: PlayerRealms = Object.freeze({
     if (log?.holds === undefined)
       throw new InvalidInputError('only regional rules run in one realm: in a linearizable rule, write of(player)');
     return nameOf(log, log.zoneOf ?? log.number);
+  },
+  isLocal(player: number) {
+    if (reach.realm !== undefined) return player > 0 && reach.realm.residents.has(player);
+    throw new InvalidInputError('only a rule with { perRealm: true } can ask isLocal(): add it, or write of(player)');
   },
 });
 

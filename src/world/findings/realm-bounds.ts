@@ -46,7 +46,7 @@ export class RealmBounds {
     if (hasCaller) return rejected(OTHER_REALM, `player ${beyond} doesn't live in this realm`);
     throw new InvalidInputError(
       `${rule} has perRealm, but uses player ${beyond}, who doesn't live in this realm. ` +
-        'Add the part `realm: ownRealm`, and ask realm.has(player) first',
+        'Add the part `realms: playerRealms`, and ask realms.isLocal(player) first',
     );
   }
 }
