@@ -7,6 +7,10 @@ import { playTwin } from '../../../src/sim/simulate/twin-play.ts';
 import { RealmLists } from '../../../src/authoring/homes/realm-lists.ts';
 import type { Residents } from '../../../src/world/partitions/slot-part.ts';
 import type { DrawDeed } from '../../../src/world/test-players/deed.ts';
+import { rejected } from '../../../src/base/errors.ts';
+import { encodeReply } from '../../../src/wire/calls/command.ts';
+import { LATER } from '../../../src/wire/economy/journeys.ts';
+import { HomeLog } from '../../../src/world/homes/home-log.ts';
 import { market } from '../../support/realm-market.ts';
 
 const town = { rows: ['..'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
@@ -103,4 +107,38 @@ test('the twin test finds a home that leaves a resident out of its lists', async
   });
   const { difference } = await playTwin({ features: game, nextAction, seed: 1, zones: 0, calls: 100 });
   assert.match(difference?.rule ?? '', /^market/);
+});
+
+test('the twin test lets a list pass a due timer, but no read by key', async ({ mock }) => {
+  const played = await simulate(game, { realms: ['eu', 'asia'], zones: 0, twin: { accept: ['market.priceOf'] } });
+  const [bao, chen] = [await played.player('bao', 'asia'), await played.player('chen', 'asia')];
+  await bao.market.open({ price: 1 }).orThrow();
+  await bao.market.check().orThrow();
+  const dueMs = (await bao.market.mine().orThrow())?.checkAt ?? 0;
+  mock.method(HomeLog.prototype, 'isPaused', function (this: HomeLog, { name }: { name: string }) {
+    return name === 'market' && this.shard.nowMs >= dueMs && this.shard.nowMs < dueMs + 2_000;
+  });
+  await played.pass('2 s');
+  assert.equal(await chen.market.cheapest().orThrow(), 1);
+  await chen.market.priceOf({ seller: bao.session.player }).orThrow();
+  await played.pass('2 s');
+  await chen.market.cheapest().orThrow();
+  assert.partialDeepStrictEqual(await played.twin(), {
+    difference: null,
+    accepted: [{ rule: 'market.priceOf', kind: 'order' }],
+  });
+});
+
+test("the twin test finds a traveller's call that no log answers", async ({ mock }) => {
+  const firstHomes = new Map<number, number>();
+  const { answer } = HomeLog.prototype;
+  mock.method(HomeLog.prototype, 'answer', function (this: HomeLog, ...[asked, command]: Parameters<typeof answer>) {
+    const [{ player, call }, { number }] = [command, this.shard];
+    if (call === 'market.close' && !firstHomes.has(player)) firstHomes.set(player, number);
+    if (call !== 'market.close' || firstHomes.get(player) === number) return answer.call(this, asked, command);
+    return encodeReply({ ...rejected(LATER, '$homes'), order: this.shard.step.index });
+  });
+  const closing: DrawDeed = () => ({ call: 'market.close', args: null });
+  const { difference } = await playTwin({ features: game, nextAction: closing, seed: 1, zones: 0, calls: 30 });
+  assert.equal(difference?.divided, 'no answer');
 });
