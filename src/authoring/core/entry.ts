@@ -21,7 +21,7 @@ import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
 import { EntryStandIn } from './rule-stand-ins.ts';
-import { type Reach, type Seen, sightWithin } from './sight.ts';
+import { type Reach, type Seen, sightWithin, withCheckedPlaces, type CheckPlace } from './sight.ts';
 import { divisionIn } from '../../world/core/event-division.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { isRevised } from '../../world/core/revision.ts';
@@ -219,6 +219,8 @@ export class Call implements CallUnderWay {
   lacking: Map<number, (() => Error) | undefined> | undefined;
   /** In a world with maps, it corrects the places of players whom an earlier entry has moved to another map. */
   placed: ((entry: Entry) => Entry) | undefined;
+  /** Only a world with channels has it. */
+  checkPlace: CheckPlace | undefined;
   /** Only a regional feature has it. */
   guard: RuleGuard | undefined;
   tap: RuleTap | undefined;
@@ -251,7 +253,7 @@ export class Call implements CallUnderWay {
       origin: undefined,
       here: undefined,
       ...(this.#refusesStandsAt ? {} : { standsAt: undefined }),
-      ...sight,
+      ...(this.checkPlace === undefined ? sight : withCheckedPlaces(sight, this.checkPlace)),
       tellRegion,
       tellNear,
       trySend,
@@ -427,6 +429,7 @@ export class Call implements CallUnderWay {
   ): void => {
     const { name, valueOf } = this.#rule.pushes(push);
     addSteps(STEPS_OF.message);
+    if (typeof around === 'object') this.checkPlace?.('tellNear()', around);
     const call = { around, movedTo: this.#movedTo?.get(around), metres, push: name, value: valueOf(value), options };
     this.#now.tellRegion(NEAR_PUSH, checkedNearPush(call, this.#now, this.author));
   };

@@ -158,6 +158,23 @@ export function sightWithin(reach: Reach, entry: () => Seen, moved: Moved): Omit
   };
 }
 
+/** Throws if no player can stand at the place. `who` names the method that got it. */
+export type CheckPlace = (who: string, place: unknown) => void;
+
+export function withCheckedPlaces(sight: Omit<OwnSight, 'standsAt'>, check: CheckPlace): typeof sight {
+  return {
+    ...sight,
+    near(place, metres) {
+      check('near()', place);
+      return sight.near(place, metres);
+    },
+    isNear(place, metres) {
+      check('isNear()', place);
+      return sight.isNear(place, metres);
+    },
+  };
+}
+
 /** Returns where a player stands, as `placeOf` does. */
 export function placeIn(
   { look, at, player: caller }: Seen,

@@ -3,9 +3,7 @@
 // `rule-maps.ts` checks the places of its methods, and `world-maps.ts` adds the other checks to each regional feature.
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Spot } from '../../wire/spot.ts';
 import type { Plots } from '../../world/maps/plots.ts';
-import { standsNear } from '../core/sight.ts';
 import type { NewState } from '../core/state-extension.ts';
 import { having } from '../core/table.ts';
 import { placedColumnsOf } from './placed-columns.ts';
@@ -23,16 +21,12 @@ export function mustBeOnChannel({ register }: Plots, who: string, ...places: rea
 }
 
 /** A player's own hidden row may keep such a place, as the target of a later `move`. */
-export function refuseOriginals(plots: Plots, { tables, call, members }: NewState, listsMaps: boolean): void {
+export function refuseOriginals(plots: Plots, { tables, call }: NewState): void {
   for (const { table, stored, views } of tables) {
     const columns = placedColumnsOf(table);
     if (columns === undefined) continue;
     if (columns.owner !== undefined && having(table, 'seen').length + columns.blocking.length === 0) continue;
     for (const view of views) view.checkPlace = (place) => mustBeOnChannel(plots, stored.name, place);
   }
-  if (!listsMaps) return;
-  members['isNear'] = (place: Spot, metres: number): boolean => {
-    mustBeOnChannel(plots, 'isNear()', place);
-    return standsNear(call.entry.at, place, metres, call.nowMs);
-  };
+  call.checkPlace = (who, place) => mustBeOnChannel(plots, who, place);
 }

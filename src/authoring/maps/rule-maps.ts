@@ -77,7 +77,8 @@ export function mapsApi(plots: Plots, call: Call): Maps {
   // Doors and edited tiles are rows, which only the zone of their map has.
   const needDoors = (from: Spot | null | undefined, to: Spot | null | undefined): void => {
     if (!from || !to) return;
-    if (plotAt(from) !== plotAt(to)) return plots.channels && mustBeOnChannel(plots, 'a method of maps', from, to);
+    if (plots.channels !== undefined) mustBeOnChannel(plots, 'a method of maps', from, to);
+    if (plotAt(from) !== plotAt(to)) return;
     if (plots.maps.doorColumns.length > 0) ground.usesTiles("a map's doors", from);
     if (register.layers.all.length > 0) needCover(register.at(from));
   };

@@ -88,7 +88,7 @@ export const tablesOnMaps: StateExtension = {
     if (zoned !== undefined) zoned.plots = plots;
     call.placed = (entry) => onMapOfStay(plots, entry);
     members['move'] = moveOnMaps(plots, call);
-    if (plots.channels !== undefined) refuseOriginals(plots, state, atlasesIn(feature.plan.parts).length > 0);
+    if (plots.channels !== undefined) refuseOriginals(plots, state);
     return { plots };
   },
 };

@@ -73,7 +73,10 @@ const withPlace: QuerySight = ({ call }, asked, context, run) => {
     const entry = { player: context['player'], nowMs: context['now'], here: asked.here, at: asked.at ?? undefined };
     return (call.placed?.(entry as Entry) ?? entry).at;
   };
-  const isNear: OwnSight['isNear'] = (place, metres) => standsNear(standsAt(), place, metres, asked.nowMs);
+  const isNear: OwnSight['isNear'] = (place, metres) => {
+    call.checkPlace?.('isNear()', place);
+    return standsNear(standsAt(), place, metres, asked.nowMs);
+  };
   add(context, 'isNear', { enumerable: true, value: isNear });
   add(context, 'standsAt', { enumerable: true, get: standsAt });
   zoneGuardOf(asked)?.fetches?.(asked.player);

@@ -1,7 +1,7 @@
 // A busy map opens copies of itself, and closes them again.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { feature, layer, reject, t, table, takes, tilemaps, world } from 'bluemarble';
+import { feature, layer, push, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { parties } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
 
@@ -12,6 +12,7 @@ const objects = [
 const town = { rows: ['....', '....'], objects };
 const [meadow, vault] = [town, town];
 const SPOT = { x: 2.5, y: 1.5 };
+const MISUSES = ['insert', 'put', 'update', 'near', 'isNear', 'distance', 'walk', 'players', 'tell', 'see'] as const;
 
 function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 | 4 = 4) {
   const field = feature('regional', {
@@ -20,7 +21,9 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
     marks: table({ id: t.id, place: t.place }),
     homes: table({ player: t.player.key, place: t.place }).zonedBy('player'),
     greetings: table({ player: t.player.key, map: t.int }),
+    rang: push({}),
   })
+    .queries({ isAtSpawn: (call) => call.isNear(call.maps.get('town').spawn, 5) })
     .joined(({ maps: all, doors, greetings, player }) => {
       const map = all.of(player);
       for (const { id } of map.objects('door')) doors.get(id);
@@ -38,7 +41,7 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
       greeted: (call) => call.greetings.get(call.player)?.map === call.maps.of(call.player).id,
       marksHere: ({ marks, standsAt }) => (standsAt ? marks.near(standsAt, 9).length : reject('away')),
       misuse: takes(
-        { how: t.word('insert', 'put', 'update', 'near', 'isNear', 'distance', 'walk') },
+        { how: t.word(...MISUSES) },
         (call, { how }) => {
           const [place, own] = [call.maps.get('town').spawn, call.maps.of(call.player).spawn];
           const uses = {
@@ -49,6 +52,9 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
             isNear: () => call.isNear(place, 5),
             distance: () => call.maps.distance(own, place),
             walk: () => call.maps.walk(own, place, 1),
+            players: () => call.near(place, 5),
+            tell: () => call.tellNear(place, 5, 'rang', {}),
+            see: () => call.maps.canSee(place, place),
           };
           try {
             return JSON.stringify(uses[how]());
@@ -56,6 +62,7 @@ function worldOn(maps: ReturnType<typeof tilemaps<string, string>>, apiLevel: 3 
             return String(error);
           }
         },
+        { sees: 5 },
       ),
       goHome({ homes, maps: all, move, player }) {
         move(player, homes.put({ player, place: all.get('meadow').spawn }).place);
@@ -197,8 +204,9 @@ for (const where of ['its region', 'a zone']) {
 test("a rule can't put a row on maps.get() of a map with channels, or measure from there, but may keep it as a target", async () => {
   const game = await start();
   const ann = await enter(game, 'ann');
-  for (const how of ['insert', 'put', 'update', 'near', 'isNear', 'distance', 'walk'] as const)
+  for (const how of MISUSES)
     assert.match(await ann.field.misuse({ how }).orThrow(), /maps\.get\('town'\), but that map has channels/, how);
+  await assert.rejects(ann.field.isAtSpawn().orThrow(), /but that map has channels/);
   await ann.field.goHome().orThrow();
   await game.pass('1 s');
   assert.equal(ann.position.map?.name, 'meadow');
