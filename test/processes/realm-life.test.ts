@@ -100,7 +100,10 @@ test('a real world gains a realm, and lives through a kill, a backup, a merge an
   assert.equal(await end(world, 'SIGTERM'), 0);
 
   const restored = up(t, folderOf(t), '--backup', copy, '--port', String(await freeBasePort()));
-  await untilHas(await enter(t, restored, 'bao'), 'asia', 70);
+  const back = await enter(t, restored, 'bao');
+  await untilHas(back, 'asia', 70);
+  await back.camp.store({ id, gold: 5 }).orThrow();
+  assert.match(await run(restored.folder, 'feature', 'call', 'holdings.bags', '{}', ...WHY), /gold"?: ?35\b/);
   assert.equal(await end(restored, 'SIGTERM'), 0);
 
   const moments = [
