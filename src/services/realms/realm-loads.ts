@@ -8,7 +8,7 @@ import { decodeWith, encodeWith, type Infer } from '../../wire/schema.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
 import type { LinkedSetting } from '../links/node-links.ts';
 import { realmsOf } from '../topology/realms.ts';
-import { KEEPER_MS_MAX, keepersOf, type RealmSeats } from './realm-seats.ts';
+import { KEEPER_MS_MAX, seatKeepersOf, type RealmSeats } from './realm-seats.ts';
 
 const FRESH_MS = 2_000;
 /** Each step waits longer than the one that it asks. Clients wait 6 s for an answer. */
@@ -74,7 +74,7 @@ export class RealmLoads {
   async #ask(step: Step, realms: readonly RealmPlan[]): Promise<RealmCounts> {
     const { topology, links, ports } = this.#setting;
     const untilMs = ports.clock.monotonicMs() + WITHIN_MS[step];
-    const nodes: readonly NodeId[] = realms.flatMap((realm) => keepersOf(topology, realm));
+    const nodes: readonly NodeId[] = realms.flatMap((realm) => seatKeepersOf(topology, realm));
     for (const node of nodes) {
       const leftMs = untilMs - ports.clock.monotonicMs();
       if (leftMs <= 0 || !ports.peers.connected(node)) continue;

@@ -25,7 +25,7 @@ export const KEEP_EVERY_MS = 5_000;
 /** A keeper that has heard nothing for this long may have missed requests, so it counts as new. */
 const GAP_MS = 2 * KEEP_EVERY_MS;
 
-export function keepersOf(topology: Topology, { region }: RealmPlan): readonly NodeId[] {
+export function seatKeepersOf(topology: Topology, { region }: RealmPlan): readonly NodeId[] {
   return findRegion(topology, region)?.copies ?? [];
 }
 
@@ -57,7 +57,7 @@ export class RealmSeats {
   ask(realm: RealmPlan, kind: SeatRequest['kind'], players: readonly number[]): Promise<SeatReply | undefined> {
     const { topology, links, ports } = this.#setting;
     const body = encodeWith(seatRequest, { kind, players });
-    const keepers = keepersOf(topology, realm).filter((node) => ports.peers.connected(node));
+    const keepers = seatKeepersOf(topology, realm).filter((node) => ports.peers.connected(node));
     const former = this.#valid.get(realm.name);
     return new Promise((resolve) => {
       const asked = keepers.map(async (node) => {
