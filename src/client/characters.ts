@@ -23,7 +23,7 @@ export interface PlayedCharacter {
   /** The character's player number. */
   readonly player: number;
   /** The realm for a character that has never played. The default is the account's. */
-  readonly realm?: string;
+  readonly realm?: string | undefined;
   /** Makes the character wait in the queue of a full realm, and receives its position. */
   readonly inLine?: (place: number) => void;
 }

@@ -259,12 +259,15 @@ export class Entrance<World> {
   }
 
   /** A player has one connection, so the first character stays on the account's. */
-  async #play(owner: Player<World>, { player, ...options }: PlayedCharacter): Promise<Outcome<Player<World>>> {
+  async #play(
+    owner: Player<World>,
+    { player, realm = owner.session.realm, inLine }: PlayedCharacter,
+  ): Promise<Outcome<Player<World>>> {
     if (player === owner.session.player) return { kind: 'done', value: owner };
     const { client, calls } = this.#make();
     const outcome = await client.prove(byAccount(accountClientOf(owner.session.client), player), {
-      realm: owner.session.realm,
-      ...options,
+      realm,
+      ...(inLine && { inLine }),
     });
     if (outcome.kind !== 'done') {
       client.close();
