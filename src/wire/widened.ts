@@ -7,6 +7,12 @@ export const FORMER_NODES_MAX = 2_048;
 export const FORMER_LOGS_MAX = 1_000;
 
 let isFormer = false;
+const formerForms = new Map<unknown, unknown>();
+
+/** Returns the form by which a log reads its older entries. Any other value stays as it is. */
+export function formerFormOf(form: unknown): unknown {
+  return formerForms.get(form) ?? form;
+}
 
 /** While `read` runs, these schemas decode by their former limits. */
 export function underFormerLimits<Value>(read: () => Value): Value {
@@ -28,5 +34,6 @@ export function widenedList<Value>(of: Schema<Value>, formerMax: number, max: nu
 }
 
 function widened<Value>(former: Schema<Value>, now: Schema<Value>): Schema<Value> {
+  formerForms.set(now.form, former.form);
   return { ...now, decode: (reader) => (isFormer ? former : now).decode(reader) };
 }

@@ -3,15 +3,18 @@
 // Logs hold commands with spoiled arguments, too, and remember why they were refused.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { formOf, type Schema } from '../../src/wire/schema.ts';
+import { decodeWith, encodeWith, formOf, type Schema } from '../../src/wire/schema.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { formerCode } from '../released/former-code.ts';
+import { settlePlayer } from '../../src/wire/economy/shard-calls.ts';
+import { formerFormOf, underFormerLimits } from '../../src/wire/widened.ts';
 
 const FORMER = await formerCode('05569ab');
 
 /** Today's forms also say what is distinct, which texts others see, and that gateways make a parcel of a place. */
-function asThen(_name: string, form: unknown): unknown {
+function asThen(_name: string, today: unknown): unknown {
+  const form = formerFormOf(today);
   const {
     kind,
     looks,
@@ -37,4 +40,10 @@ function formsOf({ name, commands, queries, events = [] }: Feature): readonly (r
 test('each command, query and event of 05569ab takes what it took', () => {
   const today = new Map(stockFeatures.flatMap(formsOf));
   for (const [name, form] of FORMER.stockFeatures.flatMap(formsOf)) assert.deepEqual(today.get(name), form, name);
+});
+
+test('an older entry is still refused for a value that only today has room for', () => {
+  const read = () => decodeWith(settlePlayer.args, encodeWith(settlePlayer.args, { player: 1, among: [1_003] }));
+  assert.deepEqual(read().among, [1_003]);
+  assert.throws(() => underFormerLimits(read), /out of range/);
 });

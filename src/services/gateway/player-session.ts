@@ -495,7 +495,13 @@ export class PlayerSession implements Viewer {
     if (door === undefined || realm === undefined || proof.kind !== 'done' || this.#isEnded) return answer(proof);
     const isResume = frame.call === RESUME;
     const isQueued = isResume && this.#queued === proof.value.player;
-    const knock = { loggedIn: proof.value, isResume, isQueued, wish: frame.realm, findsGateways: this.#wantsGateways };
+    const knock = {
+      loggedIn: proof.value,
+      isResume,
+      isQueued,
+      chosen: frame.realm,
+      findsGateways: this.#wantsGateways,
+    };
     this.#isLoggingIn = true;
     const admitting: Promise<Outcome<Admission>> = door.admit(knock, realm).then((admission) => done(admission));
     void this.#outcomeOf(frame, admitting).then((decided) => {

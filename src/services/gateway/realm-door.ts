@@ -43,7 +43,7 @@ export interface Knock {
   /** This link's last answer was a place in the realm's queue. */
   readonly isQueued: boolean;
   /** A new player wants to live in this realm. */
-  readonly wish: string | undefined;
+  readonly chosen: string | undefined;
   /** The client dials the gateways that the world names. */
   readonly findsGateways: boolean;
 }
@@ -91,8 +91,8 @@ export class RealmDoor {
   }
 
   /** Refuses a name that no realm has, before a log-in makes an account. A world without realms ignores the name. */
-  refusalOf(wish: string | undefined): Outcome<never> | undefined {
-    if (wish === undefined || this.realm === undefined || this.#named(wish) !== undefined) return undefined;
+  refusalOf(chosen: string | undefined): Outcome<never> | undefined {
+    if (chosen === undefined || this.realm === undefined || this.#named(chosen) !== undefined) return undefined;
     return rejected('unknown-realm', `the realms are ${this.#loads.open.map(({ name }) => name).join(', ')}`);
   }
 
@@ -182,12 +182,12 @@ export class RealmDoor {
 
   /** Gives a new player their first home, or lets the client choose. */
   async #settle(knock: Knock, own: RealmPlan): Promise<number | Admission> {
-    const { loggedIn, wish } = knock;
-    const choice = wish === undefined && knock.findsGateways && !knock.isResume ? await this.#choice(own) : [];
+    const { loggedIn, chosen } = knock;
+    const choice = chosen === undefined && knock.findsGateways && !knock.isResume ? await this.#choice(own) : [];
     if (choice.some(({ name }) => name !== own.name))
       return { outcome: done(loggedIn), sentOn: { ...this.#sentOn(loggedIn, own), realms: choice } };
     const { topology, node, playerRoom } = this.#setting;
-    const realm = takingRealm(topology, this.#named(wish) ?? own) ?? own;
+    const realm = takingRealm(topology, this.#named(chosen) ?? own) ?? own;
     // The player couldn't leave a realm that is away.
     if (realm.name !== own.name && (await this.reserve(realm, loggedIn.player)) === 'realm-away')
       return this.#stuck(knock, own, `the realm ${realm.name}`);
@@ -249,8 +249,8 @@ export class RealmDoor {
     return realm.name === this.#seats.realm?.name || addressesOf(this.#setting.topology, realm, 0).length > 0;
   }
 
-  #named(wish: string | undefined): RealmPlan | undefined {
-    return realmsOf(this.#setting.topology).find(({ name, state }) => name === wish && state !== 'opening');
+  #named(chosen: string | undefined): RealmPlan | undefined {
+    return realmsOf(this.#setting.topology).find(({ name, state }) => name === chosen && state !== 'opening');
   }
 
   get #here(): string {
