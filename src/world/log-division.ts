@@ -32,6 +32,9 @@ import { checkZonedChange, prepareZones } from './zones/zoned-rule-changes.ts';
 import { RealmLessons } from './realms/realm-lessons.ts';
 import { keepersOpening } from './homes/kept-bags.ts';
 import { GOODS } from '../wire/economy/orders.ts';
+import { deliveryIn } from './changes/early-events.ts';
+import { lacksLayout } from './maps/realm-layout.ts';
+import { PLOTS } from './terrain/terrain.ts';
 import { RealmEnd } from './realms/realm-end.ts';
 
 type Call = LocatedCall<Command>;
@@ -41,7 +44,7 @@ export class LogDivision {
   current!: Division;
   /** It's set if the division keeps some answers in place of the log's sessions, and adds to what entries return. */
   answers: Pick<ZoneLog, 'keepsAnswer' | 'completed'> | undefined;
-  /** It's set in the region and zones of a merged realm, and names the features whose due work never runs again. */
+  /** Names the features whose due work doesn't run. It's set before a realm has its maps, and after its merge. */
   stopped: ReadonlySet<string> | undefined;
   readonly zones: ZoneHolder = new ZoneHolder();
   readonly #homes = new HomeHolder();
@@ -50,6 +53,7 @@ export class LogDivision {
   readonly #parts: () => RunningFeatures;
   #here!: Surroundings;
   #end: RealmEnd | undefined;
+  #awaitsLayout = false;
   /** Whether homes were on after the last entry. */
   #hadHomes = false;
 
@@ -77,7 +81,7 @@ export class LogDivision {
     followHubMark(means.here, features);
     this.#realms.settle(means.here, features);
     this.#end = RealmEnd.of(means.here, features);
-    this.stopped = this.#end?.stopped();
+    this.#followRealm();
     this.zones.settle(means.here, parts, means);
     this.#homes.settle(means.here, parts.all, means);
     this.#hadHomes = this.#homes.hooks !== undefined;
@@ -93,12 +97,17 @@ export class LogDivision {
 
   /** Call it after each entry, and before each query. Returns `true` if homes have begun, so that the log must settle. */
   follow(): boolean {
-    this.stopped = this.#end?.stopped();
+    this.#followRealm();
     if (this.#homes.part === undefined) return false;
     this.#homes.follow();
     const hadHomes = this.#hadHomes;
     this.#hadHomes = this.#homes.hooks !== undefined;
     return this.#hadHomes && !hadHomes;
+  }
+
+  #followRealm(): void {
+    this.#awaitsLayout = this.#end?.mayBeOpening === true && lacksLayout(this.#here);
+    this.stopped = this.#awaitsLayout ? new Set(this.#end?.names).add(PLOTS) : this.#end?.stopped();
   }
 
   /** The log's own state chooses a home's features, because a node's topology may be outdated. */
@@ -141,13 +150,19 @@ export class LogDivision {
     return hooks && lossOpening(hooks.shard.state, this.#rules.acceptedLoss?.());
   }
 
-  /** Whether a switch from the older shards to homes pauses the log, or the merge of its realm does. */
+  /** Whether a switch from the older shards to homes pauses the log, or the opening or merge of its realm does. */
   get isPaused(): boolean {
     return this.stopped !== undefined || (this.#homes.part !== undefined && this.#homes.paused !== undefined);
   }
 
   /** Returns whether a command must wait for the end of that pause. */
   holdsBack(command: CommandEnvelope | undefined): boolean {
+    if (this.#awaitsLayout && command !== undefined) {
+      const feature = this.#parts().command(command.call)?.part.feature;
+      return (
+        deliveryIn(command) !== undefined || (feature !== undefined && this.#end?.names.has(feature.name) === true)
+      );
+    }
     if (this.stopped !== undefined) return this.#parts().command(command?.call ?? '')?.call.by === 'player';
     const { paused } = this.#homes;
     if (paused === undefined || command === undefined) return false;

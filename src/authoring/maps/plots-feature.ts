@@ -21,6 +21,7 @@ import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PlotZoning } from '../../world/maps/plot-zoning.ts';
 import { holdsMaps, Plots, type WorldMaps } from '../../world/maps/plots.ts';
 import type { ResetRows } from '../../world/terrain/reset-rows.ts';
+import { layoutCalls } from '../../world/maps/realm-layout.ts';
 import { savedPlots } from '../../world/maps/saved-plots.ts';
 import { SEATS } from '../../world/maps/seats.ts';
 import { STAYS } from '../../world/maps/stays.ts';
@@ -52,6 +53,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
   // Released code has no impulses, and its logs must replay alike.
   const impulses = supports(maps, 'action') && { [IMPULSES]: { areDeleted: true as const } };
   const seats = maps.atlas.channels && { [SEATS]: { areDeleted: true as const } };
+  const ofRealms = maps.atlas.hasRealms === true ? layoutCalls : undefined;
   return vouched<PlotsFeature<Plots>>({
     ...savedPlots((needed) => new Plots(maps, needed.get(REGION_VISITS) as Visitors, new ZonedRules(PLOTS))),
     name: PLOTS,
@@ -72,8 +74,9 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
       }),
       [JOINED]: cameOrWent('came'),
       [LEFT]: cameOrWent('went'),
+      ...ofRealms?.commands,
     },
-    queries: {},
+    queries: { ...ofRealms?.queries },
     tables: ({ tables }) => tables,
     // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
     advance(plots, nowMs, _tell, _here, context) {

@@ -128,6 +128,8 @@ export function splitFault(now: Topology, source: RegionPlan, change: ZoneSplit,
   const region = regionOf(now, source) ?? source;
   const realm = realmOfLog(now, region.number);
   if (realm?.into) return `The realm ${realm.name} is ${realm.state}, so it gets no further zone.`;
+  if (realm?.state === 'opening')
+    return `The realm ${realm.name} is still opening. Split it once \`bluemarble realm list\` shows it as open.`;
   const { faults } = zonedFeatures(featuresNow(code), region.features);
   if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
   const obstacle = mapSplitFault(now, source, change, featuresNow(code));

@@ -1,7 +1,8 @@
-// Opens a new realm for players, once its logs run and the world's groups know of it.
+// Opens a new realm for players, once its logs run, it has the first realm's maps, and the world's groups know of it.
 //
-// The reconciler of the leader of `world` runs it. It asks no other realm, so one that is cut off holds nothing up.
+// The reconciler of the leader of `world` runs it. It asks no other added realm, so one that is cut off holds nothing up.
 import { KNOWN_REALMS, type RealmPlan } from '../../wire/topology/realms.ts';
+import { ADOPT_LAYOUT, READ_LAYOUT } from '../../world/maps/realm-layout.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import type { NodeSetting } from '../core/node-role.ts';
@@ -9,7 +10,7 @@ import type { Task, TaskSource } from '../core/reconciler.ts';
 import type { HeldGroups } from '../groups/held-groups.ts';
 import { completeSanctions } from '../groups/shard-sanctions.ts';
 import { openShards, shardsOf } from '../topology/homes.ts';
-import { findRealm, withRealm } from '../topology/realms.ts';
+import { findRealm, realmsOf, withRealm } from '../topology/realms.ts';
 import { worldGroupOf } from '../topology/sites.ts';
 
 export function realmOpenings(setting: NodeSetting, held: HeldGroups, route: AskingRoute): TaskSource {
@@ -34,8 +35,15 @@ async function open(setting: NodeSetting, route: AskingRoute, { name, region, sh
     return known.kind === 'done' && known.value.some((realm) => realm.name === name);
   };
   const answers = await Promise.all([region, shard, ...central.map(({ number }) => number)].map(knows));
-  if (answers.includes(false) || !(await completeSanctions(route, topology, region))) return;
+  if (answers.includes(false) || !(await copyLayout(route, realmsOf(topology)[0]?.region ?? 0, region))) return;
+  if (!(await completeSanctions(route, topology, region))) return;
   await setting.topologyLog?.change((now) =>
     findRealm(now, name)?.state === 'opening' ? withRealm(now, name, { state: 'open' }) : now,
   );
+}
+
+async function copyLayout(route: AskingRoute, from: number, to: number): Promise<boolean> {
+  const layout = await askService(route, { group: from, mode: 'query' }, READ_LAYOUT, null);
+  if (layout.kind !== 'done') return false;
+  return (await askService(route, { group: to, mode: 'command' }, ADOPT_LAYOUT, layout.value)).kind === 'done';
 }

@@ -14,6 +14,7 @@ import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { type Atlas, type Blueprint, blueprintFor, MAPS_MAX } from '../terrain/atlas.ts';
 import { LaidMap } from './laid-map.ts';
+import type { MapLayout } from './map-layout.ts';
 import { PlacedRows } from '../terrain/placed-rows.ts';
 import { FIRST_INSTANCE_PLOT, PLOT_COUNT, plotAt } from '../terrain/plot-grid.ts';
 import { PLOTS } from '../terrain/terrain.ts';
@@ -25,6 +26,8 @@ const FEATURES_MAX = 256;
 const VACANT = '$removed';
 /** No map's ID is this high, because its objects' IDs wouldn't be safe integers. */
 const CLEARING_IDS: number = 2 ** 40;
+/** With realms, published maps count from here. Otherwise their IDs would depend on each realm's instances. */
+const REALM_IDS: number = 2 ** 29;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const name = text(0, 64);
@@ -104,9 +107,27 @@ export class PlotRegister {
     return this.#totals.code === this.#code.digest;
   }
 
-  /** The highest ID of a map. Instances count too, until the region has zones. */
+  /** The highest ID of a map, apart from those that count from `REALM_IDS`. Instances count too, until the region has zones. */
   get lastId(): number {
     return this.#totals.lastId;
+  }
+
+  /** No map has a higher ID. */
+  get highestId(): number {
+    return Math.max(this.lastId, ...this.rows.by('isInstance', false).map(({ id }) => id));
+  }
+
+  /** Lists the maps in the order of their removal. */
+  get layout(): MapLayout {
+    const rows = this.rows.by('isInstance', false).toSorted((one, other) => one.changed - other.changed);
+    const maps = rows.map(({ id, plot, name: mapName, listedAs, isClosing }) => ({
+      id,
+      plot,
+      name: mapName,
+      isListed: listedAs !== null,
+      isClosing,
+    }));
+    return { code: this.#totals.code, lastId: this.lastId, maps };
   }
 
   /** The stamp of the last publish that concerned maps. */
@@ -239,6 +260,22 @@ export class PlotRegister {
     this.rows.insert(row);
   }
 
+  /** An empty register takes the layout of a region with the same code. */
+  adopt({ maps, lastId }: MapLayout, nowMs: number): void {
+    const { blueprint } = this.start;
+    for (const { id, plot, name: mapName, isListed, isClosing } of maps) {
+      const names = namesOf({ ...blueprint, name: isClosing ? VACANT : mapName }, isListed);
+      this.rows.insert({
+        ...newRow(blueprint, id, plot),
+        ...names,
+        isClosing,
+        changed: isClosing ? this.nextStamp() : 0,
+      });
+    }
+    this.countFrom(lastId);
+    this.settle(nowMs, nowMs);
+  }
+
   /** A zone numbers new maps as its region does. */
   countFrom(lastId: number): void {
     this.totals.put({ ...this.#totals, lastId });
@@ -302,10 +339,12 @@ export class PlotRegister {
     if (this.isSettled) return [];
     const rows: PlotRow[] = [];
     const next = { usual: 0, large: PLOT_COUNT };
+    const countsApart = this.#code.atlas.hasRealms === true && this.lastId > 0;
+    const lastId = countsApart ? Math.max(REALM_IDS, this.highestId) : this.lastId;
     const add = (blueprint: Blueprint, listedAs: string | null): void => {
       const size = blueprint.isLarge === true ? 'large' : 'usual';
       while (this.rows.count('plot', next[size]) > 0) next[size] += 1;
-      rows.push({ ...newRow(blueprint, this.#totals.lastId + rows.length + 1, next[size]++), listedAs });
+      rows.push({ ...newRow(blueprint, lastId + rows.length + 1, next[size]++), listedAs });
     };
     const { blueprints, channels } = this.#code.atlas;
     for (const [mapName, blueprint] of blueprints)

@@ -75,8 +75,8 @@ export class PlotZoning extends TableZoning<Plots> {
     const map = Number(stay['map']);
     // Otherwise this log would take the map for removed, and send the player to the start.
     const isUnknown = register.rows.get(map)?.isClosing === false && register.withId(map) === undefined;
-    if (isUnknown || (map > register.lastId && !(register.hasChannels && map > ZONED_IDS)))
-      return `player ${carried.key} is on a map that this log's code lacks`;
+    const isLater = map > register.lastId && !(register.hasChannels && map > ZONED_IDS) && map > register.highestId;
+    if (isUnknown || isLater) return `player ${carried.key} is on a map that this log's code lacks`;
     reviewSoon(plots, { map, instance: Number(stay['instance']) });
     const fault = super.put(plots, carried);
     if (fault === undefined) plots.channels?.recount(Number(carried.key));

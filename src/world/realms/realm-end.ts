@@ -7,10 +7,11 @@ import { studioFeatures } from '../core/stock-mark.ts';
 import { realmsIn } from './realms-feature.ts';
 
 export class RealmEnd {
+  /** The studio's features. */
+  readonly names: ReadonlySet<string>;
   readonly #here: Surroundings;
-  readonly #names: ReadonlySet<string>;
   #known: readonly RealmPlan[] | undefined;
-  #isMerged = false;
+  #state: RealmPlan['state'] | undefined;
 
   /** Returns `undefined` for a log that no merge can stop. */
   static of(here: Surroundings, features: readonly Feature[]): RealmEnd | undefined {
@@ -19,15 +20,23 @@ export class RealmEnd {
 
   constructor(here: Surroundings, features: readonly Feature[]) {
     this.#here = here;
-    this.#names = new Set(studioFeatures(features).map(({ name }) => name));
+    this.names = new Set(studioFeatures(features).map(({ name }) => name));
+  }
+
+  /** It's also true before the log has learnt of its realm. */
+  get mayBeOpening(): boolean {
+    return (this.#stateNow() ?? 'opening') === 'opening';
   }
 
   /** Returns the features whose due work must not run any more, or `undefined` while the realm lives. */
   stopped(): ReadonlySet<string> | undefined {
+    return this.#stateNow() === 'merged' ? this.names : undefined;
+  }
+
+  #stateNow(): RealmPlan['state'] | undefined {
     const known = realmsIn(this.#here);
-    if (known !== this.#known)
-      this.#isMerged = known.some(({ name, state }) => state === 'merged' && name === this.#here.realm?.name);
+    if (known !== this.#known) this.#state = known.find(({ name }) => name === this.#here.realm?.name)?.state;
     this.#known = known;
-    return this.#isMerged ? this.#names : undefined;
+    return this.#state;
   }
 }
