@@ -455,7 +455,7 @@ export class Connection {
       this.ownPose.set(undefined);
     }
     // All realms use the same places.
-    if (this.#realm && this.session.realm !== this.#realm) {
+    if (this.#player && this.session.realm !== this.#realm) {
       this.#others = new Others();
       this.#tellThings(this.#things.forget());
       this.stay.changeRealm();

@@ -40,7 +40,7 @@ export interface Session {
   readonly player: number;
   /** The state of the connection. Calls are sent while it's `ready`. */
   readonly state: ClientState;
-  /** The player's realm. It's `undefined` in a world without realms. It changes only together with `state`. */
+  /** The player's realm. It's `undefined` in a world without realms. Once set, it changes only together with `state`. */
   readonly realm: string | undefined;
   /** Returns the world's realms with their loads and pings. */
   realms(): Pending<readonly Realm[], never>;

@@ -21,6 +21,8 @@ const PING_MS_MAX = 2_000;
 const NEARER_MS = 20;
 const ARRIVAL_STEP_MS = 50;
 const ARRIVAL_MS_MAX = 15_000;
+/** One travel is under way, and the others wait. Further ones are `unavailable`. */
+const TRAVELS_MAX = 4;
 /** Every gateway answers it by itself. */
 const PING = '{"id":1,"call":"position.of","args":{"players":[]}}';
 
@@ -103,9 +105,17 @@ export function travel(traveller: Traveller, realm: string, settle: Settle): voi
   traveller.call({ call: TRAVEL, kind: 'command', promise: 'linearizable', args: { realm } }, look);
 }
 
-/** Builds `session.travel`, which takes a name and has the methods of any other call. */
+/** Builds `session.travel`, which takes a name and has the methods of any other call. Travels run in their order. */
 export function travelling(carrier: Carrier, go: (realm: string) => Promise<Outcome<unknown>>): Travel {
-  return partOf({ ...carrier, ask: (_call, realm) => go(realm as string) }, TRAVEL) as Travel;
+  const line: Promise<unknown>[] = [];
+  const ask = (_call: string, realm: unknown): Promise<Outcome<unknown>> => {
+    if (line.length === TRAVELS_MAX) return Promise.resolve({ kind: 'unavailable', retryAfterMs: PING_MS_MAX });
+    const begin = () => go(realm as string);
+    const outcome = (line.at(-1)?.then(begin, begin) ?? begin()).finally(() => void line.shift());
+    line.push(outcome);
+    return outcome;
+  };
+  return partOf({ ...carrier, ask }, TRAVEL) as Travel;
 }
 
 export type Travel = (realm: string) => Pending<null, TravelRefusal>;

@@ -26,7 +26,7 @@ import {
   type ServerFrame,
   serverFrameOf,
 } from '../wire/clients/player.ts';
-import { SENT_ON_PUSH, type SentOn } from '../wire/clients/realm-list.ts';
+import { REALM_PUSH, SENT_ON_PUSH, type SentOn } from '../wire/clients/realm-list.ts';
 import { usableGateways } from './named-gateways.ts';
 
 export type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession };
@@ -268,6 +268,7 @@ export class ClientSession {
       case 'push':
         if (frame.push === GATEWAYS_PUSH) return this.#heardOfGateways(frame.value, nowMs);
         if (frame.push === SENT_ON_PUSH) return this.#sentOn(Object(frame.value) as SentOn, nowMs);
+        if (frame.push === REALM_PUSH) return void (this.realm ??= String(frame.value));
         if (frame.push === CALLS_PUSH) this.#options.heardCalls?.heard(frame.value);
         if (frame.push === LONG_ANSWER_PUSH)
           this.#link?.announced(knownFields(longAnswer, frame.value, frame.push).bytes, nowMs);

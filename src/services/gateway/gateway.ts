@@ -11,6 +11,7 @@ import { parseMove } from '../../wire/space/moves.ts';
 import { FOUND_PUSH, NEAR_PUSH } from '../../wire/space/nearby.ts';
 import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
 import { formatPush } from '../../wire/clients/player.ts';
+import { REALM_PUSH } from '../../wire/clients/realm-list.ts';
 import { SANCTIONS_PUSH } from '../../wire/staff/sanction-calls.ts';
 import { EVERYBODY } from '../../world/core/sanctions.ts';
 import { MOVED_PUSH } from '../../world/hooks/shown-rows.ts';
@@ -117,7 +118,9 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   callsChanged(): void {
     this.parts.visits?.start();
     const frame = formatPush(CALLS_PUSH, JSON.stringify(this.parts.calls.described));
-    for (const session of this.#players.values()) session.offer(frame);
+    const realm = this.parts.door?.realm;
+    const frames = realm === undefined ? [frame] : [frame, formatPush(REALM_PUSH, JSON.stringify(realm.name))];
+    for (const session of this.#players.values()) for (const each of frames) session.offer(each);
     this.parts.live.codeChanged();
     this.parts.door?.keep(this.#players);
   }

@@ -126,7 +126,9 @@ export class NodeLinks {
     if (this.#neighbours === undefined && news.kind === 'relay') {
       this.#relay.adopt(neighboursIn(this.#o.known.now, this.#o.self));
     }
-    if (news.kind === 'relay' || news.kind === 'relay-first' || news.kind === 'relay-beyond') this.pushes.relay(news);
+    if (news.kind === 'relay' || news.kind === 'relay-first' || news.kind === 'relay-beyond')
+      this.pushes.relay(news, from);
+    else if (news.kind === 'found-beyond') this.#relay.dropKept(news.player);
     else if (news.kind === 'detour') this.#relay.forwardFor(news);
     else if (news.kind === 'subscribe') this.#relay.subscribe(from, news);
     else if (news.kind === 'subscribed') this.subscriptions.heard(from, news.number);

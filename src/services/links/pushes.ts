@@ -37,7 +37,7 @@ export interface PushesOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly peers: Pick<Peers, 'connected' | 'linked' | 'stands'>;
   readonly sender: Pick<BatchedSender, 'send'>;
-  readonly relay: Pick<Relay, 'forward' | 'knows'>;
+  readonly relay: Pick<Relay, 'forward' | 'knows' | 'dropKept'>;
 }
 
 export class Pushes {
@@ -88,9 +88,10 @@ export class Pushes {
   }
 
   /** Passes a push on as its relay. */
-  relay(push: Relayed): void {
+  relay(push: Relayed, from: NodeId = this.#o.self): void {
     const { relay } = this.#o;
-    relay.forward(push.kind === 'relay-beyond' ? { ...push, group: DIRECTORY, except: push.group } : push);
+    if (push.kind === 'relay-beyond') return this.#relayBeyond(push, from);
+    relay.forward(push);
     if (push.kind === 'relay-first' && !relay.knows(push)) this.#send({ ...push, kind: 'relay-beyond' });
   }
 
@@ -107,6 +108,16 @@ export class Pushes {
     const unsent = this.#unsent.get(node) ?? [];
     this.#unsent.delete(node);
     for (const push of unsent) this.#send(push);
+  }
+
+  /** The sender keeps the push too. A player who travels to its realm just now must not get it again there. */
+  #relayBeyond(push: Relayed, from: NodeId): void {
+    const { relay, self, sender } = this.#o;
+    const beyond = { ...push, group: DIRECTORY, except: push.group };
+    relay.forward(beyond);
+    if (!relay.knows(beyond)) return;
+    if (from === self) relay.dropKept(push.player);
+    else sender.send(from, linkFrame({ kind: 'found-beyond', player: push.player }));
   }
 
   #publish(

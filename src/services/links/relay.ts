@@ -74,8 +74,13 @@ export class Relay {
   }
 
   /** Returns whether a gateway of the group has subscribed to the player. */
-  knows({ group, player }: Push): boolean {
-    return this.#subscribersIn(group, player).length > 0;
+  knows(push: Push): boolean {
+    return this.#subscribersIn(push.group, push.player).some((gateway) => !this.#isExcepted(gateway, push));
+  }
+
+  /** The player has got their pushes in another realm. */
+  dropKept(player: number): void {
+    for (const push of this.#kept.of([player], this.#o.clock.monotonicMs())) push.isTaken = true;
   }
 
   /** Passes a push on to those gateways that another relay can't reach. It takes no further detour. */

@@ -7,6 +7,8 @@ import type { LoggedIn } from '../calls/calls.ts';
 export const LIST_REALMS = 'session.realms';
 /** This push carries a `SentOn`. It answers a log-in or a resume, and the gateway then closes the connection. */
 export const SENT_ON_PUSH = 'sent-on';
+/** This push carries the name of the player's realm. It follows a publish, which may have given the world realms. */
+export const REALM_PUSH = 'realm';
 
 /** A realm and its load, which may be some seconds old. */
 export interface RealmLoad {

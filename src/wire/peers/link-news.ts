@@ -62,6 +62,8 @@ const BODIES = {
   'relay-first': object(relayed),
   /** Asks the directory to pass a frame on to its player's gateways, outside the realm of the group. */
   'relay-beyond': object(relayed),
+  /** Answers `relay-beyond` if another realm has the player. The sender then drops the pushes that it keeps for them. */
+  'found-beyond': object({ player: relayed.player }),
 } as const;
 
 type Kind = keyof typeof BODIES;

@@ -289,7 +289,7 @@ namespace BlueMarble
                 if (_player != 0) _pose.Forget();
             }
             // All realms use the same places.
-            if (_realm != null && _realm != _session.Realm)
+            if (_player != 0 && _realm != _session.Realm)
             {
                 _things.Forget();
                 _others.Forget();

@@ -7,6 +7,7 @@ namespace BlueMarble
     internal sealed partial class Session
     {
         private const string SentOnPush = "sent-on";
+        private const string RealmPush = "realm";
 
         private readonly List<Func<bool>> _repeated = new List<Func<bool>>();
 

@@ -251,6 +251,11 @@ namespace BlueMarble
                 SentOn(value);
                 return;
             }
+            if (push == RealmPush)
+            {
+                Realm = Realm ?? value.AsString;
+                return;
+            }
             if (push == KnownCalls.Push) Calls.Read(value);
             if (push == RegionLost.Push) _atOne.Forget(new RegionLost(value));
             if (push == "long-answer") link.Announced(value["bytes"].AsLong, NowMs);
