@@ -21,7 +21,7 @@ test('a player who is online when realms are published learns their realm', asyn
   assert.equal(ann.session.realm, 'eu');
 });
 
-test('travels that a player asks for at once run in their order, and no push comes twice', async () => {
+test('travels that a player asks for at once run in their order', async () => {
   const game = await simulate(withRealms, { realms: ['eu', 'asia'], walking: true, pingMs: 150 });
   const ann = await game.player('ann', 'eu');
   const heard: string[] = [];
@@ -33,4 +33,15 @@ test('travels that a player asks for at once run in their order, and no push com
     ['done', 'done', 'rejected', 'done', 'unavailable'],
   );
   assert.deepEqual([ann.session.realm, heard], ['eu', ['asia', 'eu']]);
+});
+
+test('a traveller gets no push again that they have got in their former realm', async () => {
+  const game = await simulate(withRealms, { realms: ['eu', 'asia'], walking: true, pingMs: 60 });
+  const ann = await game.player('ann', 'asia');
+  const heard: string[] = [];
+  ann.ferry.welcome.on(({ to }) => heard.push(to));
+  await game.pass('3 s');
+  await ann.session.travel('eu').orThrow();
+  await game.pass('2 s');
+  assert.deepEqual(heard, ['eu']);
 });
