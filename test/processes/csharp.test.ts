@@ -12,10 +12,11 @@ import { freeBasePort } from '../support/free-base-port.ts';
 import { withoutMono } from '../support/mono.ts';
 import { untilNight } from '../support/nightly.ts';
 import { urlOf } from '../support/players.ts';
-import { allUp, end, reportOf, until, upSmall } from '../support/real-world.ts';
+import { allUp, end, folderOf, reportOf, until, up, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 const AUCTION = fileURLToPath(new URL('../support/auction-world.ts', import.meta.url));
+const REALMS = fileURLToPath(new URL('../support/door-world.ts', import.meta.url));
 const FOREIGN_TOKEN = issueToken(openSecrets(new Uint8Array(32)), {
   player: 1,
   session: 1,
@@ -105,4 +106,13 @@ test('the C# client', { skip: withoutMono }, async (t) => {
       [],
     );
   });
+});
+
+test('the C# client plays in a real world with realms', { skip: untilNight || withoutMono }, async (t) => {
+  const world = up(t, folderOf(t), '--world', REALMS, '--realms', 'eu,asia', '--port', `${await freeBasePort()}`);
+  const program = await compilePlayers(t);
+  const { nodes } = await until(world, (view) => allUp(view) && view.realms?.length === 2);
+  const inAsia = nodes.find(({ name }) => name === 'asia-1')?.playersAt ?? assert.fail('asia has no gateway');
+  await report(t, await play(t, [program, 'realms', inAsia], operatorOf(world)));
+  assert.equal(await end(world, 'SIGTERM'), 0);
 });

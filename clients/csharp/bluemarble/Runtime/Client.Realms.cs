@@ -58,6 +58,10 @@ namespace BlueMarble
         private static readonly Call<Nothing, RealmRefusal> Travel =
             new Call<Nothing, RealmRefusal>("session.travel", CallKind.Command, Guarantee.Linearizable, value => new Nothing(), RealmRefusalOf);
 
+        private static readonly Outcome StillTravelling = Outcome.Unavailable(1000, "another travel is under way");
+
+        private bool _isTravelling;
+
         /// <summary>The player's realm. It's null before the log-in, and in a world without realms.</summary>
         public string Realm => _session.Realm;
 
@@ -78,17 +82,32 @@ namespace BlueMarble
 
         /// <summary>
         /// Moves the player to another realm with all that they own, and completes once they play there. Watches, position and
-        /// things go on by themselves.
+        /// things go on by themselves. Meanwhile, another travel is unavailable. A cancel ends only the wait, as uncertain.
         /// </summary>
         public Task<Outcome<Nothing, RealmRefusal>> TravelAsync(string realm, CancellationToken cancel = default(CancellationToken))
         {
             var facts = new CallFacts(Travel.Kind, Travel.Guarantee);
             return _main.Run(Travel, cancel, settle =>
-                _session.Call(Travel.Name, facts, JsonValue.Object().With("realm", realm), null, answer => AwaitArrival(realm, answer, cancel, settle)));
+            {
+                if (_isTravelling)
+                {
+                    settle(StillTravelling);
+                    return null;
+                }
+                Action<Outcome> settleOnce = outcome =>
+                {
+                    settle?.Invoke(outcome);
+                    settle = null;
+                };
+                JsonValue args = JsonValue.Object().With("realm", realm);
+                _isTravelling = true;
+                _session.Call(Travel.Name, facts, args, null, answer => AwaitArrival(realm, answer, settleOnce));
+                return () => settleOnce(Outcome.InDoubt.WithDetail(Session.CanceledDetail));
+            });
         }
 
         // A travel whose answer was lost is done if the player arrives.
-        private void AwaitArrival(string realm, Outcome answer, CancellationToken cancel, Action<Outcome> settle)
+        private void AwaitArrival(string realm, Outcome answer, Action<Outcome> settle)
         {
             double untilMs = _session.NowMs + ArrivalMsMax;
             double lookAtMs = _session.NowMs;
@@ -99,7 +118,8 @@ namespace BlueMarble
                 bool isInDoubt = answer.Kind == OutcomeKind.Uncertain;
                 bool isDone = answer.IsDone || (isInDoubt && Realm == realm);
                 bool waits = State == ClientState.Ready ? isDone && (Realm != realm || Position.IsReentering) : State == ClientState.Connecting && (isDone || isInDoubt);
-                if (waits && _session.NowMs < untilMs && !cancel.IsCancellationRequested) return false;
+                if (waits && _session.NowMs < untilMs) return false;
+                _isTravelling = false;
                 settle(isDone ? Outcome.Done(JsonValue.Null) : answer);
                 return true;
             });

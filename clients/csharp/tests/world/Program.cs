@@ -111,6 +111,7 @@ namespace BlueMarble.Tests
                 case "lists": return ListTests.Run();
                 case "players": return PlayerTests.Run();
                 case "characters": return CharacterTests.Run(words);
+                case "realms": return new RealmTests(words[0]).Run();
                 case "garbage": return Garbage.Run(words[0], words[1]);
                 default: return new Crowd(int.Parse(words[0]), words[1].Split(','), words.Skip(2).ToArray()).Run();
             }
