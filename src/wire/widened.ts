@@ -15,11 +15,15 @@ export function formerFormOf(form: unknown): unknown {
 }
 
 /** While `read` runs, these schemas decode by their former limits. */
-export function underFormerLimits<Value>(read: () => Value): Value {
+export function underFormerLimits<Value, Read>(
+  read: (schema: Schema<Value>, bytes: Uint8Array) => Read,
+  schema: Schema<Value>,
+  bytes: Uint8Array,
+): Read {
   const before = isFormer;
   isFormer = true;
   try {
-    return read();
+    return read(schema, bytes);
   } finally {
     isFormer = before;
   }

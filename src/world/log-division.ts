@@ -97,7 +97,7 @@ export class LogDivision {
 
   /** Call it after each entry, and before each query. Returns `true` if homes have begun, so that the log must settle. */
   follow(): boolean {
-    this.#followRealm();
+    if (this.#end !== undefined) this.#followRealm();
     if (this.#homes.part === undefined) return false;
     this.#homes.follow();
     const hadHomes = this.#hadHomes;
@@ -132,9 +132,8 @@ export class LogDivision {
   /** Returns the next command that the leader must append for the division. */
   opening(): Uint8Array | undefined {
     const nearby = this.#nearbyHomes;
-    return (
-      (nearby && homesOpening(this.#here, this.#homes.part, nearby)) ?? this.#realms.opening() ?? this.#keepersOpening()
-    );
+    if (nearby === undefined) return this.#realms.opening();
+    return homesOpening(this.#here, this.#homes.part, nearby) ?? this.#realms.opening() ?? this.#keepersOpening();
   }
 
   /** A world whose regions order no goods needs no keepers. */

@@ -43,7 +43,7 @@ test('each command, query and event of 05569ab takes what it took', () => {
 });
 
 test('an older entry is still refused for a value that only today has room for', () => {
-  const read = () => decodeWith(settlePlayer.args, encodeWith(settlePlayer.args, { player: 1, among: [1_003] }));
-  assert.deepEqual(read().among, [1_003]);
-  assert.throws(() => underFormerLimits(read), /out of range/);
+  const bytes = encodeWith(settlePlayer.args, { player: 1, among: [1_003] });
+  assert.deepEqual(decodeWith(settlePlayer.args, bytes).among, [1_003]);
+  assert.throws(() => underFormerLimits(decodeWith, settlePlayer.args, bytes), /out of range/);
 });

@@ -515,9 +515,10 @@ export class EntryWork {
     const { part, call } = asked;
     this.#enter(part.feature, command.call, command.player);
     this.#reaches(part.feature);
-    const args = isRevised(this.#o.here, 'large-topologies')
-      ? argsOf(call.args, command.args)
-      : underFormerLimits(() => argsOf(call.args, command.args));
+    // Nearly every command fits the former limits, and so needn't ask for the revision.
+    let args = underFormerLimits(argsOf, call.args, command.args);
+    if (args instanceof InvalidInputError && isRevised(this.#o.here, 'large-topologies'))
+      args = argsOf(call.args, command.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', step.index, args.message);
     const { player, session } = command;
     noteCall(command.call, player, args, call.args);
