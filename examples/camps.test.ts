@@ -8,6 +8,6 @@ test('each realm has its own fire, and keeps it through a cut', async () => {
   const game = await simulate(camps, { realms: ['eu', 'asia'] });
   const [ann, bao] = [await game.player('ann', 'eu'), await game.player('bao', 'asia')];
   game.cut('asia');
-  assert.equal(await ann.camp.stoke().orThrow(), 1);
-  assert.equal(await bao.camp.stoke().orThrow(), 1);
+  assert.equal(await ann.camp.light().orThrow(), 1);
+  assert.equal(await bao.camp.light().orThrow(), 1);
 });
