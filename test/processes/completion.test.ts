@@ -10,7 +10,7 @@ const OFFERS = [
   ['p', 'publish player'],
   ['ba', 'backup'],
   ['player un', 'unban unmute unlink'],
-  ['region zone ', 'split merge'],
+  ['region zone ', 'split merge auto'],
   ['help fault k', 'kill'],
   ['player ban ada --re', '--reason --report'],
   ['ban ada --re', '--reason --report'],

@@ -52,8 +52,8 @@ async function importTimed(path: string): Promise<void> {
 
 /** Many tests of services run in simulated worlds, too. With them, both processes take about as long. */
 export function isOfSimulator(path: string): boolean {
-  // At night, these take over ten minutes, so the other process runs them.
-  if (path.startsWith('test/sim/steps/')) return false;
+  // These take minutes, so the other process runs them.
+  if (path.startsWith('test/sim/steps/') || path.startsWith('test/sim/realms/')) return false;
   return path.startsWith('test/sim/') || path.startsWith('test/services/');
 }
 
