@@ -38,7 +38,12 @@ export function largestTopology(own: readonly Feature[]): Topology {
     now = accepted(addRealm.edit({ ...now, nodes: [...seed.nodes, ...nodes] }, change, { running, code }));
   }
   now = accepted(withShardAdded({ ...now, nodes: [...seed.nodes, ...added] }, { count: SHARDS_MAX, code }));
-  now = withFurtherShards(withZones(now, sites, code), ({ isOpening: _, ...shard }) => shard);
+  now = { ...now, realms: realmsOf(now).map((realm) => ({ ...realm, state: 'open' })) };
+  // A game with lists in realms allows only one home in each, so the other shards are drained.
+  const homes = new Set(realmsOf(now).map(({ shard }) => shard));
+  now = withFurtherShards(withZones(now, sites, code), ({ isOpening: _, ...shard }) =>
+    homes.has(shard.number) ? shard : { ...shard, drainedPercent: 100 },
+  );
   const hosts = [...new Set(added.map(({ host }) => host))];
   const machines = hosts.map((host) => ({ host, authority: host.padEnd(AUTHORITY_CHARACTERS, 'A') }));
   assert.deepEqual([shardsOf(now).length, machines.length], [SHARDS_MAX, MACHINES_MAX]);
@@ -47,7 +52,6 @@ export function largestTopology(own: readonly Feature[]): Topology {
     revision: 2,
     highest: highestOf(now),
     store: storeCopies(seed),
-    realms: realmsOf(now).map((realm) => ({ ...realm, state: 'open' })),
     network: { machines, invitations: [], successions: [], localAddresses: [] },
   };
 }
