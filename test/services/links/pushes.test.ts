@@ -94,7 +94,11 @@ test("a zone's push for its players goes to everybody in its region", () => {
     clock: { monotonicMs: () => 0 },
     peers: { connected: () => true },
     sender: { send: () => assert.fail('this node is the relay') },
-    relay: { forward: (push) => void heard.push(push.region, decodePeerMessage(push.frame)), knows: () => false },
+    relay: {
+      forward: (push) => void heard.push(push.region, decodePeerMessage(push.frame)),
+      knows: () => false,
+      dropKept() {},
+    },
   });
   const groups = new Map([[1, { number: 1, relays: [self], gateways: new Set([FAR]) }]]);
   pushes.adopt({ groups, zoneRegions: new Map([[zone, region]]) });
