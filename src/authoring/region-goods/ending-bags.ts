@@ -2,6 +2,7 @@
 //
 // `orders-feature.ts` has these calls from API level 4 on. A row ends as it does with its instance, so the end of the
 // entry reports the heirs (`copied-bags.ts`).
+// Invariant: a merged realm keeps no goods. A `.left` rule or a late event may fill a new bag there, which then ends too.
 import { done } from '../../base/errors.ts';
 import type { ColumnFacts } from '../../wire/columns.ts';
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
@@ -18,7 +19,10 @@ import { isBusy, type OrdersState } from './orders-state.ts';
 /** One entry deletes this many rows. */
 const ENDED_MAX = 1_000;
 
-export type EndingCalls = Pick<Feature<OrdersState>, 'commands' | 'queries'>;
+export interface EndingCalls extends Pick<Feature<OrdersState>, 'commands' | 'queries'> {
+  /** Deletes some rows with bags, and returns how many are left. */
+  endSome(here: Surroundings): number;
+}
 
 interface BagTable {
   readonly table: Table<AnyRow>;
@@ -33,18 +37,21 @@ interface CopiedGoods {
 
 /** `features` are those that list the goods. */
 export function endingCalls(features: readonly Described[]): EndingCalls {
-  const endBags = command('service', END_BAGS.shape, (_state: OrdersState, _none, { here }) => {
+  const endSome = (here: Surroundings): number => {
     const tables = bagTables(features, here).map(({ table }) => table);
     let room = ENDED_MAX;
     for (const table of tables)
       for (; room > 0 && table.oldest !== undefined; room--) table.delete(table.keyOf(table.oldest));
-    return done({ left: tables.reduce((sum, { size }) => sum + size, 0) });
-  });
+    return tables.reduce((sum, { size }) => sum + size, 0);
+  };
+  const endBags = command('service', END_BAGS.shape, (_state: OrdersState, _none, { here }) =>
+    done({ left: endSome(here) }),
+  );
   const countBags = query('service', COUNT_BAGS.shape, (state: OrdersState, _none, { here }) => {
     const tables = here === undefined ? [] : bagTables(features, here).flatMap((table) => counted(state, table));
     return done({ tables, open: [...state.copies].filter(isBusy).length + state.costs.size + state.reviews.size });
   });
-  return { commands: { endBags }, queries: { countBags } };
+  return { commands: { endBags }, queries: { countBags }, endSome };
 }
 
 function bagTables(features: readonly Described[], here: Surroundings): readonly BagTable[] {

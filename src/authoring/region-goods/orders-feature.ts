@@ -31,6 +31,7 @@ import { doubtOrdered, namesIn, pursueCosts, rejectionOf, takeKeptReply, takeRes
 import { costsPlan, OrdersState } from './orders-state.ts';
 import { type NotedRule, withNoteMarks } from './personal-notes.ts';
 import type { HasOrderAlerts, OrderAlerts } from '../../world/findings/order-alerts.ts';
+import { isMerged } from '../../world/realms/realm-end.ts';
 import type { EndingCalls } from './ending-bags.ts';
 
 export interface ReportRule extends ReportedRun, NotedRule {
@@ -72,6 +73,7 @@ export function ordersFeature(
       taker(contentsSent, (state: OrdersState, piece, context) => {
         state.zoned.follow(context);
         state.store(piece);
+        if (ending !== undefined && isMerged(context.here)) state.ending.put({ id: 0 });
       }),
       taker(withNoteMarks(decided, rules), (state: OrdersState, outcome, context) =>
         takeOutcome(state, outcome, rules, context),
@@ -86,12 +88,13 @@ export function ordersFeature(
     // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
     advance(state, _nowMs, _tell, _here, context) {
       if (context === undefined) return;
+      if (state.ending.size > 0 && !ending?.endSome(context.here)) state.ending.delete(0);
       checkCopies(state);
       sendReviews(state, context);
       pursueCosts(state, context);
     },
     due(state) {
-      if (state.doubts.size > 0) return 0;
+      if (state.doubts.size + state.ending.size > 0) return 0;
       const dueMs = Math.min(state.reviews.oldest?.dueMs ?? Infinity, state.costs.first('dueMs')?.dueMs ?? Infinity);
       return dueMs === Infinity ? undefined : dueMs;
     },

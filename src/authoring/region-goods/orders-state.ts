@@ -135,8 +135,13 @@ export class OrdersState {
     { ...HIDDEN, name: `${ORDERS}.heirs`, columns: { bag: count, heir: nullable(count) }, key: 'bag' },
     this.undoLog,
   );
+  /** It has a row from when a merged realm gets goods, until all its bags have ended. */
+  readonly ending = createTable(
+    { ...HIDDEN, name: `${ORDERS}.ending`, columns: { id: count }, key: 'id' },
+    this.undoLog,
+  );
   /** These tables take no saved bytes while they're empty. */
-  readonly later = [this.expected, this.heirs] as readonly unknown[] as readonly Table[];
+  readonly later = [this.expected, this.heirs, this.ending] as readonly unknown[] as readonly Table[];
   readonly whole = { undoLog: this.undoLog, tables: [...this.tables, ...this.later] };
   readonly alerts: OrderAlerts;
 

@@ -6,6 +6,11 @@ import type { Feature, Surroundings } from '../core/feature.ts';
 import { studioFeatures } from '../core/stock-mark.ts';
 import { realmsIn } from './realms-feature.ts';
 
+/** Returns whether this log has learnt that its realm was merged. */
+export function isMerged(here: Surroundings): boolean {
+  return stateOf(here) === 'merged';
+}
+
 export class RealmEnd {
   /** The studio's features. */
   readonly names: ReadonlySet<string>;
@@ -35,8 +40,12 @@ export class RealmEnd {
 
   #stateNow(): RealmPlan['state'] | undefined {
     const known = realmsIn(this.#here);
-    if (known !== this.#known) this.#state = known.find(({ name }) => name === this.#here.realm?.name)?.state;
+    if (known !== this.#known) this.#state = stateOf(this.#here);
     this.#known = known;
     return this.#state;
   }
+}
+
+function stateOf(here: Surroundings): RealmPlan['state'] | undefined {
+  return realmsIn(here).find(({ name }) => name === here.realm?.name)?.state;
 }

@@ -1,6 +1,7 @@
 // A merge moves a realm's players with their goods, names what stays behind, and frees the realm's nodes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { feature, holdings, t, table, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { sampleOf } from '../../support/sample.ts';
 import settled from '../../support/settled-realms.ts';
@@ -86,6 +87,32 @@ for (const [fault, cause] of sampleOf(Object.entries(FAULTS))) {
       game.check();
     });
   }
+}
+
+for (const zones of sampleOf([0, 1])) {
+  test(`goods that .left puts into a bag of a merged ${zones ? 'zone' : 'region'} go to their heir`, async () => {
+    const town = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+    const goods = holdings.with({ kinds: [{ kind: 'ore' }] });
+    const camp = feature('regional', {
+      maps: tilemaps({ town }, { start: 'town', realms: true }),
+      goods,
+      sleepers: table({ owner: t.player.key, bag: goods.bag(4, { heir: 'owner' }) }),
+    }).left((call) => {
+      call.goods.move(call.player, call.sleepers.insert({ owner: call.player }).bag, { gold: 30 });
+      call.goods.earn(call.player, 1);
+    });
+    const purse = feature('linearizable', { goods }).queries({ gold: (call) => call.goods.of(call.player)?.gold });
+    const made = world({ camp, purse }, { apiLevel: 4, topology: 'small', stock: [], newPlayers: { gold: 100 } });
+    const game = await simulate(made, { realms: ['eu', 'asia'], zones, walking: true });
+    const bao = await game.player('bao', 'asia');
+    await bao.position.enter();
+    await game.mergeRealm('asia', 'eu');
+    // A new primary lets nobody leave in its first ten seconds.
+    await game.pass('18 s');
+    assert.equal(await bao.purse.gold().orThrow(), 101);
+    assert.deepEqual(await game.call('holdings.bags', {}).orThrow(), []);
+    game.check();
+  });
 }
 
 test('a realm that is still opening can be merged, and never opens', async () => {
