@@ -43,7 +43,8 @@ function depart({ shard, obstacle }: Departure, context: CommandContext): Decisi
   const [from, to] = [homes?.homeOf(player) ?? 0, shard].map((log) => realmWithLog(realms, log));
   if (homes === undefined || from === undefined || to === undefined) return rejected('realm-closed');
   if (from === to) return done(null);
-  if (to.state !== 'open' || homes.isDrained(shard)) return rejected('realm-closed');
+  // The gateway has seen the realm open, which this log may learn only with its next tick.
+  if (to.into !== null || homes.isDrained(shard)) return rejected('realm-closed');
   // Without holdings, the hub couldn't tell this player from a new one.
   if (!homes.hasHoldings(player)) return rejected('travel-refused', 'not-open');
   const takeBack = nestedContextOf(context).mark();

@@ -267,6 +267,16 @@ test('a running world gains its travel rules and the option realms by a publish'
   assert.equal(ann.session.realm, 'asia');
 });
 
+test('a player can travel to a realm as soon as it has opened', async () => {
+  const game = await simulate(made, { staysBehind });
+  const ann = await game.player('ann');
+  for (const realm of ['asia', 'us']) {
+    await game.addRealm(realm);
+    await ann.session.travel(realm).orThrow();
+  }
+  assert.equal(ann.session.realm, 'us');
+});
+
 test('world() refuses travel rules outside the economy, and below API level 4', () => {
   const regional = feature('regional', {}).travelled((() => {}) as never);
   assert.throws(() => world({ regional }, { apiLevel: 4 }), /move it to a linearizable feature/);
