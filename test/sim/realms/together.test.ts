@@ -1,7 +1,8 @@
 // The parts of realms work together: loot and cuts, lists and travel, bags and erasure.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { event, feature, holdings, playerStatus, t, table, takes, tilemaps, world } from 'bluemarble';
+import { event, feature, holdings, mirror, playerStatus, push, t, table, takes, tilemaps, world } from 'bluemarble';
+import { guilds } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
 import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
@@ -148,5 +149,48 @@ test('a rule of .travelled that waits for a realm behind a cut keeps no travelle
   await game.heal();
   await game.pass('10 s');
   assert.equal(await sam.mentor.mine().orThrow(), 2);
+  game.check();
+});
+
+test('a guild talks in all realms, and gets a deposit once that its member makes during a travel', async () => {
+  const line = { guild: t.int, text: t.text(40) };
+  const hall = feature('regional', {
+    clans: mirror(guilds),
+    present: table({ player: t.player.key, guild: t.int.index }),
+    spoken: event(line),
+    heard: push({ text: line.text }),
+  });
+  const talk = hall
+    .changed('clans', ({ clans, present, player }) => void present.put({ player, guild: clans.of(player)?.guild ?? 0 }))
+    .joined(({ clans, present, player }) => void present.put({ player, guild: clans.of(player)?.guild ?? 0 }))
+    .left(({ present, player }) => void present.delete(player))
+    .commands({
+      say: takes({ text: line.text }, ({ clans, send, player }, { text }) =>
+        send('spoken', { guild: clans.of(player)?.guild ?? 0, text }, { everyRealm: true }),
+      ),
+    })
+    .on(hall, 'spoken', ({ present, tell }, { guild, text }) => {
+      for (const { player } of present.by('guild', guild)) tell(player, 'heard', { text });
+    });
+  const made = world({ field, talk }, { ...OPTIONS, stock: [guilds] });
+  const game = await simulate(made, { ...REALMS, staysBehind: ['talk.present'] });
+  const [ann, bao] = [await game.player('ann', 'eu'), await game.player('bao', 'asia')];
+  const heard: string[] = [];
+  for (const [name, player] of Object.entries({ ann, bao })) {
+    await player.position.enter();
+    player.talk.heard.on(({ text }) => heard.push(`${name} ${text}`));
+  }
+  const { guild } = await ann.guilds.found({ name: 'Sea Wolves' }).orThrow();
+  await ann.guilds.invite({ player: bao.session.player }).orThrow();
+  await bao.guilds.accept({ guild }).orThrow();
+  await game.pass('2 s');
+  await bao.talk.say({ text: 'hello' }).orThrow();
+  await game.pass('1 s');
+  assert.deepEqual(heard.toSorted(), ['ann hello', 'bao hello']);
+
+  await Promise.all([bao.guilds.deposit({ gold: 30 }).orThrow(), bao.session.travel('eu').orThrow()]);
+  await game.pass('2 s');
+  assert.equal((await bao.holdings.mine().orThrow()).gold, 70);
+  assert.equal((await ann.guilds.treasury().orThrow()).gold, 30);
   game.check();
 });
