@@ -4,7 +4,7 @@
 // next question about the same change.
 import { InvalidInputError } from '../../base/errors.ts';
 import { drainWarnings } from '../../services/changes/drained-nodes.ts';
-import { isOfRules } from '../../services/core/open-rules.ts';
+import { isOfRules, isRefusedRules } from '../../services/core/open-rules.ts';
 import type { ChangeFacts } from '../../services/changes/change-kind.ts';
 import {
   awaitedBy,
@@ -14,6 +14,7 @@ import {
   parseChange,
 } from '../../services/changes/changes.ts';
 import type { EditResult } from '../../services/core/topology-edits.ts';
+import { findRealm } from '../../services/topology/realms.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import { RETURN_MS_MAX, zoneOfSplit } from '../../services/changes/zone-edits.ts';
 import type { Finding } from '../../wire/status/findings.ts';
@@ -39,6 +40,7 @@ import { onlineByRealm } from '../../services/changes/realm-survey.ts';
 const NODE_MS_MAX = 8_000;
 const START_MS_MAX = 3_000;
 const FORWARD_MS_MAX = 12_000;
+const RULES_CHANGE = "an upgrade or a publish isn't finished. See `bluemarble status`";
 const CHOOSING: readonly TopologyChange['kind'][] = [
   'split-zone',
   'drain-nodes',
@@ -101,6 +103,12 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   }
   const { view } = await askUntilClear(world, (now) => startingNode(change, now), START_MS_MAX);
   const busy = hindranceOf(world, change, view) ?? emptySplit(world, change, view);
+  const opening = world.topology().realms?.find(({ state }) => state === 'opening');
+  // The logs of a new realm report that they wait for their rules, although nobody has published any.
+  if (busy === RULES_CHANGE && opening !== undefined && !view.troubles.some(isRefusedRules)) {
+    const sentence = `Nothing was changed yet, because the realm ${opening.name} is opening. See \`bluemarble status\`.`;
+    return { kind: 'later', sentence };
+  }
   if (busy !== undefined)
     return {
       kind: 'refused',
@@ -224,7 +232,13 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
     return undefined;
   // Draining a dead node is one way to let the rules change.
   if (change.kind === 'drain-nodes' || !troubles.some(isOfRules)) return undefined;
-  return "an upgrade or a publish isn't finished. See `bluemarble status`";
+  return setsOnlySeats(world.topology(), change) ? undefined : RULES_CHANGE;
+}
+
+/** No rule depends on a realm's seats. A publish may wait for one realm for hours, while another one is full. */
+function setsOnlySeats(now: Topology, change: TopologyChange): boolean {
+  const isRepeated = change.kind === 'add-realm-nodes' || (change.kind === 'add-realm' && change.nodes.length === 0);
+  return (isRepeated || change.kind === 'set-realm') && findRealm(now, change.name) !== undefined;
 }
 
 /** Returns the findings of the rules that this change could break. A repeated change divides nothing. */

@@ -1,4 +1,4 @@
-// What a supervisor tells an operator about a split.
+// What a supervisor tells an operator about a change.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { answerChange, type GrowingWorld } from '../../../src/host/growth/change-desk.ts';
@@ -6,6 +6,7 @@ import type { MachineReport } from '../../../src/host/machines/machine-questions
 import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { viewOf } from '../../../src/host/status/view.ts';
 import type { TopologyChange } from '../../../src/services/changes/changes.ts';
+import { newRealm } from '../../../src/services/topology/realms.ts';
 import type { RegionPlan } from '../../../src/services/topology/topology.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
@@ -91,4 +92,32 @@ test('a replacement passes only the lock that was taken for its own node', async
     await answerBeside(wish, [{ inHand: 'any words', purpose: { kind: 'replace', node: 'west-eu' } }]),
     refused,
   );
+});
+
+/** Answers a change while a log waits for its rules. No node runs, so a free change finds none. */
+async function answerWithoutRules(wish: TopologyChange, state: 'open' | 'opening'): Promise<string> {
+  const world = emptyWorld();
+  const realms = [
+    newRealm({ name: 'eu', region: 103, shard: null, site: null }),
+    { ...newRealm({ name: 'asia', region: 104, shard: null, site: 'asia' }), state },
+  ];
+  const troubles = [{ node: 'asia', about: 'rules of realm-asia', text: 'new rules wait', times: 1, lastsMs: 0 }];
+  const view = { ...(await world.view()), troubles };
+  const waiting = { ...world, topology: () => ({ ...topology, realms }), view: async () => view };
+  const answer = await answerChange(waiting, { kind: 'wish', wish });
+  return 'sentence' in answer ? `${answer.kind}: ${answer.sentence}` : '';
+}
+
+const addRealm = (name: string): TopologyChange => ({ kind: 'add-realm', name, nodes: [], playersMax: null });
+const FREE = /No node runs/;
+
+test('while a realm opens, its command can be repeated, and another change waits for it', async () => {
+  assert.match(await answerWithoutRules({ kind: 'add-realm-nodes', name: 'asia' }, 'opening'), FREE);
+  assert.match(await answerWithoutRules(addRealm('asia'), 'opening'), FREE);
+  assert.match(await answerWithoutRules(addRealm('us'), 'opening'), /^later: .*the realm asia is opening/);
+});
+
+test("an unfinished publish refuses a new realm, but not a change of a realm's seats", async () => {
+  assert.match(await answerWithoutRules({ kind: 'set-realm', name: 'eu', playersMax: 9 }, 'open'), FREE);
+  assert.match(await answerWithoutRules(addRealm('us'), 'open'), /^refused: .*a publish isn't finished/);
 });
