@@ -18,7 +18,7 @@ import { logsOf } from '../../src/services/changes/unfinished-changes.ts';
 import { withHistory } from '../../src/services/topology/lineage.ts';
 import { ownerOf } from '../../src/services/topology/log-places.ts';
 import type { Network } from '../../src/services/topology/network.ts';
-import { realmOfNode } from '../../src/services/topology/realms.ts';
+import { realmOfNode, withRealm } from '../../src/services/topology/realms.ts';
 import { isSpread } from '../../src/services/topology/spread-copies.ts';
 import { validateTopology } from '../../src/services/topology/topology-rules.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
@@ -109,6 +109,13 @@ test('a realm that would be refused gets no nodes, and a repeated command adds n
   assert.match(String(add(plain, 'a'.repeat(27))), /26 characters/);
   assert.equal(accepted(add(accepted(add(plain, 'asia')), 'asia')).nodes.length, 6);
   assert.equal(accepted(add(plain, 'eu')).nodes.length, 3);
+});
+
+test("the limit of a merged realm can't be set, and no refusal suggests its name", () => {
+  const merged = withRealm(founded('eu', 'asia', 'us'), 'asia', { state: 'merged', into: 'us' });
+  const set = (name: string) => withChange(merged, { kind: 'set-realm', name, playersMax: 9 }, factsOf(merged));
+  assert.equal(set('asia'), 'asia was merged into us. Run `bluemarble realm set us --players-max 9`.');
+  assert.equal(set('aisa'), 'There is no realm "aisa": name one of eu, us.');
 });
 
 test('a realm that another machine has added during a publish gets the published features', () => {

@@ -13,7 +13,7 @@ import { findRegion, nextLogNumber } from '../topology/growth.ts';
 import { featuresAgainstHomes, hasOlderShards, shardsOf } from '../topology/homes.ts';
 import { featuresNow, logRules } from '../topology/log-rules.ts';
 import { NO_REALMS_OPTION } from '../topology/realm-faults.ts';
-import { findRealm, newRealm, realmsOf, withRealm } from '../topology/realms.ts';
+import { findRealm, newRealm, realmsOf, takingRealm, withRealm } from '../topology/realms.ts';
 import { withShardAdded } from '../topology/shards.ts';
 import { groupOfSite } from '../topology/sites.ts';
 import { spreadNodes } from '../topology/spread-copies.ts';
@@ -63,10 +63,13 @@ export interface SetRealm {
 
 export const setRealm: ChangeKind<SetRealm> = {
   schema: object({ kind: oneOf(['set-realm']), name: plainName, playersMax: realmPlayersMax }),
-  edit: (now, change, facts) =>
-    realmsOf(now).some(({ name }) => name === change.name)
-      ? addRealm.edit(now, { ...change, kind: 'add-realm', nodes: [] }, facts)
-      : noSuchRealm(now, change.name),
+  edit(now, change, facts) {
+    const realm = realmsOf(now).find(({ name }) => name === change.name);
+    if (realm === undefined) return noSuchRealm(now, change.name);
+    if (realm.into === null) return addRealm.edit(now, { ...change, kind: 'add-realm', nodes: [] }, facts);
+    const heir = takingRealm(now, realm)?.name ?? realm.into;
+    return `${realm.name} was merged into ${heir}. Run \`bluemarble realm set ${heir} --players-max ${change.playersMax}\`.`;
+  },
   awaited: () => [],
 };
 

@@ -48,7 +48,8 @@ export const mergeRealm: ChangeKind<MergeRealm> = {
 };
 
 export function noSuchRealm(now: Topology, name: string): string {
-  return `There is no realm "${name}": name one of ${listed(realmsOf(now).map((realm) => realm.name))}.`;
+  const names = realmsOf(now).flatMap((realm) => (realm.into === null ? realm.name : []));
+  return `There is no realm "${name}": name one of ${listed(names)}.`;
 }
 
 function pairFault({ realms = [] }: Topology, from: RealmPlan, into: RealmPlan): string | undefined {
