@@ -55,6 +55,8 @@ const KEPT_MS_MAX = 2_000;
 const DECIDED_MS_MAX = 2_000;
 /** Machines measure different times. A node hands over outside its turn only if all will have found the code slow. */
 const SURELY_SLOW_MS: number = 4 * QUICK_LOAD_MS_MAX;
+const SWITCHES_LATER =
+  'so it takes the published file once most of its nodes are back. `bluemarble status` says what helps';
 
 /**
  * Plans how a changed file affects a running world. A file that was in force before rolls the world back. That removes
@@ -359,7 +361,9 @@ async function inForce(world: ChangeableWorld, home: WorldHome): Promise<Publish
       ...troubles.filter(isOfRules).map(({ text }) => text),
       ...(isFenced ? awaitedNodes(topology, nodes) : []).map((name) => `${name} is down, and its logs need it`),
       ...coming.map(({ name }) => `${name} is starting`),
-      ...groups.filter(({ leader }) => leader === undefined).map(({ group }) => `nobody leads ${group}`),
+      ...groups
+        .filter(({ leader }) => leader === undefined)
+        .map(({ group }) => `nobody leads ${group}, ${SWITCHES_LATER}`),
     ];
     if (refused.length > 0) found = { kind: 'refused', text: [...new Set(refused.map(({ text }) => text))].join('\n') };
     else if (awaited.length > 0) found = { kind: 'later', text: [...new Set(awaited)].join('\n') };

@@ -47,7 +47,7 @@ async function stage(t: TestContext): Promise<Stage> {
 /** Its nodes answer each step with `answer`, and have these troubles afterwards. */
 function running(
   world: World,
-  o: { condition?: NodeCondition; answer?: string; trouble?: string; isBusy?: boolean } = {},
+  o: { condition?: NodeCondition; answer?: string; trouble?: string; isBusy?: boolean; isLeaderless?: boolean } = {},
 ) {
   const { condition = 'up', answer = null, trouble } = o;
   const asked: string[] = [];
@@ -61,7 +61,7 @@ function running(
     },
   });
   const view = {
-    groups: [{ group: 'economy', leader: 'global-1' }],
+    groups: [{ group: 'economy', leader: o.isLeaderless === true ? undefined : 'global-1' }],
     nodes: world.topology.nodes.map(({ name }) => ({ name, condition })),
     troubles: trouble === undefined ? [] : [{ about: 'rules of economy', text: trouble }],
   };
@@ -204,6 +204,16 @@ test('a log or node that refuses the code is named, with its reason', async (t) 
   assert.deepEqual(log, { kind: 'refused', text: trouble });
   const node = await publishCode(running(world, { answer: 'its disk is gone' }).changeable, second);
   assert.match(node.text, /^global-1 can't take the file: its disk is gone$/m);
+});
+
+test('a publish that waits for a log without a leader says that the log will take the file, and what helps', async (t) => {
+  const { read, world } = await stage(t);
+  const second = await read('second.ts', RULES('b'));
+  keepCode(world.folder, second);
+  const { changeable, published } = running(world, { isLeaderless: true });
+  const { kind, text } = await publishCode(changeable, second);
+  assert.deepEqual([kind, published.length], ['later', 1]);
+  assert.match(text, /^nobody leads economy, so it takes the published file once .*`bluemarble status`/);
 });
 
 test('gateways keep their calls while a log refuses to remove a stock feature', async (t) => {
