@@ -6,12 +6,14 @@ import { readJson } from '../adapters/node/files/process-files.ts';
 import { isOperatorsFolder } from '../host/machines/operators-folder.ts';
 import { count } from '../host/core/lines.ts';
 import { findWorld, WORLD_FILE } from '../host/core/world-folder.ts';
+import { formerFeaturesOf } from '../host/publish/publishing.ts';
 import { dividesEconomy, type TopologyChange, withRealmsRegion } from '../services/changes/changes.ts';
 import { zoneOfSplit } from '../services/changes/zone-edits.ts';
 import { isZone } from '../services/topology/growth.ts';
 import { hasHomes } from '../services/topology/homes.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { describeDifference } from '../sim/twin/twin-report.ts';
+import { allowsRealms } from '../world/maps/realms-option.ts';
 import { playTwinSeeds, repeatCommand, type TwinResult } from './twin-seeds.ts';
 
 /** Random arguments can make a rule very costly, and an operator who divides a world is often in a hurry. */
@@ -77,6 +79,8 @@ export async function tryChange(
   if (world?.own === undefined) return undefined;
   const { topology, own } = world;
   const change = withRealmsRegion(topology, given);
+  // The world refuses this realm at once, and says why.
+  if (change.kind === 'add-realm' && !allowsRealms(formerFeaturesOf(world))) return undefined;
   const hasShards = dividesEconomy(topology, change);
   const optsIn = change.kind === 'zones-by-load' && change.isOn && topology.zonesByLoad !== true;
   const hasZones = optsIn || (change.kind === 'split-zone' && zoneOfSplit(topology, change) === undefined);

@@ -3,9 +3,12 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { tryDivision } from '../../src/dev/division-trial.ts';
+import { tryChange, tryDivision } from '../../src/dev/division-trial.ts';
 import type { TwinResult } from '../../src/dev/twin-seeds.ts';
+import { keepCode, remembered, todaysStock } from '../../src/host/core/kept-code.ts';
 import { readWorldFile } from '../../src/host/core/world-file.ts';
+import { publishWorld } from '../../src/host/core/world-folder.ts';
+import { firstTopology, withAllFeatures } from '../../src/presets/world-topology.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { runCommand } from '../support/program.ts';
@@ -38,6 +41,15 @@ test('at API level 3, a difference refuses the division', { skip: untilNight }, 
   const own = await readWorldFile(fileWith(t, STRICT));
   const verdict = await tryDivision({ folder: folderOf(t), own, hasShards: false, hasZones: true }, { note() {} });
   assert.match(`${verdict?.isRefused} ${verdict?.text}`, /^true .*across-zones.*--accept "land\./s);
+});
+
+test("no twin test runs for a realm that the world's code doesn't allow", async (t) => {
+  const [file, folder] = [await readWorldFile(fileWith(t, STRICT)), folderOf(t)];
+  const topology = withAllFeatures(firstTopology({ world: 'test' }, file.features), file.features);
+  keepCode(folder, file);
+  publishWorld({ folder, basePort: 7400, topology, own: remembered(file), stock: todaysStock(file.features) });
+  const change = { kind: 'add-realm', name: 'asia', nodes: [], playersMax: null } as const;
+  assert.equal(await tryChange(folder, change, { note: assert.fail }), undefined);
 });
 
 test(
