@@ -49,6 +49,7 @@ function addCommand(realm: Command): void {
       `
 A realm needs three combined nodes, or three global nodes and three region nodes.
 If you name none on one machine, the command first adds NAME-1 to NAME-3, and waits until they run.
+If you stop it before the realm is opening, only these nodes are added. Run it again then.
 
 Examples:
   bluemarble realm add asia
