@@ -3,7 +3,8 @@
 // `home-log.ts` gives such work its log as the origin, once the world has realms. A player's slot has a mark for each
 // feature and each log that has them online. Marks change together with the rule, so two logs' work may come in any order.
 // 1. The first mark runs `joined`, and the removal of the last one runs `left`.
-// 2. A `left` from the player's own realm removes all marks. So a realm that is cut off keeps no traveller online.
+// 2. A `left` from the player's own realm also removes all older marks. So a realm that is cut off keeps no traveller online.
+//    Newer marks stay, because that `left` may have waited behind a cut while the player lived elsewhere.
 import { JOINED, LEFT, VISITS } from '../../wire/accounts/visit-calls.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { realmWithLog } from '../../wire/topology/realms.ts';
@@ -49,8 +50,9 @@ export function takesTurn(shard: Shard, { player, rule, origin, feature: name }:
   }
   const realms = realmsIn(shard.here);
   const isFromHome = realmWithLog(realms, origin) === realmWithLog(realms, shard.homeOf(player));
-  visits.setMarks(player, isFromHome ? rest : [...rest, ...elsewhere]);
-  return (isFromHome || (own.length > 0 && elsewhere.length === 0)) && Object.hasOwn(feature.commands, LEFT);
+  const kept = isFromHome ? own.slice(own.findIndex(({ log }) => log === origin) + 1) : elsewhere;
+  visits.setMarks(player, [...rest, ...kept]);
+  return kept.length === 0 && (isFromHome || own.length > 0) && Object.hasOwn(feature.commands, LEFT);
 }
 
 /** The hub calls it for a traveller. They have no marks if they joined with `holdings.open`, or before the second realm. */

@@ -105,6 +105,25 @@ for (const [shape, options] of Object.entries({ founded: { realms: ['eu', 'asia'
   });
 }
 
+test('a `left` that has waited behind a cut leaves a traveller online who comes back and goes again', async () => {
+  // The travel must overtake that `left`, which only some seeds bring about.
+  for (const seed of [1, 2, 3, 4]) {
+    const game = await start({ realms: ['eu', 'asia'], pingMs: 0, walking: false, seed });
+    const [ann, bob] = [await enter(game, 'ann', 'asia'), await enter(game, 'bob', 'eu')];
+    await ann.session.travel('eu').orThrow();
+    game.cut('asia');
+    for (let seconds = 0; seconds < 8; seconds++) await game.pass('1 s');
+    const healed = game.heal();
+    for (const realm of ['asia', 'eu'])
+      while (reasonOf(await ann.session.travel(realm)) !== 'done') await game.pass('10 ms');
+    await healed;
+    for (let seconds = 0; seconds < 8; seconds++) await game.pass('1 s');
+    const who = idOf(ann);
+    assert.deepEqual([await bob.shared.of({ who }).orThrow(), await bob.own.of({ who }).orThrow()], ['j', 'j']);
+    game.check();
+  }
+});
+
 test('a stored world keeps its parties and tickets when it publishes realms, and can take that back', async () => {
   const game = await start({}, worldWith(false));
   const [ann, bob, cid] = [
