@@ -8,6 +8,7 @@ import { TRAVELLED, travellerSchema } from '../../wire/accounts/travel.ts';
 import { shape } from '../../wire/calls/call-shape.ts';
 import { nothing } from '../../wire/schema.ts';
 import { command, type CommandContext, type Feature } from '../../world/core/feature.ts';
+import { isErased } from '../../world/core/player-status.ts';
 import { type Described, optionsOf } from '../core/described.ts';
 import { runRule } from '../core/entry.ts';
 import type { FeatureState } from '../core/feature-state.ts';
@@ -68,6 +69,8 @@ export function travelledCommands(o: Described): Feature<FeatureState>['commands
   return {
     [TRAVELLED]: command('service', shape(travellerSchema, nothing, []), (state: FeatureState, moved, context) => {
       const { player, from, to } = moved;
+      // A merge moves their goods too, and a rule would write new rows about them. A deleted character may return.
+      if (isErased(context.here, player)) return done(null);
       for (const rule of rules) runRule(state, { ...context, player }, options, (given) => rule(given, { from, to }));
       return done(null);
     }),

@@ -51,6 +51,11 @@ export function isGone(holder: object, player: number): boolean {
   return sanctionsOf(holder, player).some((each) => isTombstone(each) && each.untilMs === null);
 }
 
+/** Returns whether a player is erased, and so never returns. */
+export function isErased(holder: object, player: number): boolean {
+  return sanctionsOf(holder, player).some((each) => isTombstone(each) && statusBy(each) === 'erased');
+}
+
 function sanctionsOf(holder: object, player: number): readonly Sanction[] {
   return (holder as Served<SanctionsService>)[SERVICES]?.sanctions?.()?.of(player) ?? [];
 }

@@ -1,7 +1,7 @@
 // A merge moves a realm's players with their goods, names what stays behind, and frees the realm's nodes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { feature, holdings, t, table, tilemaps, world } from 'bluemarble';
+import { feature, holdings, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { sampleOf } from '../../support/sample.ts';
 import settled from '../../support/settled-realms.ts';
@@ -151,4 +151,24 @@ test('a merge is refused with advice if the realms or their players do not fit',
   await game.pass('6 s');
   assert.equal((await bao.purse.mine().orThrow()).gold, 100);
   game.check();
+});
+
+test('a merge runs .travelled for a deleted character, who may return, but not for an erased player', async () => {
+  const town = { rows: ['....'], objects: [{ type: 'spawn', x: 0.5, y: 0.5 }] };
+  const field = feature('regional', { maps: tilemaps({ town }, { start: 'town', realms: true }) });
+  const port = feature('linearizable', { trips: table({ player: t.player.key }).ownedBy('player') })
+    .travelled(({ trips, player }) => void trips.put({ player }))
+    .queries({ has: takes({ other: t.player }, ({ trips }, { other }) => trips.get(other) !== undefined) });
+  const made = world({ field, port }, { apiLevel: 4, topology: 'small', stock: [], characters: 2 });
+  const game = await simulate(made, { realms: ['eu', 'asia'] });
+  const [bao, chen] = [await game.player('bao', 'asia'), await game.player('chen', 'asia')];
+  const [erased, { player: deleted }] = [chen.session.player, await bao.account.characters.create().orThrow()];
+  (await bao.account.characters.play({ player: deleted }).orThrow()).session.close();
+  await bao.account.characters.delete({ player: deleted }).orThrow();
+  await game.call('erasures.erase', { player: erased, by: 'mia', days: 0 }).orThrow();
+  await game.pass('5 s');
+  await game.mergeRealm('asia', 'eu');
+  const ann = await game.player('ann', 'eu');
+  const told = [bao.session.player, deleted, erased].map((other) => ann.port.has({ other }).orThrow());
+  assert.deepEqual(await Promise.all(told), [true, true, false]);
 });
