@@ -54,6 +54,8 @@ export class LogDivision {
   #here!: Surroundings;
   #end: RealmEnd | undefined;
   #awaitsLayout = false;
+  /** Whether the opening or the merge of its realm keeps players' commands out. */
+  #isClosed = false;
   /** Whether homes were on after the last entry. */
   #hadHomes = false;
 
@@ -108,6 +110,7 @@ export class LogDivision {
   #followRealm(): void {
     this.#awaitsLayout = this.#end?.mayBeOpening === true && lacksLayout(this.#here);
     this.stopped = this.#awaitsLayout ? new Set(this.#end?.names).add(PLOTS) : this.#end?.stopped();
+    this.#isClosed = this.stopped !== undefined || this.#end?.isFrozen === true;
   }
 
   /** The log's own state chooses a home's features, because a node's topology may be outdated. */
@@ -151,7 +154,7 @@ export class LogDivision {
 
   /** Whether a switch from the older shards to homes pauses the log, or the opening or merge of its realm does. */
   get isPaused(): boolean {
-    return this.stopped !== undefined || (this.#homes.part !== undefined && this.#homes.paused !== undefined);
+    return this.#isClosed || (this.#homes.part !== undefined && this.#homes.paused !== undefined);
   }
 
   /** Returns whether a command must wait for the end of that pause. */
@@ -162,7 +165,7 @@ export class LogDivision {
         deliveryIn(command) !== undefined || (feature !== undefined && this.#end?.names.has(feature.name) === true)
       );
     }
-    if (this.stopped !== undefined) return this.#parts().command(command?.call ?? '')?.call.by === 'player';
+    if (this.#isClosed) return this.#parts().command(command?.call ?? '')?.call.by === 'player';
     const { paused } = this.#homes;
     if (paused === undefined || command === undefined) return false;
     return waitsForSwitch(paused, command, this.#parts().command(command.call)?.call);

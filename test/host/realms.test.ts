@@ -126,3 +126,13 @@ test('a realm that another machine has added during a publish gets the published
   const [before, after] = [added, withHistory(added, { ...plain, regions })].map((each) => each.regions.at(-1));
   assert.deepEqual(after, { ...before, features: regions[0]?.features });
 });
+
+test('the screen names what a merge has left behind, until the operator accepts it', () => {
+  const first = withRealm(founded('eu', 'asia'), 'asia', { state: 'merged', into: 'eu' });
+  const leftBehind = ['camp.signs: 1 row stays behind.'];
+  const merged = { ...first, regions: first.regions.map((plan) => (plan.site ? { ...plan, leftBehind } : plan)) };
+  const screen = (now: Topology): string => JSON.stringify(renderScreen(viewWith(now), [], { columns: 200, rows: 99 }));
+  assert.match(screen(merged), /camp\.signs: 1 row stays behind/);
+  const accepting = { kind: 'merge-realm', from: 'asia', into: 'eu', acceptsLoss: true } as const;
+  assert.doesNotMatch(screen(accepted(withChange(merged, accepting, factsOf(merged)))), /camp\.signs/);
+});

@@ -21,7 +21,7 @@ const CELL_WIDTH = 8;
 /** Leaves out merged realms that need no attention. If rows are short, realms in trouble and full ones come first. */
 export function realmLines({ realms }: Pick<WorldView, 'realms'>, rows: number): readonly Line[] {
   if (realms === undefined) return [];
-  const all = realms.filter((realm) => realm.state !== 'merged' || realm.nodes.length > 0 || isTroubled(realm));
+  const all = realms.filter((realm) => realm.state !== 'merged' || realm.nodes.length > 0 || realm.leftBehind !== undefined || isTroubled(realm));
   if (rows === Infinity || all.length <= LIVE_MAX) return realmTable(all);
   const urgency = (realm: RealmView): number =>
     isTroubled(realm) ? Number.MAX_VALUE : realm.players / realm.playersMax;
@@ -50,6 +50,7 @@ function realmTable(realms: readonly RealmView[]): readonly Line[] {
       piece(cells([grouped(players), grouped(playersMax), `${Math.round(load * 100)}%`, String(zones.length)])),
       piece(cells([`${nodesUp}/${nodes.length}`]), nodesUp < nodes.length ? 'bad' : 'plain'),
       ...(realm.into === undefined ? [] : [piece(`  into ${realm.into}`)]),
+      ...(realm.leftBehind === undefined ? [] : [piece(`  ${realm.leftBehind.join(' ')}`, 'bad')]),
       ...(realm.silentLogs.length === 0 ? [] : [piece(`  silent: ${realm.silentLogs.join(', ')}`, 'bad')]),
     ];
   });

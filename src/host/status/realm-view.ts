@@ -3,7 +3,7 @@
 // `view.ts` calls it. It's pure.
 import { findRegion } from '../../services/topology/growth.ts';
 import { shardsOf } from '../../services/topology/homes.ts';
-import { realmOfLog, realmOfSite } from '../../services/topology/realms.ts';
+import { leftBehindIn, realmOfLog, realmOfSite } from '../../services/topology/realms.ts';
 import { groupOfSite } from '../../services/topology/sites.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { RealmView, WorldView } from '../../wire/status/world-view.ts';
@@ -27,10 +27,12 @@ export function realmViews(given: Topology, realms: readonly RealmPlan[], view: 
     const witnesses = site === null ? [] : (groupOfSite(topology, site) ?? []);
     const groups = homes.concat(witnesses).map((plan) => plan.name);
     const names = (nodes.get(realm) ?? []).map((node) => node.name);
+    const leftBehind = leftBehindIn(topology, realm);
     return {
       realm: name,
       state,
       ...(into !== null && { into }),
+      ...(leftBehind.length > 0 && { leftBehind }),
       players: logs.reduce((sum, { players }) => sum + players, 0),
       playersMax,
       load: Math.max(0, ...logs.map(({ load = 0 }) => load)),

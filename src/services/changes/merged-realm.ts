@@ -6,7 +6,7 @@ import type { CountedBags } from '../../wire/economy/realm-bags.ts';
 import { boolean, object, oneOf } from '../../wire/schema.ts';
 import type { RealmPlan } from '../../wire/topology/realms.ts';
 import { withFurtherShards } from '../topology/homes.ts';
-import { findRealm, realmsOf, withRealm } from '../topology/realms.ts';
+import { findRealm, leftBehindIn, realmsOf, withRealm } from '../topology/realms.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { plainName } from './log-members.ts';
@@ -30,18 +30,20 @@ export const mergeRealm: ChangeKind<MergeRealm> = {
   edit(now, change, facts) {
     const [from, into] = [change.from, change.into].map((name) => realmsOf(now).find((realm) => realm.name === name));
     if (from === undefined || into === undefined) return noSuchRealm(now, from ? change.into : change.from);
-    if (from.into === into.name) return now;
+    if (from.into === into.name) return change.acceptsLoss ? withRealm(now, from.name, { acceptsLoss: true }) : now;
     // A realm that never opened has had no players, and its logs may not run yet.
     const refusal =
       pairFault(now, from, into) ?? (from.state === 'open' ? surveyFault(into, change, facts) : undefined);
     if (refusal !== undefined) return `Nothing was changed, because ${refusal}`;
-    const merging = withRealm(now, from.name, { state: 'merging', into: into.name });
+    const merging = withRealm(now, from.name, { state: 'merging', into: into.name, acceptsLoss: change.acceptsLoss });
     return withFurtherShards(merging, (plan) => (plan.number === from.shard ? { ...plan, drainedPercent: 0 } : plan));
   },
   warnings: (_now, _code, { survey }) => (survey === undefined ? [] : leftLines(survey)),
   awaited(now, { from }) {
     const realm = findRealm(now, from);
     if (realm === undefined) return [];
+    const left = leftBehindIn(now, realm);
+    if (left.length > 0) return lateLoss(realm, left);
     const home = now.groups.filter(({ number }) => number === realm.shard);
     return [...realmClauses([realm]), ...shardDrainClauses(home), ...closingClauses(now, [realm])];
   },
@@ -50,6 +52,14 @@ export const mergeRealm: ChangeKind<MergeRealm> = {
 export function noSuchRealm(now: Topology, name: string): string {
   const names = realmsOf(now).flatMap((realm) => (realm.into === null ? realm.name : []));
   return `There is no realm "${name}": name one of ${listed(names)}.`;
+}
+
+function lateLoss({ name, into }: RealmPlan, left: readonly string[]): string {
+  return [
+    `${name} is merged into ${into}, but these rows were added after the count, and stay behind:`,
+    ...left.map((line) => `  ${line}`),
+    '`bluemarble rows find` still reaches them. To clear this notice, run this command again with --accept-loss.',
+  ].join('\n');
 }
 
 function pairFault({ realms = [] }: Topology, from: RealmPlan, into: RealmPlan): string | undefined {
@@ -88,7 +98,7 @@ function surveyFault(into: RealmPlan, { from, acceptsLoss }: MergeRealm, facts: 
 }
 
 /** Adds the counts of all zones up, and returns a sentence for each table. */
-function leftLines({ rows, bags }: RealmSurvey): readonly string[] {
+export function leftLines({ rows, bags }: Pick<RealmSurvey, 'rows' | 'bags'>): readonly string[] {
   const total = <Item>(items: readonly Item[], pick: (item: Item) => number): number =>
     items.reduce((sum, item) => sum + pick(item), 0);
   const counted = (count: number, unit: string): string => `${count} ${unit}${count === 1 ? '' : 's'}`;

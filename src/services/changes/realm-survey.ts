@@ -47,14 +47,9 @@ export async function surveyMerge(
     return audit.kind === 'done' ? audit.value.residents : 0;
   };
   const contentsOf = async ({ number: group, name }: RegionPlan): Promise<Pick<RealmSurvey, 'rows' | 'bags'>> => {
-    const [rows, bags] = await Promise.all([
-      askService(route, { group, mode: 'query' }, COUNT_ROWS, null),
-      countBags(route, group),
-    ]);
-    if (rows.kind !== 'done' || bags === undefined) silent.push(name);
-    // Players lose nothing with the rows of system features.
-    const played = rows.kind === 'done' ? rows.value.filter(({ of }) => !isSystemName(of.split('.')[0] ?? '')) : [];
-    return { rows: played, bags: bags?.tables ?? [] };
+    const [rows, bags] = await Promise.all([countRows(route, group), countBags(route, group)]);
+    if (rows === undefined || bags === undefined) silent.push(name);
+    return { rows: rows ?? [], bags: bags?.tables ?? [] };
   };
   const [[residents = 0], theirs, contents] = await Promise.all([
     Promise.all(homesOfRealm(topology, from).map(residentsOf)),
@@ -75,6 +70,12 @@ export function onlineByRealm(topology: Topology, statuses: Iterable<NodeStatus>
     if (gateway && name) online.set(name, (online.get(name) ?? 0) + gateway.players);
   }
   return Object.fromEntries(online);
+}
+
+/** Returns `undefined` if the log doesn't answer. Players lose nothing with the rows of system features. */
+export async function countRows(route: AskingRoute, group: number): Promise<readonly CountedRows[] | undefined> {
+  const rows = await askService(route, { group, mode: 'query' }, COUNT_ROWS, null);
+  return rows.kind === 'done' ? rows.value.filter(({ of }) => !isSystemName(of.split('.')[0] ?? '')) : undefined;
 }
 
 /** Returns `undefined` if the log doesn't answer. A world without goods in regions lacks the query, and has no bags. */

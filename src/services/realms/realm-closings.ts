@@ -4,17 +4,20 @@
 // 1. The realm becomes `merged`. Its region and zones learn that, and stop the studio's timers and players' commands.
 // 2. No rule fills a bag after that. So the bags end, and their goods go to their heirs.
 // 3. The merge is finished when those logs have no order or event under way.
+// 4. Rules, and players behind a cut, may have added rows since the merge's count. So it counts them again.
 import { END_BAGS } from '../../wire/economy/realm-bags.ts';
 import { eventProgress } from '../../wire/events/events.ts';
 import { KNOWN_REALMS, type RealmPlan } from '../../wire/topology/realms.ts';
 import { EVENTS } from '../../world/core/events.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
-import { countBags } from '../changes/realm-survey.ts';
+import { leftLines } from '../changes/merged-realm.ts';
+import { countBags, countRows } from '../changes/realm-survey.ts';
 import { tileClauses } from '../changes/unfinished-changes.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import type { Task, TaskSource } from '../core/reconciler.ts';
 import type { HeldGroups } from '../groups/held-groups.ts';
+import { LEFT_BEHIND_MAX } from '../topology/growth-fields.ts';
 import { findRegion } from '../topology/growth.ts';
 import { findRealm, regionsOfRealm, withRealm } from '../topology/realms.ts';
 import { worldGroupOf } from '../topology/sites.ts';
@@ -59,7 +62,21 @@ async function close(setting: NodeSetting, route: AskingRoute, realm: RealmPlan)
     if (setting.reconciler?.isStopped === true) return;
     if ((await Promise.all(logs.map((log) => check(route, log, realm.name)))).includes(false)) return;
   }
-  await setting.topologyLog?.change((now) => withRegion(now, realm, ({ isClosing: _, ...plan }) => plan));
+  const left = realm.acceptsLoss ? [] : await rowsLeftIn(route, logs);
+  if (left === undefined) return;
+  const notice = left.length > 0 && { leftBehind: left };
+  await setting.topologyLog?.change((now) =>
+    withRegion(now, realm, ({ isClosing: _, ...plan }) => ({ ...plan, ...notice })),
+  );
+}
+
+/** Returns a sentence for each table with rows, or `undefined` if a log doesn't answer. */
+async function rowsLeftIn(route: AskingRoute, logs: readonly number[]): Promise<readonly string[] | undefined> {
+  const counts = await Promise.all(logs.map((log) => countRows(route, log)));
+  if (counts.includes(undefined)) return undefined;
+  const lines = leftLines({ rows: counts.flatMap((rows) => rows ?? []), bags: [] });
+  const more = lines.length - LEFT_BEHIND_MAX;
+  return more > 1 ? [...lines.slice(0, LEFT_BEHIND_MAX), `${more} more tables have rows that stay behind.`] : lines;
 }
 
 async function hasStopped(route: AskingRoute, group: number, realm: string): Promise<boolean> {

@@ -66,6 +66,8 @@ const OF_WORLD: Schemas = {
   moves: list(object({ ...tile, to: log }), MOVES_MAX),
   realms: realmPlans,
 };
+/** A merged realm's region names this many tables, and counts the rest in one more line. */
+export const LEFT_BEHIND_MAX = 16;
 const OF_LISTS: Readonly<Record<string, Schemas>> = {
   nodes: {
     site,
@@ -97,6 +99,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     zoneOf: log,
     isMerging: boolean(),
     isClosing: boolean(),
+    leftBehind: list(text(1, 256), LEFT_BEHIND_MAX + 1),
     isSpare: boolean(),
     tooLarge: text(1, 32),
     takes,

@@ -20,7 +20,7 @@ export function realmsOf({ realms, regions }: Regions): readonly RealmPlan[] {
 }
 
 export function newRealm(logs: Pick<RealmPlan, 'name' | 'region' | 'shard' | 'site'>): RealmPlan {
-  return { ...logs, state: 'open', into: null, playersMax: DEFAULT_REALM_PLAYERS_MAX, edition: 1 };
+  return { ...logs, state: 'open', into: null, acceptsLoss: false, playersMax: DEFAULT_REALM_PLAYERS_MAX, edition: 1 };
 }
 
 export function findRealm({ realms }: Realms, name: string | null): RealmPlan | undefined {
@@ -83,11 +83,16 @@ export function gatewaysBeside(topology: Nodes, node: NodeId): readonly NodeId[]
   return nodesOfRealm(topology, realmOfNode(topology, node)).flatMap(({ id, kind }) => (kind === 'region' ? id : []));
 }
 
+/** Returns a sentence for each table that a merge has left behind without the operator's consent. */
+export function leftBehindIn(topology: Regions, { acceptsLoss, region }: RealmPlan): readonly string[] {
+  return acceptsLoss ? [] : (findRegion(topology, region)?.leftBehind ?? []);
+}
+
 /** Changes one realm. Every change must go through here, because logs take only a later edition. */
 export function withRealm(
   topology: Topology,
   name: string,
-  changes: Partial<Pick<RealmPlan, 'state' | 'into' | 'playersMax'>>,
+  changes: Partial<Pick<RealmPlan, 'state' | 'into' | 'acceptsLoss' | 'playersMax'>>,
 ): Topology {
   const realms = realmsOf(topology);
   const known = realms.find((realm) => realm.name === name);

@@ -178,6 +178,8 @@ export interface RegionPlan {
   readonly isMerging?: boolean;
   /** Whether this region of a merged realm has yet to hand its goods over. Only nodes write it. */
   readonly isClosing?: boolean;
+  /** Names the rows that this region's realm has gained between the count of its merge and its stop. Only nodes write it. */
+  readonly leftBehind?: readonly string[];
   /** Whether this zone has been merged. It owns no tile, and a later split may use it again. */
   readonly isSpare?: boolean;
   /** Names the tile that was too large for this zone's last split, which was therefore undone. */

@@ -183,6 +183,8 @@ export interface RealmView extends Pick<RealmPlan, 'state' | 'playersMax'> {
   readonly realm: string;
   /** The realm that gets its players. It's absent unless the realm is merging or merged. */
   readonly into?: string;
+  /** Names the rows that its merge has left behind. It's absent once the operator accepts that. */
+  readonly leftBehind?: readonly string[];
   /** How many players stand on its maps. */
   readonly players: number;
   /** The share of a core that its busiest primary uses, from 0 to 1. */

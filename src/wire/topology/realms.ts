@@ -1,6 +1,6 @@
 // Describes a world's realms, as the topology lists them and as logs learn them.
 import type { ServiceCall } from '../calls/command.ts';
-import { integer, list, nothing, nullable, object, oneOf, type Schema, text } from '../schema.ts';
+import { boolean, integer, list, nothing, nullable, object, oneOf, type Schema, text } from '../schema.ts';
 import { LOG_NUMBER_MAX } from './topology-calls.ts';
 
 export const REALMS = '$realms';
@@ -27,6 +27,8 @@ export interface RealmPlan {
   readonly state: (typeof STATES)[number];
   /** The realm that gets the players of a realm that is merging or merged. */
   readonly into: string | null;
+  /** Whether the operator accepts that its merge leaves regional rows behind. */
+  readonly acceptsLoss: boolean;
   /** With this many players online, the realm is full. */
   readonly playersMax: number;
   /** Counts the changes of this plan, so that a node with an older topology can't undo one in a log. */
@@ -45,6 +47,7 @@ export const realmPlans: Schema<readonly RealmPlan[]> = list(
     site: nullable(realmName),
     state: oneOf(STATES),
     into: nullable(realmName),
+    acceptsLoss: boolean(),
     playersMax: realmPlayersMax,
     edition: integer(1, Number.MAX_SAFE_INTEGER),
   }),

@@ -8,7 +8,7 @@ import { realmsIn } from './realms-feature.ts';
 
 /** Returns whether this log has learnt that its realm was merged. */
 export function isMerged(here: Surroundings): boolean {
-  return stateOf(here) === 'merged';
+  return realmOf(here)?.state === 'merged';
 }
 
 export class RealmEnd {
@@ -16,7 +16,7 @@ export class RealmEnd {
   readonly names: ReadonlySet<string>;
   readonly #here: Surroundings;
   #known: readonly RealmPlan[] | undefined;
-  #state: RealmPlan['state'] | undefined;
+  #realm: RealmPlan | undefined;
 
   /** Returns `undefined` for a log that no merge can stop. */
   static of(here: Surroundings, features: readonly Feature[]): RealmEnd | undefined {
@@ -30,22 +30,28 @@ export class RealmEnd {
 
   /** It's also true before the log has learnt of its realm. */
   get mayBeOpening(): boolean {
-    return (this.#stateNow() ?? 'opening') === 'opening';
+    return (this.#realmNow()?.state ?? 'opening') === 'opening';
+  }
+
+  /** Whether players must build nothing more, because the operator expects that no row stays behind. */
+  get isFrozen(): boolean {
+    const realm = this.#realmNow();
+    return realm?.state === 'merging' && !realm.acceptsLoss;
   }
 
   /** Returns the features whose due work must not run any more, or `undefined` while the realm lives. */
   stopped(): ReadonlySet<string> | undefined {
-    return this.#stateNow() === 'merged' ? this.names : undefined;
+    return this.#realmNow()?.state === 'merged' ? this.names : undefined;
   }
 
-  #stateNow(): RealmPlan['state'] | undefined {
+  #realmNow(): RealmPlan | undefined {
     const known = realmsIn(this.#here);
-    if (known !== this.#known) this.#state = stateOf(this.#here);
+    if (known !== this.#known) this.#realm = realmOf(this.#here);
     this.#known = known;
-    return this.#state;
+    return this.#realm;
   }
 }
 
-function stateOf(here: Surroundings): RealmPlan['state'] | undefined {
-  return realmsIn(here).find(({ name }) => name === here.realm?.name)?.state;
+function realmOf(here: Surroundings): RealmPlan | undefined {
+  return realmsIn(here).find(({ name }) => name === here.realm?.name);
 }

@@ -172,3 +172,35 @@ test('a merge runs .travelled for a deleted character, who may return, but not f
   const told = [bao.session.player, deleted, erased].map((other) => ann.port.has({ other }).orThrow());
   assert.deepEqual(await Promise.all(told), [true, true, false]);
 });
+
+test("while a realm merges, its players build nothing, unless the operator accepts the loss", async () => {
+  const game = await start();
+  const bao = await game.player('bao', 'asia');
+  await bao.position.enter();
+  // Without the hub, nobody's home moves.
+  for (const at of [1, 2, 3]) await game.addNode(`hub-${at}`, { kind: 'global' });
+  await game.setMembers('economy', ['hub-1', 'hub-2', 'hub-3']);
+  for (const node of ['hub-1', 'hub-2']) game.kill(node);
+  const merging = [game.mergeRealm('asia', 'eu')];
+  await game.pass('2 s');
+  assert.equal((await bao.camp.settle()).kind, 'unavailable');
+  merging.push(game.mergeRealm('asia', 'eu', ACCEPTED));
+  await game.pass('2 s');
+  await bao.camp.settle().orThrow();
+  await game.heal();
+  await Promise.all(merging);
+});
+
+test('a merge names the rows that players have built behind a cut since its count', async () => {
+  const game = await start();
+  const bao = await game.player('bao', 'asia');
+  await bao.position.enter();
+  const merging = assert.rejects(game.mergeRealm('asia', 'eu'), /is merged[^]*camp\.chests: 1 row stays behind/);
+  while (!game.topology.unfinished.some((clause) => clause.includes('is merging'))) await game.pass('1 ms');
+  game.cut('asia');
+  await bao.camp.settle().orThrow();
+  await game.heal();
+  await merging;
+  await game.mergeRealm('asia', 'eu', ACCEPTED);
+  game.check();
+});
