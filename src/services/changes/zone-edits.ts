@@ -159,8 +159,9 @@ export function withZoneMerged(now: Topology, name: string): Topology | string {
   if (zone.zoneOf === undefined)
     return `${name} is a region. Name one of its zones, as \`bluemarble status\` shows them.`;
   if (zone.isSpare === true || zone.isMerging === true) return now;
-  if (realmOfLog(now, zone.number)?.state === 'merged')
-    return `The realm of ${name} was merged, so its zones rest already.`;
+  // Rows that move between zones would escape the end of the bags.
+  if (regionOf(now, zone)?.isClosing === true)
+    return `The merged realm of ${name} is handing its last goods over. Wait until \`bluemarble status\` shows that this is finished.`;
   const busy = movingZones(now, zone.zoneOf).find((other) => other !== zone);
   if (busy !== undefined) return stillMoving(busy);
   const moves = (now.moves ?? []).filter(({ to }) => to !== zone.number);

@@ -204,3 +204,18 @@ test('a merge names the rows that players have built behind a cut since its coun
   await game.mergeRealm('asia', 'eu', ACCEPTED);
   game.check();
 });
+
+test("a merged realm's zones can be merged away, and the rows that stayed behind lie in its region", async () => {
+  const game = await start();
+  const chen = await settler(game, 'chen', 'asia');
+  const zone = await game.split('asia', { map: 'town' });
+  await chen.camp.dig().orThrow();
+  await game.mergeRealm('asia', 'eu', ACCEPTED);
+  await game.pass('6 s');
+  const [rows, purse] = [game.leftBehind(chen, 'asia'), await chen.purse.mine().orThrow()];
+  await game.merge(zone);
+  await game.pass('3 s');
+  assert.equal(rows.length, 4);
+  assert.deepEqual([game.leftBehind(chen, 'asia').length, await chen.purse.mine().orThrow()], [4, purse]);
+  game.check();
+});
