@@ -1,6 +1,7 @@
 // An operator's tools know realms: the start, the delays of --wan, selectors, the screen, the globe and new machines.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { feature, tilemaps, world } from 'bluemarble';
 import { realmMarks } from '../../src/dashboard/realm-marks.ts';
 import { copiedTopology, withFirstRealmsOnly } from '../../src/dev/copied-topology.ts';
 import { asGrown, printTopology } from '../../src/host/core/topology-file.ts';
@@ -18,12 +19,14 @@ import { logsOf } from '../../src/services/changes/unfinished-changes.ts';
 import { withHistory } from '../../src/services/topology/lineage.ts';
 import { ownerOf } from '../../src/services/topology/log-places.ts';
 import type { Network } from '../../src/services/topology/network.ts';
-import { realmOfNode, withRealm } from '../../src/services/topology/realms.ts';
+import { realmFaults } from '../../src/services/topology/realm-faults.ts';
+import { realmOfNode, realmsOf, withRealm } from '../../src/services/topology/realms.ts';
 import { isSpread } from '../../src/services/topology/spread-copies.ts';
 import { validateTopology } from '../../src/services/topology/topology-rules.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
 import settled from '../support/settled-realms.ts';
 
+const SPAWN = { type: 'spawn', x: 0.5, y: 0.5 };
 const features = worldFeatures(settled);
 const plain = withAllFeatures(firstTopology({ world: 'test' }, settled), settled);
 const founded = (...names: string[]): Topology => parseTopology(withFirstRealms(plain, names, features));
@@ -135,4 +138,21 @@ test('the screen names what a merge has left behind, until the operator accepts 
   assert.match(screen(merged), /camp\.signs: 1 row stays behind/);
   const accepting = { kind: 'merge-realm', from: 'asia', into: 'eu', acceptsLoss: true } as const;
   assert.doesNotMatch(screen(accepted(withChange(merged, accepting, factsOf(merged)))), /camp\.signs/);
+});
+
+test('a world of one realm can give the option up after a change of its limit, which a second realm keeps', () => {
+  const changed = (now: Topology, change: Parameters<typeof withChange>[1]) =>
+    parseTopology(accepted(withChange(now, change, factsOf(now))));
+  const limited = changed(plain, { kind: 'set-realm', name: 'eu', playersMax: 9 });
+  assert.deepEqual([limited.realms, realmsOf(limited)[0]?.playersMax], [undefined, 9]);
+  const land = feature('regional', { maps: tilemaps({ town: { rows: ['.'], objects: [SPAWN] } }, { start: 'town' }) });
+  const without = world({ land }, { apiLevel: 4, topology: 'small', stock: [] });
+  assert.deepEqual(realmFaults(limited, worldFeatures(without)), []);
+  const withNodes = changed(limited, { kind: 'add-realm-nodes', name: 'asia' });
+  const grown = changed(withNodes, { kind: 'add-realm', name: 'asia', nodes: [], playersMax: null });
+  assert.deepEqual(
+    grown.realms?.map(({ playersMax }) => playersMax),
+    [9, 5_000],
+  );
+  assert.match(realmFaults(grown, worldFeatures(without)).join(), /This world has realms/);
 });

@@ -19,9 +19,9 @@ import type { Task, TaskSource } from '../core/reconciler.ts';
 import type { HeldGroups } from '../groups/held-groups.ts';
 import { LEFT_BEHIND_MAX } from '../topology/growth-fields.ts';
 import { findRegion } from '../topology/growth.ts';
-import { findRealm, regionsOfRealm, withRealm } from '../topology/realms.ts';
+import { findRealm, regionsOfRealm, withRealm, withRegionOf } from '../topology/realms.ts';
 import { worldGroupOf } from '../topology/sites.ts';
-import type { RegionPlan, Topology } from '../topology/topology.ts';
+import type { Topology } from '../topology/topology.ts';
 
 const PROGRESS = { name: `${EVENTS}.progress`, shape: eventProgress };
 
@@ -52,7 +52,7 @@ function isEmptied(now: Topology, name: string): boolean {
 
 function withStopped(now: Topology, realm: RealmPlan): Topology {
   if (!isEmptied(now, realm.name)) return now;
-  return withRegion(withRealm(now, realm.name, { state: 'merged' }), realm, (plan) => ({ ...plan, isClosing: true }));
+  return withRegionOf(withRealm(now, realm.name, { state: 'merged' }), realm, (plan) => ({ ...plan, isClosing: true }));
 }
 
 async function close(setting: NodeSetting, route: AskingRoute, realm: RealmPlan): Promise<void> {
@@ -66,7 +66,7 @@ async function close(setting: NodeSetting, route: AskingRoute, realm: RealmPlan)
   if (left === undefined) return;
   const notice = left.length > 0 && { leftBehind: left };
   await setting.topologyLog?.change((now) =>
-    withRegion(now, realm, ({ isClosing: _, ...plan }) => ({ ...plan, ...notice })),
+    withRegionOf(now, realm, ({ isClosing: _, ...plan }) => ({ ...plan, ...notice })),
   );
 }
 
@@ -95,8 +95,4 @@ async function isQuiet(route: AskingRoute, group: number): Promise<boolean> {
   const events = await askService(route, { group, mode: 'query' }, PROGRESS, null);
   if (events.kind !== 'done') return events.kind === 'rejected' && events.reason === 'unknown-call';
   return events.value.waiting.length === 0 && events.value.sent.every(({ upTo }) => upTo === 0);
-}
-
-function withRegion(now: Topology, { region }: RealmPlan, changed: (plan: RegionPlan) => RegionPlan): Topology {
-  return { ...now, regions: now.regions.map((plan) => (plan.number === region ? changed(plan) : plan)) };
 }

@@ -13,7 +13,7 @@ import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/topology/topolog
 import { boolean, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { backupPlan } from './backup-plan.ts';
 import { FORGEABLE } from './salts.ts';
-import { realmPlans } from '../../wire/topology/realms.ts';
+import { realmPlans, realmPlayersMax } from '../../wire/topology/realms.ts';
 
 /** A city of 30 km needs 2,500 of the usual tiles. */
 export const TILES_MAX = 100_000;
@@ -98,6 +98,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     wantedSite: site,
     zoneOf: log,
     isMerging: boolean(),
+    playersMax: realmPlayersMax,
     isClosing: boolean(),
     leftBehind: list(text(1, 256), LEFT_BEHIND_MAX + 1),
     isSpare: boolean(),

@@ -16,7 +16,9 @@ type Nodes = Pick<Topology, 'realms' | 'nodes'>;
 export function realmsOf({ realms, regions }: Regions): readonly RealmPlan[] {
   if (realms !== undefined) return realms;
   const region = regionAt(regions, MAPS_ORIGIN);
-  return region === undefined ? [] : [newRealm({ name: region.name, region: region.number, shard: null, site: null })];
+  if (region === undefined) return [];
+  const { name, number, playersMax = DEFAULT_REALM_PLAYERS_MAX } = region;
+  return [{ ...newRealm({ name, region: number, shard: null, site: null }), playersMax }];
 }
 
 export function newRealm(logs: Pick<RealmPlan, 'name' | 'region' | 'shard' | 'site'>): RealmPlan {
@@ -98,5 +100,12 @@ export function withRealm(
   const known = realms.find((realm) => realm.name === name);
   if (known === undefined || JSON.stringify({ ...known, ...changes }) === JSON.stringify(known)) return topology;
   const next = { ...known, ...changes, edition: known.edition + 1 };
+  // A list of realms can't be taken back, so a world of one realm keeps its limit in its region.
+  if (topology.realms === undefined) return withRegionOf(topology, known, (plan) => ({ ...plan, playersMax: next.playersMax }));
   return { ...topology, realms: realms.map((realm) => (realm === known ? next : realm)) };
+}
+
+/** Changes the plan of a realm's region. */
+export function withRegionOf(now: Topology, { region }: RealmPlan, changed: (plan: RegionPlan) => RegionPlan): Topology {
+  return { ...now, regions: now.regions.map((plan) => (plan.number === region ? changed(plan) : plan)) };
 }

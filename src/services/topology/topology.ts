@@ -176,6 +176,8 @@ export interface RegionPlan {
   readonly zoneOf?: number;
   /** Whether `region zone merge` is emptying this zone. */
   readonly isMerging?: boolean;
+  /** The limit of players online while the world is one realm. Only `realm set` writes it. */
+  readonly playersMax?: number;
   /** Whether this region of a merged realm has yet to hand its goods over. Only nodes write it. */
   readonly isClosing?: boolean;
   /** Names the rows that this region's realm has gained between the count of its merge and its stop. Only nodes write it. */
