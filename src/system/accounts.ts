@@ -104,6 +104,10 @@ const serviceQueries = {
   ),
 };
 
+const ranges = t.list(t.object({ first: t.player, count: t.int }), JUMPS_MAX + 1);
+/** The opening of a realm calls `ranges` with this shape. */
+export const accountRanges = shape(schemaOf({ from: t.player }), ranges['~column'].schema, []);
+
 const operatorQueries = {
   /** Finds the player with this log-in name, and the players with these numbers. */
   find: call(
@@ -143,7 +147,7 @@ const calls = book
     ...operatorQueries,
     /** Returns the numbers of all players, in the ranges that begin at `from` or later. */
     ranges: call(
-      { takes: { from: t.player }, returns: t.list(t.object({ first: t.player, count: t.int }), JUMPS_MAX + 1) },
+      { takes: { from: t.player }, returns: ranges },
       (state, { from }) => playerRanges(state).filter(({ first }) => first >= from),
     ),
   });

@@ -22,7 +22,7 @@ import { KEEP_EVERY_MS, RealmSeats } from '../realms/realm-seats.ts';
 import { highestOf } from '../topology/growth.ts';
 import { hasHomes, nearbyShards, shardsOf } from '../topology/homes.ts';
 import { featuresNow } from '../topology/log-rules.ts';
-import { realmOfLog, realmsOf, takingRealm } from '../topology/realms.ts';
+import { isNative, realmOfLog, realmsOf, takingRealm } from '../topology/realms.ts';
 import { nodePlan, type Topology } from '../topology/topology.ts';
 import type { Accounts } from './accounts.ts';
 import { addressOf } from './gateway-finder.ts';
@@ -172,7 +172,9 @@ export class RealmDoor {
     const named = isUnplaced(token) ? undefined : shardIn(token);
     if (!placesPlayers(this.#setting.topology)) return named ?? this.#stuck(knock, own);
     const home = await this.#o.residence.of(player);
-    // The hub has no row of a resident without holdings. A token that names an added realm is outdated then.
+    // The hub has no row of a native without holdings.
+    if (home !== undefined && isNative(this.#setting.topology, player)) return home.shard;
+    // If the hub doesn't know a player, a token that names an added realm is outdated.
     const kept = named !== undefined && this.#realmOf(named)?.site ? undefined : named;
     if (home !== undefined) return home.shard || (kept ?? this.#settle(knock, own));
     // The token's realm may be able to vouch for the player.

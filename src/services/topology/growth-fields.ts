@@ -99,6 +99,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     zoneOf: log,
     isMerging: boolean(),
     playersMax: realmPlayersMax,
+    lastNative: count,
     isClosing: boolean(),
     leftBehind: list(text(1, 256), LEFT_BEHIND_MAX + 1),
     isSpare: boolean(),

@@ -85,6 +85,11 @@ export function gatewaysBeside(topology: Nodes, node: NodeId): readonly NodeId[]
   return nodesOfRealm(topology, realmOfNode(topology, node)).flatMap(({ id, kind }) => (kind === 'region' ? id : []));
 }
 
+/** Whether the player came while the first realm was the only open one. They live there unless the hub lists a home. */
+export function isNative(topology: Regions, player: number): boolean {
+  return player <= (findRegion(topology, topology.realms?.[0]?.region ?? 0)?.lastNative ?? 0);
+}
+
 /** Returns a sentence for each table that a merge has left behind without the operator's consent. */
 export function leftBehindIn(topology: Regions, { acceptsLoss, region }: RealmPlan): readonly string[] {
   return acceptsLoss ? [] : (findRegion(topology, region)?.leftBehind ?? []);

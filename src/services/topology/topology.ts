@@ -178,6 +178,8 @@ export interface RegionPlan {
   readonly isMerging?: boolean;
   /** The limit of players online while the world is one realm. Only `realm set` writes it. */
   readonly playersMax?: number;
+  /** The last player who came while this region's realm was the only open one. Only nodes write it. */
+  readonly lastNative?: number;
   /** Whether this region of a merged realm has yet to hand its goods over. Only nodes write it. */
   readonly isClosing?: boolean;
   /** Names the rows that this region's realm has gained between the count of its merge and its stop. Only nodes write it. */

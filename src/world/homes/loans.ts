@@ -15,7 +15,7 @@ import { firstHomeOf } from '../../wire/economy/journeys.ts';
 import { keepIfInHub, noteDeparture, orCopyIfLost, reviewCopy } from './moved-slots.ts';
 import { makeDeal, type Terms, termsOf, withPartners } from './deals.ts';
 import { doubt, noteRepair } from './doubts.ts';
-import { announceMove } from './realm-moves.ts';
+import { announceMove, noteResident } from './realm-moves.ts';
 import { isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
 import { noteArrival } from './online-marks.ts';
 
@@ -164,6 +164,7 @@ export function move(shard: Shard, player: number, wanted: number): void {
   if (player > highest) state.sweep.update({ highest: player });
   const from = shard.homeOf(player);
   shards.tables.leaving.delete(player);
+  if (to === hub && shard.has(player)) noteResident(shard, player);
   if (from === to) return;
   if (!shard.has(player)) {
     shards.leavesFor(player, to);

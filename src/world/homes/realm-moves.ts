@@ -35,9 +35,16 @@ export function announceMove(shard: Shard, player: number, homes: readonly [from
   }
 }
 
+/** The hub calls it for a player who gets their home there. Without holdings, they would pass for a new player. */
+export function noteResident({ here, shards, hub }: Shard, player: number): void {
+  if (realmsIn(here).length > 0 && !shards.hasHoldings(player)) shards.wasMetIn(player, hub);
+}
+
 /** Answers `LOCATE_PLAYERS`. */
 export function locate(shard: Shard, players: readonly number[]): readonly number[] {
-  if (shard.isHub) return players.map((player) => (shard.shards.isKnown(player) ? shard.homeOf(player) : 0));
+  const { shards, hub } = shard;
+  const isKnown = (player: number): boolean => shards.isKnown(player) || shards.tables.hints.get(player)?.log === hub;
+  if (shard.isHub) return players.map((player) => (isKnown(player) ? shard.homeOf(player) : 0));
   const { jobs, away } = shard.state;
   // The hub may have moved these players already. It needs their slots for that.
   const departing = new Set<number>();

@@ -204,3 +204,22 @@ test('each command that a player makes during a travel is done once', async () =
   assert.deepEqual(new Set((await Promise.all(calls)).map(({ kind }) => kind)), new Set(['done']));
   assert.equal(await ann.purse.gold().orThrow(), 20);
 });
+
+test('a player without holdings stays in the first realm of a grown world, wherever they log in', async () => {
+  const game = await start('single');
+  const enter = async (name: string, gateway: string, how: 'register' | 'logIn', realm?: string) => {
+    const client = clientAt(game, gateway);
+    await settled(game, client[how](who(name), { realm }));
+    const { realm: own } = client;
+    client.close();
+    return own;
+  };
+  await enter('earlier', 'node-1', 'register');
+  for (const realm of ['asia', 'us']) await game.addRealm(realm);
+  assert.equal(await enter('later', 'node-1', 'register', 'eu'), 'eu');
+  assert.equal(await enter('merged', 'us-1', 'register', 'us'), 'us');
+  await game.mergeRealm('us', 'eu');
+  const realms = [];
+  for (const name of ['earlier', 'later', 'merged']) realms.push(await enter(name, 'asia-1', 'logIn'));
+  assert.deepEqual([...realms, await enter('newcomer', 'asia-1', 'register')], ['eu', 'eu', 'eu', 'asia']);
+});
