@@ -4,7 +4,7 @@
 // next question about the same change.
 import { InvalidInputError } from '../../base/errors.ts';
 import { drainWarnings } from '../../services/changes/drained-nodes.ts';
-import { isOfRules, isRefusedRules } from '../../services/core/open-rules.ts';
+import { isOfRules } from '../../services/core/open-rules.ts';
 import type { ChangeFacts } from '../../services/changes/change-kind.ts';
 import {
   awaitedBy,
@@ -40,7 +40,6 @@ import { onlineByRealm } from '../../services/changes/realm-survey.ts';
 const NODE_MS_MAX = 8_000;
 const START_MS_MAX = 3_000;
 const FORWARD_MS_MAX = 12_000;
-const RULES_CHANGE = "an upgrade or a publish isn't finished. See `bluemarble status`";
 const CHOOSING: readonly TopologyChange['kind'][] = [
   'split-zone',
   'drain-nodes',
@@ -103,12 +102,6 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   }
   const { view } = await askUntilClear(world, (now) => startingNode(change, now), START_MS_MAX);
   const busy = hindranceOf(world, change, view) ?? emptySplit(world, change, view);
-  const opening = world.topology().realms?.find(({ state }) => state === 'opening');
-  // The logs of a new realm report that they wait for their rules, although nobody has published any.
-  if (busy === RULES_CHANGE && opening !== undefined && !view.troubles.some(isRefusedRules)) {
-    const sentence = `Nothing was changed yet, because the realm ${opening.name} is opening. See \`bluemarble status\`.`;
-    return { kind: 'later', sentence };
-  }
   if (busy !== undefined)
     return {
       kind: 'refused',
@@ -232,7 +225,8 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
     return undefined;
   // Draining a dead node is one way to let the rules change.
   if (change.kind === 'drain-nodes' || !troubles.some(isOfRules)) return undefined;
-  return setsOnlySeats(world.topology(), change) ? undefined : RULES_CHANGE;
+  if (setsOnlySeats(world.topology(), change)) return undefined;
+  return "an upgrade or a publish isn't finished. See `bluemarble status`";
 }
 
 /** No rule depends on a realm's seats. A publish may wait for one realm for hours, while another one is full. */

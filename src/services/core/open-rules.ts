@@ -16,6 +16,8 @@ import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from '../topology/homes.ts';
 import type { HomeRegistry } from '../../world/homes/home-rules.ts';
 import { keepersOf } from '../topology/keepers.ts';
+import { ownerOf } from '../topology/log-places.ts';
+import { confirmedOf, logsOf } from '../changes/unfinished-changes.ts';
 
 /** What the troubles are about, before the log's name. */
 const RULES_OF = 'rules of ';
@@ -52,6 +54,7 @@ export function openRules(
       troubles.report(about, `${name}: upgrade in progress, old rules still apply. Waiting for ${awaited}`);
     else if (isPreparing)
       troubles.report(about, `${name}: upgrade in progress, old rules still apply. Most nodes still build indexes`);
+    else if (isNewCopy(setting, plan.number)) troubles.end(about);
     else troubles.report(about, `${name}: new rules apply in a moment, and calls that they change wait`);
   };
   const mayChange = (): boolean => {
@@ -92,6 +95,17 @@ export function openRules(
       troubles.report(about, `${name}${REFUSED}${why}${wayBackAfter(why)}`, `${name}${REFUSED}${HIDDEN_MESSAGE}`);
     },
   });
+}
+
+/**
+ * Whether the node is still joining the log, or the log is opening. Such a copy begins with the log's first rules,
+ * although nobody has published any, and no player waits for it.
+ */
+function isNewCopy({ topology, node }: NodeSetting, number: number): boolean {
+  const log = logsOf(topology).find((plan) => plan.number === number);
+  if (log === undefined) return false;
+  const isJoining = log.wanted?.includes(node) === true && !confirmedOf(log).includes(node);
+  return isJoining || ('isOpening' in log && log.isOpening === true) || ownerOf(topology, log)?.state === 'opening';
 }
 
 /** Nodes may agree on new code a moment before they agree on the revision that it relies on. */

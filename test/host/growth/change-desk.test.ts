@@ -111,10 +111,9 @@ async function answerWithoutRules(wish: TopologyChange, state: 'open' | 'opening
 const addRealm = (name: string): TopologyChange => ({ kind: 'add-realm', name, nodes: [], playersMax: null });
 const FREE = /No node runs/;
 
-test('while a realm opens, its command can be repeated, and another change waits for it', async () => {
+test('the command that adds a realm can be repeated during an unfinished publish', async () => {
   assert.match(await answerWithoutRules({ kind: 'add-realm-nodes', name: 'asia' }, 'opening'), FREE);
   assert.match(await answerWithoutRules(addRealm('asia'), 'opening'), FREE);
-  assert.match(await answerWithoutRules(addRealm('us'), 'opening'), /^later: .*the realm asia is opening/);
 });
 
 test("an unfinished publish refuses a new realm, but not a change of a realm's seats", async () => {

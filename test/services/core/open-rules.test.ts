@@ -84,3 +84,21 @@ test('an operator is told that a log waits for new indexes, as long as it does',
   rules.settled?.(true);
   assert.equal(said(), '');
 });
+
+test('a copy that is still joining, or whose log is opening, reports no wait for rules that nobody has published', () => {
+  const seed = seedTopology({ world: 'mine' });
+  const [group = assert.fail(), ...rest] = seed.groups;
+  const saidWith = (changes: object, world: object = {}, awaited = ''): string => {
+    const troubles = new Troubles({ monotonicMs: () => 0 });
+    const topology = { ...seed, groups: [{ ...group, ...changes }, ...rest], ...world };
+    const setting = { topology, node: 1, features: stockFeatures, troubles, releases: { awaited, watch() {} } };
+    openRules(setting as unknown as NodeSetting, group).settled?.(false);
+    return troubles.list()[0]?.text ?? '';
+  };
+  const joining = { members: [2, 3, 4], wanted: [1, 2, 3] };
+  assert.equal(saidWith(joining), '');
+  assert.equal(saidWith({ members: [1, 2, 3], isOpening: true }), '');
+  assert.equal(saidWith({ members: [1, 2, 3] }, { realms: [{ shard: group.number, state: 'opening' }] }), '');
+  assert.match(saidWith({ members: [1, 2, 3], wanted: [2, 3, 4] }), /new rules apply in a moment/);
+  assert.match(saidWith(joining, {}, 'eu (older release)'), /upgrade in progress/);
+});
