@@ -242,7 +242,10 @@ export class Entrance<World> {
     proven: (client: Client) => Promise<Outcome<unknown, EnterRefusal>>,
   ): Entering<World> {
     const enter = async (): Promise<Outcome<Player<World>, EnterRefusal>> => {
+      let place = 0;
+      const stop = client.onPlace((told) => (place = told));
       const outcome = await proven(client);
+      stop();
       if (outcome.kind === 'done') {
         await openHoldings(client);
         const me: Player<World> = playerOf<World>(client, calls, { keys, play: (player) => this.#play(me, player) });
@@ -251,6 +254,8 @@ export class Entrance<World> {
         return { kind: 'done', value: me };
       }
       if (!client.isReached) error.because('unavailable', outOfReach(this.#urls));
+      else if (place > 0 && outcome.kind !== 'rejected')
+        error.because(outcome.kind, `Can't enter yet: the player was number ${place} in line. To wait, pass inLine`);
       else explain(outcome, error);
       client.close();
       return outcome;

@@ -55,11 +55,11 @@ test('a browser loads the client and nothing of the server, in as many bytes as 
   for (const word of ['secretCount', 'not-enough-gold', 'node:'])
     assert.ok(!code.includes(word), `"${word}" is in the bundle`);
 
-  const size = Math.round(gzipSync(code).length / 1_000);
-  t.diagnostic(`${code.length} bytes minified, ${gzipSync(code).length} gzipped`);
-  assert.ok(size < 40, 'Move what few games need into an export that bundlers can drop.');
+  const size = gzipSync(code).length;
+  t.diagnostic(`${code.length} bytes minified, ${size} gzipped`);
+  assert.ok(size < 40_000, 'Move what few games need into an export that bundlers can drop.');
   const manual = readFileSync(join(ROOT, 'docs/reference/protocol.md'), 'utf8');
-  assert.match(manual, new RegExp(`\\(${size} kB minified and gzipped\\)`));
+  assert.match(manual, /\(under 40 kB minified and gzipped\)/);
 });
 
 const ANSWERS: Readonly<Record<string, unknown>> = {

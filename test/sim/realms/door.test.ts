@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DeviceKeys } from '../../../src/client/device-keys.ts';
 import { memoryStore } from '../../../src/client/device-store.ts';
+import { Entrance } from '../../../src/client/entrance.ts';
+import { HeardCalls } from '../../../src/client/known-calls.ts';
 import { byDevice } from '../../../src/client/proofs.ts';
 import { clientAt, clusterOf, settled, SHAPES, start, until, who } from '../../support/door-game.ts';
 import { realmsStore, sessionStore } from 'bluemarble/stores';
@@ -161,6 +163,20 @@ test("a full realm's queue keeps its order over all gateways and through a crash
   await game.addRealm('asia', { playersMax: 3 });
   await until(game, () => places() === 'ready,ready,ready', 5);
   game.check();
+});
+
+test("a player who doesn't wait for a full realm gets an error that names the line", async () => {
+  const game = await start('founded');
+  await game.addRealm('asia', { playersMax: 1 });
+  await game.player('bao', 'asia');
+  const make = () => ({ client: clientAt(game, 'asia-1'), calls: new HeardCalls() });
+  const entrance = new Entrance([], make, memoryStore);
+  for (const reason of ['uncertain', 'unavailable']) {
+    const failed = entrance.enter(who('chen'), { realm: 'asia' }).catch((error: unknown) => error);
+    const { message, ...error } = (await settled(game, failed)) as Error;
+    assert.partialDeepStrictEqual(error, { reason });
+    assert.match(message, /number 1 in line.*inLine/);
+  }
 });
 
 test("a merged realm isn't listed, and its gateways, its tokens and its name lead to its heir", async () => {
