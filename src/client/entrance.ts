@@ -99,6 +99,9 @@ export interface EnterOptions {
   readonly replaceLostGuest?: boolean;
 }
 
+/** A form may pass the realm beside the name and the password. */
+type InRealm = Pick<EnterOptions, 'realm'>;
+
 /** The arguments for entering with a reset code that support has given the player. */
 export interface ByCode {
   /** The code. It works once, and for one hour. */
@@ -143,12 +146,13 @@ export class Entrance<World> {
   /** Enters as the player that this device remembers, or as a new guest if there is none. */
   enter(options?: EnterOptions): Entering<World>;
   /** Logs in with a name and a password. If nobody has that name, it creates the account first. */
-  enter(who: LogIn, options?: EnterOptions): Entering<World>;
+  enter(who: LogIn & InRealm, options?: EnterOptions): Entering<World>;
   /** Enters with a reset code from support, and sets a new password. */
   enter(by: ByCode, options?: EnterOptions): Entering<World>;
   /** Enters with a ticket from another service: `enter({ steam: ticket })`. A new identity creates a new player. */
   enter(by: ByService<World>, options?: EnterOptions): Entering<World>;
-  enter(by: EnterOptions | LogIn | ByCode | ByService<World> = {}, options: EnterOptions = {}): Entering<World> {
+  enter(by: EnterOptions | LogIn | ByCode | ByService<World> = {}, given: EnterOptions = {}): Entering<World> {
+    const options = withRealmOf(by, given);
     const error = new CallError('enter', this.enter);
     const keys = new DeviceKeys(this.#store(), this.#urls);
     if (areOptions(by))
@@ -165,8 +169,8 @@ export class Entrance<World> {
   }
 
   /** Logs in to an existing account. It never creates one, so a mistyped name gets `wrong-credentials`. */
-  logIn(who: LogIn | EmailLogIn, options: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
-    return this.#proving((keys) => byPassword(who, keys), new CallError('logIn', this.logIn), options);
+  logIn(who: (LogIn | EmailLogIn) & InRealm, options: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
+    return this.#proving((keys) => byPassword(who, keys), new CallError('logIn', this.logIn), withRealmOf(who, options));
   }
 
   /**
@@ -208,7 +212,8 @@ export class Entrance<World> {
    * Creates an account, and never logs in to an existing one. If this device's player is a guest, the guest gets the
    * account, keeps everything, and stays remembered. An e-mail address needs its code from `sendCode`.
    */
-  signUp(who: LogIn | EmailCode, options: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
+  signUp(who: (LogIn | EmailCode) & InRealm, given: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
+    const options = withRealmOf(who, given);
     const error = new CallError('signUp', this.signUp);
     const keys = new DeviceKeys(this.#store(), this.#urls);
     const link = (client: Client): Promise<Outcome<unknown>> =>
@@ -363,6 +368,11 @@ async function asEntered<Value>(
   outcome: Outcome<Value> | Promise<Outcome<Value>>,
 ): Promise<Outcome<Value, EnterRefusal>> {
   return (await outcome) as Outcome<Value, EnterRefusal>;
+}
+
+/** The option counts first. Only beside a password is `realm` sure not to be a log-in service. */
+function withRealmOf(who: object, options: EnterOptions): EnterOptions {
+  return 'password' in who ? { ...options, realm: options.realm ?? (who as InRealm).realm } : options;
 }
 
 function areOptions(given: object): given is EnterOptions {

@@ -239,3 +239,16 @@ test('a player without holdings stays in the first realm of a grown world, where
   for (const name of ['earlier', 'later', 'merged']) realms.push(await enter(name, 'asia-1', 'logIn'));
   assert.deepEqual([...realms, await enter('newcomer', 'asia-1', 'register')], ['eu', 'eu', 'eu', 'asia']);
 });
+
+test('a realm beside the name and the password counts like the option', async () => {
+  const game = await start('founded');
+  const make = () => ({ client: clientAt(game, 'asia-1'), calls: new HeardCalls() });
+  const entrance = new Entrance([], make, memoryStore);
+  const inEu = (name: string) => ({ ...who(name), realm: 'eu' });
+  const entering = [entrance.enter(inEu('ann')), entrance.signUp(inEu('bob'))];
+  const players = await settled(game, Promise.all([...entering, entrance.enter(inEu('cid'), { realm: 'asia' })]));
+  assert.deepEqual(
+    players.map(({ session }) => session.realm),
+    ['eu', 'eu', 'asia'],
+  );
+});
