@@ -10,7 +10,7 @@ import { findRealm, leftBehindIn, realmsOf, withRealm } from '../topology/realms
 import type { Topology } from '../topology/topology.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { plainName } from './log-members.ts';
-import type { MergedNames, RealmSurvey } from './realm-survey.ts';
+import type { Contents, MergedNames } from './realm-survey.ts';
 import { closingClauses, realmClauses, shardDrainClauses } from './unfinished-changes.ts';
 
 export interface MergeRealm extends MergedNames {
@@ -35,7 +35,8 @@ export const mergeRealm: ChangeKind<MergeRealm> = {
     const refusal =
       pairFault(now, from, into) ?? (from.state === 'open' ? surveyFault(into, change, facts) : undefined);
     if (refusal !== undefined) return `Nothing was changed, because ${refusal}`;
-    const merging = withRealm(now, from.name, { state: 'merging', into: into.name, acceptsLoss: change.acceptsLoss });
+    const acceptsLoss = change.acceptsLoss || from.state === 'opening';
+    const merging = withRealm(now, from.name, { state: 'merging', into: into.name, acceptsLoss });
     return withFurtherShards(merging, (plan) => (plan.number === from.shard ? { ...plan, drainedPercent: 0 } : plan));
   },
   warnings: (_now, _code, { survey }) => (survey === undefined ? [] : leftLines(survey)),
@@ -56,9 +57,9 @@ export function noSuchRealm(now: Topology, name: string): string {
 
 function lateLoss({ name, into }: RealmPlan, left: readonly string[]): string {
   return [
-    `${name} is merged into ${into}, but these rows were added after the count, and stay behind:`,
+    `${name} is merged into ${into}, but these parts were added after the count, and couldn't move:`,
     ...left.map((line) => `  ${line}`),
-    '`bluemarble rows find` still reaches them. To clear this notice, run this command again with --accept-loss.',
+    'To clear this notice, run this command again with --accept-loss.',
   ].join('\n');
 }
 
@@ -98,7 +99,7 @@ function surveyFault(into: RealmPlan, { from, acceptsLoss }: MergeRealm, facts: 
 }
 
 /** Adds the counts of all zones up, and returns a sentence for each table. */
-export function leftLines({ rows, bags }: Pick<RealmSurvey, 'rows' | 'bags'>): readonly string[] {
+export function leftLines({ rows, bags }: Contents): readonly string[] {
   const total = <Item>(items: readonly Item[], pick: (item: Item) => number): number =>
     items.reduce((sum, item) => sum + pick(item), 0);
   const counted = (count: number, unit: string): string => `${count} ${unit}${count === 1 ? '' : 's'}`;

@@ -32,6 +32,8 @@ export interface RealmSurvey {
   readonly room: number;
 }
 
+export type Contents = Pick<RealmSurvey, 'rows' | 'bags'>;
+
 /** Returns `undefined` unless both realms are open. */
 export async function surveyMerge(
   route: AskingRoute,
@@ -46,10 +48,10 @@ export async function surveyMerge(
     if (audit.kind !== 'done') silent.push(name);
     return audit.kind === 'done' ? audit.value.residents : 0;
   };
-  const contentsOf = async ({ number: group, name }: RegionPlan): Promise<Pick<RealmSurvey, 'rows' | 'bags'>> => {
-    const [rows, bags] = await Promise.all([countRows(route, group), countBags(route, group)]);
-    if (rows === undefined || bags === undefined) silent.push(name);
-    return { rows: rows ?? [], bags: bags?.tables ?? [] };
+  const contentsOf = async ({ number, name }: RegionPlan): Promise<Contents> => {
+    const contents = await countContents(route, number);
+    if (contents === undefined) silent.push(name);
+    return contents ?? { rows: [], bags: [] };
   };
   const [[residents = 0], theirs, contents] = await Promise.all([
     Promise.all(homesOfRealm(topology, from).map(residentsOf)),
@@ -72,10 +74,15 @@ export function onlineByRealm(topology: Topology, statuses: Iterable<NodeStatus>
   return Object.fromEntries(online);
 }
 
-/** Returns `undefined` if the log doesn't answer. Players lose nothing with the rows of system features. */
-export async function countRows(route: AskingRoute, group: number): Promise<readonly CountedRows[] | undefined> {
-  const rows = await askService(route, { group, mode: 'query' }, COUNT_ROWS, null);
-  return rows.kind === 'done' ? rows.value.filter(({ of }) => !isSystemName(of.split('.')[0] ?? '')) : undefined;
+/** Returns `undefined` if the region or zone doesn't answer. */
+export async function countContents(route: AskingRoute, group: number): Promise<Contents | undefined> {
+  const [rows, bags] = await Promise.all([
+    askService(route, { group, mode: 'query' }, COUNT_ROWS, null),
+    countBags(route, group),
+  ]);
+  if (rows.kind !== 'done' || bags === undefined) return undefined;
+  // Players lose nothing with the rows of system features.
+  return { rows: rows.value.filter(({ of }) => !isSystemName(of.split('.')[0] ?? '')), bags: bags.tables };
 }
 
 /** Returns `undefined` if the log doesn't answer. A world without goods in regions lacks the query, and has no bags. */

@@ -4,7 +4,7 @@
 // 1. The realm becomes `merged`. Its region and zones learn that, and stop the studio's timers and players' commands.
 // 2. No rule fills a bag after that. So the bags end, and their goods go to their heirs.
 // 3. The merge is finished when those logs have no order or event under way.
-// 4. Rules, and players behind a cut, may have added rows since the merge's count. So it counts them again.
+// Rules, and players behind a cut, may have added rows since the merge began. So steps 1 and 3 count again.
 import { END_BAGS } from '../../wire/economy/realm-bags.ts';
 import { eventProgress } from '../../wire/events/events.ts';
 import { KNOWN_REALMS, type RealmPlan } from '../../wire/topology/realms.ts';
@@ -12,7 +12,7 @@ import { EVENTS } from '../../world/core/events.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { leftLines } from '../changes/merged-realm.ts';
-import { countBags, countRows } from '../changes/realm-survey.ts';
+import { countBags, countContents } from '../changes/realm-survey.ts';
 import { tileClauses } from '../changes/unfinished-changes.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import type { Task, TaskSource } from '../core/reconciler.ts';
@@ -21,22 +21,21 @@ import { LEFT_BEHIND_MAX } from '../topology/growth-fields.ts';
 import { findRegion } from '../topology/growth.ts';
 import { findRealm, regionsOfRealm, withRealm, withRegionOf } from '../topology/realms.ts';
 import { worldGroupOf } from '../topology/sites.ts';
-import type { Topology } from '../topology/topology.ts';
+import type { RegionPlan, Topology } from '../topology/topology.ts';
 
 const PROGRESS = { name: `${EVENTS}.progress`, shape: eventProgress };
 
 export function realmClosings(setting: NodeSetting, held: HeldGroups, route: AskingRoute): TaskSource {
   const tasksFor = (realm: RealmPlan): readonly Task[] => {
-    const { topology, topologyLog } = setting;
+    const { topology } = setting;
     const isClosing = findRegion(topology, realm.region)?.isClosing === true;
     if (!isClosing && !isEmptied(topology, realm.name)) return [];
     const about = `merge of ${realm.name}`;
     // This node may be elected before the merge is finished.
     if (held.groups.get(worldGroupOf(topology)?.number ?? 0)?.status().role !== 'leader')
       return [{ about, isIdle: true }];
-    if (!isClosing) return [{ about, step: async () => topologyLog?.change((now) => withStopped(now, realm)) }];
     const waiting = `the merged realm ${realm.name} hasn't handed all goods over. Start the nodes that \`bluemarble status\` lists as down`;
-    return [{ about, waiting, step: () => close(setting, route, realm) }];
+    return [{ about, waiting, step: () => (isClosing ? close : stop)(setting, route, realm) }];
   };
   return { tasks: () => (setting.topology.realms ?? []).filter(({ into }) => into !== null).flatMap(tasksFor) };
 }
@@ -50,9 +49,15 @@ function isEmptied(now: Topology, name: string): boolean {
   return isDrained && tileClauses(now, regionsOfRealm(now, realm)).length === 0;
 }
 
-function withStopped(now: Topology, realm: RealmPlan): Topology {
-  if (!isEmptied(now, realm.name)) return now;
-  return withRegionOf(withRealm(now, realm.name, { state: 'merged' }), realm, (plan) => ({ ...plan, isClosing: true }));
+/** It counts before the stop, because the end of a bag deletes its row. */
+async function stop(setting: NodeSetting, route: AskingRoute, realm: RealmPlan): Promise<void> {
+  const notice = await lossNotice(setting.topology, route, realm);
+  if (notice === undefined) return;
+  await setting.topologyLog?.change((now) => {
+    if (!isEmptied(now, realm.name)) return now;
+    const merged = withRealm(now, realm.name, { state: 'merged' });
+    return withRegionOf(merged, realm, (plan) => ({ ...plan, ...notice, isClosing: true }));
+  });
 }
 
 async function close(setting: NodeSetting, route: AskingRoute, realm: RealmPlan): Promise<void> {
@@ -62,26 +67,38 @@ async function close(setting: NodeSetting, route: AskingRoute, realm: RealmPlan)
     if (setting.reconciler?.isStopped === true) return;
     if ((await Promise.all(logs.map((log) => check(route, log, realm.name)))).includes(false)) return;
   }
-  const left = realm.acceptsLoss ? [] : await rowsLeftIn(route, logs);
-  if (left === undefined) return;
-  const notice = left.length > 0 && { leftBehind: left };
+  const notice = await lossNotice(setting.topology, route, realm);
+  if (notice === undefined) return;
   await setting.topologyLog?.change((now) =>
-    withRegionOf(now, realm, ({ isClosing: _, ...plan }) => ({ ...plan, ...notice })),
+    withRegionOf(now, realm, ({ isClosing: _, ...plan }) => ({ ...notice, ...plan })),
   );
 }
 
-/** Returns a sentence for each table with rows, or `undefined` if a log doesn't answer. */
-async function rowsLeftIn(route: AskingRoute, logs: readonly number[]): Promise<readonly string[] | undefined> {
-  const counts = await Promise.all(logs.map((log) => countRows(route, log)));
+/** Names what stays behind against the operator's will. Returns `undefined` while players may still add to it. */
+async function lossNotice(
+  topology: Topology,
+  route: AskingRoute,
+  realm: RealmPlan,
+): Promise<Pick<RegionPlan, 'leftBehind'> | undefined> {
+  if (realm.acceptsLoss) return {};
+  const logs = regionsOfRealm(topology, realm).map(({ number }) => number);
+  const known = await Promise.all(logs.map((log) => stateKnownTo(route, log, realm.name)));
+  if (known.some((state) => state !== 'merging' && state !== 'merged')) return undefined;
+  const counts = await Promise.all(logs.map((log) => countContents(route, log)));
   if (counts.includes(undefined)) return undefined;
-  const lines = leftLines({ rows: counts.flatMap((rows) => rows ?? []), bags: [] });
+  const lines = leftLines({ rows: counts.flatMap((each) => each?.rows ?? []), bags: counts.flatMap((each) => each?.bags ?? []) });
   const more = lines.length - LEFT_BEHIND_MAX;
-  return more > 1 ? [...lines.slice(0, LEFT_BEHIND_MAX), `${more} more tables have rows that stay behind.`] : lines;
+  if (more > 1) return { leftBehind: [...lines.slice(0, LEFT_BEHIND_MAX), `${more} more parts stay behind.`] };
+  return lines.length > 0 ? { leftBehind: lines } : {};
+}
+
+async function stateKnownTo(route: AskingRoute, group: number, realm: string): Promise<RealmPlan['state'] | undefined> {
+  const known = await askService(route, { group, mode: 'query' }, KNOWN_REALMS, null);
+  return known.kind === 'done' ? known.value.find(({ name }) => name === realm)?.state : undefined;
 }
 
 async function hasStopped(route: AskingRoute, group: number, realm: string): Promise<boolean> {
-  const known = await askService(route, { group, mode: 'query' }, KNOWN_REALMS, null);
-  return known.kind === 'done' && known.value.some(({ name, state }) => name === realm && state === 'merged');
+  return (await stateKnownTo(route, group, realm)) === 'merged';
 }
 
 /** Returns whether the log has no bag and no open order left. */

@@ -90,9 +90,10 @@ export function isNative(topology: Regions, player: number): boolean {
   return player <= (findRegion(topology, topology.realms?.[0]?.region ?? 0)?.lastNative ?? 0);
 }
 
-/** Returns a sentence for each table that a merge has left behind without the operator's consent. */
+/** Returns a sentence for each table that a finished merge has left behind without the operator's consent. */
 export function leftBehindIn(topology: Regions, { acceptsLoss, region }: RealmPlan): readonly string[] {
-  return acceptsLoss ? [] : (findRegion(topology, region)?.leftBehind ?? []);
+  const { isClosing = false, leftBehind = [] } = findRegion(topology, region) ?? {};
+  return acceptsLoss || isClosing ? [] : leftBehind;
 }
 
 /** Changes one realm. Every change must go through here, because logs take only a later edition. */

@@ -180,7 +180,10 @@ test("while a realm merges, its players build nothing, unless the operator accep
   // Without the hub, nobody's home moves.
   for (const at of [1, 2, 3]) await game.addNode(`hub-${at}`, { kind: 'global' });
   await game.setMembers('economy', ['hub-1', 'hub-2', 'hub-3']);
-  for (const node of ['hub-1', 'hub-2']) game.kill(node);
+  for (const _ of [1, 2]) {
+    game.kill('leader of economy');
+    await game.pass('2 s');
+  }
   const merging = [game.mergeRealm('asia', 'eu')];
   await game.pass('2 s');
   assert.equal((await bao.camp.settle()).kind, 'unavailable');
