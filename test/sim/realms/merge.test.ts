@@ -3,6 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, holdings, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
+import { COUNT_ROWS } from '../../../src/wire/topology/realm-rows.ts';
 import { sampleOf } from '../../support/sample.ts';
 import settled from '../../support/settled-realms.ts';
 
@@ -215,10 +218,18 @@ test("a merged realm's zones can be merged away, and the rows that stayed behind
   await chen.camp.dig().orThrow();
   await game.mergeRealm('asia', 'eu', ACCEPTED);
   await game.pass('6 s');
-  const [rows, purse] = [game.leftBehind(chen, 'asia'), await chen.purse.mine().orThrow()];
+  const { cluster } = (game as unknown as SimulatedGame).judged;
+  const region = cluster.world.topology.realms?.[1]?.region ?? 0;
+  const tablesInRegion = () => {
+    const machine = cluster.regions.get(cluster.primaryOf(region) ?? 0)?.machines.get(region) ?? assert.fail();
+    const counted = serviceValue(COUNT_ROWS, machine.query(serviceQuery(COUNT_ROWS, null), 0, 0)) ?? [];
+    return counted.flatMap(({ of }) => (of.startsWith('camp.') ? of : [])).toSorted();
+  };
+  const purse = await chen.purse.mine().orThrow();
+  assert.deepEqual(tablesInRegion(), []);
   await game.merge(zone);
   await game.pass('3 s');
-  assert.equal(rows.length, 4);
-  assert.deepEqual([game.leftBehind(chen, 'asia').length, await chen.purse.mine().orThrow()], [4, purse]);
+  assert.deepEqual(tablesInRegion(), ['camp.land', 'camp.mines', 'camp.moles', 'camp.signs']);
+  assert.deepEqual(await chen.purse.mine().orThrow(), purse, 'mines and moles stand still');
   game.check();
 });
