@@ -245,6 +245,8 @@ class FeatureMachine implements StateMachine {
   #sanctions: RunningFeature | undefined;
   /** The time of the last entry. */
   #timeMs = 0;
+  /** The position of the last entry that this process has applied. */
+  #index = 0;
   #rewinds = NO_REWINDS;
   readonly goal: RulesGoal;
   /** The facts that the entry reports before those of its features, such as rows that former rules have changed. */
@@ -399,6 +401,8 @@ class FeatureMachine implements StateMachine {
   /** Returns whether a request must wait until the log is ready for it. */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
     if (kind === 'command' && this.#firstEntry !== undefined) return true;
+    if (kind === 'command' && this.#division.lacksNumbers(this.#index) && (this.#commandIn(request)?.player ?? 0) > 0)
+      return true;
     if (this.#division.isPreparing(this.goal.wanted !== undefined && !this.goal.isRefused)) return true;
     if (kind === 'command' && this.#division.isPaused && this.#division.holdsBack(this.#commandIn(request)))
       return true;
@@ -426,6 +430,7 @@ class FeatureMachine implements StateMachine {
   }
 
   apply(entry: AppliedEntry): Applied {
+    this.#index = entry.index;
     markCode(this.#code);
     beginRun(this.#here.number, entry.index, entry.term ?? 0, entry.timeMs);
     try {

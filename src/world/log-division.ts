@@ -4,7 +4,7 @@
 // economy may have `$homes`. No log has both.
 import type { CommandEnvelope } from '../wire/calls/command.ts';
 import { HOLDINGS } from '../wire/economy/goods.ts';
-import { SHARDS } from '../wire/economy/journeys.ts';
+import { LANE, SHARDS } from '../wire/economy/journeys.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import type { Division, EntryMeans } from './core/division.ts';
 import type { DivisionService } from './core/event-division.ts';
@@ -130,6 +130,12 @@ export class LogDivision {
     if (this.#realms.isAwaited) return true;
     if (this.#homes.hooks === undefined) return this.#nearbyHomes !== undefined;
     return awaitsRules && this.#homes.isEmptyHome;
+  }
+
+  /** Whether a shard must take no further command of a player. A new letter could get the number of a living one. */
+  lacksNumbers(index: number): boolean {
+    // No limit is this low, so young logs needn't read the topology for each call.
+    return index > LANE / 2 && index >= (this.#rules.lastEntry?.() ?? Infinity);
   }
 
   /** Returns the next command that the leader must append for the division. */

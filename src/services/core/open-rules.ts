@@ -13,7 +13,7 @@ import { Opening } from './opening.ts';
 import { worldRevision } from './releases.ts';
 import { featuresNow, logRules } from '../topology/log-rules.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
-import { nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from '../topology/homes.ts';
+import { lastEntryOf, nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes } from '../topology/homes.ts';
 import type { HomeRegistry } from '../../world/homes/home-rules.ts';
 import { keepersOf } from '../topology/keepers.ts';
 import { ownerOf } from '../topology/log-places.ts';
@@ -74,6 +74,7 @@ export function openRules(
     ...engineGoals(setting, plan.number),
     // A site's group only appoints primaries.
     realms: () => ('members' in plan && plan.site !== undefined ? undefined : setting.topology.realms),
+    lastEntry: () => lastEntryOf(setting.topology, plan.number),
     keepers: () => keepersOf(setting.topology),
     revised: (revision) => releases?.upgrade.reach(revision),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),

@@ -31,6 +31,8 @@ export interface NodeSizes {
   readonly players: Count | undefined;
   /** Counts the holdings in each shard of this node. */
   readonly holders: readonly (Count & { readonly name: string })[];
+  /** Counts the entries of each shard of this node whose numbers can run out. */
+  readonly entries?: readonly (Count & { readonly name: string })[];
   /** Lists the world's shards, the hub first, if new players can avoid a full one. */
   readonly homes?: readonly { readonly name: string; readonly number: number }[];
 }
@@ -117,7 +119,7 @@ export class PlayerRoom {
   }
 }
 
-function usesOf({ heap, states, players, holders, homes = [] }: NodeSizes): readonly Use[] {
+function usesOf({ heap, states, players, holders, entries = [], homes = [] }: NodeSizes): readonly Use[] {
   // Each new player adds to the hub's state, wherever they live.
   const further = homes.slice(1);
   const uses = states.map((state): Use => ({
@@ -130,6 +132,10 @@ function usesOf({ heap, states, players, holders, homes = [] }: NodeSizes): read
   for (const each of holders) {
     const [use, shards] = [countUse(`The shard ${each.name} has the goods of`, each), numbersAmong(homes, [each])];
     uses.push(shards === undefined ? use : { ...use, shards, isFull: use.percent >= SHARD_FULL_PERCENT });
+  }
+  for (const { name, count, max } of entries) {
+    const text = `The shard ${name} has written ${count} of ${max} entries. From that limit on, it refuses its players' commands`;
+    uses.push({ text, percent: (100 * count) / max, isFull: count >= max, shards: numbersAmong(homes, [{ name }]) ?? [] });
   }
   return uses;
 }

@@ -8,7 +8,7 @@ import { callOf } from '../../world/core/named-calls.ts';
 import type { NodeRole, NodeSetting } from '../core/node-role.ts';
 import type { NodeSizes } from '../core/player-room.ts';
 import { isWorldRevised } from '../core/releases.ts';
-import { hasHomes, shardsOf } from '../topology/homes.ts';
+import { hasHomes, lastEntryOf, shardsOf } from '../topology/homes.ts';
 
 const { name: call, shape } = callOf<null, { readonly players: number }>(accounts as Feature, 'count');
 const COUNT: Uint8Array = encodeQuery({ player: 0, call, args: encodeWith(shape.args, null) });
@@ -19,11 +19,16 @@ export function nodeSizes(setting: NodeSetting, role: NodeRole): NodeSizes {
   const bytes = log && role.read?.(log.name, COUNT);
   const reply = bytes && decodeReply(bytes);
   const count = reply?.kind === 'done' ? decodeWith(shape.value, reply.value).players : undefined;
+  const groups = role.groups();
   return {
     heap: ports.machine.heap?.(),
-    states: role.groups().map(({ group, stateBytes = 0 }) => ({ name: group, bytes: stateBytes })),
+    states: groups.map(({ group, stateBytes = 0 }) => ({ name: group, bytes: stateBytes })),
     players: count === undefined ? undefined : { count, max: ACCOUNTS_MAX },
     homes: hasHomes(topology) && isWorldRevised(setting, 'full-shards') ? shardsOf(topology) : [],
+    entries: groups.flatMap(({ group: name, applied }) => {
+      const max = lastEntryOf(topology, topology.groups.find((plan) => plan.name === name)?.number ?? 0);
+      return max === undefined ? [] : { name, count: applied, max };
+    }),
     holders: topology.groups.flatMap(({ name, number }) => {
       const ledger = role.partsOf?.(number).find(({ state }) => state instanceof Ledger)?.state;
       return ledger instanceof Ledger ? [{ name, ...ledger.occupancy }] : [];

@@ -1,7 +1,7 @@
 // Answers whether a world's shards are homes, and which of them take the new players of a site.
 //
 // Each further shard names the protocol in `homes`, so the field reaches other machines along with the shard.
-import { SHARDS } from '../../wire/economy/journeys.ts';
+import { entriesMax, SHARDS } from '../../wire/economy/journeys.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { unguardedFeatures } from '../../world/homes/home-features.ts';
 import { findNode, type GroupPlan, type Topology } from './topology.ts';
@@ -100,4 +100,14 @@ export function siteOfShard(topology: Places, { members }: GroupPlan): string | 
 export function featuresAgainstHomes(topology: Groups, all: readonly Feature[]): readonly string[] {
   const inHub = all.filter(({ name }) => shardsOf(topology)[0]?.features.includes(name));
   return unguardedFeatures(inHub).map(({ name }) => name);
+}
+
+/**
+ * Returns the entry from which a shard refuses players' commands, or `undefined` for other logs. The last hundredth of its
+ * numbers is left for its timers and its drain.
+ */
+export function lastEntryOf(topology: Topology, log: number): number | undefined {
+  const shards = shardsOf(topology);
+  const shard = shards.findIndex(({ number }) => number === log);
+  return shard < 1 ? undefined : Math.floor(0.99 * entriesMax(shard, shards.length));
 }

@@ -129,6 +129,7 @@ export type RulesListener = Pick<
   HomeRegistry,
   | 'nearbyHomes'
   | 'keepers'
+  | 'lastEntry'
   | 'realms'
   | 'acceptedLoss'
   | 'rewind'

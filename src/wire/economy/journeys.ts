@@ -107,6 +107,13 @@ export function numberOf(shard: number, order: number, place: number): number {
   return numberOf(1 + (further % SHARED_BLOCKS), lane * LANE + (order % LANE), place);
 }
 
+/** Returns how many entries a shard can number, in a world with this many shards. Later numbers would be given twice. */
+export function entriesMax(shard: number, shards: number): number {
+  if (shard >= FIRST_SHARDS_MAX) return LANE;
+  const lanes = shard === 0 ? 0 : Math.ceil((shards - FIRST_SHARDS_MAX - (shard - 1)) / SHARED_BLOCKS);
+  return lanes > 0 ? (FURTHER_LANES + 1 - lanes) * LANE : ORDERS;
+}
+
 /** Rises from each number that a log gives to the next, as the numbers themselves do only where an entry gives one. */
 export function turnOf(number: number): number {
   return (number % ORDERS) * PLACES + (Math.floor(number / ORDERS) % PLACES);

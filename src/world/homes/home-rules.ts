@@ -22,6 +22,8 @@ export interface HomeRegistry extends FeatureRegistry, RealmRegistry {
   nearbyHomes?(): readonly number[] | undefined;
   /** Lists the shards that keep the bags of realms. It's the same list until the topology changes. */
   keepers?(): readonly Keeper[];
+  /** Returns the entry from which the log must refuse players' commands, because its numbers run out. */
+  lastEntry?(): number | undefined;
   /** Returns the world's last accepted loss, unless a restore has followed it. */
   acceptedLoss?(): AcceptedLoss | undefined;
 }

@@ -154,3 +154,10 @@ test('newcomers get homes in the shards that have room, also beside a full hub, 
   }
   await assert.rejects(game.player('hal'), /world-full|no room/);
 });
+
+test("an operator hears long before a shard's numbers run out", () => {
+  const at = (count: number) => world()({ entries: [{ name: 'economy-40', count, max: 100 }] });
+  assert.equal(at(44).said, '');
+  assert.match(at(45).said, /economy-40 has written 45 of 100 entries.*refuses its players' commands/);
+  assert.equal(at(100).isClosed, false);
+});

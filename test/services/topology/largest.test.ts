@@ -9,11 +9,15 @@ import { changedParts, withParts } from '../../../src/services/changes/topology-
 import { neighboursIn } from '../../../src/services/links/neighbours.ts';
 import { formerLimitFaults } from '../../../src/services/topology/former-limits.ts';
 import { nextLogNumber } from '../../../src/services/topology/growth.ts';
+import { lastEntryOf, shardsOf } from '../../../src/services/topology/homes.ts';
+import { encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
+import { onlyThese } from '../../../src/world/core/feature-versions.ts';
+import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { reparseTopology } from '../../../src/services/topology/reparse.ts';
 import { withOlderShards } from '../../../src/services/topology/shards.ts';
 import { soundTopology, validateTopology } from '../../../src/services/topology/topology-rules.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { counterOf, idIn, LANE, numberOf, SHARDS_MAX } from '../../../src/wire/economy/journeys.ts';
+import { counterOf, entriesMax, idIn, LANE, numberOf, SHARDS_MAX } from '../../../src/wire/economy/journeys.ts';
 import { firstPage, topologyPart } from '../../../src/wire/topology/topology-calls.ts';
 import { largestTopology } from '../../support/largest-topology.ts';
 import { folderOf } from '../../support/real-world.ts';
@@ -76,4 +80,29 @@ test('no two shards give the same number, and the first 32 give those that they 
       logs.filter((log) => counterOf(log, idIn(maker, 7)) !== undefined),
       [maker],
     );
+});
+
+test("a shard's limit of entries ends just before the numbers of the next shard that its world has", () => {
+  for (const count of [33, 63, 64, 100, SHARDS_MAX]) {
+    const starts = Array.from({ length: count }, (_, shard) => numberOf(shard, 0, 0));
+    for (const [shard, start] of starts.entries()) {
+      const next = Math.min(...starts.filter((other) => other > start), start + (shard < 32 ? 2 ** 40 : LANE));
+      assert.equal(start + entriesMax(shard, count), next, `shard ${shard} of ${count}`);
+    }
+  }
+});
+
+test("a home whose numbers run out takes no player's command, but still those of its drain", () => {
+  const topology = largestTopology(own);
+  const lastEntry = () => lastEntryOf(topology, shardsOf(topology)[40]?.number ?? 0);
+  const rules = { ...onlyThese([]), lastEntry };
+  const { machine } = createVersionedMachine(rules, { number: 9, name: 'home', otherRegions: [], homeOf: () => 9 });
+  const commandOf = (player: number) =>
+    encodeCommand({ ...OF_A_SERVICE, player, call: 'mail.send', args: new Uint8Array() });
+  const heldBackAt = (index: number) => {
+    machine.apply({ index, timeMs: 1, command: commandOf(0) });
+    return [7, 0].map((player) => machine.isForeign?.(commandOf(player), 'command'));
+  };
+  assert.deepEqual(heldBackAt(120_000_000_000), [false, false]);
+  assert.deepEqual(heldBackAt(121_000_000_000), [true, false]);
 });
