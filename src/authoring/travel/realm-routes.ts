@@ -3,7 +3,7 @@
 // `world.ts` gives it to `event-routes.ts`. A rule that belongs to no realm must name one, even while the world is one
 // realm. Otherwise an event that puts a prize on a map would one day put it there in every realm.
 import { InvalidInputError } from '../../base/errors.ts';
-import { type RealmPlan, realmWithLog } from '../../wire/topology/realms.ts';
+import { heirOf, type RealmPlan, realmWithLog } from '../../wire/topology/realms.ts';
 import { type Served, SERVICES } from '../../world/core/engine-services.ts';
 import type { Surroundings } from '../../world/core/feature.ts';
 import type { ResidentsService } from '../../world/division/home-hooks.ts';
@@ -38,5 +38,5 @@ export function regionsInRealms(here: Surroundings & Served<ResidentsService>, a
 function regionOfRealm(realms: readonly RealmPlan[], name: string): number {
   const realm = realms.find((each) => each.name === name);
   if (realm === undefined) throw new InvalidInputError(`the world has no realm "${name}": name one that it has`);
-  return realm.state === 'merged' && realm.into !== null ? regionOfRealm(realms, realm.into) : realm.region;
+  return heirOf(realms, realm, ['merged']).region;
 }

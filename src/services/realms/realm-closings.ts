@@ -7,7 +7,7 @@
 // Rules, and players behind a cut, may have added rows since the merge began. So steps 1 and 3 count again.
 import { END_BAGS } from '../../wire/economy/realm-bags.ts';
 import { eventProgress } from '../../wire/events/events.ts';
-import { KNOWN_REALMS, type RealmPlan } from '../../wire/topology/realms.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
 import { EVENTS } from '../../world/core/events.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
@@ -20,8 +20,8 @@ import type { HeldGroups } from '../groups/held-groups.ts';
 import { LEFT_BEHIND_MAX } from '../topology/growth-fields.ts';
 import { findRegion } from '../topology/growth.ts';
 import { findRealm, regionsOfRealm, withRealm, withRegionOf } from '../topology/realms.ts';
-import { worldGroupOf } from '../topology/sites.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
+import { leadersTask, stateKnownTo } from './realm-tasks.ts';
 
 const PROGRESS = { name: `${EVENTS}.progress`, shape: eventProgress };
 
@@ -31,11 +31,9 @@ export function realmClosings(setting: NodeSetting, held: HeldGroups, route: Ask
     const isClosing = findRegion(topology, realm.region)?.isClosing === true;
     if (!isClosing && !isEmptied(topology, realm.name)) return [];
     const about = `merge of ${realm.name}`;
-    // This node may be elected before the merge is finished.
-    if (held.groups.get(worldGroupOf(topology)?.number ?? 0)?.status().role !== 'leader')
-      return [{ about, isIdle: true }];
     const waiting = `the merged realm ${realm.name} hasn't handed all goods over. Start the nodes that \`bluemarble status\` lists as down`;
-    return [{ about, waiting, step: () => (isClosing ? close : stop)(setting, route, realm) }];
+    const step = () => (isClosing ? close : stop)(setting, route, realm);
+    return [leadersTask(topology, held, { about, waiting, step })];
   };
   return { tasks: () => (setting.topology.realms ?? []).filter(({ into }) => into !== null).flatMap(tasksFor) };
 }
@@ -90,11 +88,6 @@ async function lossNotice(
   const more = lines.length - LEFT_BEHIND_MAX;
   if (more > 1) return { leftBehind: [...lines.slice(0, LEFT_BEHIND_MAX), `${more} more parts stay behind.`] };
   return lines.length > 0 ? { leftBehind: lines } : {};
-}
-
-async function stateKnownTo(route: AskingRoute, group: number, realm: string): Promise<RealmPlan['state'] | undefined> {
-  const known = await askService(route, { group, mode: 'query' }, KNOWN_REALMS, null);
-  return known.kind === 'done' ? known.value.find(({ name }) => name === realm)?.state : undefined;
 }
 
 async function hasStopped(route: AskingRoute, group: number, realm: string): Promise<boolean> {

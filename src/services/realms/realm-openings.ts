@@ -2,7 +2,7 @@
 //
 // The reconciler of the leader of `world` runs it. It asks no other added realm, so one that is cut off holds nothing up.
 import { accountRanges } from '../../system/accounts.ts';
-import { KNOWN_REALMS, type RealmPlan } from '../../wire/topology/realms.ts';
+import type { RealmPlan } from '../../wire/topology/realms.ts';
 import { ADOPT_LAYOUT, READ_LAYOUT } from '../../world/maps/realm-layout.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
@@ -12,20 +12,17 @@ import type { HeldGroups } from '../groups/held-groups.ts';
 import { completeSanctions } from '../groups/shard-sanctions.ts';
 import { openShards, shardsOf } from '../topology/homes.ts';
 import { findRealm, realmsOf, withRealm, withRegionOf } from '../topology/realms.ts';
-import { worldGroupOf } from '../topology/sites.ts';
 import { homeIn } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
+import { leadersTask, stateKnownTo } from './realm-tasks.ts';
 
 const RANGES = { name: 'accounts.ranges', shape: accountRanges };
 
 export function realmOpenings(setting: NodeSetting, held: HeldGroups, route: AskingRoute): TaskSource {
   const taskFor = (realm: RealmPlan): Task => {
     const about = `opening of ${realm.name}`;
-    // This node may be elected before the realm is open.
-    if (held.groups.get(worldGroupOf(setting.topology)?.number ?? 0)?.status().role !== 'leader')
-      return { about, isIdle: true };
     const waiting = `the realm ${realm.name} hasn't opened, so it gets no players. Start the nodes that \`bluemarble status\` lists as down`;
-    return { about, waiting, step: () => open(setting, route, realm) };
+    return leadersTask(setting.topology, held, { about, waiting, step: () => open(setting, route, realm) });
   };
   return { tasks: () => (setting.topology.realms ?? []).filter(({ state }) => state === 'opening').map(taskFor) };
 }
@@ -35,12 +32,9 @@ async function open(setting: NodeSetting, route: AskingRoute, { name, region, sh
   if (shard === null || !openShards(topology).includes(shard)) return;
   const homes = shardsOf(topology).slice(1);
   const central = topology.groups.filter((plan) => plan.site === undefined && !homes.includes(plan));
-  const knows = async (group: number): Promise<boolean> => {
-    const known = await askService(route, { group, mode: 'query' }, KNOWN_REALMS, null);
-    return known.kind === 'done' && known.value.some((realm) => realm.name === name);
-  };
-  const answers = await Promise.all([region, shard, ...central.map(({ number }) => number)].map(knows));
-  if (answers.includes(false) || !(await copyLayout(route, realmsOf(topology)[0]?.region ?? 0, region))) return;
+  const logs = [region, shard, ...central.map(({ number }) => number)];
+  const answers = await Promise.all(logs.map((log) => stateKnownTo(route, log, name)));
+  if (answers.includes(undefined) || !(await copyLayout(route, realmsOf(topology)[0]?.region ?? 0, region))) return;
   if (!(await completeSanctions(route, topology, region))) return;
   const players = await askService(route, { group: homeIn(topology, 'accounts') ?? 0, mode: 'query' }, RANGES, { from: 1 });
   if (players.kind !== 'done') return;

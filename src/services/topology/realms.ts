@@ -2,7 +2,7 @@
 //
 // A topology lists realms only once it has a second one. Until then, `realmOf…` returns `undefined`.
 import type { NodeId } from '../../base/id.ts';
-import { DEFAULT_REALM_PLAYERS_MAX, type RealmPlan, realmWithLog } from '../../wire/topology/realms.ts';
+import { DEFAULT_REALM_PLAYERS_MAX, heirOf, type RealmPlan, realmWithLog } from '../../wire/topology/realms.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { MAPS_ORIGIN } from '../../world/terrain/terrain.ts';
 import { findRegion } from './growth.ts';
@@ -43,10 +43,9 @@ export function realmOfLog(topology: Regions, log: number): RealmPlan | undefine
 }
 
 /** Returns the realm that takes new players in place of this one, which may be that realm itself. */
-export function takingRealm(topology: Realms, realm: RealmPlan): RealmPlan | undefined {
-  if (realm.state === 'open') return realm;
-  const heir = findRealm(topology, realm.into);
-  return heir === undefined ? topology.realms?.find(({ state }) => state === 'open') : takingRealm(topology, heir);
+export function takingRealm({ realms = [] }: Realms, realm: RealmPlan): RealmPlan | undefined {
+  const heir = heirOf(realms, realm, ['merging', 'merged']);
+  return heir.state === 'open' ? heir : realms.find(({ state }) => state === 'open');
 }
 
 /** Returns a realm's regions and zones. Without `realm`, it returns the first realm's, which cover the Earth. */

@@ -69,6 +69,12 @@ export function realmWithLog(realms: readonly RealmPlan[], number: number): Real
   return realms.find(({ region, shard }) => region === number || shard === number) ?? realms[0];
 }
 
+/** Follows a realm's merges to the realm that has its players. A merge counts once its realm is in one of these states. */
+export function heirOf(realms: readonly RealmPlan[], realm: RealmPlan, states: readonly RealmPlan['state'][]): RealmPlan {
+  const heir = states.includes(realm.state) ? realms.find(({ name }) => name === realm.into) : undefined;
+  return heir === undefined ? realm : heirOf(realms, heir, states);
+}
+
 /** Names the region of an added realm. The prefix keeps it apart from regions of the Earth, such as `asia`. */
 export function realmRegionName(realm: string): string {
   return `realm-${realm}`;

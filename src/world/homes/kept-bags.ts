@@ -16,7 +16,7 @@ import type { TakenEvent } from '../division/home-hooks.ts';
 
 /** Returns the command that teaches a shard the keepers that it lacks. A home learns only its own logs. */
 export function keepersOpening(shard: Shard, all: readonly Keeper[]): Uint8Array | undefined {
-  // A leader asks before each call.
+  // A leader asks at each tick.
   if (shard.knownKeepers === all) return undefined;
   const own = all.filter((keeper) => shard.isHub || keeper.shard === shard.number);
   const missing = own.filter(({ log }) => shard.keeperOf(log) === undefined);

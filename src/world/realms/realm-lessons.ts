@@ -17,7 +17,7 @@ export class RealmLessons {
   readonly #registry: RealmRegistry;
   #here!: Surroundings;
   #showsRegions = false;
-  /** A leader asks before each call, so this remembers the lists that agreed last. */
+  /** A leader asks at each tick, so this remembers the lists that agreed last. */
   #agreed: { readonly wanted: Realms; readonly known: Realms } | undefined;
 
   constructor(registry: RealmRegistry) {
