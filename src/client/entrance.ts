@@ -170,7 +170,11 @@ export class Entrance<World> {
 
   /** Logs in to an existing account. It never creates one, so a mistyped name gets `wrong-credentials`. */
   logIn(who: (LogIn | EmailLogIn) & InRealm, options: EnterOptions = {}): Entering<World, EnterRefusal | EmailRefusal> {
-    return this.#proving((keys) => byPassword(who, keys), new CallError('logIn', this.logIn), withRealmOf(who, options));
+    return this.#proving(
+      (keys) => byPassword(who, keys),
+      new CallError('logIn', this.logIn),
+      withRealmOf(who, options),
+    );
   }
 
   /**

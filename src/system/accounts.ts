@@ -146,9 +146,8 @@ const calls = book
   .queriesBy('operator', {
     ...operatorQueries,
     /** Returns the numbers of all players, in the ranges that begin at `from` or later. */
-    ranges: call(
-      { takes: { from: t.player }, returns: ranges },
-      (state, { from }) => playerRanges(state).filter(({ first }) => first >= from),
+    ranges: call({ takes: { from: t.player }, returns: ranges }, (state, { from }) =>
+      playerRanges(state).filter(({ first }) => first >= from),
     ),
   });
 

@@ -21,7 +21,10 @@ const CELL_WIDTH = 8;
 /** Leaves out merged realms that need no attention. If rows are short, realms in trouble and full ones come first. */
 export function realmLines({ realms }: Pick<WorldView, 'realms'>, rows: number): readonly Line[] {
   if (realms === undefined) return [];
-  const all = realms.filter((realm) => realm.state !== 'merged' || realm.nodes.length > 0 || realm.leftBehind !== undefined || isTroubled(realm));
+  const all = realms.filter(
+    (realm) =>
+      realm.state !== 'merged' || realm.nodes.length > 0 || realm.leftBehind !== undefined || isTroubled(realm),
+  );
   if (rows === Infinity || all.length <= LIVE_MAX) return realmTable(all);
   const urgency = (realm: RealmView): number =>
     isTroubled(realm) ? Number.MAX_VALUE : realm.players / realm.playersMax;

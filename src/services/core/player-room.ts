@@ -135,7 +135,12 @@ function usesOf({ heap, states, players, holders, entries = [], homes = [] }: No
   }
   for (const { name, count, max } of entries) {
     const text = `The shard ${name} has written ${count} of ${max} entries. From that limit on, it refuses its players' commands`;
-    uses.push({ text, percent: (100 * count) / max, isFull: count >= max, shards: numbersAmong(homes, [{ name }]) ?? [] });
+    uses.push({
+      text,
+      percent: (100 * count) / max,
+      isFull: count >= max,
+      shards: numbersAmong(homes, [{ name }]) ?? [],
+    });
   }
   return uses;
 }

@@ -84,7 +84,10 @@ async function lossNotice(
   if (known.some((state) => state !== 'merging' && state !== 'merged')) return undefined;
   const counts = await Promise.all(logs.map((log) => countContents(route, log)));
   if (counts.includes(undefined)) return undefined;
-  const lines = leftLines({ rows: counts.flatMap((each) => each?.rows ?? []), bags: counts.flatMap((each) => each?.bags ?? []) });
+  const lines = leftLines({
+    rows: counts.flatMap((each) => each?.rows ?? []),
+    bags: counts.flatMap((each) => each?.bags ?? []),
+  });
   const more = lines.length - LEFT_BEHIND_MAX;
   if (more > 1) return { leftBehind: [...lines.slice(0, LEFT_BEHIND_MAX), `${more} more parts stay behind.`] };
   return lines.length > 0 ? { leftBehind: lines } : {};

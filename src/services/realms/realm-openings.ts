@@ -36,11 +36,15 @@ async function open(setting: NodeSetting, route: AskingRoute, { name, region, sh
   const answers = await Promise.all(logs.map((log) => stateKnownTo(route, log, name)));
   if (answers.includes(undefined) || !(await copyLayout(route, realmsOf(topology)[0]?.region ?? 0, region))) return;
   if (!(await completeSanctions(route, topology, region))) return;
-  const players = await askService(route, { group: homeIn(topology, 'accounts') ?? 0, mode: 'query' }, RANGES, { from: 1 });
+  const players = await askService(route, { group: homeIn(topology, 'accounts') ?? 0, mode: 'query' }, RANGES, {
+    from: 1,
+  });
   if (players.kind !== 'done') return;
   const { first = 1, count = 0 } = players.value.at(-1) ?? {};
   await setting.topologyLog?.change((now) =>
-    findRealm(now, name)?.state === 'opening' ? withRealm(withNatives(now, first + count - 1), name, { state: 'open' }) : now,
+    findRealm(now, name)?.state === 'opening'
+      ? withRealm(withNatives(now, first + count - 1), name, { state: 'open' })
+      : now,
   );
 }
 

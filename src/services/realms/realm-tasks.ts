@@ -14,7 +14,11 @@ export function leadersTask(topology: Topology, held: HeldGroups, task: Task): T
 }
 
 /** Returns the realm's state as a log has learnt it, or `undefined` if the log doesn't answer or know the realm. */
-export async function stateKnownTo(route: AskingRoute, group: number, realm: string): Promise<RealmPlan['state'] | undefined> {
+export async function stateKnownTo(
+  route: AskingRoute,
+  group: number,
+  realm: string,
+): Promise<RealmPlan['state'] | undefined> {
   const known = await askService(route, { group, mode: 'query' }, KNOWN_REALMS, null);
   return known.kind === 'done' ? known.value.find(({ name }) => name === realm)?.state : undefined;
 }

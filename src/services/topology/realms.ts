@@ -106,11 +106,16 @@ export function withRealm(
   if (known === undefined || JSON.stringify({ ...known, ...changes }) === JSON.stringify(known)) return topology;
   const next = { ...known, ...changes, edition: known.edition + 1 };
   // A list of realms can't be taken back, so a world of one realm keeps its limit in its region.
-  if (topology.realms === undefined) return withRegionOf(topology, known, (plan) => ({ ...plan, playersMax: next.playersMax }));
+  if (topology.realms === undefined)
+    return withRegionOf(topology, known, (plan) => ({ ...plan, playersMax: next.playersMax }));
   return { ...topology, realms: realms.map((realm) => (realm === known ? next : realm)) };
 }
 
 /** Changes the plan of a realm's region. */
-export function withRegionOf(now: Topology, { region }: RealmPlan, changed: (plan: RegionPlan) => RegionPlan): Topology {
+export function withRegionOf(
+  now: Topology,
+  { region }: RealmPlan,
+  changed: (plan: RegionPlan) => RegionPlan,
+): Topology {
   return { ...now, regions: now.regions.map((plan) => (plan.number === region ? changed(plan) : plan)) };
 }

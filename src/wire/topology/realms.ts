@@ -70,7 +70,11 @@ export function realmWithLog(realms: readonly RealmPlan[], number: number): Real
 }
 
 /** Follows a realm's merges to the realm that has its players. A merge counts once its realm is in one of these states. */
-export function heirOf(realms: readonly RealmPlan[], realm: RealmPlan, states: readonly RealmPlan['state'][]): RealmPlan {
+export function heirOf(
+  realms: readonly RealmPlan[],
+  realm: RealmPlan,
+  states: readonly RealmPlan['state'][],
+): RealmPlan {
   const heir = states.includes(realm.state) ? realms.find(({ name }) => name === realm.into) : undefined;
   return heir === undefined ? realm : heirOf(realms, heir, states);
 }

@@ -176,7 +176,7 @@ test('a merge runs .travelled for a deleted character, who may return, but not f
   assert.deepEqual(await Promise.all(told), [true, true, false]);
 });
 
-test("while a realm merges, its players build nothing, unless the operator accepts the loss", async () => {
+test('while a realm merges, its players build nothing, unless the operator accepts the loss', async () => {
   const game = await start();
   const bao = await game.player('bao', 'asia');
   await bao.position.enter();
