@@ -17,7 +17,6 @@ import { lastEntryOf, nearbyShards, openHomes, shardsOf, siteOfShard, wantsHomes
 import type { HomeRegistry } from '../../world/homes/home-rules.ts';
 import { keepersOf } from '../topology/keepers.ts';
 import { ownerOf } from '../topology/log-places.ts';
-import { confirmedOf, logsOf } from '../changes/unfinished-changes.ts';
 
 /** What the troubles are about, before the log's name. */
 const RULES_OF = 'rules of ';
@@ -74,8 +73,6 @@ export function openRules(
     ...engineGoals(setting, plan.number),
     // A site's group only appoints primaries.
     realms: () => ('members' in plan && plan.site !== undefined ? undefined : setting.topology.realms),
-    lastEntry: () => lastEntryOf(setting.topology, plan.number),
-    keepers: () => keepersOf(setting.topology),
     revised: (revision) => releases?.upgrade.reach(revision),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     watchSkips: (skipped) => setting.studio?.live?.watchSkips(opening.whileOpen(skipped)),
@@ -103,9 +100,10 @@ export function openRules(
  * although nobody has published any, and no player waits for it.
  */
 function isNewCopy({ topology, node }: NodeSetting, number: number): boolean {
-  const log = logsOf(topology).find((plan) => plan.number === number);
+  const log = [...topology.groups, ...topology.regions].find((plan) => plan.number === number);
   if (log === undefined) return false;
-  const isJoining = log.wanted?.includes(node) === true && !confirmedOf(log).includes(node);
+  const isJoining =
+    log.wanted?.includes(node) === true && !('members' in log ? log.members : log.copies).includes(node);
   return isJoining || ('isOpening' in log && log.isOpening === true) || ownerOf(topology, log)?.state === 'opening';
 }
 
@@ -126,7 +124,7 @@ function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, 
 function engineGoals(
   setting: NodeSetting,
   log: number,
-): Pick<HomeRegistry, 'commonRevision' | 'nearbyHomes' | 'acceptedLoss' | 'rewind'> {
+): Pick<HomeRegistry, 'commonRevision' | 'nearbyHomes' | 'keepers' | 'lastEntry' | 'acceptedLoss' | 'rewind'> {
   let known: Topology | undefined;
   let nearby: readonly number[] | undefined;
   const nearbyHomes = (): typeof nearby => {
@@ -147,7 +145,8 @@ function engineGoals(
   // Every node that can read a topology with homes knows their revision.
   const commonRevision = () =>
     Math.max(worldRevision(setting), nearbyHomes() === undefined ? 0 : FIRST_REVISIONS.homes);
-  return { nearbyHomes, acceptedLoss, rewind, commonRevision };
+  const [keepers, lastEntry] = [() => keepersOf(setting.topology), () => lastEntryOf(setting.topology, log)];
+  return { nearbyHomes, keepers, lastEntry, acceptedLoss, rewind, commonRevision };
 }
 
 /** A gateway that starts now lacks the removed feature's calls, so players may be unable to take their goods out. */
