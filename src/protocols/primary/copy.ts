@@ -47,7 +47,16 @@ import {
   type StateTransfer,
   type StatusReport,
 } from './messages.ts';
-import { adopt, advance, greet, onAppendReply, onLevel, sendAppends, sendBatchesNow, sendHeartbeats } from './primary.ts';
+import {
+  adopt,
+  advance,
+  greet,
+  onAppendReply,
+  onLevel,
+  sendAppends,
+  sendBatchesNow,
+  sendHeartbeats,
+} from './primary.ts';
 import { type Bound, READ_WAIT_MS, READS_WAITING_MAX, type ResolvedRead } from './reads.ts';
 import { onAppend } from './replica.ts';
 import { neededBySpares, sparesDueMs } from './spare-replicas.ts';

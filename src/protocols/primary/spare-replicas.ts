@@ -27,7 +27,8 @@ export function findSpares(s: CopyState): void {
 export function batchDueMs(s: CopyState, progress: Progress): number {
   const unsent = s.durability.index - progress.next + 1;
   if (!progress.canStream || unsent <= 0) return Number.POSITIVE_INFINITY;
-  const mayWait = progress.isSpare && progress.next > s.neededEverywhere && unsent < s.options.lagEntriesMax * LAG_SHARE;
+  const mayWait =
+    progress.isSpare && progress.next > s.neededEverywhere && unsent < s.options.lagEntriesMax * LAG_SHARE;
   return mayWait ? s.spareBatches.dueMs(progress.appendedMs, SPARE_EVERY_MS, s.nowMs) : Number.NEGATIVE_INFINITY;
 }
 

@@ -13,7 +13,16 @@ import type { Clock } from '../../runtime/ports.ts';
 import { decodeQuery, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { isFromPlayer } from '../../wire/calls/senders.ts';
-import { hasChanges, LAST_CHANGES, LAST_CHANGES_MAX, type LastChange, NEWS, news, NEWS_EVERY_MS, RENEW_MS } from '../../wire/clients/live-news.ts';
+import {
+  hasChanges,
+  LAST_CHANGES,
+  LAST_CHANGES_MAX,
+  type LastChange,
+  NEWS,
+  news,
+  NEWS_EVERY_MS,
+  RENEW_MS,
+} from '../../wire/clients/live-news.ts';
 import { encodePeerMessage, type GroupAnswer } from '../../wire/peers/peer.ts';
 import { readable } from '../../world/core/replies.ts';
 import type { BatchedSender } from './batched-sender.ts';

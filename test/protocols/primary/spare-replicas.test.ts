@@ -85,6 +85,11 @@ test('a flood of entries leaves the spare replica healthy', () => {
   for (let ms = 0; ms < 300; ms++) {
     for (let count = 0; count < 5; count++) copies.propose(PRIMARY, 1);
     copies.clock.advance(1);
-    assert.ok(copies.set(PRIMARY).status().copies.every(({ isHealthy }) => isHealthy));
+    assert.ok(
+      copies
+        .set(PRIMARY)
+        .status()
+        .copies.every(({ isHealthy }) => isHealthy),
+    );
   }
 });

@@ -25,8 +25,10 @@ export const FRUGAL = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' 
 
 /** Every node gets these flags for V8. Flags of the parent count more. */
 export const HEAP_FLAGS: readonly string[] = [
-  // V8 stands still while it copies the live objects out of this space. With the usual 16 MB, that took up to 40 ms.
-  '--max-semi-space-size=4',
+  // In a smaller space, a game's objects outlive two collections, and then fill the old space.
+  '--max-semi-space-size=16',
+  // Waking other threads for so little work costs more than they save.
+  '--no-parallel-scavenge',
   // V8 would let garbage grow to several times the live heap.
   '--heap-growing-percent=50',
   // Without this minimum, a small heap would be collected so often that commands take a tenth more processor time.
