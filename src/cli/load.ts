@@ -102,6 +102,7 @@ async function runLoad(options: LoadOptions, program: readonly string[]): Promis
   const { freeBasePort } = await import('../host/core/free-base-port.ts');
   const { printResult } = await import('../host/core/lines.ts');
   const { loadLines } = await import('../host/load/load-lines.ts');
+  const { priceOf } = await import('../host/load/load-price.ts');
   const { runLoadSteps } = await import('../host/load/load-steps.ts');
   const { EXIT_STOPPED, TemporaryWorld } = await import('../host/load/temporary-world.ts');
   const { Stops } = await import('../host/core/stops.ts');
@@ -116,7 +117,7 @@ async function runLoad(options: LoadOptions, program: readonly string[]): Promis
     const plan = { program, bots, players, warmUpMs, forMs, p99MsMax };
     const report = await runLoadSteps(world, plan, { clock, progress, stopped: stops.first });
     const ok = report.problems.length === 0;
-    printResult(terminal, options.json, { ok, ...report }, loadLines(report));
+    printResult(terminal, options.json, { ok, ...report, price: priceOf(report.steps) }, loadLines(report));
     return stops.isStopping ? EXIT_STOPPED : Number(!ok);
   } finally {
     stops.release();

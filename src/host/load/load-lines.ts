@@ -2,6 +2,7 @@
 //
 // `cli/load.ts` prints it. It's pure.
 import { byteCount, count, grouped, milliseconds } from '../core/lines.ts';
+import { type LoadPrice, PRICED_PLAYERS, priceOf } from './load-price.ts';
 import type { CallFigures, LoadReport, LoadStep } from './load-report.ts';
 
 /** `--json` has all rules and calls. */
@@ -37,15 +38,30 @@ const COSTS: Columns<LoadStep> = {
   sends: ({ perPlayerSecond }) => rate(perPlayerSecond.sentBytes),
 };
 
+const PRICE: Columns<LoadPrice> = {
+  cores: ({ cores }) => cores.toFixed(1),
+  memory: ({ memoryBytes }) => byteCount(memoryBytes),
+  'disk writes': ({ diskBytesPerSecond: bytes }) => (bytes === null ? '-' : `${byteCount(bytes)}/s`),
+  'audit log': ({ auditLogBytesPerMonth }) => monthly(auditLogBytesPerMonth),
+  'traffic to players': ({ trafficBytesPerMonth }) => monthly(trafficBytesPerMonth),
+};
+
 export function loadLines({ steps, checked, problems }: LoadReport): readonly string[] {
   const last = steps.at(-1);
   return [
     ...table('STEPS', steps, STEPS),
     ...table('FOR EACH PLAYER', steps, COSTS),
+    ...priceLines(steps),
     ...(last === undefined ? [] : detailsOf(last)),
     ...(checked === null ? [] : [checked]),
     ...(problems.length === 0 ? ['No problems found.'] : problems),
   ];
+}
+
+function priceLines(steps: readonly LoadStep[]): readonly string[] {
+  const [price, players] = [priceOf(steps), count(PRICED_PLAYERS, 'player')];
+  if (price !== null) return table(`ESTIMATE FOR ${players} online, day and night`, [price], PRICE);
+  return steps.length === 0 ? [] : [`For an estimate of ${players}, name two steps, as in --players 100,200.`, ''];
 }
 
 function detailsOf({ players, rules, calls, botCores, done }: LoadStep): readonly string[] {
@@ -68,6 +84,10 @@ function detailsOf({ players, rules, calls, botCores, done }: LoadStep): readonl
 function rate(bytes: number | null): string {
   if (bytes === null) return '-';
   return bytes < 1_000 ? `${Math.round(bytes)} B/s` : `${(bytes / 1_000).toFixed(1)} kB/s`;
+}
+
+function monthly(bytes: number | null): string {
+  return bytes === null ? '-' : `${grouped(Math.ceil(bytes / 1e9))} GB a month`;
 }
 
 function table<Row>(title: string, rows: readonly Row[], columns: Columns<Row>): readonly string[] {

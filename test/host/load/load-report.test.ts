@@ -3,6 +3,7 @@ import test from 'node:test';
 import { type Outcome, rejected } from '../../../src/base/errors.ts';
 import { CallTimes, FAILED_MS } from '../../../src/host/load/call-times.ts';
 import { loadLines } from '../../../src/host/load/load-lines.ts';
+import { priceOf } from '../../../src/host/load/load-price.ts';
 import { type BotsSample, problemsOf, type ServersSample, stepOf } from '../../../src/host/load/load-report.ts';
 
 const CALLS = { done: 200, rejected: 0, failed: 0, p50Ms: 4, p99Ms: 80 };
@@ -39,6 +40,15 @@ test('a step counts only what was used during it, for each player and rule', () 
   assert.match(text, /^50 200 0 0 4.0 80.0 0.50 200 MB 0.10$/m);
   assert.match(text, /^50 10.0 ms\/s 4.0 MB - 100 B\/s 2.0 kB\/s 10 B\/s$/m);
   assert.match(text, /ms\/s\ninn.brood 2.0 30.000 60.0\ninn.nod 40.0 0.050 2.0\n\n/);
+});
+
+test('the estimate for 1,000 players counts the idle world once', () => {
+  const small = stepWith();
+  const large = { ...small, players: 100, cores: 0.6, memoryBytes: 1.9e8 };
+  const text = loadLines({ steps: [small, large], checked: null, problems: [] }).join('\n');
+  assert.match(text.replaceAll(/ +/g, ' '), /^2.4 190 MB - 260 GB a month 5,184 GB a month$/m);
+  assert.equal(priceOf([small]), null);
+  assert.equal(priceOf([small, { ...large, players: 2_000 }, { ...large, players: 4_000 }])?.cores, 0.3);
 });
 
 test('a step in which a node restarted gives no figures', () => {
