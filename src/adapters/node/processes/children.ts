@@ -20,8 +20,13 @@ const UNSENT_MAX = 16;
 /**
  * For the GNU allocator, ignored by others: one arena, and large blocks (a password hash takes 19 MiB)
  * go back to the system when they are free. A gateway would else keep a hundred megabytes for ever.
+ * Huge pages spare each hash nearly 5,000 page faults.
  */
-export const FRUGAL = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' } as const;
+export const FRUGAL = {
+  MALLOC_ARENA_MAX: '1',
+  MALLOC_MMAP_THRESHOLD_: '131072',
+  GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1',
+} as const;
 
 /** Every node gets these flags for V8. Flags of the parent count more. */
 export const HEAP_FLAGS: readonly string[] = [
