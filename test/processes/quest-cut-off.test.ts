@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate } from 'bluemarble/test';
-import { reasonOf, world } from '../../../examples/quest/tests/play.ts';
-import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { reasonOf, world } from '../../examples/quest/tests/play.ts';
+import type { SimulatedGame } from '../../src/sim/simulate/game.ts';
 
 const start = () => simulate(world, { realms: ['eu', 'asia'], zones: 1, walking: true, pingMs: 150 });
 type Game = Awaited<ReturnType<typeof start>>;

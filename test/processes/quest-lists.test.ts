@@ -4,11 +4,11 @@ import { test } from 'node:test';
 import 'bluemarble/register';
 import { feature, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
-import type { Loose } from '../../support/linked-homes.ts';
+import type { Loose } from '../support/linked-homes.ts';
 
 const quest: Loose = {};
 for (const file of ['goods', 'market', 'ladder', 'field-parts', 'hero-parts', 'dungeon'])
-  Object.assign(quest, await import(`../../../examples/quest/rules/${file}.ts`));
+  Object.assign(quest, await import(`../../examples/quest/rules/${file}.ts`));
 const { goods, market, ladder, dungeon } = quest;
 const WEEK_MS = 7 * 86_400_000;
 const OPTIONS = {
