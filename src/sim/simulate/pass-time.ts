@@ -189,10 +189,14 @@ class Passage {
   async #untilQuiet(lastMs: number): Promise<void> {
     const { cluster, time } = this.#world;
     const steps = (): string => openSteps(cluster, this.#nowMs).join();
+    const overdue = (): readonly number[] => duesOf(this.#world).filter((dueMs) => dueMs <= this.#nowMs);
+    const stuck = overdue();
     for (let before = steps(); ; before = steps()) {
-      const isQuiet = await time.untilTrue(() => !isBusy(this.#world, this.#nowMs), DO_MS_MAX, LOOK_MS);
-      if (isQuiet || steps() === before || this.#nowMs >= lastMs) return;
+      if (await time.untilTrue(() => !isBusy(this.#world, this.#nowMs), DO_MS_MAX, LOOK_MS)) return;
+      if (steps() === before || this.#nowMs >= lastMs) break;
     }
+    // Events behind a cut keep the world busy. Work that became due at the end of that wait must still run on time.
+    await time.untilTrue(() => overdue().every((dueMs) => stuck.includes(dueMs)), DO_MS_MAX, LOOK_MS);
   }
 
   #countStop(): void {

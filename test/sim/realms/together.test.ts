@@ -143,8 +143,7 @@ test('a rule of .travelled that waits for a realm behind a cut keeps no travelle
   game.cut('us');
   for (const [at, realm] of ['asia', 'eu'].entries()) {
     await ann.session.travel(realm);
-    // A longer span would jump, and leave out the nodes' timers.
-    for (let seconds = 0; seconds < 15; seconds++) await game.pass('1 s');
+    await game.pass('15 s');
     assert.deepEqual([await ann.own.mine().orThrow(), ann.session.realm], [at + 1, realm]);
   }
   await game.heal();
