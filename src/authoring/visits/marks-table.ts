@@ -1,7 +1,7 @@
 // Stores which realms have a player online, and moves those marks with the player's slot.
 //
 // `visits-feature.ts` has the table, which is empty until a world has realms. `world/homes/online-marks.ts` fills it.
-import { decodeWith, encodeWith, integer, list, object, text } from '../../wire/schema.ts';
+import { boolean, decodeWith, encodeWith, integer, list, object, text } from '../../wire/schema.ts';
 import type { MarkingVisits } from '../../world/homes/online-marks.ts';
 import type { SlotPart } from '../../world/partitions/slot-part.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
@@ -12,7 +12,8 @@ import type { UndoLog } from '../../world/tables/undo-log.ts';
 /** No world has more features times realms. */
 const MARKS_MAX = 65_536;
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-const columns = { player: count, marks: list(object({ feature: text(1, 64), log: count }), MARKS_MAX) };
+const mark = object({ feature: text(1, 64), log: count, isEnded: boolean() });
+const columns = { player: count, marks: list(mark, MARKS_MAX) };
 
 export interface Marks extends Pick<MarkingVisits, 'marksOf' | 'setMarks'> {
   readonly online: Table<RowOf<typeof columns>, number>;

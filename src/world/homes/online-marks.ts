@@ -3,8 +3,9 @@
 // `home-log.ts` gives such work its log as the origin, once the world has realms. A player's slot has a mark for each
 // feature and each log that has them online. Marks change together with the rule, so two logs' work may come in any order.
 // 1. The first mark runs `joined`, and the removal of the last one runs `left`.
-// 2. A `left` from the player's own realm also removes all older marks. So a realm that is cut off keeps no traveller online.
+// 2. A `left` from the player's own realm also ends all older marks. So a realm that is cut off keeps no traveller online.
 //    Newer marks stay, because that `left` may have waited behind a cut while the player lived elsewhere.
+// 3. A log's own `left` changes nothing after that, even if a merge has made the log the player's home meanwhile.
 import { JOINED, LEFT, VISITS } from '../../wire/accounts/visit-calls.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { realmWithLog } from '../../wire/topology/realms.ts';
@@ -15,6 +16,14 @@ import type { Shard } from './shard.ts';
 export interface OnlineMark {
   readonly feature: string;
   readonly log: number;
+  /** The `left` of another log has ended this stay. The mark remains until its own log's `left` arrives. */
+  readonly isEnded: boolean;
+}
+
+/** Holds one feature's marks after a `joined` or `left`, and says whether that rule must run. */
+export interface Turn {
+  readonly marks: readonly OnlineMark[];
+  readonly runs: boolean;
 }
 
 /** The state of `$visits` has these methods. */
@@ -43,16 +52,31 @@ export function takesTurn(shard: Shard, { player, rule, origin, feature: name }:
   // A publish may have renamed or removed a feature.
   const all = visits.marksOf(player).filter((mark) => shard.guarded(mark.feature) !== undefined);
   const own = all.filter((mark) => shard.guarded(mark.feature)?.feature === feature);
-  const [rest, elsewhere] = [all.filter((mark) => !own.includes(mark)), own.filter(({ log }) => log !== origin)];
-  if (rule.endsWith(JOINED)) {
-    visits.setMarks(player, [...rest, ...elsewhere, { feature: feature.name, log: origin }]);
-    return elsewhere.length === 0 && Object.hasOwn(feature.commands, JOINED);
-  }
   const realms = realmsIn(shard.here);
   const isFromHome = realmWithLog(realms, origin) === realmWithLog(realms, shard.homeOf(player));
-  const kept = isFromHome ? own.slice(own.findIndex(({ log }) => log === origin) + 1) : elsewhere;
-  visits.setMarks(player, [...rest, ...kept]);
-  return kept.length === 0 && (isFromHome || own.length > 0) && Object.hasOwn(feature.commands, LEFT);
+  const isJoin = rule.endsWith(JOINED);
+  const { marks, runs } = isJoin ? afterJoin(own, feature.name, origin) : afterLeave(own, origin, isFromHome);
+  visits.setMarks(player, [...all.filter((mark) => !own.includes(mark)), ...marks]);
+  return runs && Object.hasOwn(feature.commands, isJoin ? JOINED : LEFT);
+}
+
+export function afterJoin(marks: readonly OnlineMark[], feature: string, origin: number): Turn {
+  const elsewhere = marks.filter(({ log }) => log !== origin);
+  return { marks: [...elsewhere, { feature, log: origin, isEnded: false }], runs: isOffline(elsewhere) };
+}
+
+/** A player without marks counts as online in their own realm. See `markTraveller`. */
+export function afterLeave(marks: readonly OnlineMark[], origin: number, isFromHome: boolean): Turn {
+  const own = marks.findIndex(({ log }) => log === origin);
+  if (marks[own]?.isEnded === true) return { marks: marks.toSpliced(own, 1), runs: false };
+  const kept = marks
+    .map((mark, at) => (isFromHome && at < own ? { ...mark, isEnded: true } : mark))
+    .filter(({ log }) => log !== origin);
+  return { marks: kept, runs: isOffline(kept) && (isFromHome || !isOffline(marks)) };
+}
+
+function isOffline(marks: readonly OnlineMark[]): boolean {
+  return marks.every(({ isEnded }) => isEnded);
 }
 
 /** The hub calls it for a traveller. They have no marks if they joined with `holdings.open`, or before the second realm. */
@@ -66,9 +90,10 @@ export function markTraveller(shard: Shard, player: number): void {
     const waiting = [`visitor ${player}`, lateLineOf({ player, feature })].flatMap(
       (line) => firstIn(state.jobs, line) ?? [],
     );
-    return !waiting.some(({ work }) => isMarked(work)) && marks.every((mark) => mark.feature !== feature);
+    return !waiting.some(({ work }) => isMarked(work)) && isOffline(marks.filter((mark) => mark.feature === feature));
   });
-  visits.setMarks(player, [...marks, ...unmarked.map((feature) => ({ feature, log }))]);
+  const others = marks.filter((mark) => mark.log !== log || !unmarked.includes(mark.feature));
+  visits.setMarks(player, [...others, ...unmarked.map((feature) => ({ feature, log, isEnded: false }))]);
 }
 
 /** Only the hub opens holdings. So a home learns of that when the slot arrives. */
