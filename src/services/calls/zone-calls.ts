@@ -52,8 +52,16 @@ export function askZones<Value>(o: ZoneCallsOptions, ask: ZoneAsk<Value>): void 
   let way: Way | undefined;
   const begin = (): Way => (way ??= { sinceMs: o.clock.monotonicMs(), hops: 0, mayHaveRun: false });
   const doubted = (): void => void (begin().mayHaveRun = ask.call.mode === 'command');
+  /** Returns `undefined` if no time is left for another try. */
+  const pauseBefore = ({ retryAfterMs = 0 }: { readonly retryAfterMs?: number }): number | undefined => {
+    const pauseMs = Math.max(retryAfterMs, RETRY_AFTER_MS);
+    return o.clock.monotonicMs() + pauseMs - begin().sinceMs > FOLLOW_MS_MAX ? undefined : pauseMs;
+  };
   const attempt = (asked: ZoneAsk<Value>): void => {
     const settle = (outcome: Outcome<Value>, epoch?: number): void => {
+      // A new attempt would begin at the first log, and could fetch the player's rows back from this one.
+      const pauseMs = outcome.kind === 'unavailable' && asked.log !== ask.log ? pauseBefore(outcome) : undefined;
+      if (pauseMs !== undefined) return void o.clock.wakeAt(o.clock.monotonicMs() + pauseMs, () => attempt(asked));
       if (!isRedirect(outcome) || (outcome.reason === ELSEWHERE && ask.staysAtLog === true)) {
         const isDoubtful = outcome.kind === 'unavailable' && way?.mayHaveRun === true;
         return ask.settle(isDoubtful ? { kind: 'uncertain' } : outcome, epoch, asked.log);
