@@ -9,6 +9,7 @@
 // Source: Raft (thesis), section 10.2.1; pitfalls 1, 27, 28.
 import type { NodeId } from '../base/id.ts';
 import type { Random } from '../base/random.ts';
+import { SPARE_EVERY_MS } from '../base/spare-batches.ts';
 import { tickBeforeMs } from '../base/ticks.ts';
 import { decodeMessage, MessageEncoder } from '../protocols/raft/codec.ts';
 import type { Envelope, Message, Recovered } from '../protocols/raft/messages.ts';
@@ -29,8 +30,7 @@ import { WakeLoop } from './wake-loop.ts';
 
 /** A wake-up that comes so late means that this process stood still: it listens before it acts. */
 const STALL_MS = 40;
-/** Every second batch for a spare follower takes the place of a heartbeat. */
-const TUNING: RaftTuning = { ...RAFT_DEFAULTS, spareEveryMs: 25 };
+const TUNING: RaftTuning = { ...RAFT_DEFAULTS, spareEveryMs: SPARE_EVERY_MS };
 /** A follower checks its election timeouts at these ticks. Heartbeats have usually moved them by then. */
 const TICK_MS = 100;
 /** How long a leaving process waits for its successors. */

@@ -246,6 +246,7 @@ export class ReplicaSet implements Group, RuledLog {
     if (admitted === undefined) return;
     const proposed = this.#appendMarked(looked);
     if (proposed.kind === 'not-primary') return admitted.answer(this.#moved());
+    if (level === 'all') this.#copy.needEverywhere();
     const sinceMs = this.#options.clock.monotonicMs();
     this.#proposals.add(level, { position: proposed.position, bytes: command.length, sinceMs, ...admitted });
     this.#loop.wake();

@@ -40,6 +40,8 @@ import { WENT_BACK } from '../wire/staff/staff-calls.ts';
 import { rewindMark } from './rewinds/region-rewinds.ts';
 import { searchReply } from './rows/search-rows.ts';
 import { PLACE_NEEDED, PLACE_NEEDED_REPLY } from './space/query-place.ts';
+import { LAST_CHANGES } from '../wire/clients/live-news.ts';
+import { lastChangesReply } from './watched/last-changes.ts';
 import type { Division, QueryGuard } from './core/division.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
@@ -124,6 +126,8 @@ export class FeatureReads {
       return valueReply(heldGoods.value, done(goodsOfRemoved(parts, this.#o.rules)), index);
     if (query.call === SHARD_COUNT.name && query.player === 0)
       return shardCountReply((call) => this.#read({ ...query, call }, index, timeMs), index);
+    const context = { player: playerId(query.player), nowMs: timeMs, order: index, here: this.#o.here, at: query.at };
+    if (query.call === LAST_CHANGES.name && query.player === 0) return lastChangesReply(query.args, parts, context);
     const found = parts.query(query.call);
     if (found === undefined) return refusal('unknown-call', index);
     const { part, call } = found;
@@ -134,7 +138,6 @@ export class FeatureReads {
     if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
     const other = call.isAtHome === true ? this.#o.division.current.logOf(query.player, parts.all) : undefined;
     if (other !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(other)), order: index });
-    const context = { player: playerId(query.player), nowMs: timeMs, order: index, here: this.#o.here, at: query.at };
     noteCall(query.call, query.player, args, call.args);
     const decision = runQueryRule(caller, () => call.read(part.state, args, context));
     return replyOf(found, decision, index);

@@ -47,9 +47,19 @@ import {
   type StateTransfer,
   type StatusReport,
 } from './messages.ts';
-import { adopt, advance, greet, onAppendReply, onLevel, sendAppends, sendHeartbeats } from './primary.ts';
+import {
+  adopt,
+  advance,
+  greet,
+  onAppendReply,
+  onLevel,
+  sendAppends,
+  sendBatchesNow,
+  sendHeartbeats,
+} from './primary.ts';
 import { type Bound, READ_WAIT_MS, READS_WAITING_MAX, type ResolvedRead } from './reads.ts';
 import { onAppend } from './replica.ts';
+import { neededBySpares, sparesDueMs } from './spare-replicas.ts';
 import { type CopyOptions, CopyState, emptyOutbox, type PendingEffects } from './state.ts';
 import { isStateWanted, neededByTransfers, onInstalled, onState, onStateReply, provideState } from './transfer.ts';
 
@@ -95,7 +105,7 @@ export class RegionCopy {
     const s = this.#s;
     const waitsUntilMs = s.promisesAsked.length > 0 && s.isAwaitingPeers ? s.awaitsPeersUntilMs : Infinity;
     const own = Math.min(s.statusReportDueMs, s.reads.dueMs, waitsUntilMs);
-    return s.isPrimary ? Math.min(own, s.heartbeatDueMs) : own;
+    return s.isPrimary ? Math.min(own, s.heartbeatDueMs, sparesDueMs(s)) : own;
   }
 
   /** Appointed, whether or not it may serve at this moment. */
@@ -162,6 +172,11 @@ export class RegionCopy {
     return { kind: 'appended', position: { epoch, sequence } };
   }
 
+  /** Call it when a caller waits until all copies hold the log's last entry. */
+  needEverywhere(): void {
+    this.#s.neededEverywhere = this.#s.log.last;
+  }
+
   /** Appends a `noop` with data, to mark a position. Returns whether this copy serves as primary. */
   mark(data: Uint8Array, now: { nowMs: number; wallMs: number }): boolean {
     const s = this.#at(now.nowMs);
@@ -181,6 +196,7 @@ export class RegionCopy {
 
   /** Hears nothing older than `epoch` any more; the answer to `ticket` comes when that is durable. */
   promise(epoch: number, ticket: number): void {
+    if (this.#s.isPrimary && epoch > this.#s.promised) sendBatchesNow(this.#s);
     promise(this.#s, epoch, ticket);
   }
 
@@ -249,7 +265,7 @@ export class RegionCopy {
     const s = this.#s;
     invariant(keepAfter <= mark.sequence && mark.sequence <= s.applied, 'only what is applied goes');
     if (mark.sequence > s.checkpoint.sequence) s.checkpoint = mark;
-    s.log.compact(Math.min(keepAfter, neededByTransfers(s)));
+    s.log.compact(Math.min(keepAfter, neededByTransfers(s), neededBySpares(s)));
   }
 
   /** Entries up to here may be applied: they are on the own disk and, as far as is known, in the log. */
@@ -418,7 +434,9 @@ function beginRead(s: CopyState, ticket: number, bound: Bound): ResolvedRead | u
   const isFull = s.reads.waiting.length >= READS_WAITING_MAX;
   if (verdict !== 'wait' || isFull) return { ticket, serves: verdict === 'serve' };
   const untilMs = s.nowMs + READ_WAIT_MS;
-  if (bound.kind === 'atMostMsOld') askPrimary(s);
+  // The primary may be saving the entry for this replica's next batch.
+  const lacksEntry = bound.kind === 'atLeast' && !s.isPrimary && bound.sequence > s.log.last;
+  if (bound.kind === 'atMostMsOld' || (lacksEntry && s.reads.waiting.length === 0)) askPrimary(s);
   s.reads.waiting.push({ ticket, bound, sinceMs, untilMs });
   return undefined;
 }

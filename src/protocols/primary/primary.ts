@@ -13,6 +13,7 @@ import { committedIndex } from '../../base/quorum.ts';
 import { nextHeartbeatMs } from '../../base/ticks.ts';
 import { APPEND_BYTES_MAX, APPEND_ENTRIES_MAX, type Message } from './messages.ts';
 import { Progress } from './progress.ts';
+import { batchDueMs, findSpares, READER_MS } from './spare-replicas.ts';
 import type { CopyState } from './state.ts';
 import { sendParts } from './transfer.ts';
 
@@ -29,6 +30,7 @@ export function becomePrimary(s: CopyState, wallMs: number): void {
   if (!goesOn) s.append('noop', s.openingData, wallMs);
   s.progress = new Map(s.others.map((node) => [node, new Progress(s.start + 1, s.nowMs)]));
   s.heartbeatDueMs = s.nowMs;
+  s.neededEverywhere = 0;
 }
 
 /** The copies have changed. A new one is sent the log, or the state, like any that trails. */
@@ -43,9 +45,17 @@ export function adopt(s: CopyState, copies: readonly NodeId[], holders: readonly
 
 /** Sends every replica what it can take now. Called once per turn, so that entries travel together. */
 export function sendAppends(s: CopyState): void {
+  s.spareBatches.note(s.committed, s.durability.index, s.nowMs);
   for (const [node, progress] of s.progress) {
+    if (batchDueMs(s, progress) > s.nowMs) continue;
     while (progress.canStream && progress.next <= s.durability.index) sendEntries(s, node, progress);
   }
+}
+
+/** Call it before a primary promises a later epoch. Its heir must hold all its entries, and may be a spare replica. */
+export function sendBatchesNow(s: CopyState): void {
+  for (const progress of s.progress.values()) progress.isSpare = false;
+  sendAppends(s);
 }
 
 /**
@@ -90,11 +100,13 @@ export function onAppendReply(s: CopyState, from: NodeId, message: Of<'append-re
   else progress.streamFrom(agreed);
 }
 
-/** A replica wants to know how new it is: any append tells, and carries its stamp. */
+/** A read waits at a replica. Any append tells it how new it is, and carries its stamp. */
 export function onLevel(s: CopyState, from: NodeId, { stamp }: Of<'level'>): void {
   const progress = s.progress.get(from);
   if (progress === undefined) return;
   progress.stamp = stamp;
+  progress.isSpare = false;
+  progress.readsUntilMs = s.nowMs + READER_MS;
   sendEmpty(s, from, progress);
 }
 
@@ -106,7 +118,10 @@ export function advance(s: CopyState): void {
   s.everywhere = Math.min(...copies.map(reached));
   const majority = committedIndex({ incoming: copies, outgoing: [] }, reached);
   if (!s.isServing) return;
-  if (majority > s.committed && s.log.epochAt(majority) === s.promised) s.committed = majority;
+  if (majority > s.committed && s.log.epochAt(majority) === s.promised) {
+    s.committed = majority;
+    findSpares(s);
+  }
 }
 
 function sendEntries(s: CopyState, node: NodeId, progress: Progress): void {
@@ -118,6 +133,7 @@ function sendEntries(s: CopyState, node: NodeId, progress: Progress): void {
   const limits = { count: APPEND_ENTRIES_MAX, bytes: APPEND_BYTES_MAX };
   const entries = s.log.read(progress.next, s.durability.index, limits);
   sendAppend(s, { node, progress, entries });
+  progress.appendedMs = s.nowMs;
   progress.sent(progress.next - 1 + entries.length, bytesOf(entries));
 }
 

@@ -19,6 +19,12 @@ export class Progress {
   isBlank = false;
   heardMs: number;
   sentMs: number = Number.NEGATIVE_INFINITY;
+  /** When it last got entries. */
+  appendedMs: number = Number.NEGATIVE_INFINITY;
+  /** It gets its entries in batches (`spare-replicas.ts`). */
+  isSpare = false;
+  /** Until then, reads at this replica may wait for new entries. */
+  readsUntilMs: number = Number.NEGATIVE_INFINITY;
   stamp: Stamp = STAMP_NONE;
   /** The next part to be answered, and to be sent. */
   partAnswered = 0;
@@ -69,6 +75,7 @@ export class Progress {
 
   #restart(): void {
     this.attempt += 1;
+    this.isSpare = false;
     this.#inFlight = [];
     this.#inFlightBytes = 0;
   }

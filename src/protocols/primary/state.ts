@@ -7,6 +7,7 @@
 import { Durability } from '../../base/durability.ts';
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
+import { SpareBatches } from '../../base/spare-batches.ts';
 import { LogTime } from '../../base/log-time.ts';
 import { majority } from '../../base/quorum.ts';
 import type { Entry } from '../state-machine.ts';
@@ -129,6 +130,9 @@ export class CopyState {
   outgoing: StateTransfer | undefined;
   /** All copies hold everything up to here. */
   everywhere = 0;
+  /** A caller waits until all copies hold this sequence. */
+  neededEverywhere = 0;
+  readonly spareBatches: SpareBatches = new SpareBatches();
 
   // As replica.
   needsState = false;

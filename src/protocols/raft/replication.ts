@@ -37,6 +37,7 @@ export function becomeLeader(s: RaftState): void {
 
 /** Sends every member what it can take now. Called once per turn, so that entries travel together. */
 export function sendAppends(s: RaftState): void {
+  s.spareBatches.note(s.commit, s.log.lastIndex, s.nowMs);
   for (const [node, progress] of s.progress) {
     if (appendDueMs(s, progress) > s.nowMs) continue;
     while (progress.canSend && progress.next <= s.log.lastIndex) sendEntries(s, node, progress);

@@ -1,13 +1,12 @@
 // Lets a busy leader send its entries in larger batches to the followers that its commits don't need.
 //
-// `replication.ts` asks it. Each append wakes a follower and syncs its disk, which costs more than the entries do.
+// `replication.ts` asks it. `base/spare-batches.ts` times the batches.
 // 1. A follower is spare if the last commit was made without it. It gets at most one batch in each `spareEveryMs`.
 // 2. If a needed follower fails, a commit waits at most that long. Its substitute then stops being spare.
 // 3. The first successor is never spare, so its log lets it win the next election.
 // 4. Reads ask no spare follower, unless they still wait at the next heartbeat.
 // Only messages are delayed, which Raft tolerates. Source: "thrifty" quorums in Moraru et al., EPaxos (SOSP 2013).
 import type { NodeId } from '../../base/id.ts';
-import { nextTickMs } from '../../base/ticks.ts';
 import type { Progress } from './progress.ts';
 import type { RaftState } from './state.ts';
 
@@ -26,7 +25,7 @@ export function appendDueMs(s: RaftState, progress: Progress): number {
   if (!progress.canSend || progress.next > s.log.lastIndex) return Number.POSITIVE_INFINITY;
   const { spareEveryMs } = s.options;
   if (spareEveryMs === undefined || !progress.isSpare || s.transfer !== undefined) return Number.NEGATIVE_INFINITY;
-  return nextTickMs(progress.appendedMs, spareEveryMs);
+  return s.spareBatches.dueMs(progress.appendedMs, spareEveryMs, s.nowMs);
 }
 
 /** Returns when the next batch for a spare follower is due. */

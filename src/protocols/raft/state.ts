@@ -8,6 +8,7 @@
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
+import { SpareBatches } from '../../base/spare-batches.ts';
 import { Digests } from './digests.ts';
 import { Durability } from '../../base/durability.ts';
 import { LogTime } from '../../base/log-time.ts';
@@ -132,6 +133,7 @@ export class RaftState {
   readonly log: RaftLog;
   readonly durability: Durability;
   readonly reads: Reads = new Reads();
+  readonly spareBatches: SpareBatches = new SpareBatches();
   readonly followerReads: ReadQuestions;
   /** Of all replies, and of the whole state. */
   readonly digests: Digests = new Digests();

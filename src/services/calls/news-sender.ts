@@ -4,15 +4,25 @@
 // node repeats that question whenever its copy has moved on, and sends each answer that has changes.
 // 1. It reads its own copy, without a quorum. News only makes a gateway run queries, and those are ordinary reads.
 // 2. Each message says which entries and topics it covers, so a gateway notices a gap.
-// 3. A copy that stands still costs nothing, and a busy one costs one read for each question in `NEWS_EVERY_MS`.
+// 3. A copy that stands still costs nothing. A busy one is asked once in `NEWS_EVERY_MS` which features have changed, and
+//    only their questions are repeated.
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Group } from '../../runtime/group.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { decodeQuery, serviceQuery } from '../../wire/calls/command.ts';
+import { decodeQuery, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { isFromPlayer } from '../../wire/calls/senders.ts';
-import { hasChanges, NEWS, news, NEWS_EVERY_MS, RENEW_MS } from '../../wire/clients/live-news.ts';
+import {
+  hasChanges,
+  LAST_CHANGES,
+  LAST_CHANGES_MAX,
+  type LastChange,
+  NEWS,
+  news,
+  NEWS_EVERY_MS,
+  RENEW_MS,
+} from '../../wire/clients/live-news.ts';
 import { encodePeerMessage, type GroupAnswer } from '../../wire/peers/peer.ts';
 import { readable } from '../../world/core/replies.ts';
 import type { BatchedSender } from './batched-sender.ts';
@@ -39,6 +49,8 @@ interface Question {
   readonly endsAtMs: number;
   /** Asks for the changes since the last message. */
   request: Uint8Array;
+  /** The last read saw the entries up to here. */
+  readAt: number;
 }
 
 interface WatchedCopy {
@@ -75,7 +87,7 @@ export class NewsSender {
     const topics = told.topics.map(({ topic }) => topic);
     const request = requestAfter(order, { call, topics });
     const endsAtMs = this.#o.clock.monotonicMs() + KEPT_MS;
-    const question = { gateway, call, topics, beganAt: told.beganAt, endsAtMs, request };
+    const question = { gateway, call, topics, beganAt: told.beganAt, endsAtMs, request, readAt: order };
     watched.questions.set(key, question);
     this.#o.sender.send(gateway, encodePeerMessage({ kind: 'news', log, call, isFirst: true, reply: answer.reply }));
     // The store holds an answer back until its state is on disk, and may have moved on by then.
@@ -97,8 +109,12 @@ export class NewsSender {
     watched.isDue = false;
     watched.restsUntilMs = nextTickMs(Math.max(nowMs, watched.restsUntilMs), NEWS_EVERY_MS);
     if (this.#o.copyOf(log) !== copy) questions.clear();
-    for (const [key, question] of questions)
-      if (question.endsAtMs <= nowMs || !this.#tell(watched, question)) questions.delete(key);
+    const changes = lastChangesIn(watched);
+    for (const [key, question] of questions) {
+      const last = changes.get(question.call);
+      const isQuiet = last?.beganAt === question.beganAt && last.changedAt <= question.readAt;
+      if (question.endsAtMs <= nowMs || !(isQuiet || this.#tell(watched, question))) questions.delete(key);
+    }
     if (questions.size > 0) copy.onAdvance?.(() => this.#readSoon(watched));
   }
 
@@ -108,11 +124,20 @@ export class NewsSender {
     const bytes = copy.read(question.request);
     const reply = outcomeOf({ kind: 'answered', reply: bytes }, news.value);
     const isSameState = reply.kind === 'done' && reply.value.beganAt === question.beganAt;
+    if (isSameState) question.readAt = reply.order ?? 0;
     if (isSameState && !hasChanges(reply.value)) return true;
     if (isSameState) question.request = requestAfter(reply.order ?? 0, question);
     const frame = encodePeerMessage({ kind: 'news', log, call, isFirst: false, reply: bytes });
     return this.#o.sender.send(gateway, frame) && isSameState;
   }
+}
+
+/** The result is by call. It's empty for the store, which has no such query, and where one read would spare nothing. */
+function lastChangesIn({ log, copy, questions }: WatchedCopy): ReadonlyMap<string, LastChange | null | undefined> {
+  if (log === STORE || questions.size < 2) return new Map();
+  const calls = [...new Set(questions.values().map(({ call }) => call))].slice(0, LAST_CHANGES_MAX);
+  const changes = serviceValue(LAST_CHANGES, copy.read(serviceQuery(LAST_CHANGES, calls)));
+  return new Map(calls.map((call, place) => [call, changes?.[place]]));
 }
 
 function requestAfter(after: number, { call, topics }: Pick<Question, 'call' | 'topics'>): Uint8Array {

@@ -81,6 +81,8 @@ export interface LogOutbox<Sent extends Task = Task, Answer = unknown> {
   readonly pace: Pace;
   /** The log can have no such tasks at the moment, so its changes are ignored. */
   readonly isIdle?: boolean;
+  /** So many answers wait that they take room from new tasks. They are recorded without waiting for a tick. */
+  readonly isCrowded?: boolean;
   /** A term has begun or ended: nothing is under way. */
   begin(): void;
   /** Tasks that can be sent now, without those that are under way. */
@@ -260,8 +262,9 @@ export class Dispatcher {
   #answered(watched: WatchedOutbox, term: LeaderTerm, answers: readonly unknown[]): void {
     const isDue = term.answers.length > 0;
     term.answers.push(...answers);
-    if (isDue) return;
-    const [{ recordMs }, record] = [watched.outbox.pace, (): void => this.#record(watched, term)];
+    const { pace, isCrowded = false } = watched.outbox;
+    if (isDue && !isCrowded) return;
+    const [recordMs, record] = [isCrowded ? 0 : pace.recordMs, (): void => this.#record(watched, term)];
     if (recordMs > 0) this.#timers.atNextTick(recordMs, record);
     else this.#clock.defer(record);
   }

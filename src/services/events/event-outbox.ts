@@ -23,6 +23,9 @@ const DELIVER = { name: 'events.deliver', shape: deliverEvents };
 const DELIVER_TO_FULL = { name: 'events.deliverToFull', shape: deliverEvents };
 const DELIVER_AFTER = { name: 'events.deliverAfter', shape: deliverAfter };
 
+/** Delivered events stay in their outbox until the log trims them. So many are trimmed without waiting. */
+export const UNTRIMMED_EVENTS_MAX = 256;
+
 /** How events travel, and to which logs. */
 export interface EventWay {
   readonly pace: Pace;
@@ -36,7 +39,7 @@ export interface EventWay {
 
 /** One batch after the other. */
 export function toLogs(events: Events, except: readonly number[] = []): EventWay {
-  const pace = { everyMs: 250, readMs: 5, recordMs: 100 };
+  const pace = { everyMs: 250, readMs: 5, recordMs: 1_000 };
   return { pace, batchesMax: 1, except, publish: (batch, notify) => events.publish(batch, notify) };
 }
 
@@ -64,6 +67,7 @@ export class EventOutbox implements LogOutbox<EventBatch, EventAck> {
   readonly #except: () => readonly number[];
   /** By the number of the log that they are for. */
   #windows = new Map<number, SendWindow>();
+  #untrimmed = 0;
 
   /** `except` returns the logs to which events travel in another way, if they change while the node runs. */
   constructor(log: LedLog, way: EventWay, except = (): readonly number[] => way.except ?? []) {
@@ -77,6 +81,10 @@ export class EventOutbox implements LogOutbox<EventBatch, EventAck> {
   get isIdle(): boolean {
     const parts = this.log.parts?.();
     return parts !== undefined && eventStateIn(parts)?.outboxes.hasUnsent(this.#sentTo) !== true;
+  }
+
+  get isCrowded(): boolean {
+    return this.#untrimmed >= UNTRIMMED_EVENTS_MAX;
   }
 
   readonly #sentTo = (to: number): number => this.#windows.get(to)?.sent ?? 0;
@@ -111,6 +119,7 @@ export class EventOutbox implements LogOutbox<EventBatch, EventAck> {
         // A log takes no event while its own outbox has no room for answers: it is asked again.
         if (published.kind === 'unknown' || published.upTo < first) return answered(undefined);
         ended(window);
+        this.#untrimmed += events.length;
         answered({ to, upTo: published.upTo });
       },
       after,
@@ -124,6 +133,7 @@ export class EventOutbox implements LogOutbox<EventBatch, EventAck> {
 
   /** The log forgets what others have. */
   record(answers: readonly EventAck[]): readonly Recording<EventAck>[] {
+    this.#untrimmed = 0;
     const last = new Map<number, EventAck>();
     for (const taken of answers) if (taken.upTo >= (last.get(taken.to)?.upTo ?? 0)) last.set(taken.to, taken);
     return Array.from(last.values(), (taken) => ({ command: serviceCommand(TRIM, taken), answers: [taken] }));

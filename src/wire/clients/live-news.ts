@@ -5,7 +5,7 @@
 // - A digest stands for one value of a key or index. A mark is a text that sorts as an index's value does.
 // All three mean the same on every copy. Two values may share a digest or a mark, which only costs a needless run.
 import { shape } from '../calls/call-shape.ts';
-import { integer, type Infer, list, object, type Schema, text } from '../schema.ts';
+import { integer, type Infer, list, nullable, object, type Schema, text } from '../schema.ts';
 import { looking, lookedFields } from './live-queries.ts';
 
 /** Each feature has this query. It runs a player's query, and returns the result with its reads. */
@@ -70,6 +70,16 @@ export type News = Infer<typeof told>;
 const question = object({ after: count, topics: list(topic, TOPICS_MAX) });
 export type NewsQuestion = Infer<typeof question>;
 export const news = shape(question, told, []);
+
+/** A node asks its own copy for at most this many features at once. */
+export const LAST_CHANGES_MAX = 1_024;
+const lastChange = object({ beganAt: count, changedAt: count });
+export type LastChange = Infer<typeof lastChange>;
+/** Takes the names of `$news` queries, and returns their features' last changes. An unknown name gets `null`. */
+export const LAST_CHANGES = {
+  name: '$lastChanges',
+  shape: shape(list(topic, LAST_CHANGES_MAX), list(nullable(lastChange), LAST_CHANGES_MAX), []),
+};
 
 export function hasChanges({ after, beganAt, topics }: News): boolean {
   if (beganAt > after) return true;

@@ -1,6 +1,7 @@
 // A busy leader batches the entries for followers that its commits don't need.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { LATE_COMMIT_MS } from '../../../src/base/spare-batches.ts';
 import { successorsOf } from '../../../src/protocols/raft/spare-followers.ts';
 import { RAFT_DEFAULTS } from '../../../src/protocols/raft/state.ts';
 import { Cluster, type Member } from '../../support/raft-cluster.ts';
@@ -47,6 +48,14 @@ test('if needed followers hang, one commit waits for the next batch, and later o
     for (const member of needed.slice(0, 2)) member.frozen = true;
     commit(SPARE_MS + ROUND_TRIP_MS);
     for (let count = 0; count < 20; count++) commit(ROUND_TRIP_MS);
+  }
+});
+
+test('a late commit brings the next batch sooner', () => {
+  for (const seed of SEEDS) {
+    const { commit, needed } = busyGroup(seed, { spareEveryMs: 1_000 });
+    for (const member of needed.slice(0, 2)) member.frozen = true;
+    commit(LATE_COMMIT_MS + RAFT_DEFAULTS.heartbeatMs + ROUND_TRIP_MS);
   }
 });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Published } from '../../../src/runtime/ports.ts';
 import { Dispatcher, type LedLog, REST_MS } from '../../../src/services/core/dispatcher.ts';
-import { EventOutbox, toLogs } from '../../../src/services/events/event-outbox.ts';
+import { EventOutbox, toLogs, UNTRIMMED_EVENTS_MAX } from '../../../src/services/events/event-outbox.ts';
 import type { EventBatch } from '../../../src/wire/events/events.ts';
 import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';
 import type { AskedGroup } from '../../support/asked-group.ts';
@@ -82,8 +82,24 @@ test('what is emitted arrives soon, and is then forgotten', () => {
   for (let count = 0; count < 3; count++) bench.say();
   bench.clock.advance(70);
   assert.deepEqual(bench.heard(), ['1', '2', '3']);
-  bench.clock.advance(100);
+  bench.clock.advance(1_000);
   assert.equal(bench.forAsia.length, 1);
+  assert.equal(bench.logs.pending(EU, ASIA), undefined);
+});
+
+test('a log trims delivered events once a second, and at once if many take its room', () => {
+  const bench = new Bench();
+  toAsiaOnly(bench);
+  const { trim } = bench;
+  let trims = 0;
+  bench.trim = (command) => (trims++, trim(command));
+  for (let count = 0; count < 60; count++) {
+    bench.say();
+    bench.clock.advance(50);
+  }
+  assert.equal(trims, 3);
+  for (let count = 0; count < UNTRIMMED_EVENTS_MAX; count++) bench.say();
+  bench.clock.advance(200);
   assert.equal(bench.logs.pending(EU, ASIA), undefined);
 });
 
@@ -145,9 +161,9 @@ test('answers are recorded though this node was not sure for a moment that it le
   bench.say();
   bench.clock.advance(20);
   bench.leads = false;
-  bench.clock.advance(60);
+  bench.clock.advance(1_000);
   bench.leads = true;
-  bench.clock.advance(500);
+  bench.clock.advance(1_500);
   assert.deepEqual(bench.heard(), ['1']);
   assert.equal(bench.logs.pending(EU, ASIA), undefined);
 });
@@ -160,7 +176,7 @@ test('what was taken is forgotten as soon as that can be written down, and is no
   bench.say();
   bench.clock.advance(1_000);
   bench.trim = trim;
-  bench.clock.advance(500);
+  bench.clock.advance(1_500);
   assert.deepEqual([bench.heard(), bench.forAsia.length], [['1'], 1]);
   assert.equal(bench.logs.pending(EU, ASIA), undefined);
 });

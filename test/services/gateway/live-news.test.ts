@@ -5,6 +5,7 @@ import { feature, mirror, t, table, takes, world } from 'bluemarble';
 import { type Game, simulate } from 'bluemarble/test';
 import { rejected } from '../../../src/base/errors.ts';
 import { Random } from '../../../src/base/random.ts';
+import { RaftGroup } from '../../../src/runtime/raft-group.ts';
 import { type CallAsk, GroupCalls } from '../../../src/services/calls/group-calls.ts';
 import { LiveQueries } from '../../../src/services/gateway/live-queries.ts';
 import { LiveRequests } from '../../../src/services/gateway/live-requests.ts';
@@ -73,6 +74,26 @@ test('a gateway only renews its questions, and hears at once of changes in a gro
   assert.deepEqual([level(), me(), smiling()], [1, [0, 1], 1]);
   const runs = logs.take(' for ').filter((each) => !each.startsWith('moods'));
   assert.deepEqual(runs, [`heroes.mine for ${player}`, `field.me for ${player}`]);
+});
+
+test('a busy log repeats only the questions of the features that have changed', async (context) => {
+  const calm = feature('linearizable', { rests: own })
+    .commands({ rest: ({ rests, player }) => void rests.add(player, { count: 1 }) })
+    .queries({ mine: ({ rests, player }) => rests.get(player)?.count ?? 0 });
+  const game = await simulate(world({ heroes, calm }, { stock: [] }));
+  const ann = await game.player('ann');
+  const [level, rests] = [watch(ann.heroes.mine), watch(ann.calm.mine)];
+  await pass(game, 1_000);
+  const reads = context.mock.method(RaftGroup.prototype, 'read').mock;
+  for (let step = 0; step < 20; step++) {
+    await ann.heroes.train({ player: ann.session.player }).orThrow();
+    await game.pass('100 ms');
+  }
+  const timesOf = (call: string) => reads.calls.filter((each) => decodeQuery(each.arguments[0]).call === call).length;
+  assert.ok(timesOf('heroes.$news') >= 15 && timesOf('calm.$news') <= 1, `${timesOf('calm.$news')} needless reads`);
+  await ann.calm.rest().orThrow();
+  await game.pass('300 ms');
+  assert.deepEqual([level(), rests()], [20, 1]);
 });
 
 test('a busy log sends ten messages a second, a query with maxAgeMs rests, and no watch is reviewed', async (context) => {
