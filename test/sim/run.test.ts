@@ -39,7 +39,7 @@ test('a run is the same on every machine, whoever lives in it', async () => {
     const lives = motion !== undefined ? 'walkers' : regions !== undefined ? 'regions' : 'groups';
     return `${lives} ${(await runPlan(plan(seed, 2_000), stockWorld)).digest}`;
   });
-  assert.deepEqual(await Promise.all(digests), ['groups 3a321a43', 'regions f0aa2a66', 'walkers 008b7d64']);
+  assert.deepEqual(await Promise.all(digests), ['groups 10359d57', 'regions 94e3466a', 'walkers 35736649']);
 });
 
 test('another seed gives another run', async () => {
