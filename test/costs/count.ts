@@ -7,7 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { Player } from '../../src/client/index.ts';
-import type { Counts } from './counted-world.ts';
+import type { CountedWorld as World, Counts } from './counted-world.ts';
+import type { Workload } from './economy.ts';
 import type { BusyWorld } from './features.ts';
 
 // Optimized code allocates less, and the compilers finish sooner on a fast machine. Without them, counts are steady.
@@ -15,6 +16,7 @@ for (const flag of ['--no-opt', '--no-maglev', '--no-sparkplug', '--no-flush-byt
   setFlagsFromString(flag);
 const { CountedWorld, sleep } = await import('./counted-world.ts');
 const { busyFeatures, idleFeatures } = await import('./features.ts');
+const { BUYERS, sagas, trades } = await import('./economy.ts');
 
 const PLAYERS = 8;
 const ROWS = 100;
@@ -22,7 +24,7 @@ const BALANCE = 1_000;
 /** Copies have compared the outcomes of the first run by then, so none of its work is counted. */
 const SETTLE_MS = 1_000;
 /** Spare followers have got and applied all entries by then. */
-const CATCH_UP_MS = 80;
+const CATCH_UP_MS = 160;
 
 type Command = (player: Player<BusyWorld>, number: number) => Promise<unknown>;
 
@@ -48,18 +50,36 @@ async function open(features: typeof busyFeatures) {
   }
   let transfers = 0;
   return async (command: Command, inFlight: number, each: number): Promise<Counts> => {
-    const play = async (_: unknown, caller: number): Promise<void> => {
-      const player = players[caller % PLAYERS] ?? first;
-      for (let round = 0; round < each; round++) await command(player, caller * each + round);
-    };
-    const work = () => Promise.all(Array.from({ length: inFlight }, play));
-    // The first run fills the caches, and gives each function its bytecode.
-    await world.run(work().then(() => sleep(SETTLE_MS)));
-    const counts = await world.count(() => work().then(() => sleep(CATCH_UP_MS)));
+    const call = (caller: number, round: number) => command(players[caller % PLAYERS] ?? first, caller * each + round);
+    const counts = await countEach(world, call, inFlight, each);
     if (command === transfer) transfers += 2 * inFlight * each;
     assert.deepEqual(await world.run(first.bank.balances({ from: 50, count: 1 }).orThrow()), [BALANCE + transfers]);
-    return divided(counts, inFlight * each);
+    return counts;
   };
+}
+
+async function countWorkload(workload: Workload, inFlight: number, each: number): Promise<Counts> {
+  const world = new CountedWorld(workload.features, mkdtempSync(join(folder, 'world-')));
+  const { play, check } = await workload.begin(world);
+  const counts = await countEach(world, play, inFlight, each);
+  await check(2 * inFlight * each);
+  return counts;
+}
+
+/** Makes all calls twice, and returns the cost of one call in the second run. */
+async function countEach(
+  world: World,
+  call: (caller: number, round: number) => Promise<unknown>,
+  inFlight: number,
+  each: number,
+): Promise<Counts> {
+  const play = async (_: unknown, caller: number): Promise<void> => {
+    for (let round = 0; round < each; round++) await call(caller, round);
+  };
+  const work = () => Promise.all(Array.from({ length: inFlight }, play));
+  // The first run fills the caches, and gives each function its bytecode.
+  await world.run(work().then(() => sleep(SETTLE_MS)));
+  return divided(await world.count(() => work().then(() => sleep(CATCH_UP_MS))), inFlight * each);
 }
 
 /** The game loads last, so that its module hooks can't affect the other workloads. */
@@ -82,6 +102,8 @@ try {
     'a bid with an index, a timer, a text and a push': await count(bid, 64, 3),
     'the same bid in a region': await count(regionalBid, 64, 3),
     'a transfer beside thirty idle features': await (await open([...busyFeatures, ...idleFeatures]))(transfer, 64, 3),
+    'a stock trade': await countWorkload(trades, 64, 3),
+    'a saga of three steps': await countWorkload(sagas, BUYERS, 3),
     "a player's second of a whole game": await wholeGame(),
   };
   const text = `${JSON.stringify({ v8: process.versions.v8.split('.').slice(0, 2).join('.'), counts }, undefined, 2)}\n`;
