@@ -29,7 +29,9 @@ export function atTestEnd(run: (thrown: unknown) => unknown): void {
   if (ofVitest !== undefined) return ofVitest(run);
   const test = process.getBuiltinModule?.('node:test')?.getTestContext?.();
   if (test === undefined || !('after' in test)) return;
-  test.after(() => run(test.error?.cause ?? test.error ?? undefined));
+  // The runner keeps its hooks until the process ends. So this one lets go of `run`, which holds a whole game.
+  const waiting = [run];
+  test.after(() => waiting.pop()?.(test.error?.cause ?? test.error ?? undefined));
 }
 
 /** Limits the work that a test does in real time. */

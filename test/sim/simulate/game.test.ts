@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test from 'node:test';
 import { type Game, simulate } from 'bluemarble/test';
+import { collectGarbage } from '../../support/freed.ts';
 import { type TollWorld, tollWorld } from '../../support/toll-feature.ts';
 
 const world = tollWorld();
@@ -78,7 +79,10 @@ test('what a test asks wrongly is refused with what to write instead', async () 
   const game = await simulate(world);
   const ann = await game.player('ann');
   const said = (sentence: RegExp) => ({ name: 'InvalidInputError', message: sentence });
-  assert.throws(() => game.kill('leader of econmy' as never), said(/no group "econmy".*'leader of ' and one of auth, economy, guild, world/s));
+  assert.throws(
+    () => game.kill('leader of econmy' as never),
+    said(/no group "econmy".*'leader of ' and one of auth, economy, guild, world/s),
+  );
   assert.throws(() => game.kill('economy' as never), said(/write 'leader of economy'/));
   assert.throws(() => game.kill('primary of eu'), said(/simulate\(world, \{ regions: true \}\)/));
   assert.throws(() => game.cut('europe' as never), said(/no region "europe".*na-west, na-east, eu, asia/s));
@@ -105,13 +109,26 @@ test('a call after the end says that the game is over', async () => {
   await assert.rejects(async () => ann.tolls.pay({ gold: 1 }), /this game is over: open another one/);
 });
 
+test("the runner doesn't keep the game of a test that has ended", async (t) => {
+  const games: WeakRef<object>[] = [];
+  // The simulator may still point at the last game.
+  for (const name of ['first', 'second'])
+    await t.test(name, async () => void games.push(new WeakRef(await simulate(world))));
+  await collectGarbage();
+  assert.equal(games[0]?.deref(), undefined);
+});
+
 test('a process whose test forgot to end its game ends by itself', () => {
   const program = `import { simulate } from ${JSON.stringify(new URL('../../../src/sim/simulate/index.ts', import.meta.url).href)};
     import { tollWorld } from ${JSON.stringify(new URL('../../support/toll-feature.ts', import.meta.url).href)};
     const ann = await (await simulate(tollWorld())).player('ann');
     ann.tolls.paid.on(() => {});
     await ann.tolls.pay({ gold: 1 });`;
-  const { status, stderr } = spawnSync(process.execPath, [...process.execArgv, '--input-type=module', '--eval', program], { encoding: 'utf8' });
+  const { status, stderr } = spawnSync(
+    process.execPath,
+    [...process.execArgv, '--input-type=module', '--eval', program],
+    { encoding: 'utf8' },
+  );
   assert.equal(status, 0, stderr);
 });
 
