@@ -26,6 +26,8 @@ import { goalOf, plainName, plainNames } from './log-members.ts';
 import { realmClauses } from './unfinished-changes.ts';
 import { noSuchRealm } from './merged-realm.ts';
 
+export const NAME_TOO_LONG: string = `A realm's name has ${REALM_NAME_MAX} characters at most.`;
+
 export interface AddRealm {
   readonly kind: 'add-realm';
   readonly name: string;
@@ -93,7 +95,7 @@ function withFurtherNodes(now: Topology, realm: RealmPlan, { nodes }: AddRealm, 
 }
 
 function withNewRealm(now: Topology, { name, nodes }: AddRealm, facts: ChangeFacts): Topology | string {
-  if (name.length > REALM_NAME_MAX) return `A realm's name has ${REALM_NAME_MAX} characters at most.`;
+  if (name.length > REALM_NAME_MAX) return NAME_TOO_LONG;
   const site = now.nodes.find((node) => nodes.includes(node.name) && node.site !== undefined)?.site ?? name;
   const other = now.realms?.find((realm) => realm.site === site);
   if (other !== undefined)

@@ -3,7 +3,7 @@
 // `up --realms` and `simulate` call it. It makes the operator's changes, and marks them as finished.
 import { InvalidInputError } from '../../base/errors.ts';
 import { list } from '../../wire/schema.ts';
-import { realmName, REALMS_MAX } from '../../wire/topology/realms.ts';
+import { REALM_NAME_MAX, realmName, REALMS_MAX } from '../../wire/topology/realms.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { shardsOf, withFurtherShards } from '../topology/homes.ts';
 import { realmsOf } from '../topology/realms.ts';
@@ -11,7 +11,7 @@ import { withShards } from '../topology/shards.ts';
 import { storeCopies } from '../topology/store-plan.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AddNodes, addNodes } from './added-nodes.ts';
-import { addRealm, realmsRefusal } from './added-realm.ts';
+import { addRealm, NAME_TOO_LONG, realmsRefusal } from './added-realm.ts';
 
 /** Returns the change that adds the fewest nodes that a realm needs. They lie on the world's only machine. */
 export function nodesForRealm(name: string): AddNodes {
@@ -23,6 +23,17 @@ export function nodesForRealm(name: string): AddNodes {
     site: name,
     ...defaults,
   };
+}
+
+/** Says why the nodes of `nodesForRealm` can't be added, if the realm's name is the reason. */
+export function realmNameRefusal({ nodes }: Topology, name: string): string | undefined {
+  if (name.length > REALM_NAME_MAX) return NAME_TOO_LONG;
+  const wanted = nodesForRealm(name).nodes;
+  const taken = nodes.find((node) => wanted.includes(node.name) && node.site !== name);
+  return (
+    taken &&
+    `The realm's new nodes would be ${wanted.join(', ')}, but ${taken.name} exists. Name its nodes, or choose another name.`
+  );
 }
 
 /**

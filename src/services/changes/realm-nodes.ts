@@ -6,7 +6,7 @@ import { realmsOf } from '../topology/realms.ts';
 import { addNodes } from './added-nodes.ts';
 import { addRealm } from './added-realm.ts';
 import type { ChangeKind } from './change-kind.ts';
-import { nodesForRealm } from './first-realms.ts';
+import { nodesForRealm, realmNameRefusal } from './first-realms.ts';
 import { plainName } from './log-members.ts';
 
 export interface AddRealmNodes {
@@ -21,7 +21,7 @@ export const addRealmNodes: ChangeKind<AddRealmNodes> = {
     if (new Set(now.nodes.map(({ host }) => host)).size > 1)
       return `This world has several machines. Add three nodes with \`bluemarble node add\` and \`--site ${name}\` first, or name free ones.`;
     const change = nodesForRealm(name);
-    const next = addNodes.edit(now, change, facts);
+    const next = realmNameRefusal(now, name) ?? addNodes.edit(now, change, facts);
     if (typeof next === 'string') return next;
     const realm = { kind: 'add-realm', name, nodes: [], playersMax: null } as const;
     const tried = addRealm.edit(next, realm, { ...facts, running: change.nodes });

@@ -22,7 +22,7 @@ import type { Group, Realm, Region, Zone } from './places.ts';
 import type { Story } from './story.ts';
 import type { VirtualTime } from './virtual-time.ts';
 import { realmsRefusal } from '../../services/changes/added-realm.ts';
-import { nodesForRealm } from '../../services/changes/first-realms.ts';
+import { nodesForRealm, realmNameRefusal } from '../../services/changes/first-realms.ts';
 import { findRealm, realmsOf } from '../../services/topology/realms.ts';
 import { homeFault } from '../../services/topology/list-faults.ts';
 
@@ -294,10 +294,12 @@ export class GameGrowth implements Growth {
 
   async addRealm(name: Realm, { nodes = [], playersMax }: RealmOptions = {}): Promise<void> {
     const change = this.#parsed({ kind: 'add-realm', name, nodes, playersMax: playersMax ?? null });
-    const refusal = realmsRefusal(this.#now, this.#o.judged.cluster.world.features);
+    const needsNodes = nodes.length === 0 && realmsOf(this.#now).every((realm) => realm.name !== name);
+    const refusal =
+      realmsRefusal(this.#now, this.#o.judged.cluster.world.features) ??
+      (needsNodes ? realmNameRefusal(this.#now, name) : undefined);
     if (refusal !== undefined) throw this.#error('refused', refusal);
-    if (nodes.length === 0 && realmsOf(this.#now).every((realm) => realm.name !== name))
-      await this.#make(`adds nodes for ${name}`, nodesForRealm(name));
+    if (needsNodes) await this.#make(`adds nodes for ${name}`, nodesForRealm(name));
     await this.#make(`adds the realm ${name}`, change);
   }
 

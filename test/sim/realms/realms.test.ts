@@ -106,6 +106,8 @@ test('a world refuses what would break its realms, and says what helps', async (
   await assert.rejects((await start({}, plain)).addRealm('asia'), /realms: true/);
   const game = await start({ realms: ['eu', 'asia'] });
   await assert.rejects(game.publish(plain), /realms: true/);
+  for (const length of [27, 32]) await assert.rejects(game.addRealm('a'.repeat(length)), /26 characters at most/);
+  await assert.rejects(game.addRealm('node'), /would be node-1, node-2, node-3, but node-1 exists/);
   await assert.rejects(game.addRealm('us', { nodes: ['asia-1'] }), /run the realm asia/);
   await assert.rejects(game.addRealm('us', { nodes: ['node-1', 'node-2', 'node-3'] }), /have a copy of eu/);
   await assert.rejects(game.setMembers('economy-3', ['node-1', 'node-2', 'asia-1']), /belongs to the realm asia/);
