@@ -17,11 +17,11 @@ import { firstHomeOf } from '../../wire/economy/journeys.ts';
 import { integer } from '../../wire/schema.ts';
 import { type EventState, eventStateIn } from '../core/events.ts';
 import { command, type EntryContext, type Feature, type Surroundings, taker } from '../core/feature.ts';
-import { isIdle } from '../core/idle-promise.ts';
+import { lessonFeature } from '../core/lesson-feature.ts';
 import { runningFeaturesOf } from '../core/log-features.ts';
 import type { Outboxes } from '../core/outboxes.ts';
 import type { RunningFeature } from '../core/running-features.ts';
-import { createTable, ofTables } from '../tables/of-tables.ts';
+import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import { UndoLog } from '../tables/undo-log.ts';
@@ -52,15 +52,9 @@ function createState() {
 }
 type State = ReturnType<typeof createState>;
 
-const { create, save, slices, load, undoLog } = ofTables<State>(createState);
-
-export const routesFeature: Feature<State> = {
+export const routesFeature: Feature<State> = lessonFeature(createState, {
   name: ROUTES,
-  stockName: ROUTES,
-  stockTraits: { personal: { showsNoPlay: true } },
   promise: 'regional',
-  version: 1,
-  needs: [],
   commands: {
     learn: command('service', learnShards, (state: State, nearby, context) => {
       new Routes(state, context).learn(nearby);
@@ -69,14 +63,7 @@ export const routesFeature: Feature<State> = {
   },
   queries: {},
   events: [taker(homeFound, adopt)],
-  create,
-  save,
-  slices,
-  load,
-  undoLog,
-  advance() {},
-  [isIdle]: () => true,
-};
+});
 
 function adopt({ routes }: State, { player, log, serial }: FoundHome, { here }: EntryContext): void {
   if (routes.get(player)?.serial === serial && mayRouteTo(log, here)) routes.update(player, { log });

@@ -7,9 +7,8 @@ import { serviceCommand } from '../../wire/calls/command.ts';
 import { KNOWN_REALMS, LEARN_REALMS, type RealmPlan, realmPlans, REALMS } from '../../wire/topology/realms.ts';
 import { JOIN } from '../core/feature-versions.ts';
 import { command, type Feature, query, type Surroundings } from '../core/feature.ts';
-import { isIdle } from '../core/idle-promise.ts';
+import { lessonFeature } from '../core/lesson-feature.ts';
 import { runningFeaturesOf } from '../core/log-features.ts';
-import { ofTables } from '../tables/of-tables.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import { COUNT_ROWS } from '../../wire/topology/realm-rows.ts';
@@ -24,15 +23,9 @@ function createState() {
 }
 type State = ReturnType<typeof createState>;
 
-const { create, save, slices, load, undoLog } = ofTables<State>(createState);
-
-export const realmsFeature: Feature<State> = {
+export const realmsFeature: Feature<State> = lessonFeature(createState, {
   name: REALMS,
-  stockName: REALMS,
-  stockTraits: { personal: { showsNoPlay: true } },
   promise: 'linearizable',
-  version: 1,
-  needs: [],
   commands: {
     learn: command('service', LEARN_REALMS.shape, ({ head }: State, plans) => {
       const known = head.get().realms;
@@ -45,14 +38,7 @@ export const realmsFeature: Feature<State> = {
     rows: query('service', COUNT_ROWS.shape, (_state, _none, context) => done(countedRows(runningFeaturesOf(context)))),
     known: query('service', KNOWN_REALMS.shape, ({ head }: State) => done(head.get().realms)),
   },
-  create,
-  save,
-  slices,
-  load,
-  undoLog,
-  advance() {},
-  [isIdle]: () => true,
-};
+});
 
 /** Returns the realms as of the current entry, the first realm first. The list is empty while the world is one realm. */
 export function realmsIn(here: Surroundings | undefined): readonly RealmPlan[] {
