@@ -14,7 +14,7 @@ export interface Verdict {
   /** Equal for equal seeds, on every machine. */
   readonly digest: string;
   readonly decided: number;
-  /** Of those, what features decided themselves, and not the log before them, by feature. */
+  /** Counts by feature the calls that it decided itself. Calls that the log refused earlier don't count. */
   readonly decidedOf: Readonly<Record<string, number>>;
   /** Lists the subjects whose checks had something to check in this run. */
   readonly exercised: readonly Subject[];

@@ -18,9 +18,9 @@ export interface ChangeFacts {
   readonly mayReturn?: boolean | undefined;
   /** Lets a drain end tokens and keys. `isKeyShared` means that gateways have the whole `world.key`. */
   readonly renewal?: { readonly salt: string; readonly isKeyShared: boolean } | undefined;
-  /** How many players are online, by realm. */
+  /** Counts the players who are online, by realm. */
   readonly online?: Readonly<Record<string, number>> | undefined;
-  /** What the logs have said about the merge that the operator wants. */
+  /** Holds the logs' answers about the merge that the operator wants. */
   readonly survey?: RealmSurvey | undefined;
 }
 

@@ -150,7 +150,7 @@ export interface PlayerFrame {
   readonly calls?: string | undefined;
   /** Of any call that logs in: whether the client wants to hear of other gateways. */
   readonly gateways?: true | undefined;
-  /** Of any call that logs in: the realm in which a new player wants to live. */
+  /** A call that logs in may name the realm in which a new player wants to live. */
   readonly realm?: string | undefined;
   /** Of any call that logs in: the device that the world shall know from then on. Unchecked, as `args` are. */
   readonly device?: unknown;
