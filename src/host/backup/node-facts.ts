@@ -53,7 +53,8 @@ export class NodeFacts {
     if (source === this.#source) return this.#versions;
     const world = (isSupervised ? findWorld(worldFolder) : undefined) ?? this.#madeUp(topology);
     const last = this.#versions.at(-1);
-    const writtenAtMs = last !== undefined && typeof source === 'number' ? source : clock.wallMs();
+    // A file system may have a clock of its own, and a version from the future would count for no moment.
+    const writtenAtMs = Math.min(last !== undefined && typeof source === 'number' ? source : Infinity, clock.wallMs());
     const next = noted(world, Math.max(Math.round(writtenAtMs), (last?.atMs ?? 0) + 1));
     if (next.mark !== last?.mark) this.#versions = [...this.#versions, next].slice(-VERSIONS_MAX);
     this.#source = source;

@@ -18,7 +18,7 @@ import { withKeptTopologies } from '../core/logged-topology.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import type { World } from '../core/world-folder.ts';
 import { fetchCode } from './fetch-files.ts';
-import { fetchedCodeOf, fetchVersions, versionAt, type WorldVersion } from './world-versions.ts';
+import { basePortAt, fetchedCodeOf, fetchVersions, versionAt, type WorldVersion } from './world-versions.ts';
 
 /** A moment needs only the objects since each log's last base, and nodes make a base every hour. */
 const AFTER_DAMAGE = 'A damaged object usually affects up to an hour, so an earlier or later --at may work.';
@@ -115,5 +115,5 @@ export async function openPastWorld(bucket: Bucket, source: PastSource, folder: 
 export async function atCut(version: World, cut: WorldCut): Promise<Pick<PastWorld, 'world' | 'code'>> {
   const code = await fetchedCodeOf(version);
   const topology = withZoneFeatures(withHistory(cut.topology, { ...version.topology, revision: 0 }), code.features);
-  return { world: { ...version, topology }, code };
+  return { world: { ...version, basePort: basePortAt(version, topology), topology }, code };
 }

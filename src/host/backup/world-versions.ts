@@ -5,6 +5,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { unusable } from '../../services/backup/backup-error.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
+import { findNode, type Topology } from '../../services/topology/topology.ts';
 import { isCodeKept } from '../core/kept-code.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import { parseWorld, type World } from '../core/world-folder.ts';
@@ -32,6 +33,17 @@ export async function publishTimes(bucket: Bucket, timeline: string): Promise<re
   const versions = await fetchVersions(bucket, timeline, '.');
   const later = versions.slice(1).filter(({ world }, at) => world.own?.digest !== versions[at]?.world.own?.digest);
   return later.map(({ atMs }) => atMs);
+}
+
+/** `up --port` moves all nodes, and makes no new version. So the base port follows the nodes of the moment's topology. */
+export function basePortAt({ basePort, topology }: Pick<World, 'basePort' | 'topology'>, moment: Topology): number {
+  const [shift = 0, ...others] = new Set(
+    topology.nodes.flatMap(({ id, httpPort }) => {
+      const node = findNode(moment, id);
+      return node === undefined ? [] : node.httpPort - httpPort;
+    }),
+  );
+  return others.length === 0 ? basePort + shift : basePort;
 }
 
 /** It never falls back to a file on this machine, which may have changed since. */

@@ -1,7 +1,8 @@
 // A restore picks the code that the logs ran at its moment, even if a machine's clock was wrong.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { versionAt } from '../../../src/host/backup/world-versions.ts';
+import { basePortAt, versionAt } from '../../../src/host/backup/world-versions.ts';
+import { seedTopology } from '../../../src/services/topology/topology.ts';
 
 const versions = ['good', 'bad', 'good'].map((digest, at) => ({
   atMs: 100 * (at + 1),
@@ -26,4 +27,15 @@ test('a publish or a rollback that some logs have taken is finished', () => {
 
 test('code that no version names is refused', () => {
   assert.throws(() => chosen(400, 'other'), /Choose an earlier time/);
+});
+
+test('the base port follows a world that has moved to other ports, but not a single node', () => {
+  const at = (basePort: number) => seedTopology({ world: 'moved', basePort });
+  const version = { basePort: 7_400, topology: at(7_400) };
+  const oneMoved = { ...at(7_400), nodes: at(7_400).nodes.with(0, at(9_000).nodes[0] ?? assert.fail()) };
+  const fewer = { ...at(9_000), nodes: at(9_000).nodes.slice(1) };
+  assert.deepEqual(
+    [at(7_400), at(9_000), at(5_000), fewer, oneMoved].map((moment) => basePortAt(version, moment)),
+    [7_400, 9_000, 5_000, 9_000, 7_400],
+  );
 });
