@@ -16,6 +16,8 @@ import { trustedReports } from './certificate-rights.ts';
 
 /** Allows for the round trip to the supervisor. */
 export const TRAVEL_MS = 2_000;
+/** A busy machine may miss one deadline. */
+const TRIES_MAX = 3;
 
 export function isOperatorsFolder(folder: string): boolean {
   const names = namesIn(folder);
@@ -59,8 +61,10 @@ export async function relay(folder: string, question: RelayedQuestion, answerMs:
 
 /** Works like `relay`, for a read-only request. Also throws `StartError` if there is no answer. */
 export async function relayedValue(folder: string, question: RelayedQuestion, answerMs: number): Promise<unknown> {
-  const reply = await relay(folder, question, answerMs);
-  if (reply.kind === 'answered') return reply.value;
+  for (let tries = 0; tries < TRIES_MAX; tries++) {
+    const reply = await relay(folder, question, answerMs);
+    if (reply.kind === 'answered') return reply.value;
+  }
   throw new StartError('No machine of the world answers, so nothing was done. `bluemarble status` says why.');
 }
 
