@@ -48,9 +48,27 @@ export const SAMPLED_FILES: readonly string[] = [
   'test/processes/undo.test.ts',
 ];
 
+/** These take over half a minute of a slow core, and each pair about the same. A commit runs one file of each pair. */
+export const PAIRED_FILES: readonly (readonly string[])[] = [
+  ['test/processes/learning-path.test.ts', 'test/processes/pack.test.ts'],
+  ['test/processes/agreement.test.ts', 'test/sim/agreement.test.ts'],
+  ['test/processes/released.test.ts', 'test/processes/csharp.test.ts'],
+  ['test/processes/advice.test.ts', 'test/sim/play/chosen-stock.test.ts'],
+  ['test/processes/channels.test.ts', 'test/authoring/maps/channels.test.ts'],
+  ['test/processes/sharded-examples.test.ts', 'test/services/gateway/home-calls.test.ts'],
+  ['test/processes/sealed-code.test.ts', 'test/processes/dev.test.ts'],
+  ['test/processes/quest-cut-off.test.ts', 'test/sim/realms/cut-off.test.ts'],
+  ['test/processes/publish-absent.test.ts', 'test/processes/zoned-rollback.test.ts'],
+  ['test/processes/csharp-engines.test.ts', 'test/processes/vectors-csharp.test.ts'],
+  ['test/processes/quest-town.test.ts', 'test/sim/simulate/large-map.test.ts'],
+  ['test/sim/realms/door.test.ts', 'test/sim/realms/travel.test.ts'],
+  ['test/authoring/region-goods/drawn-orders.test.ts', 'test/authoring/action/impulses.test.ts'],
+];
+
 /** Returns the files that the long set skips. `sample` is a commit's hash, or `all`. */
 export function skippedFiles(sample: string): readonly string[] {
-  return sample === 'all' ? [] : SAMPLED_FILES.toSpliced(crc32(sample) % SAMPLED_FILES.length, 1);
+  if (sample === 'all') return [];
+  return [SAMPLED_FILES, ...PAIRED_FILES].flatMap((files) => files.toSpliced(crc32(sample) % files.length, 1));
 }
 
 /** `path` begins at the project's root, and has slashes. */

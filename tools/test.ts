@@ -70,6 +70,7 @@ async function main(): Promise<number> {
   process.env['TEST_SETS'] = wanted.sets.join();
   process.env['TEST_PART'] = wanted.part.join('/');
   const skipped = wanted.samplesFiles ? skippedFiles(sample) : [];
+  process.env['TEST_SKIPPED'] = skipped.join();
   const chosen = chooseFiles(wanted).filter((file) => !skipped.includes(file));
   // The files of `UNIT` run in each part, and divide the pure tests themselves.
   const files = chosen.filter((file, at) => UNIT.includes(file) || isInPart(at, wanted.part));

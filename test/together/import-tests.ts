@@ -11,8 +11,9 @@ import { CHECKS, isChosen, isInPart, partOf } from '../sets.ts';
 const ROOT = join(import.meta.dirname, '../..');
 /** The tests of quest register import hooks, which would stay. `test/processes` runs them. */
 const APART = [...CHECKS, 'test/processes/', 'examples/quest/'];
-/** `tools/test.ts` names the sets and the part that run. */
+/** `tools/test.ts` names the sets and the part that run, and the files that this commit skips. */
 const SETS = (process.env['TEST_SETS'] ?? 'quick,long').split(',');
+const SKIPPED = (process.env['TEST_SKIPPED'] ?? '').split(',');
 const PART = partOf(process.env['TEST_PART'] ?? '1/1');
 
 /** `isWanted` gets each path from the project's root, with slashes. */
@@ -20,7 +21,7 @@ export async function importTests(isWanted: (path: string) => boolean): Promise<
   const paths = ['test', 'examples']
     .flatMap((folder) => namesIn(folder).map((name) => `${folder}/${name.replaceAll('\\', '/')}`))
     .filter((path) => path.endsWith('.test.ts') && !APART.some((start) => path.startsWith(start)))
-    .filter((path) => isChosen(path, SETS));
+    .filter((path) => isChosen(path, SETS) && !SKIPPED.includes(path));
   const wanted = paths.filter(isWanted).filter((_, at) => isInPart(at, PART));
   if (process.env['TEST_TIMES'] === 'yes') for (const path of wanted) await importTimed(path);
   else await importAll(wanted);

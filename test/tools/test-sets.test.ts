@@ -14,6 +14,7 @@ import {
   ALWAYS_QUICK,
   CHECKS,
   isChosen,
+  PAIRED_FILES,
   SAMPLED_FILES,
   setOf,
   skippedFiles,
@@ -33,12 +34,15 @@ test('the hash alone picks a sample, and `all` takes every case', () => {
   assert.deepEqual(['a7ee562', '418a08b', 'all'].map(sampleBy), ['d', 'c', 'abcdefg']);
 });
 
-test('each commit runs one slow file, each file gets its turn, and `all` skips none', () => {
-  const picked = Array.from({ length: 100 }, (_, commit) =>
-    SAMPLED_FILES.filter((file) => !skippedFiles(String(commit)).includes(file)),
-  );
-  assert.ok(picked.every((files) => files.length === 1));
-  assert.deepEqual(new Set(picked.flat()), new Set(SAMPLED_FILES));
+test('each commit runs one slow file of each list, each file gets its turn, and `all` skips none', () => {
+  for (const list of [SAMPLED_FILES, ...PAIRED_FILES]) {
+    const picked = Array.from({ length: 100 }, (_, commit) =>
+      list.filter((file) => !skippedFiles(String(commit)).includes(file)),
+    );
+    assert.ok(picked.every((files) => files.length === 1));
+    assert.deepEqual(new Set(picked.flat()), new Set(list));
+    assert.ok(list.every((file) => setOf(file) === 'long'));
+  }
   assert.deepEqual(skippedFiles('all'), []);
 });
 
@@ -55,7 +59,14 @@ test("property tests don't take their seed from the clock", () => {
 });
 
 test('the sets name only files that exist, and a new file with real processes is in the long set', () => {
-  for (const path of [...ALWAYS_QUICK, ...ALWAYS_LONG, ...CHECKS, ...SLOW_FILES, ...SAMPLED_FILES])
+  for (const path of [
+    ...ALWAYS_QUICK,
+    ...ALWAYS_LONG,
+    ...CHECKS,
+    ...SLOW_FILES,
+    ...SAMPLED_FILES,
+    ...PAIRED_FILES.flat(),
+  ])
     assert.ok(existsSync(join(import.meta.dirname, '../..', path)), path);
   assert.deepEqual(['test/processes/a.test.ts', 'test/world/a.test.ts'].map(setOf), ['long', 'quick']);
 });
