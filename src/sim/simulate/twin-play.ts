@@ -107,8 +107,10 @@ class TwinPlay {
     const rounds = Math.max(ROUNDS_MIN, Math.ceil(perHand / CALLS_PER_ROUND));
     const failing = random.integer(1, rounds - 2);
     for (let round = 0; round < rounds; round++) {
-      const hands = this.#players.flatMap((player) =>
-        Array.from({ length: HANDS }, () => this.#act(player, Math.round(perHand / rounds))),
+      const hands = this.#players.flatMap((player, at) =>
+        Array.from({ length: HANDS }, (_, hand) =>
+          this.#act(player, Math.round(perHand / rounds), `${round} ${at} ${hand}`),
+        ),
       );
       await Promise.all([...hands, this.#move(), round === failing && this.#fail()]);
       if (round === failing) await game.heal();
@@ -129,16 +131,18 @@ class TwinPlay {
     return player;
   }
 
-  async #act(player: Face, calls: number): Promise<void> {
+  /** Each call has its own draws. Otherwise a change in the servers' timing would give all later calls other ones. */
+  async #act(player: Face, calls: number, hand: string): Promise<void> {
     const { workload } = this.#game.judged;
     const number = player.session.player;
     for (let made = 0; made < calls; made++) {
-      await this.#game.wait(this.#random.integer(0, THINK_MS_MAX));
+      const random = new Random(`twin ${this.#o.seed} ${hand} ${made}`);
+      await this.#game.wait(random.integer(0, THINK_MS_MAX));
       this.#o.alive?.();
       workload.lookAround(number);
-      const action = this.#actions.next(this.#random, number, () => player.position.things);
+      const action = this.#actions.next(random, number, () => player.position.things);
       if (action.at !== undefined) workload.goTo(number, action.at);
-      else if (player.position.place !== undefined && player.position.map === undefined && this.#random.chance(1, 4))
+      else if (player.position.place !== undefined && player.position.map === undefined && random.chance(1, 4))
         player.position.moveTo(this.#place());
       await this.#call(player, action);
     }
