@@ -30,7 +30,7 @@ import { WakeLoop } from './wake-loop.ts';
 
 /** A wake-up that comes so late means that this process stood still: it listens before it acts. */
 const STALL_MS = 40;
-const TUNING: RaftTuning = { ...RAFT_DEFAULTS, spareEveryMs: SPARE_EVERY_MS };
+const TUNING: RaftTuning = { ...RAFT_DEFAULTS, spareEveryMs: SPARE_EVERY_MS, busyElectionMsMax: 3_000 };
 /** A follower checks its election timeouts at these ticks. Heartbeats have usually moved them by then. */
 const TICK_MS = 100;
 /** How long a leaving process waits for its successors. */

@@ -9,9 +9,11 @@
 // 2. A beat counts once, and only of the newest incarnation: late and doubled ones prove nothing.
 // 3. A witness that stood still itself credits all others with the time it was deaf.
 // 4. A node that was doubted is trusted again only after a calm without a missed beat.
+// 5. A site's witness waits longer for a node that is late again and again, but never longer than the planet's do.
 // Patience does most of the work here, not cleverness: docs/results/benchmarks.md has figures.
 // Source: Chandra and Toueg 1996 (a detector may be wrong, hence no role hangs on it).
 import type { NodeId } from '../../base/id.ts';
+import { Strain } from '../../base/strain.ts';
 
 /** How often a node beats. */
 export const BEAT_MS = 1_000;
@@ -19,6 +21,8 @@ export const BEAT_MS = 1_000;
 export const DETECTOR_TICK_MS = 100;
 
 export interface DetectorLimits {
+  /** How often the watched nodes beat. The default is `BEAT_MS`. */
+  readonly beatMs?: number;
   /** Silence that makes a node suspected: three beats and a half. */
   readonly suspectMs: number;
   /** Silence that makes it failed. */
@@ -67,6 +71,7 @@ interface WatchedNode {
   heardMs: number;
   /** Since when a doubted node has beaten without a gap. */
   calmSinceMs: number;
+  readonly strain: Strain;
 }
 
 export class Detector {
@@ -93,6 +98,7 @@ export class Detector {
         sequence: 0,
         heardMs: nowMs,
         calmSinceMs: nowMs,
+        strain: new Strain(),
       });
     }
   }
@@ -102,6 +108,9 @@ export class Detector {
     const watched = this.#watched.get(node);
     if (watched === undefined || incarnation < watched.incarnation) return false;
     if (incarnation === watched.incarnation && sequence <= watched.sequence) return false;
+    // A lost beat says nothing about the node's load.
+    const isNext = incarnation === watched.incarnation && sequence === watched.sequence + 1;
+    watched.strain.note(isNext ? nowMs - watched.heardMs - (this.#limits.beatMs ?? BEAT_MS) : 0, nowMs);
     if (nowMs - watched.heardMs > this.#limits.gapMs) watched.calmSinceMs = nowMs;
     if (watched.opinion === 'failed') {
       watched.opinion = 'suspected';
@@ -148,9 +157,10 @@ export class Detector {
     });
   }
 
-  #judge({ opinion, incarnation, heardMs, calmSinceMs }: WatchedNode, nowMs: number): Opinion {
+  #judge({ opinion, incarnation, heardMs, calmSinceMs, strain }: WatchedNode, nowMs: number): Opinion {
     const { suspectMs, failMs, bootMs, calmMs } = this.#limits;
-    const silentMs = nowMs - heardMs;
+    const busyMs = Math.min(strain.allowanceMs, Math.max(0, DETECTOR_LIMITS.failMs - failMs));
+    const silentMs = nowMs - heardMs - busyMs;
     // Once failed, only a beat makes a node more than that.
     if (opinion === 'failed') return 'failed';
     if (silentMs >= (incarnation === 0 ? bootMs : failMs)) return 'failed';

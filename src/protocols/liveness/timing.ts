@@ -13,9 +13,11 @@ export interface Timing {
 
 export const WORLD_TIMING: Timing = { beatMs: BEAT_MS, leaseMs: LEASE_MS, detector: DETECTOR_LIMITS };
 
+const SITE_BEAT_MS = 125;
+
 /** Heartbeats are so frequent that lost ones cause no failover, and neither does a pause of less than a second. */
 export const SITE_TIMING: Timing = {
-  beatMs: 125,
+  beatMs: SITE_BEAT_MS,
   leaseMs: 750,
-  detector: { ...DETECTOR_LIMITS, suspectMs: 875, failMs: 1_125, gapMs: 625 },
+  detector: { ...DETECTOR_LIMITS, beatMs: SITE_BEAT_MS, suspectMs: 875, failMs: 1_125, gapMs: 625 },
 };

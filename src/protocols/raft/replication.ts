@@ -137,9 +137,9 @@ export function advanceCommit(s: RaftState): void {
   findSpares(s);
 }
 
-/** Whether a majority was heard within the longest election timeout (CheckQuorum). */
+/** Whether a majority was heard within the longest election timeout, or what a full machine adds to it (CheckQuorum). */
 export function hearsQuorum(s: RaftState): boolean {
-  const sinceMs = s.nowMs - s.electionMsMax;
+  const sinceMs = s.nowMs - s.ownTimeoutMs(s.electionMsMax);
   return hasQuorum(
     s.membership,
     (node) => node === s.self || (s.progress.get(node)?.heardMs ?? sinceMs - 1) >= sinceMs,
@@ -188,6 +188,8 @@ function heardMember(
   }
   const progress = s.progress.get(from);
   if (s.role !== 'leader' || message.term < s.term || progress === undefined) return undefined;
+  // A new leader's first answers take a round trip, which isn't a delay.
+  s.strain.note(s.nowMs - progress.heardMs - s.options.heartbeatMs - s.roundTripMs, s.nowMs);
   progress.heardMs = s.nowMs;
   progress.answeredRound = Math.max(progress.answeredRound, message.round);
   return progress;

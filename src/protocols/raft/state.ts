@@ -9,6 +9,7 @@ import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
 import { SpareBatches } from '../../base/spare-batches.ts';
+import { Strain } from '../../base/strain.ts';
 import { Digests } from './digests.ts';
 import { Durability } from '../../base/durability.ts';
 import { LogTime } from '../../base/log-time.ts';
@@ -64,6 +65,11 @@ export interface RaftOptions {
    * By default, all followers get each entry at once.
    */
   readonly spareEveryMs?: number;
+  /**
+   * Lets members wait up to this long for peers that are late again and again, as on a full machine. A broken link
+   * still starts an election at once. By default, they get no extra time.
+   */
+  readonly busyElectionMsMax?: number;
   // Sizes of what travels, at most as in `messages.ts`; simulated worlds make them small.
   /** The most entries in one append message. The default and the maximum are 4,096. */
   readonly appendEntriesMax: number;
@@ -161,6 +167,8 @@ export class RaftState {
   /** When the leader of this term was last heard; -Infinity when it is known to be lost. */
   leaderHeardMs: number = Number.NEGATIVE_INFINITY;
   readonly lateness: Lateness = new Lateness();
+  /** Counts the delays of leaders while this member follows, and those of followers while it leads. */
+  readonly strain: Strain = new Strain();
   /** The leader that is missed: until one is heard, campaigns follow each other quickly. */
   lostLeader: NodeId | undefined;
   /** Since a leader was last heard. */
@@ -272,7 +280,17 @@ export class RaftState {
 
   /** The disk owes us a write for so long that it must be taken for broken (pitfall 14). */
   get isDiskStuck(): boolean {
-    return this.nowMs - this.durability.owedSinceMs > DISK_ELECTIONS_MAX * this.electionMsMin;
+    return this.nowMs - this.durability.owedSinceMs > this.ownTimeoutMs(DISK_ELECTIONS_MAX * this.electionMsMin);
+  }
+
+  /**
+   * Returns how long this member waits for answers to its own messages or writes. Just after it stood still, they may
+   * not have had time to come.
+   */
+  ownTimeoutMs(usualMs: number): number {
+    const hasStoodStill = this.nowMs - this.stalledAtMs < this.electionMsMin;
+    const wantedMs = hasStoodStill ? Number.POSITIVE_INFINITY : usualMs + this.strain.allowanceMs;
+    return Math.min(wantedMs, this.#busyMsMax(usualMs));
   }
 
   /** Where in the log the members in force were named; the snapshot's index when it names them. */
@@ -322,6 +340,7 @@ export class RaftState {
     const silentMs = this.nowMs - this.leaderHeardMs;
     if (this.leader === leader && Number.isFinite(silentMs)) {
       this.lateness.note(silentMs - this.options.heartbeatMs, this.nowMs);
+      this.strain.note(silentMs - this.options.heartbeatMs, this.nowMs);
     }
     this.leader = leader;
     this.leaderHeardMs = this.nowMs;
@@ -335,8 +354,9 @@ export class RaftState {
    * who have heard its last message a moment later, shall miss it too when the first of them asks.
    */
   get patienceMs(): number {
-    const { electionMsMin, electionMsMax, options, lateness } = this;
-    return Math.min(electionMsMin + options.rankDelayMs + LATENESS_FACTOR * lateness.ms, electionMsMax);
+    const { electionMsMin, electionMsMax, options, lateness, strain } = this;
+    const usualMs = Math.min(electionMsMin + options.rankDelayMs + LATENESS_FACTOR * lateness.ms, electionMsMax);
+    return Math.min(usualMs + strain.allowanceMs, this.#busyMsMax(usualMs));
   }
 
   /** Whether a leader was heard so recently that no election may disturb it. */
@@ -394,6 +414,10 @@ export class RaftState {
     served.delete(ticket);
     const { number } = remote;
     this.sendNow(remote.from, { kind: 'read-reply', term: this.term, number, index: index ?? 0 });
+  }
+
+  #busyMsMax(usualMs: number): number {
+    return Math.max(usualMs, this.options.busyElectionMsMax ?? 0);
   }
 
   #membershipBefore(): Membership {

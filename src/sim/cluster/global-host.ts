@@ -77,7 +77,8 @@ export class GlobalHost {
   #probe(life: VirtualProcess): GlobalProbe {
     const { invariants, outside, plan } = this.#world;
     return {
-      tuning: { limits: { ...plan.limits, ...SIM_HASHES, pieceMs: 0 }, raft: plan.raft },
+      // Work takes no time here, so no machine is full. Each delay is a fault, and drills expect the usual timeouts.
+      tuning: { limits: { ...plan.limits, ...SIM_HASHES, pieceMs: 0 }, raft: { busyElectionMsMax: 0, ...plan.raft } },
       outside: outside.askedBy(life),
       watched: (group, machine) => this.#watched(group, machine),
       opened: ({ groups, groupLoop }) => {

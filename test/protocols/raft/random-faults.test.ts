@@ -20,7 +20,7 @@ function runRandomFaults(seed: number): void {
     installMsMax: random.pick([0, 20, 1_000]) ?? 0,
     lost: random.pick([0, 20, 100]) ?? 0,
     doubled: random.pick([0, 50]) ?? 0,
-    raft: seed % 2 === 0 ? { spareEveryMs: 25 } : {},
+    raft: seed % 2 === 0 ? { spareEveryMs: 25, busyElectionMsMax: seed % 4 === 0 ? 1_000 : 0 } : {},
   });
   const acknowledged = new Map<number, string>();
   const waiting: { readonly index: number; readonly term: number; readonly text: string }[] = [];

@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 
 import { InvalidInputError, invariant } from '../../../base/errors.ts';
 import type { NodeId } from '../../../base/id.ts';
+import { Strain } from '../../../base/strain.ts';
 import { FRAME_BYTES_MAX, FRAME_HEADER_BYTES, FrameReader, type FrameWriter } from '../../../wire/peers/frame.ts';
 import { Keepalive, type NodeUse } from './keepalive.ts';
 
@@ -13,6 +14,10 @@ import { Keepalive, type NodeUse } from './keepalive.ts';
 export const QUEUE_BYTES_MAX: number = 16 * 1024 * 1024;
 /** How long a close waits for what was flushed before to leave. */
 const LINGER_MS = 200;
+/** A punctual peer leaves no longer gap between two frames, unless the link rests. */
+const GAP_MS_MAX = 160;
+/** A peer that is late again and again may be silent this much longer. */
+const BUSY_MS_MAX = 2_000;
 
 export interface LinkPlan {
   readonly node: NodeId;
@@ -33,6 +38,7 @@ export class PeerLink {
   readonly #keepalive = new Keepalive();
   #frames: Uint8Array[] = [];
   #framesBytes = 0;
+  readonly #strain = new Strain();
   #heardMs: number = performance.now();
   #spokenMs: number = Number.NEGATIVE_INFINITY;
   #closed = false;
@@ -53,9 +59,9 @@ export class PeerLink {
     this.#socket.on('close', () => this.close('closed'));
   }
 
-  /** How long nothing has come over the link, beyond a rest that the other end has announced. */
+  /** How long nothing has come over the link, beyond an announced rest and what a busy peer is allowed. */
   silentMs(nowMs: number): number {
-    return nowMs - this.#heardMs - this.#keepalive.excusedMs;
+    return nowMs - this.#heardMs - this.#keepalive.excusedMs - Math.min(this.#strain.allowanceMs, BUSY_MS_MAX);
   }
 
   /** Returns the keepalive that the caller must send now, if any. */
@@ -97,7 +103,9 @@ export class PeerLink {
   /** Takes bytes off the stream; also those that came together with the handshake. */
   read(chunk: Uint8Array): void {
     if (this.#closed) return;
-    this.#heardMs = performance.now();
+    const nowMs = performance.now();
+    this.#strain.note(nowMs - this.#heardMs - this.#keepalive.excusedMs - GAP_MS_MAX, nowMs);
+    this.#heardMs = nowMs;
     if (this.#awaitingWord !== undefined && chunk.length > 0) this.#confirm();
     try {
       this.#reader.push(chunk, this.#received);
