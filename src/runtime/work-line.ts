@@ -4,7 +4,7 @@
 // Work runs at once while the turn has time left. The rest waits in a `WaitingLine`.
 // Invariant: each piece of work either runs or is refused, once.
 import { type GroupAnswer, overloaded } from '../wire/peers/peer.ts';
-import { isFromPlayer } from '../wire/calls/senders.ts';
+import { isForPlayer } from '../wire/calls/query-caller.ts';
 import type { Clock } from './ports.ts';
 import { type WaitingCall, WaitingLine } from './waiting-line.ts';
 
@@ -38,9 +38,9 @@ export class WorkLine {
     this.#awaitTurn();
   }
 
-  /** Only queries of players wait. Those of the world itself are few, and events and placement depend on them. */
+  /** Only players' queries wait, live ones too. The world's own are few, and events and placement depend on them. */
   offerQuery(request: Uint8Array, answer: (answer: GroupAnswer) => void, run: Work['run']): void {
-    if (isFromPlayer('query', request)) this.offer(run, (retryAfterMs) => answer(overloaded(retryAfterMs)));
+    if (isForPlayer('query', request)) this.offer(run, (retryAfterMs) => answer(overloaded(retryAfterMs)));
     else run();
   }
 

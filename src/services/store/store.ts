@@ -11,7 +11,7 @@ import type { StateLimits } from '../../runtime/applied-state.ts';
 import { StoreCopy } from '../../runtime/store-copy.ts';
 import { WorkLine } from '../../runtime/work-line.ts';
 import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peers/peer.ts';
-import { isFromPlayer } from '../../wire/calls/senders.ts';
+import { isForPlayer } from '../../wire/calls/query-caller.ts';
 import type { StoreStatus } from '../../wire/status/status.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
@@ -268,7 +268,7 @@ export class Store {
       if (call.mode === 'query') this.#news.answered(from, { group: STORE, body: call.body }, said);
       send(said);
     };
-    const isPlayers = isFromPlayer(call.mode, call.body);
+    const isPlayers = isForPlayer(call.mode, call.body);
     if ((call.mode === 'query' || isPlayers) && this.#isCopySilent)
       answer = limitUntilAnswered(this.#limitOwnQuery, call.body, answer, call.mode);
     // The copy may have begun to leave while the call waited.

@@ -5,7 +5,8 @@ import { readable } from '../../base/errors.ts';
 import type { QueryCaller } from '../../base/query-runner.ts';
 import { RUN, run } from '../clients/live-news.ts';
 import { decodeWith } from '../schema.ts';
-import type { QueryEnvelope } from './command.ts';
+import { decodeQuery, type QueryEnvelope } from './command.ts';
+import { isFromPlayer } from './senders.ts';
 
 const WATCHED = `.${RUN}`;
 
@@ -15,4 +16,9 @@ export function callerOf(query: QueryEnvelope): QueryCaller {
   // The log refuses such a query before any rule runs.
   if (asked === undefined) return query;
   return { player: asked.player, call: query.call.slice(0, query.call.lastIndexOf('.') + 1) + asked.call };
+}
+
+/** Returns whether a player makes this call, or a gateway makes it for a player's live query. */
+export function isForPlayer(mode: 'command' | 'query', body: Uint8Array): boolean {
+  return isFromPlayer(mode, body) || (mode === 'query' && readable(body, decodeQuery)?.call.endsWith(WATCHED) === true);
 }
