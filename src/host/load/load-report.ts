@@ -35,6 +35,8 @@ export interface ServersSample {
   readonly processes: readonly (ProcessUsage & { readonly name: string; readonly pid: number })[];
   /** The entries of all nodes. */
   readonly rules: readonly RuleCost[];
+  /** Adds up the newest term or epoch of each log. */
+  readonly terms?: number | undefined;
   readonly diskBytes?: number | undefined;
   readonly auditLogBytes?: number | undefined;
 }
@@ -55,6 +57,8 @@ export interface LoadStep extends TimedCalls {
   readonly memoryBytes: number;
   readonly memoryBytesPerPlayer: number;
   readonly botCores: number;
+  /** Counts elections and promotions. No node fails in a load test, so each one is a false alarm. */
+  readonly failovers: number;
   /** A figure is `null` if the system doesn't report it. */
   readonly perPlayerSecond: {
     readonly processorMs: number;
@@ -98,6 +102,7 @@ export function stepOf(players: number, bots: BotsSample, before: ServersSample,
     memoryBytes,
     memoryBytesPerPlayer: memoryBytes / players,
     botCores: processorMs / 1_000 / botSeconds,
+    failovers: Math.max(0, (after.terms ?? 0) - (before.terms ?? 0)),
     perPlayerSecond: {
       processorMs: (cores * 1_000) / players,
       diskBytes: growth(before.diskBytes, after.diskBytes),

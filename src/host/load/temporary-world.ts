@@ -85,6 +85,7 @@ export class TemporaryWorld implements LoadedServers {
       atMs: this.#clock.monotonicMs(),
       processes: supervisor === undefined ? nodes : [...nodes, { name: 'supervisor', pid, ...supervisor }],
       rules: statuses.flatMap(({ ruleCosts = [] }) => ruleCosts),
+      terms: termsOf(statuses),
       diskBytes: bytesWrittenToDiskOf(this.folder),
       auditLogBytes: this.#nodes.reduce((sum, { name }) => sum + auditLogBytes(`${this.folder}/${name}`), 0),
     };
@@ -124,6 +125,16 @@ export class TemporaryWorld implements LoadedServers {
     };
     return Promise.all(this.#nodes.map(ask));
   }
+}
+
+function termsOf(statuses: readonly NodeStatus[]): number {
+  const newest = new Map<string, number>();
+  const note = (log: string, term: number): void => void newest.set(log, Math.max(term, newest.get(log) ?? 0));
+  for (const { groups, copies = [] } of statuses) {
+    for (const { group, term } of groups) note(`group ${group}`, term);
+    for (const { region, epoch } of copies) note(`region ${region}`, epoch);
+  }
+  return newest.values().reduce((sum, term) => sum + term, 0);
 }
 
 function refuseExternalServices(file: string): void {
