@@ -255,9 +255,11 @@ export class ByteReader {
 
   /** Reads past these bytes if they come next. Otherwise it reads nothing, and returns false. */
   skipIfNext(bytes: Uint8Array): boolean {
-    const isNext = bytes.length <= this.remaining && bytes.every((byte, at) => byte === this.#bytes[this.#at + at]);
-    if (isNext) this.#at += bytes.length;
-    return isNext;
+    const { length } = bytes;
+    if (length > this.remaining) return false;
+    for (let at = 0; at < length; at++) if (bytes[at] !== this.#bytes[this.#at + at]) return false;
+    this.#at += length;
+    return true;
   }
 
   /** Reads an unsigned 8-bit integer. */

@@ -5,6 +5,7 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
+import { readCallName } from './call-names.ts';
 import type { Shape } from './call-shape.ts';
 import type { Place } from './calls.ts';
 import { decodeWith, encodeWith, type Schema } from '../schema.ts';
@@ -20,7 +21,6 @@ const LOOKING_VERSION = 3;
 const REWOUND_VERSION = 4;
 /** Follows a query's arguments. Then come a flag, and the player's place if the flag is 1. */
 const PLACED_QUERY = Uint8Array.of(PLACED_VERSION);
-const CALL_NAME_MAX = 64;
 const REASON_MAX = 64;
 export const DETAIL_MAX = 512;
 const REJECTED = 0;
@@ -135,7 +135,7 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
     number,
     answeredBelow,
     player: reader.varint(),
-    call: reader.text(CALL_NAME_MAX),
+    call: readCallName(reader, bytes),
     args: reader.view(COMMAND_BYTES_MAX),
   };
   const isLooking = bytes[0] === LOOKING_VERSION || bytes[0] === REWOUND_VERSION;
@@ -188,7 +188,7 @@ export function decodeQuery(bytes: Uint8Array): QueryEnvelope {
   const reader = new ByteReader(bytes);
   const query: QueryEnvelope = {
     player: reader.varint(),
-    call: reader.text(CALL_NAME_MAX),
+    call: readCallName(reader, bytes),
     args: reader.view(COMMAND_BYTES_MAX),
   };
   if (reader.remaining === 0) return query;
