@@ -2,12 +2,14 @@
 //
 // In plain TypeScript because the ground may use neither `node:*` nor native code, and replicas must
 // compute it alike everywhere. Slicing by eight (Kounavis and Berry, 2005): eight tables of 256 in one.
-// Byte by byte, not through a `DataView`: that would move a small array out of the engine's heap first,
+// Short inputs are read byte by byte. A `DataView` would move a small array out of the engine's heap first,
 // which costs ten times what its checksum does.
 
 const POLYNOMIAL = 0x82f63b78;
 /** The engine's loop gets very slow with positions beyond 31 bits, so longer inputs go in pieces. */
 const PIECE_BYTES: number = 2 ** 20;
+/** From this length on, reading whole words saves more than a `DataView` costs. */
+const WORDS_BYTES_MIN = 256;
 const TABLE: Int32Array = makeTable();
 
 /** The checksum of `bytes[start, end)`; pass a former result as `seed` to continue it. */
@@ -15,6 +17,11 @@ export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes
   if (end - start > PIECE_BYTES) return inPieces(bytes.subarray(start, end), seed);
   let crc = ~seed;
   let i = start;
+  // A view throws beyond the end of its buffer, and a damaged length may point there.
+  if (end - start >= WORDS_BYTES_MIN && end <= bytes.length) {
+    i += (end - start) & ~7;
+    crc = withWords(new DataView(bytes.buffer, bytes.byteOffset + start, i - start), crc);
+  }
   for (; i + 8 <= end; i += 8) {
     crc =
       (TABLE[1792 + ((crc ^ (bytes[i] as number)) & 255)] as number) ^
@@ -28,6 +35,25 @@ export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes
   }
   for (; i < end; i++) crc = (TABLE[(crc ^ (bytes[i] as number)) & 255] as number) ^ (crc >>> 8);
   return ~crc >>> 0;
+}
+
+/** The view's length must be a multiple of eight. */
+function withWords(words: DataView, before: number): number {
+  let crc = before;
+  for (let at = 0, end = words.byteLength; at < end; at += 8) {
+    const low = crc ^ words.getInt32(at, true);
+    const high = words.getInt32(at + 4, true);
+    crc =
+      (TABLE[1792 + (low & 255)] as number) ^
+      (TABLE[1536 + ((low >>> 8) & 255)] as number) ^
+      (TABLE[1280 + ((low >>> 16) & 255)] as number) ^
+      (TABLE[1024 + (low >>> 24)] as number) ^
+      (TABLE[768 + (high & 255)] as number) ^
+      (TABLE[512 + ((high >>> 8) & 255)] as number) ^
+      (TABLE[256 + ((high >>> 16) & 255)] as number) ^
+      (TABLE[high >>> 24] as number);
+  }
+  return crc;
 }
 
 function inPieces(bytes: Uint8Array, seed: number): number {

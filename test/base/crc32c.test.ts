@@ -33,6 +33,16 @@ test('every length, start and end gives what the bit by bit definition gives', (
   }
 });
 
+test('a long input gives the same at every alignment, also within a view', () => {
+  const random = new Random(2);
+  const bytes = Uint8Array.from({ length: 283 }, () => random.integer(0, 255)).subarray(3);
+  for (let start = 0; start < 9; start++) {
+    for (let end = 250; end <= bytes.length; end++) {
+      assert.equal(crc32c(bytes, start, end, crc32c(bytes, 0, start)), bitByBit(bytes.subarray(0, end)));
+    }
+  }
+});
+
 test('a checksum continued from a part is the checksum of the whole', () => {
   const bytes = Uint8Array.from({ length: 100 }, (_, i) => i * 7);
   for (let cut = 0; cut <= bytes.length; cut++) {
