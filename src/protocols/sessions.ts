@@ -154,7 +154,7 @@ class ExactlyOnce implements SessionMachine {
     reader.end();
     if (expiresAtMs <= nowMs) return false;
     const session = this.#table.find(id);
-    if (session === undefined) return this.#table.size < this.#limits.sessionsMax;
+    if (session === undefined) return this.#table.size < this.#limits().sessionsMax;
     return answers.some(({ number }) => lacksAnswer(session, number));
   }
 
@@ -238,7 +238,7 @@ class ExactlyOnce implements SessionMachine {
     return applied;
   }
 
-  get #limits(): SessionLimits {
+  #limits(): SessionLimits {
     return this.#options.limits?.(this.#table.size) ?? FIRST_LIMITS;
   }
 
@@ -247,7 +247,7 @@ class ExactlyOnce implements SessionMachine {
     if (head.sessionExpiresAtMs <= nowMs) return 'session-expired';
     const known = this.#table.find(head.session);
     if (known === undefined) {
-      if (this.#table.size >= this.#limits.sessionsMax) return 'too-many-sessions';
+      if (this.#table.size >= this.#limits().sessionsMax) return 'too-many-sessions';
       return this.#table.open(head.session, head.sessionExpiresAtMs);
     }
     return known.expiresAtMs === head.sessionExpiresAtMs ? known : 'session-mismatch';
@@ -261,7 +261,7 @@ class ExactlyOnce implements SessionMachine {
     const max = this.#options.outstandingMax?.(session.id) ?? OUTSTANDING_MAX;
     if (head.number >= session.answeredBelow + max) return 'too-many-outstanding';
     if (session.answers === undefined) return undefined;
-    const { rememberedBytesMax, bytesPerSession } = this.#limits;
+    const { rememberedBytesMax, bytesPerSession } = this.#limits();
     const isFull = this.#table.rememberedBytes >= rememberedBytesMax + bytesPerSession * this.#table.size;
     return isFull ? 'too-many-outstanding' : undefined;
   }

@@ -276,7 +276,7 @@ class FeatureMachine implements StateMachine {
       faults,
       failed,
       rules,
-      sanctions: () => this.#knownSanctions,
+      sanctions: () => this.#knownSanctions(),
       division: this.#division,
       editor: { holderOf, editRow },
     });
@@ -350,19 +350,19 @@ class FeatureMachine implements StateMachine {
   }
 
   /** The entry that must come before any other command, if there is one. */
-  get #firstEntry(): Uint8Array | undefined {
-    return this.dueToggle ?? this.#dueRevision ?? this.#lossOpening;
+  #firstEntry(): Uint8Array | undefined {
+    return this.dueToggle ?? this.#dueRevision() ?? this.#lossOpening();
   }
 
   /** A new world's code may need a revision before all nodes have started. */
-  get #dueRevision(): Uint8Array | undefined {
+  #dueRevision(): Uint8Array | undefined {
     if (this.#revision === REVISION || this.#rules.commonRevision === undefined) return undefined;
     const due = Math.max(this.#rules.commonRevision(), this.#neededRevision);
     return due > this.#revision ? reviseTo(due) : undefined;
   }
 
   /** The log takes no other command before this one, because it may have lost entries. */
-  get #lossOpening(): Uint8Array | undefined {
+  #lossOpening(): Uint8Array | undefined {
     const rewind = this.#rules.rewind?.();
     if (this.#isNews(rewind) && givesNumbers(this.#parts.all, this.#here)) return rewindCommand(rewind);
     return this.#division.lossOpening();
@@ -389,7 +389,7 @@ class FeatureMachine implements StateMachine {
   }
 
   opening(): Uint8Array | undefined {
-    const first = this.#firstEntry;
+    const first = this.#firstEntry();
     if (first !== undefined) return first;
     const ofDivision = this.#division.opening();
     const ofRules = this.goal.changeTo(this.goal.wanted);
@@ -400,7 +400,7 @@ class FeatureMachine implements StateMachine {
 
   /** Returns whether a request must wait until the log is ready for it. */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
-    if (kind === 'command' && this.#firstEntry !== undefined) return true;
+    if (kind === 'command' && this.#firstEntry() !== undefined) return true;
     if (kind === 'command' && this.#division.lacksNumbers(this.#index) && (this.#commandIn(request)?.player ?? 0) > 0)
       return true;
     if (this.#division.isPreparing(this.goal.wanted !== undefined && !this.goal.isRefused)) return true;
@@ -704,7 +704,7 @@ class FeatureMachine implements StateMachine {
     this.#rules.revised?.(revision);
   }
 
-  get #knownSanctions(): SanctionList | undefined {
+  #knownSanctions(): SanctionList | undefined {
     const list = this.#sanctions?.state as SanctionList | undefined;
     return list === undefined || list.count() === 0 ? undefined : list;
   }

@@ -119,7 +119,7 @@ export class LogDivision {
   }
 
   /** It's `undefined` unless the log has homes on, or its leader can simply turn them on. */
-  get #nearbyHomes(): readonly number[] | undefined {
+  #nearbyHomes(): readonly number[] | undefined {
     const nearby = this.#rules.nearbyHomes?.();
     if (nearby === undefined || this.#homes.hooks !== undefined) return nearby;
     return this.#homes.paused !== undefined || needsSwitch(this.#here) ? undefined : nearby;
@@ -128,7 +128,7 @@ export class LogDivision {
   /** A new home takes nothing until it has the guard and its features. `awaitsRules` says that it wants other ones. */
   isPreparing(awaitsRules: boolean): boolean {
     if (this.#realms.isAwaited) return true;
-    if (this.#homes.hooks === undefined) return this.#nearbyHomes !== undefined;
+    if (this.#homes.hooks === undefined) return this.#nearbyHomes() !== undefined;
     return awaitsRules && this.#homes.isEmptyHome;
   }
 
@@ -140,7 +140,7 @@ export class LogDivision {
 
   /** Returns the next command that the leader must append for the division. */
   opening(): Uint8Array | undefined {
-    const nearby = this.#nearbyHomes;
+    const nearby = this.#nearbyHomes();
     if (nearby === undefined) return this.#realms.opening();
     return homesOpening(this.#here, this.#homes.part, nearby) ?? this.#realms.opening() ?? this.#keepersOpening();
   }

@@ -246,7 +246,7 @@ export class Call implements CallUnderWay {
   /** Prepares the context, once for each state. `asked` says what rules can ask about places. */
   sees(parts: Context, asked: Reach): void {
     const { tell, tellRegion, tellNear, send, trySend } = this;
-    const sight = sightWithin(asked, () => this.#now, this.moved.bind(this));
+    const sight = sightWithin(asked, () => this.#now(), this.moved.bind(this));
     this.#refusesStandsAt = asked === 'undeclared' && !Object.hasOwn(parts, 'standsAt');
     this.#context = copyTemplate({
       order: 0,
@@ -301,7 +301,7 @@ export class Call implements CallUnderWay {
   /** Another rule may use this call or its lenders, until you call the result. */
   suspend(): () => void {
     const { refused, restricted, isCrowded, lacking, endChecks } = this;
-    const [entry, o] = [this.#now, this.#rule];
+    const [entry, o] = [this.#now(), this.#rule()];
     return () => {
       this.begin(entry, o);
       Object.assign(this, { refused, restricted, isCrowded, lacking, endChecks });
@@ -332,34 +332,34 @@ export class Call implements CallUnderWay {
   }
 
   get entry(): Entry {
-    return this.#now;
+    return this.#now();
   }
 
   get heedsOwners(): boolean {
-    return this.#rule.heedsOwners;
+    return this.#rule().heedsOwners;
   }
 
   get order(): number {
-    return this.#now.order;
+    return this.#now().order;
   }
 
   get author(): RuleAuthor | undefined {
-    return this.#rule.author;
+    return this.#rule().author;
   }
 
   get nowMs(): number {
-    return this.#now.nowMs;
+    return this.#now().nowMs;
   }
 
   get here(): Surroundings {
-    return this.#now.here;
+    return this.#now().here;
   }
 
   /** Notes that the rule moves a player. Returns where they stand, if this is their own command's first move of them. */
   movesFrom(player: number): Seen['at'] {
-    if (this.#now.player !== player || this.#hasMovedCaller) return undefined;
+    if (this.#now().player !== player || this.#hasMovedCaller) return undefined;
     this.#hasMovedCaller = true;
-    return this.#now.at;
+    return this.#now().at;
   }
 
   /** Lets later rules see the player at this place. In a divided region, that news travels with the player's rows. */
@@ -371,11 +371,11 @@ export class Call implements CallUnderWay {
   }
 
   event(name: string): EventShape<unknown> {
-    return this.#rule.events(name).shape;
+    return this.#rule().events(name).shape;
   }
 
   restrictionOf(owner: number): Restriction | undefined {
-    return nestedContextOf(this.#now).restrictionOf(owner);
+    return nestedContextOf(this.#now()).restrictionOf(owner);
   }
 
   takesFrom(owner: number, way: 'given' | 'otherwise'): void {
@@ -400,26 +400,27 @@ export class Call implements CallUnderWay {
     return reason;
   }
 
-  get #now(): Entry {
+  // These two are methods, because V8 leaves optimized code for each call of a private getter.
+  #now(): Entry {
     invariant(this.#entry !== undefined, 'a rule runs');
     return this.#entry;
   }
 
-  get #rule(): RuleOptions {
+  #rule(): RuleOptions {
     invariant(this.#o !== undefined, 'a rule runs');
     return this.#o;
   }
 
   readonly tell = (player: number, push: string, value: unknown): void => {
-    const { name, valueOf } = this.#rule.pushes(push);
+    const { name, valueOf } = this.#rule().pushes(push);
     addSteps(STEPS_OF.message);
-    this.#now.tell(playerId(player), name, valueOf(value));
+    this.#now().tell(playerId(player), name, valueOf(value));
   };
 
   readonly tellRegion = (push: string, value: unknown): void => {
-    const { name, valueOf } = this.#rule.pushes(push);
+    const { name, valueOf } = this.#rule().pushes(push);
     addSteps(STEPS_OF.message);
-    this.#now.tellRegion(name, valueOf(value));
+    this.#now().tellRegion(name, valueOf(value));
   };
 
   readonly tellNear = (
@@ -427,11 +428,11 @@ export class Call implements CallUnderWay {
     metres: number,
     ...[push, value, options]: readonly [string, unknown, TellNearOptions?]
   ): void => {
-    const { name, valueOf } = this.#rule.pushes(push);
+    const { name, valueOf } = this.#rule().pushes(push);
     addSteps(STEPS_OF.message);
     if (typeof around === 'object') this.checkPlace?.('tellNear()', around);
     const call = { around, movedTo: this.#movedTo?.get(around), metres, push: name, value: valueOf(value), options };
-    this.#now.tellRegion(NEAR_PUSH, checkedNearPush(call, this.#now, this.author));
+    this.#now().tellRegion(NEAR_PUSH, checkedNearPush(call, this.#now(), this.author));
   };
 
   readonly send = (event: string, value: unknown, aim?: unknown): void => {
@@ -440,19 +441,19 @@ export class Call implements CallUnderWay {
 
   readonly trySend = (event: string, value: unknown, aim?: unknown): boolean => {
     addSteps(STEPS_OF.message);
-    const { here, origin } = this.#now;
-    divisionIn(this.#now)?.sends(event);
-    const { name, shape, to, aimed, keep, columns, emitIn } = this.#rule.events(event);
-    const emit = emitIn === undefined ? this.#now.emit : emitIn(this.#now);
+    const { here, origin } = this.#now();
+    divisionIn(this.#now())?.sends(event);
+    const { name, shape, to, aimed, keep, columns, emitIn } = this.#rule().events(event);
+    const emit = emitIn === undefined ? this.#now().emit : emitIn(this.#now());
     const args =
-      columns === undefined ? askedBy(this.#now, value as object) : shape.args.parse(picked(columns, value), name);
+      columns === undefined ? askedBy(this.#now(), value as object) : shape.args.parse(picked(columns, value), name);
     const isAimed = aimed !== undefined && typeof aim !== 'number';
     const logs = aim === undefined ? to(here, origin) : isAimed ? aimed(here, aim) : [aim as number];
     // All logs get the event, or none does. Other routes than those of `event-routes.ts` must replay as they were decided.
     const takeBack =
-      (isAimed && logs.length > 1) || emitIn !== undefined ? nestedContextOf(this.#now).mark() : undefined;
+      (isAimed && logs.length > 1) || emitIn !== undefined ? nestedContextOf(this.#now()).mark() : undefined;
     // A studio's event reaches only rules of the same file, so they have the sender's API level.
-    const heedsOwners = this.#rule.heedsOwners && !this.#rule.isStock && columns !== undefined;
+    const heedsOwners = this.#rule().heedsOwners && !this.#rule().isStock && columns !== undefined;
     let isSent = true;
     for (const each of logs)
       isSent = each !== undefined && emit(shape, args, { to: each, keep, heedsOwners }) && isSent;

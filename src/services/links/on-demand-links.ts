@@ -66,7 +66,7 @@ export class OnDemandLinks implements Peers {
   send(to: NodeId, frame: Uint8Array): void {
     if (this.#dialler === undefined) return this.#o.peers.send(to, frame);
     const link = this.#links.get(to) ?? this.#dial(to, 'dialling');
-    link.usedMs = this.#nowMs;
+    link.usedMs = this.#nowMs();
     if (link.state === 'open') return this.#o.peers.send(to, frame);
     if (link.state === 'down') return;
     if (link.waitingBytes + frame.length > WAITING_BYTES_MAX) return noteLimit('link-queue');
@@ -119,7 +119,7 @@ export class OnDemandLinks implements Peers {
     this.#dialler = dialler;
     dialler.dialOnDemand();
     for (const [node, link] of this.#links) {
-      link.usedMs = this.#nowMs;
+      link.usedMs = this.#nowMs();
       dialler.dial(node);
     }
     this.#look();
@@ -132,7 +132,7 @@ export class OnDemandLinks implements Peers {
   }
 
   #put(node: NodeId, state: Link['state']): Link {
-    const link = { state, sinceMs: this.#nowMs, usedMs: this.#nowMs, waiting: [], waitingBytes: 0 };
+    const link = { state, sinceMs: this.#nowMs(), usedMs: this.#nowMs(), waiting: [], waitingBytes: 0 };
     this.#links.set(node, link);
     return link;
   }
@@ -168,7 +168,7 @@ export class OnDemandLinks implements Peers {
     if (link === undefined) return false;
     const isBye = isSame(frame, BYE);
     if (!isBye && !isSame(frame, BYE_HEARD)) {
-      link.usedMs = this.#nowMs;
+      link.usedMs = this.#nowMs();
       return false;
     }
     if (link.state === 'open' && isBye) this.#sayLast(from, link, BYE_HEARD);
@@ -179,7 +179,7 @@ export class OnDemandLinks implements Peers {
 
   #sayLast(node: NodeId, link: Link, frame: Uint8Array): void {
     link.state = 'closing';
-    link.sinceMs = this.#nowMs;
+    link.sinceMs = this.#nowMs();
     this.#o.peers.send(node, frame);
     this.flush();
   }
@@ -193,7 +193,7 @@ export class OnDemandLinks implements Peers {
   }
 
   #look(): void {
-    const nowMs = this.#nowMs;
+    const nowMs = this.#nowMs();
     for (const [node, link] of [...this.#links]) {
       const isLate = nowMs - link.sinceMs >= CHANGE_MS_MAX;
       const unusedMs = this.#lasting.has(node) ? 0 : nowMs - link.usedMs;
@@ -204,7 +204,7 @@ export class OnDemandLinks implements Peers {
     this.#timers.atNextTick(LOOK_EVERY_MS, () => this.#look());
   }
 
-  get #nowMs(): number {
+  #nowMs(): number {
     return this.#o.clock.monotonicMs();
   }
 }

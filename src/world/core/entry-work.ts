@@ -127,7 +127,9 @@ export class EntryWork {
       });
     },
     commandsNamed: (name) =>
-      this.#parts.flatMap(({ feature }) => (Object.hasOwn(feature.commands, name) ? [`${feature.name}.${name}`] : [])),
+      this.#parts().flatMap(({ feature }) =>
+        Object.hasOwn(feature.commands, name) ? [`${feature.name}.${name}`] : [],
+      ),
     sends: (head) => this.effects.attribution.add(head),
     answerLate: (late) => void this.effects.late.push(late),
     undo: () => void (this.effects.isUndone = true),
@@ -145,7 +147,7 @@ export class EntryWork {
     restrictionOf: (owner, purpose) =>
       purpose === 'order'
         ? this.#restrictions.holdOn(owner, this.#step?.timeMs ?? 0)
-        : this.#restrictions.of(this.#parts, owner, this.#step?.timeMs ?? 0),
+        : this.#restrictions.of(this.#parts(), owner, this.#step?.timeMs ?? 0),
   };
 
   readonly #noteSession: NoteSession = (session, context) =>
@@ -181,7 +183,7 @@ export class EntryWork {
     this.#contexts = new EntryContexts({ here, events, within: this.#within, effects, marks: this.#marks, moves });
     this.means = this.#newMeans();
     this.#limits.isLacking = () => this.#division.isJobLacking;
-    this.#limits.hasSpare = () => isRevised(options.here, 'spare-steps') && predateBudgets(this.#parts);
+    this.#limits.hasSpare = () => isRevised(options.here, 'spare-steps') && predateBudgets(this.#parts());
     this.#blame = new Blame({ faults: options.faults, report: (...failure) => this.#report(...failure) });
   }
 
@@ -191,7 +193,7 @@ export class EntryWork {
       here: this.#o.here,
       tell: this.#contexts.tell,
       step: () => this.#step as Step,
-      parts: () => this.#parts,
+      parts: () => this.#parts(),
       context: () => this.#contexts.of(this.#step as Step, NO_COMMAND),
       chance: () => this.#contexts.chanceOf(this.#step as Step),
       seeded: (seed, run) => this.#contexts.chanceOf(this.#step as Step).seeded(seed, run),
@@ -285,11 +287,11 @@ export class EntryWork {
   }
 
   /** Whether the scope has a studio's code, which may throw anywhere. */
-  get #hasStudioCode(): boolean {
+  #hasStudioCode(): boolean {
     return this.#scope?.hasStudioCode === true;
   }
 
-  get #parts(): RollbackScope['parts'] {
+  #parts(): RollbackScope['parts'] {
     return this.#scope?.parts ?? [];
   }
 
@@ -313,7 +315,7 @@ export class EntryWork {
     const name = isOwnFeature(feature) ? event.name : '';
     const handler = `${feature.name} on ${event.name}`;
     const failed = (...words: Parameters<typeof take>): TakerFailure | undefined => {
-      if (spoiled === undefined) return this.#hasStudioCode ? 'threw' : 'stock-threw';
+      if (spoiled === undefined) return this.#hasStudioCode() ? 'threw' : 'stock-threw';
       spoiled(...words);
       return undefined;
     };
@@ -398,7 +400,7 @@ export class EntryWork {
   #edit(edits: readonly RowEdit[]): void {
     this.edited = 0;
     for (const edit of edits) {
-      const part = this.editor.holderOf(this.#parts, edit);
+      const part = this.editor.holderOf(this.#parts(), edit);
       if (part === undefined) continue;
       this.#blame.editing = edit;
       this.#orNothing(() => {
@@ -440,7 +442,7 @@ export class EntryWork {
 
   /** Work gets a mark of its own only where a studio's code runs for the first time, or as a division's job. */
   #guard(): Mark | undefined {
-    return (this.#hasStudioCode && !this.#isRepeating) || this.#division.job !== undefined
+    return (this.#hasStudioCode() && !this.#isRepeating) || this.#division.job !== undefined
       ? this.#marks.mark()
       : undefined;
   }
@@ -492,7 +494,7 @@ export class EntryWork {
     const step = this.#step;
     const asked = this.#o.command(command.call);
     invariant(step !== undefined, 'commands are decided by entries');
-    if (asked === undefined || !this.#parts.includes(asked.part)) return refusal('unknown-call', step.index);
+    if (asked === undefined || !this.#parts().includes(asked.part)) return refusal('unknown-call', step.index);
     const { by } = asked.call;
     if (command.player > 0 ? by !== 'player' : !isForOthers(by)) return refusal('not-allowed', step.index);
     const place = this.#marks.decidedWithin;
@@ -544,7 +546,7 @@ export class EntryWork {
 
   #welcome(opening: NestedCommand, context: CommandContext): void {
     if (isRevised(context.here, 'welcome-gifts')) this.effects.attribution.movedBy(opening, this.#moved());
-    welcomeOwner(this.#parts, opening.player, context);
+    welcomeOwner(this.#parts(), opening.player, context);
   }
 
   /** Takes a command back if it gives away goods that must stay, or sends the economy an event that could. */
@@ -559,6 +561,7 @@ export class EntryWork {
     this.#contexts.emittedTo = undefined;
     if (decision === AWAITS_REPLY) emitted.pop(); // The other log judges the request by the goods that it moves.
     else if (decision.kind === 'rejected') return decision;
+    if (emitted.length === 0 && this.#scope?.moving.length === 0) return decision;
     const moves = (this.#scope?.moving ?? [])
       .flatMap(({ feature: each, state }) => each.movesSoFar?.(state) ?? [])
       .slice(moved);
@@ -580,7 +583,7 @@ export class EntryWork {
     if (this.#division.job === undefined) keepOutputOfCall();
     // An `after` may fail the command when other work has run since.
     if (at === command?.call && failedCall(at, cause) === undefined) noteCall(at, command.player);
-    this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#hasStudioCode, againMs });
+    this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#hasStudioCode(), againMs });
   }
 }
 
