@@ -98,7 +98,7 @@ export function noticeFrame({ player, region, push, value }: Notice): Uint8Array
   return encodePeerMessage({
     kind: 'notice',
     player,
-    ...(region === undefined ? {} : { region }),
+    region: region ?? 0,
     push,
     value: JSON.stringify(value) ?? 'null',
   });

@@ -74,7 +74,7 @@ export class Pushes {
   notify(notice: Notice): void {
     // To its players, a zone is its region.
     const region = this.#neighbours?.zoneRegions.get(notice.region ?? 0) ?? notice.region;
-    const frame = noticeFrame(region === undefined ? notice : { ...notice, region });
+    const frame = noticeFrame(region === notice.region || region === undefined ? notice : { ...notice, region });
     // Every gateway keeps the names of players that it has shown.
     if (notice.push === NAME_CHANGED) return this.toAll(frame);
     const push = { player: notice.player, region: notice.player > 0 ? 0 : (region ?? 0), frame };
@@ -121,10 +121,11 @@ export class Pushes {
   }
 
   #publish(
-    push: Pick<NewsOf<'relay'>, 'player' | 'region' | 'frame'>,
+    { player, region, frame }: Pick<NewsOf<'relay'>, 'player' | 'region' | 'frame'>,
     groups: Iterable<number> = this.#neighbours?.groups.keys() ?? [],
   ): void {
-    for (const group of groups) this.#send({ ...push, kind: 'relay', group });
+    // Every push passes here, and a literal costs far less than a spread.
+    for (const group of groups) this.#send({ kind: 'relay', group, player, region, frame });
   }
 
   #send(push: Relayed): void {

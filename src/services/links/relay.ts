@@ -142,16 +142,21 @@ export class Relay {
   }
 
   #unsubscribedIn(group: number): readonly NodeId[] {
-    const gateways =
-      this.#unsubscribed.get(group) ?? [...this.#gatewaysOf(group)].filter((node) => !this.#subscriptions.has(node));
+    const known = this.#unsubscribed.get(group);
+    if (known !== undefined) return known;
+    const gateways = [...this.#gatewaysOf(group)].filter((node) => !this.#subscriptions.has(node));
     this.#unsubscribed.set(group, gateways);
     return gateways;
   }
 
   #gatewaysFor(push: Push): readonly NodeId[] {
-    const [{ group }, topic] = [push, topicOf(push)];
+    const { group } = push;
+    const topic = topicOf(push);
     if (topic === 0) return [...this.#gatewaysOf(group)];
-    const gateways = [...this.#subscribersIn(group, topic), ...this.#unsubscribedIn(group)];
+    const unsubscribed = this.#unsubscribedIn(group);
+    const gateways = this.#subscribers.has(topic)
+      ? this.#subscribersIn(group, topic).concat(unsubscribed)
+      : unsubscribed;
     return push.except === undefined ? gateways : gateways.filter((gateway) => !this.#isExcepted(gateway, push));
   }
 

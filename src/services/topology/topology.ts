@@ -534,8 +534,8 @@ export function foundationOf(topology: Topology): Foundation {
 const PLANS_BY_ID = new WeakMap<Topology['nodes'], ReadonlyMap<NodeId, NodePlan>>();
 
 export function findNode({ nodes }: Pick<Topology, 'nodes'>, id: NodeId): NodePlan | undefined {
-  const byId = PLANS_BY_ID.get(nodes) ?? new Map(nodes.toReversed().map((plan) => [plan.id, plan]));
-  PLANS_BY_ID.set(nodes, byId);
+  let byId = PLANS_BY_ID.get(nodes);
+  if (byId === undefined) PLANS_BY_ID.set(nodes, (byId = new Map(nodes.toReversed().map((plan) => [plan.id, plan]))));
   return byId.get(id);
 }
 
