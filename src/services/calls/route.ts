@@ -34,7 +34,7 @@ import type { GroupPlan, Topology } from '../topology/topology.ts';
 export const ASK_DEADLINE_MS = 3_000;
 /** Beyond it new asks are refused: 20,000 are more than a second's work of the groups. */
 const OPEN_ASKS_MAX = 20_000;
-/** How often the link is looked at over which an answer is awaited: it falls silent before it breaks. */
+/** A link falls silent before it breaks. So at each such tick, one sweep looks at the links of all waiting asks. */
 const LOOK_MS = 50;
 /** Pause when no leader is known, so that questions don't disturb an election. */
 const NO_LEADER_PAUSE_MS = 20;
@@ -397,7 +397,7 @@ export class Route {
       if (ask.mayHang === true && mayRun(open, target)) open.runner = target;
       open.target = target;
       open.sentAtMs = nowMs;
-      open.againAtMs = nowMs + LOOK_MS;
+      open.againAtMs = nextTickMs(nowMs, LOOK_MS);
     } else {
       open.target = undefined;
       open.againAtMs = nowMs + NO_LEADER_PAUSE_MS;
@@ -460,7 +460,7 @@ export class Route {
       const { sentAtMs } = open;
       const leftMs = home.awaitedSinceMs(target, sentAtMs) + home.patienceMs(target) - nowMs;
       if (leftMs > 0 && this.#o.peers.connected(target)) {
-        open.againAtMs = nowMs + Math.min(leftMs, LOOK_MS);
+        open.againAtMs = Math.min(nowMs + leftMs, nextTickMs(nowMs, LOOK_MS));
         return;
       }
       if (open.overdue?.node !== target) open.overdue = { node: target, sentAtMs };
