@@ -2,7 +2,7 @@
 //
 // `sessions.ts` has one and decides by it. A session with one short answer takes some 200 bytes.
 // Bytes: a count, then by end and id each session's id, end, lowest unanswered number and answers, the newest first.
-import { type ByteReader, ByteWriter, octetsOf, octetText } from '../base/bytes.ts';
+import { type ByteReader, ByteWriter, octetText } from '../base/bytes.ts';
 import { CorruptionError } from '../base/errors.ts';
 import { NumberMap } from '../base/segmented-map.ts';
 import { loadedInSlices, type Loading, savedInSlices, type Slices } from '../base/slices.ts';
@@ -147,7 +147,10 @@ export function saveSession(writer: ByteWriter, session: Session): void {
   const { id, expiresAtMs, answeredBelow, answers } = session;
   writer.varint(id).varint(expiresAtMs).varint(answeredBelow);
   for (let answer = answers; answer !== undefined; answer = answer.next) {
-    writer.varint(answer.number).bytes(octetsOf(answer.reply));
+    // These are the bytes of `octetsOf`. An array for each answer would cost more than writing them.
+    const { reply } = answer;
+    writer.varint(answer.number).varint(reply.length);
+    for (let at = 0; at < reply.length; at++) writer.u8(reply.charCodeAt(at));
   }
   writer.varint(NO_MORE_ANSWERS);
 }
