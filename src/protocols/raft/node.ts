@@ -67,6 +67,9 @@ import {
   transferTo,
 } from './transfer.ts';
 
+/** So many applied entries may stay unpacked for a spare follower. One that has stopped thus costs little memory. */
+const UNPACKED_MAX = 2_048;
+
 /**
  * The result of `RaftNode.propose`. `appended` isn't final: the outcome is known once the entry at `index` is applied.
  * `busy` means that too much is uncommitted, or that the leadership is being transferred.
@@ -421,8 +424,12 @@ export class RaftNode {
 
   /** Reports that the entries up to `index` are applied, so the log may store them more compactly. */
   noteApplied(index: number): void {
-    const { log, commit } = this.#s;
-    log.pack(Math.min(index, commit));
+    const { log, commit, progress, role } = this.#s;
+    const applied = Math.min(index, commit);
+    let sent = applied;
+    // A spare follower soon gets the entries that it lacks, and the log would have to unpack them again.
+    if (role === 'leader') for (const { isSpare, next } of progress.values()) if (isSpare) sent = Math.min(sent, next);
+    log.pack(Math.max(sent, applied - UNPACKED_MAX));
   }
 
   /** The member's current state, for monitoring. */
