@@ -181,7 +181,8 @@ export function revisionRaisedBy(bytes: Uint8Array): number {
 }
 
 export function revisionHas(revision: number, behaviour: RevisedBehaviour): boolean {
-  return revision >= FIRST_REVISIONS[behaviour];
+  // Each entry asks several times, and a look-up by so many names is slow. The newest revision has them all.
+  return revision >= REVISION || revision >= FIRST_REVISIONS[behaviour];
 }
 
 /** Returns the revision that these features rely on. Every node that can load them knows it. */
@@ -204,7 +205,7 @@ export function isRevised(
   here: (Surroundings & Served<RevisionService>) | undefined,
   behaviour: RevisedBehaviour,
 ): boolean {
-  return (here?.[SERVICES]?.revision?.() ?? REVISION) >= FIRST_REVISIONS[behaviour];
+  return revisionHas(here?.[SERVICES]?.revision?.() ?? REVISION, behaviour);
 }
 
 /** Returns the revision that a change of rules asks for, or `undefined` if it changes features. */
