@@ -4,6 +4,7 @@ import { benchArchive } from './archive.ts';
 import { asNode } from './as-node.ts';
 import { benchBackup } from './backup.ts';
 import { benchBan } from './ban.ts';
+import { benchBattle } from './battle.ts';
 import { benchCheckpoints } from './checkpoints.ts';
 import { benchCrc32c } from './crc32c.ts';
 import { benchCrdt } from './crdt.ts';
@@ -80,6 +81,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       words:
         'small, nine, colyseus, or the folder of another checkout; players=100,300 seconds=20 warm-up=20 port=8400',
       run: benchWholeGame,
+    },
+    battle: {
+      measures: 'what a battle of 100 players and 200 creatures costs',
+      rounds: 3,
+      words: 'small, or the folder of another checkout; players=100 seconds=60 warm-up=20 port=8400',
+      run: benchBattle,
     },
     transfers: {
       measures: "a studio's transfer, as players get it",

@@ -10,10 +10,18 @@ import { runLoadSteps } from '../src/host/load/load-steps.ts';
 import { type Row, spread, table } from './spread.ts';
 import { programOf, ROOT, type Side, sideNamed } from './whole-game/sides.ts';
 
-const SIDES = ['small', 'nine', 'colyseus'];
 const SETTING = /^(?:players=(?:[1-9]\d*,)*|seconds=|warm-up=|port=)[1-9]\d*$/;
 /** Bots that play get about four times as many calls done. */
 const DONE_PER_PLAYER_SECOND_MIN = 0.05;
+
+/** A game that bots play on several sides. */
+export interface PlayedGame {
+  /** These count unless the caller names others. */
+  readonly usual: { readonly sides: readonly string[]; readonly players: number; readonly seconds: number };
+  /** A run fails unless each of these calls was done. */
+  readonly calls: readonly string[];
+  sideNamed(word: string): Side;
+}
 
 interface Settings {
   readonly players: readonly number[];
@@ -39,17 +47,24 @@ const BYTES: Figures = {
   sent: ({ perPlayerSecond }) => perPlayerSecond.sentBytes,
 };
 
-export async function benchWholeGame(rounds: number, words: readonly string[]): Promise<void> {
-  const settings = settingsIn(words.filter((word) => word.includes('=')));
+export function benchWholeGame(rounds: number, words: readonly string[]): Promise<void> {
+  const usual = { sides: ['small', 'nine', 'colyseus'], players: 300, seconds: 20 };
+  return playByTurns({ usual, sideNamed, calls: ['field.attack', 'field.pick'] }, rounds, words);
+}
+
+/** Plays the game on each side that the words name, and prints the figures. */
+export async function playByTurns(game: PlayedGame, rounds: number, words: readonly string[]): Promise<void> {
+  const given = words.filter((word) => word.includes('='));
+  const settings = settingsIn(given, game);
   const named = words.filter((word) => !word.includes('='));
-  const sides = (named.length === 0 ? SIDES : named).map(sideNamed);
+  const sides = (named.length === 0 ? game.usual.sides : named).map(game.sideNamed);
   const cases = settings.players.flatMap((players) =>
     sides.map((side) => ({ players, side, steps: new Array<LoadStep>() })),
   );
   for (let round = 1; round <= rounds; round++) {
     for (const { players, side, steps } of cases) {
       progress(`\nround ${round} of ${rounds}: ${side.name}`);
-      steps.push(...(await run(side, players, settings)));
+      steps.push(...(await run(game, side, players, settings)));
     }
   }
   const rowsOf = (figures: Figures): Row[] =>
@@ -67,7 +82,7 @@ export async function benchWholeGame(rounds: number, words: readonly string[]): 
   }
 }
 
-function settingsIn(words: readonly string[]): Settings {
+function settingsIn(words: readonly string[], { usual }: PlayedGame): Settings {
   const wrong = words.find((word) => !SETTING.test(word));
   if (wrong !== undefined) throw new StartError(`"${wrong}" isn't a setting, such as players=100,300 or seconds=20.`);
   const numbersOf = (name: string): number[] | undefined =>
@@ -76,8 +91,8 @@ function settingsIn(words: readonly string[]): Settings {
       ?.match(/\d+/g)
       ?.map(Number);
   return {
-    players: numbersOf('players') ?? [300],
-    seconds: numbersOf('seconds')?.[0] ?? 20,
+    players: numbersOf('players') ?? [usual.players],
+    seconds: numbersOf('seconds')?.[0] ?? usual.seconds,
     warmUpSeconds: numbersOf('warm-up')?.[0] ?? 20,
     port: numbersOf('port')?.[0],
   };
@@ -85,6 +100,7 @@ function settingsIn(words: readonly string[]): Settings {
 
 /** Returns the run's one step, or none if the run had a problem. */
 async function run(
+  game: PlayedGame,
   side: Side,
   players: number,
   { seconds, warmUpSeconds, port }: Settings,
@@ -92,7 +108,7 @@ async function run(
   const times = { warmUpMs: warmUpSeconds * 1_000, forMs: seconds * 1_000 };
   const plan = { program: programOf(ROOT), bots: side.bots, players: [players], ...times };
   const report = await runLoadSteps(side.start(port ?? (await freeBasePort())), plan, { clock, progress });
-  const problems = [...report.problems, ...report.steps.flatMap((step) => missingWork(step, seconds))];
+  const problems = [...report.problems, ...report.steps.flatMap((step) => missingWork(game, step, seconds))];
   for (const { processes } of report.steps)
     progress(`cores: ${processes.map(({ name, cores }) => `${name} ${cores.toFixed(2)}`).join(', ')}`);
   progress(loadLines({ ...report, problems }).join('\n'));
@@ -100,11 +116,9 @@ async function run(
 }
 
 /** Idle or refused bots would make a side look cheap. */
-function missingWork(step: LoadStep, seconds: number): readonly string[] {
+function missingWork(game: PlayedGame, step: LoadStep, seconds: number): readonly string[] {
   const { players, done, rejected, calls } = step;
-  const missing = ['field.attack', 'field.pick'].filter(
-    (name) => !calls.some((each) => each.call === name && each.done > 0),
-  );
+  const missing = game.calls.filter((name) => !calls.some((each) => each.call === name && each.done > 0));
   const isTooLittle = done < Math.max(rejected, players * seconds * DONE_PER_PLAYER_SECOND_MIN);
   return [
     ...missing.map((name) => `No ${name} was done.`),

@@ -40,10 +40,19 @@ function questSide(name: string, root: string, topology?: string): Side {
     throw new StartError(
       `The game of ${name} has no channels, so all bots would share one town. Run that checkout's own benchmark.`,
     );
+  return worldSide(name, root, { game, bots: join(import.meta.dirname, 'quest-bots.ts'), topology });
+}
+
+/** Builds the checkout at `root`. Its side runs the `world.ts` of the folder `game`. */
+export function worldSide(
+  name: string,
+  root: string,
+  { game, bots, topology }: { readonly game: string; readonly bots: string; readonly topology: string | undefined },
+): Side {
   buildCheckout(root);
   return {
     name,
-    bots: join(import.meta.dirname, 'quest-bots.ts'),
+    bots,
     start(port) {
       // `main.ts` removes all temporary folders.
       const folder = studioFolder({ after: () => {} }, root);
