@@ -26,7 +26,10 @@ export const UNITS_PER_METRE = 89.93;
 
 /** Any longitude in units as the one from -180 degrees (included) to +180 (excluded). */
 export function normalLon(lon: number): number {
-  const turned = (lon + LON_HALF_TURN) % LON_TURN;
+  const shifted = lon + LON_HALF_TURN;
+  // The remainder of such large numbers is slow, and nearly no longitude needs it.
+  if (shifted >= 0 && shifted < LON_TURN) return shifted - LON_HALF_TURN;
+  const turned = shifted % LON_TURN;
   return (turned < 0 ? turned + LON_TURN : turned) - LON_HALF_TURN;
 }
 

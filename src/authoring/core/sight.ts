@@ -92,22 +92,19 @@ export function lookAfter(moves: EntryMoves, look: Look, seenAtMs?: number): Loo
 class NearestFirst {
   #of: readonly NearPlayer[] = [];
   #from: Place = { lat: 0, lon: 0 };
-  #all: readonly (Near & { readonly mm: number })[] = [];
+  #all: readonly { readonly seen: NearPlayer; readonly mm: number }[] = [];
 
   within(of: readonly NearPlayer[], from: Place, mm: number): readonly Near[] {
     if (of !== this.#of || from.lat !== this.#from.lat || from.lon !== this.#from.lon) {
       [this.#of, this.#from] = [of, from];
-      const all = of.map(({ player, lat, lon }) => ({
-        player,
-        place: { lat, lon },
-        mm: distanceMm(from, { lat, lon }),
-      }));
-      this.#all = all.sort((a, b) => a.mm - b.mm || a.player - b.player);
+      const all = of.map((seen) => ({ seen, mm: distanceMm(from, seen) }));
+      this.#all = all.sort((a, b) => a.mm - b.mm || a.seen.player - b.seen.player);
     }
     const near: Near[] = [];
     for (const each of this.#all) {
       if (each.mm > mm) break;
-      near.push({ player: each.player, place: { ...each.place } });
+      const { player, lat, lon } = each.seen;
+      near.push({ player, place: { lat, lon } });
     }
     return near;
   }

@@ -54,13 +54,13 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
     for (const given of turns) {
       const { rule: place, key, near: places, located: named } = given;
       const rule = rules.get(names[place] ?? '');
-      const near = places.flatMap((each) => people[each] ?? []);
+      const near = peopleAt(people, places);
       const due = rule && dueRow(state, rule, JSON.parse(key) as Value, context.nowMs);
       if (rule?.sees === undefined || due === undefined) continue;
       // Release 0.2.0 knows only the first rule for a column.
       if (names[place] !== rule.at && !isRevised(context.here, 'all-meetings')) continue;
       const work = rule.metres === undefined ? state.turns : UNTIMED;
-      const located = named?.flatMap((each) => people[each] ?? []);
+      const located = named && peopleAt(people, named);
       const checked = withLocatesChecked(state, withPlayer(o, rule, near[0]), located, context.nowMs);
       const seen = zoneHooksOf(context) === undefined ? checked : withOwnerSeen(state, checked, located, context);
       const comer = rule.metres === undefined ? undefined : near[0];
@@ -71,6 +71,11 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
     if (waiting === undefined) return done(null);
     return rejected(TURNS_WAIT, turns.map((each) => Number(waiting.has(each))).join(''));
   });
+}
+
+/** `flatMap` takes several times as long. */
+function peopleAt(people: Turns['people'], places: readonly number[]): readonly NearPlayer[] {
+  return places.map((each) => people[each]).filter((person) => person !== undefined);
 }
 
 /** The primary lists the player who has met a row first. */

@@ -294,7 +294,7 @@ export class Interest {
   /** Whom rules see within so many metres, ghosts included: the nearest first. */
   nearest(place: Place, look: Look): readonly NearPlayer[] {
     const { spareMetres, max, nowMs } = look;
-    const nearest: (NearPlayer & { readonly mm: number })[] = [];
+    const nearest: MeasuredPlayer[] = [];
     // In a crowd only those are looked at who are nearer than others were.
     let withinMm = look.metres * 1_000;
     for (const key of this.#grid.within(place, look.metres + spareMetres)) {
@@ -305,8 +305,7 @@ export class Interest {
         if (seen === undefined || !mayBeWithin(place, seen, withinMm)) continue;
         const mm = distanceMm(place, seen);
         if (mm > withinMm) continue;
-        const after = nearest.findLastIndex((other) => other.mm < mm || (other.mm === mm && other.player < player));
-        nearest.splice(after + 1, 0, { player, lat: seen.lat, lon: seen.lon, mm });
+        insertByDistance(nearest, { player, lat: seen.lat, lon: seen.lon, mm });
         if (nearest.length <= max) continue;
         nearest.pop();
         withinMm = nearest.at(-1)?.mm ?? withinMm;
@@ -322,11 +321,11 @@ export class Interest {
     if (track === undefined) return [];
     const place = placeOf(track);
     // A walker has the cell of their last update, which is a heartbeat old at most.
-    return this.#grid
-      .within(place, metres + PREDICTED_METRES_PER_SECOND_MAX)
-      .flatMap((key) => this.#cells.get(key)?.avatars ?? [])
-      .filter((avatar) => distanceMm(place, placeOf(avatar)) <= metres * 1_000)
-      .map(({ player }) => player);
+    const players: PlayerId[] = [];
+    for (const key of this.#grid.within(place, metres + PREDICTED_METRES_PER_SECOND_MAX))
+      for (const avatar of this.#cells.get(key)?.avatars ?? [])
+        if (distanceMm(place, placeOf(avatar)) <= metres * 1_000) players.push(avatar.player);
+    return players;
   }
 
   remove(player: PlayerId): void {
@@ -621,4 +620,19 @@ function strayMm(reported: Track, way: Track, atMs: number): number {
     { lat: latAt(reported, atMs), lon: lonAt(reported, atMs) },
     { lat: latAt(way, atMs), lon: lonAt(way, atMs) },
   );
+}
+
+interface MeasuredPlayer extends NearPlayer {
+  readonly mm: number;
+}
+
+/** Keeps the list sorted by distance, and then by number. Each creature's turn calls it often, so it avoids `splice`. */
+function insertByDistance(sorted: MeasuredPlayer[], added: MeasuredPlayer): void {
+  let at = sorted.length;
+  for (; at > 0; at--) {
+    const before = sorted[at - 1];
+    if (before === undefined || before.mm < added.mm || (before.mm === added.mm && before.player < added.player)) break;
+    sorted[at] = before;
+  }
+  sorted[at] = added;
 }
