@@ -241,10 +241,12 @@ export class Sights {
   /** Returns where a screen showed the things around a place, by the log's time. It lists only those that have just turned. */
   shownIn(region: number, around: Place, metres: number, view: View): readonly PastThing[] {
     const own = this.#own.get(region);
-    return (own?.things.within(around, metres) ?? []).flatMap((thing) => {
-      const place = own?.past.shownAt(thingId(thing), view);
-      return place === undefined ? [] : { of: thing.of, key: thing.key, place };
+    const shown: PastThing[] = [];
+    own?.things.eachWithin(around, metres, ({ of, key }, id) => {
+      const place = own.past.shownAt(id, view);
+      if (place !== undefined) shown.push({ of, key, place });
     });
+    return shown;
   }
 
   /** All that a region here shows, for the dashboard. */

@@ -33,24 +33,26 @@ export interface View {
 }
 
 export class ShownPast<Id> {
-  /** The figure that has changed last comes last. Each list begins with the spot before its changes. */
+  /** Each list begins with the spot before its changes. */
   readonly #changes = new Map<Id, Change[]>();
   readonly #keptFor: number;
+  /** A figure whose last change is older counts as forgotten. The next sweep deletes it. */
+  #keptFrom = -Infinity;
+  #sweptAt = -Infinity;
 
   constructor(keptFor: number) {
     this.#keptFor = keptFor;
   }
 
   note(id: Id, former: Spot, spot: Spot, at: number): void {
-    const changes = this.#changes.get(id) ?? [{ spot: former, at: -Infinity }];
+    const changes = this.#changesOf(id) ?? [{ spot: former, at: -Infinity }];
+    if (changes.length === 1) this.#changes.set(id, changes);
     changes.push({ spot, at });
     while (changes.length > CHANGES_MAX || (changes[1]?.at ?? at) < at - this.#keptFor) changes.shift();
-    this.#changes.delete(id);
-    this.#changes.set(id, changes);
-    for (const [oldest, list] of this.#changes) {
-      if ((list.at(-1)?.at ?? at) >= at - this.#keptFor) break;
-      this.#changes.delete(oldest);
-    }
+    this.#keptFrom = at - this.#keptFor;
+    if (Math.abs(at - this.#sweptAt) < this.#keptFor) return;
+    this.#sweptAt = at;
+    for (const each of this.#changes.keys()) if (this.#changesOf(each) === undefined) this.#changes.delete(each);
   }
 
   forget(id: Id): void {
@@ -60,7 +62,7 @@ export class ShownPast<Id> {
   /** Returns `undefined` for a figure without recent changes. `sentAtMs` says when the viewer was sent a change. */
   shownAt(id: Id, view: View, sentAtMs: (at: number) => number = (at) => at): Place | undefined {
     const { atMs: viewMs, metresPerSecond, predict = placeAt } = view;
-    const [first, ...later] = this.#changes.get(id) ?? [];
+    const [first, ...later] = this.#changesOf(id) ?? [];
     if (first === undefined) return undefined;
     let [shown, north, east] = [first.spot, 0, 0];
     for (const { spot, at } of later) {
@@ -68,7 +70,8 @@ export class ShownPast<Id> {
       if (sentMs > viewMs) break;
       const atMs = Math.min(viewMs, sentMs + HOLD_MS);
       const [before, after] = [predict(shown, atMs), predict(spot, atMs)];
-      const isJump = distanceMm(before, after) > Math.max(metresPerSecond, speedOf(shown), speedOf(spot)) * 1_000;
+      const mm = distanceMm(before, after);
+      const isJump = mm > metresPerSecond * 1_000 && mm > Math.max(speedOf(shown), speedOf(spot)) * 1_000;
       const left = leftAfter(viewMs - atMs);
       north = isJump ? 0 : north + (before.lat - after.lat) * left;
       east = isJump ? 0 : east + normalLon(before.lon - after.lon) * left;
@@ -76,6 +79,11 @@ export class ShownPast<Id> {
     }
     const { lat, lon } = predict(shown, viewMs);
     return { lat: clampedLat(lat + Math.round(north)), lon: normalLon(lon + Math.round(east)) };
+  }
+
+  #changesOf(id: Id): Change[] | undefined {
+    const changes = this.#changes.get(id);
+    return (changes?.at(-1)?.at ?? -Infinity) < this.#keptFrom ? undefined : changes;
   }
 }
 

@@ -107,6 +107,11 @@ export class Things {
     return this.#allIn(this.#grid.within(place, metres));
   }
 
+  /** Visits the things of `within`, each with its `thingId`. Building that id again would cost more than its use. */
+  eachWithin(place: Place, metres: number, visit: (thing: Thing, id: string) => void): void {
+    for (const key of this.#grid.within(place, metres)) this.#cells.get(key)?.things.forEach(visit);
+  }
+
   /** `isMoving` says that another log of the region will show the thing. */
   remove(id: string, isMoving: boolean = false): void {
     const cell = this.#cellOf.get(id);
