@@ -336,7 +336,7 @@ export interface PlayerLink {
   readonly address?: string | undefined;
   /** Queues a text frame. Returns `false` if the connection is closed. */
   sendText(text: string): boolean;
-  /** Like `sendText`, for a push to a crowd. It may wait up to 100 ms for the link's next frame, and keeps its order. */
+  /** Like `sendText`, for a frame that isn't urgent. It may wait up to 100 ms for the link's next frame, and keeps its order. */
   sendShared?(text: string): boolean;
   /** Queues a binary frame. Returns `false` if the connection is closed. */
   sendBinary(bytes: Uint8Array): boolean;

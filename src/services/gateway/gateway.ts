@@ -29,6 +29,8 @@ import { TRAVELLED_PUSH, type Traveller, travellerSchema } from '../../wire/acco
 const INTERNAL_ERROR_CODE = 1011;
 /** From this many players on, a push for a whole region is worth no write of its own to each of them. */
 const CROWD_PLAYERS = 32;
+/** The listeners of all nearby pushes within this time count as one crowd. */
+const CROWD_MS = 100;
 
 export interface GatewayOptions extends GatewayParts {
   /** Where features hear of players who come and go. */
@@ -50,6 +52,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   readonly #outcomes = { done: 0, rejected: 0, unavailable: 0, uncertain: 0 };
   /** The rewind under which the players here have logged in. */
   #rewind: string | undefined;
+  #nearCrowd = { listeners: 0, untilMs: -Infinity };
   #bytesIn = 0;
   #bytesOut = 0;
 
@@ -154,12 +157,20 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     const found = this.parts.nearPushes?.read(value);
     if (found === undefined) return;
     const frame = formatPush(found.push, found.value);
+    const isCrowd = this.#countListeners(found.players.length) >= CROWD_PLAYERS;
     for (const player of found.players.map(playerId)) {
       const session = this.#players.get(player);
       if (session === undefined || this.parts.regional.hears(player) !== region) continue;
-      if (found.players.length >= CROWD_PLAYERS) session.offerShared(frame);
+      if (isCrowd) session.offerShared(frame);
       else session.offer(frame);
     }
+  }
+
+  /** Returns the listeners of the last moment, with these. A battle has many pushes, each for a few players. */
+  #countListeners(more: number): number {
+    const nowMs = this.parts.clock.monotonicMs();
+    if (nowMs >= this.#nearCrowd.untilMs) this.#nearCrowd = { listeners: 0, untilMs: nowMs + CROWD_MS };
+    return (this.#nearCrowd.listeners += more);
   }
 
   start(): void {

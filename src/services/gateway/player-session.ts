@@ -434,6 +434,7 @@ export class PlayerSession implements Viewer {
       args: (schema) => this.#args(frame, schema),
       barred: () => parts.sanctions.refusalOf(identity, { name }),
       answer: (outcome) => this.#answer(id, outcome),
+      confirmLater: () => this.#answer(id, done(null), undefined, true),
       heartbeat: () => this.#heartbeat(id),
     });
   }
@@ -641,7 +642,7 @@ export class PlayerSession implements Viewer {
     this.#answer(id, rejected(reason, detail));
   }
 
-  #answer(id: number, outcome: Outcome<unknown>, atOne?: PlaceAtOne): void {
+  #answer(id: number, outcome: Outcome<unknown>, atOne?: PlaceAtOne, mayWait: boolean = false): void {
     this.#outstanding -= 1;
     this.#gateway.counted(outcome);
     if (id === this.#timed) {
@@ -654,7 +655,8 @@ export class PlayerSession implements Viewer {
     const bytes = text.length;
     if (bytes >= LONG_ANSWER_BYTES) this.#link.sendText(formatPush(LONG_ANSWER_PUSH, JSON.stringify({ id, bytes })));
     this.#gateway.sent(bytes);
-    this.#link.sendText(text);
+    if (mayWait && this.#link.sendShared !== undefined) this.#link.sendShared(text);
+    else this.#link.sendText(text);
     if (this.#hasDeparted) this.#leaveIfAnswered();
   }
 

@@ -27,6 +27,8 @@ export interface PositionCall {
   /** Returns the refusal for a player who is banned. */
   barred(): Outcome<never> | undefined;
   answer(outcome: Outcome<unknown>): void;
+  /** Answers `done` with the player's next frame, which spares a write. */
+  confirmLater(): void;
   /** Answers a question about nobody. */
   heartbeat(): void;
 }
@@ -75,5 +77,9 @@ function answerPose(poses: GatewayParts['poses'], call: PositionCall): void {
   const schema = poses?.schema;
   if (poses === undefined || schema === undefined) return call.answer(NO_POSE);
   const pose = call.args(schema);
-  if (pose !== undefined) call.answer(poses.set(call.player, pose.value));
+  if (pose === undefined) return;
+  const decision = poses.set(call.player, pose.value);
+  // A client sends ten poses a second, and waits for no answer.
+  if (decision.kind === 'done') call.confirmLater();
+  else call.answer(decision);
 }
