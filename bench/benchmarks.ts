@@ -57,6 +57,7 @@ import { benchVerify } from './verify.ts';
 import { benchWalls } from './walls.ts';
 import { benchTilePause } from './tile-pause.ts';
 import { benchWatchers } from './watchers.ts';
+import { benchClientFrames } from './client-frames.ts';
 import { benchWholeGame } from './whole-game.ts';
 import { benchZones } from './zones.ts';
 import { benchTopology } from './topology.ts';
@@ -87,6 +88,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 3,
       words: 'small, or the folder of another checkout; players=100 seconds=60 warm-up=20 port=8400',
       run: benchBattle,
+    },
+    'client-frames': {
+      measures: 'what a received frame costs the client',
+      rounds: 3,
+      words: 'the folders of other checkouts',
+      run: benchClientFrames,
     },
     transfers: {
       measures: "a studio's transfer, as players get it",

@@ -1,10 +1,7 @@
 // Nine shipped nodes and the shipped client in one process, with a counter on everything that a command costs.
 //
 // Sockets, disks and clocks are stand-ins, so each run does the same work on any machine. Audit logs are real files.
-import { Session } from 'node:inspector/promises';
 import { mock } from 'node:test';
-import { GCProfiler, getHeapStatistics } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { openAuditLog } from '../../src/adapters/node/audit/audit-log-file.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { useQueryRunner } from '../../src/base/query-runner.ts';
@@ -15,6 +12,7 @@ import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { type Carry, deferUntilRead, memorySocket, tickUntil } from '../support/memory-socket.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
+import { allocatedBy, countCalls } from './counters.ts';
 
 /** `entries` counts each copy that applies one. Frames for one player in one millisecond are one of `playerWrites`. */
 const NO_WORK = { messages: 0, sentBytes: 0, diskWrites: 0, syncs: 0, entries: 0, playerWrites: 0, queryRuns: 0 };
@@ -23,12 +21,8 @@ const NO_WORK = { messages: 0, sentBytes: 0, diskWrites: 0, syncs: 0, entries: 0
 export type Counts = Record<'calls' | 'allocatedBytes' | keyof typeof NO_WORK, number>;
 
 const PATIENCE_MS = 60_000;
-const collectGarbage = runInNewContext('gc') as () => void;
 
-const inspector = new Session();
-inspector.connect();
-await inspector.post('Profiler.enable');
-await inspector.post('Profiler.startPreciseCoverage', { callCount: true, detailed: false });
+const functionCalls = await countCalls();
 // The client's timers follow the world's clock, so that a slow machine makes no deadline pass.
 mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
 let clientNowMs = 0;
@@ -36,28 +30,6 @@ performance.now = () => clientNowMs;
 
 /** Waits in the world's time, while `run` moves the clocks. */
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
-/** Counts the calls of shipped functions since the last time. The stand-in for disks doesn't count. */
-async function functionCalls(): Promise<number> {
-  const { result } = await inspector.post('Profiler.takePreciseCoverage');
-  return result
-    .filter(({ url }) => /\/src\/(?!sim\/)/.test(url) && !url.includes('/node_modules/'))
-    .flatMap(({ functions }) => functions)
-    .reduce((sum, { ranges }) => sum + (ranges[0]?.count ?? 0), 0);
-}
-
-/** Adds what the heap gained and what collections freed. V8's own sum counts whole pages, so it errs by 256 KB. */
-async function allocatedBy(work: () => Promise<unknown>): Promise<number> {
-  collectGarbage();
-  const collections = new GCProfiler();
-  collections.start();
-  const before = getHeapStatistics().used_heap_size;
-  await work();
-  let bytes = getHeapStatistics().used_heap_size - before;
-  for (const { beforeGC, afterGC } of collections.stop().statistics)
-    bytes += beforeGC.heapStatistics.usedHeapSize - afterGC.heapStatistics.usedHeapSize;
-  return bytes;
-}
 
 export class CountedWorld {
   readonly #world: SeedWorld;
