@@ -319,6 +319,7 @@ export class Client {
 
   /** Listens for ticks and corrections, and for the player entering a region or dropping out of the world. */
   onMotion(listener: (motion: Motion) => void): Stop {
+    this.#connection.wantsTicks = true;
     return listen(this.#motionListeners, listener);
   }
 

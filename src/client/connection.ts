@@ -79,6 +79,8 @@ export class Connection {
   readonly stay: MapStay;
   readonly worldClock: WorldClock;
   readonly ownPose: OwnPose;
+  /** Ticks are reported only once the game has listened for motion. */
+  wantsTicks = false;
   readonly #listeners: Listeners;
   readonly #Socket: SocketConstructor;
   readonly #clock: ClientClock;
@@ -131,7 +133,7 @@ export class Connection {
       ...asker,
       lane: this.#lane,
       nowMs: () => this.#nowMs,
-      stepped: () => this.#afterInput(),
+      stepped: () => this.#afterMotion(this.#nowMs),
       others: () => this.others,
       things: () => this.#things.at(this.#nowMs),
       after: (ms, then) => clock.after(ms, then),
@@ -269,8 +271,9 @@ export class Connection {
   }
 
   moveTo(place: Place): void {
-    this.#lane.moveTo(place, this.#nowMs, this.stay.map);
-    this.#afterInput();
+    const nowMs = this.#nowMs;
+    this.#lane.moveTo(place, nowMs, this.stay.map);
+    this.#afterMotion(nowMs);
   }
 
   /** Lets the game move its player on their map. Throws `InvalidInputError` if they entered at a place. */
@@ -278,8 +281,9 @@ export class Connection {
     if (this.#lane.place !== undefined && !this.stay.isOnMap) {
       throw new InvalidInputError('x and y need a map: call position.enter() without a place, or pass lat and lon');
     }
-    const result = move(this.stay, this.#nowMs);
-    this.#afterInput();
+    const nowMs = this.#nowMs;
+    const result = move(this.stay, nowMs);
+    this.#afterMotion(nowMs);
     return result;
   }
 
@@ -294,7 +298,7 @@ export class Connection {
     const current = this.#current;
     if (current?.link !== this.session.provenLink) return undefined;
     this.stay.glide(this.#nowMs);
-    return this.#lane.flush(this.#nowMs, (update) => current.socket.sendBinary(new Uint8Array(update)));
+    return this.#lane.flush(this.#nowMs, (update) => current.socket.sendBinary(update));
   }
 
   /** Makes a call of the link and the region behind it. */
@@ -485,11 +489,11 @@ export class Connection {
 
   #motion(link: number, bytes: Uint8Array): void {
     if (link !== this.session.provenLink) return;
-    this.session.heard(link, this.#nowMs);
+    const nowMs = this.#nowMs;
+    this.session.heard(link, nowMs);
     let motion: ServerMotion;
     try {
-      if (bytes[0] === THINGS)
-        return this.#isOut ? undefined : this.#tellThings(this.#things.received(bytes, this.#nowMs));
+      if (bytes[0] === THINGS) return this.#isOut ? undefined : this.#tellThings(this.#things.received(bytes, nowMs));
       motion = decodeServerMotion(bytes);
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
@@ -497,15 +501,15 @@ export class Connection {
       return;
     }
     if (motion.kind === 'correction' && this.stay.isOnMap) return this.#correctedOnMap(motion.correction);
-    this.#tellMotion(motion);
     if (motion.kind === 'tick') {
-      const nowMs = this.#nowMs;
+      if (this.wantsTicks) this.#tellMotion(motion);
       const { avatars, timeMs: stampMs } = motion;
-      const atMs = this.#others.saw({ avatars, stampMs }, this.session.player, nowMs);
+      const atMs = this.#others.saw({ avatars, stampMs }, this.#player, nowMs);
       this.#lane.ticked(atMs);
-      return this.#afterInput();
+      return this.#afterMotion(nowMs);
     }
-    this.#lane.corrected(motion.correction, this.#nowMs);
+    this.#tellMotion(motion);
+    this.#lane.corrected(motion.correction, nowMs);
     if (motion.correction.reason !== 'not-in-the-world') return;
     this.#lane.interrupted();
     this.#enterAgain();
@@ -538,7 +542,8 @@ export class Connection {
 
   #tellThings(changes: readonly ThingChange[]): void {
     if (changes.length === 0) return;
-    const seen = changes.flatMap((each) => (each.thing.of === POSES ? [] : this.stay.saw(each)));
+    const seen: ThingChange[] = [];
+    for (const change of changes) if (change.thing.of !== POSES) seen.push(this.stay.saw(change));
     queueMicrotask(() => {
       for (const change of seen) {
         try {
@@ -574,15 +579,19 @@ export class Connection {
   }
 
   #afterInput(): void {
-    const nowMs = this.#nowMs;
+    this.#afterMotion(this.#nowMs, this.session.wakeAtMs);
+  }
+
+  /** Sends an update that is due, and sets the timer. Steps and ticks never make the session's own work due sooner. */
+  #afterMotion(nowMs: number, sessionAtMs: number = this.#timerAtMs): void {
     const current = this.#current;
     const linked = current !== undefined && current.link === this.session.provenLink;
     if (linked && current.socket.bufferedAmount <= MOTION_BUFFERED_BYTES_MAX) {
       const update = this.#lane.take(nowMs);
-      if (update !== undefined) current.socket.sendBinary(new Uint8Array(update));
+      if (update !== undefined) current.socket.sendBinary(update);
     }
     const motionAtMs = linked ? this.#lane.wakeAtMs : Infinity;
-    this.#wakeAt(Math.min(this.session.wakeAtMs, motionAtMs), nowMs);
+    this.#wakeAt(Math.min(sessionAtMs, motionAtMs), nowMs);
   }
 
   /** One timer, which may fire too early but never too late. */

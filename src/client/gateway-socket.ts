@@ -57,12 +57,15 @@ export class GatewaySocket {
     const socket = openSocket(Socket, askingForLists(url));
     this.#socket = socket;
     this.#listener = listener;
-    socket.binaryType = 'arraybuffer';
+    // The `ws` package hands out views by default, and would copy each into an `ArrayBuffer`.
+    if (socket.binaryType !== 'nodebuffer') socket.binaryType = 'arraybuffer';
     socket.addEventListener('open', () => listener.opened());
     socket.addEventListener('close', ({ code }) => this.#reportInOrder(() => listener.closed(code)));
     // A `close` follows every error and says all that matters.
     socket.addEventListener('error', () => {});
-    socket.addEventListener('message', ({ data }) => this.#reportInOrder(() => this.#received(data)));
+    socket.addEventListener('message', ({ data }) =>
+      this.#held.length === 0 ? this.#received(data) : this.#reportInOrder(this.#received.bind(this, data)),
+    );
   }
 
   get bufferedAmount(): number {
@@ -104,6 +107,7 @@ export class GatewaySocket {
 
   #received(data: unknown): void {
     if (data instanceof ArrayBuffer) return this.#listener.binary(new Uint8Array(data));
+    if (data instanceof Uint8Array) return this.#listener.binary(data);
     if (typeof data !== 'string') return;
     this.#takesLists ||= data.trimStart().startsWith('[');
     this.#read(readFrames(data));

@@ -222,7 +222,7 @@ export class MapStay {
     const map = this.#current?.map;
     if (map === undefined) return change;
     const { of, place } = change.thing;
-    if (map.news.doors.some((door) => door.of === of)) map.forgetDoors();
+    for (const door of map.news.doors) if (door.of === of) map.forgetDoors();
     return map.holds(place) ? { kind: change.kind, thing: change.thing, point: map.pointOf(place) } : change;
   }
 

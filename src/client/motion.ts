@@ -193,7 +193,7 @@ export class MotionLane {
   }
 
   /** The update to send now; at most one per tick. */
-  take(nowMs: number): Uint8Array | undefined {
+  take(nowMs: number): Uint8Array<ArrayBuffer> | undefined {
     const step = this.#step;
     return step === undefined || this.wakeAtMs > nowMs ? undefined : this.#update(step, nowMs);
   }
@@ -202,7 +202,7 @@ export class MotionLane {
    * Sends the unsent steps before a command. Returns the number of the update that has the player's place, or
    * `undefined` if the region's prediction must do.
    */
-  flush(nowMs: number, send: (update: Uint8Array) => void): number | undefined {
+  flush(nowMs: number, send: (update: Uint8Array<ArrayBuffer>) => void): number | undefined {
     const [step, told, tickMs] = [this.#step, this.#told, this.#tickMs];
     if (step === undefined || tickMs === 0) return undefined;
     if (told?.lat === step.lat && told.lon === step.lon)
@@ -213,7 +213,7 @@ export class MotionLane {
     return this.#sequence;
   }
 
-  #update(step: Step, nowMs: number): Uint8Array {
+  #update(step: Step, nowMs: number): Uint8Array<ArrayBuffer> {
     const way = this.#velocity(step, nowMs);
     const isNews = this.#told === undefined || isWalking(this.#told);
     this.#repeats = isNews ? 1 : 0;
@@ -263,11 +263,14 @@ export interface Seen extends Place, Velocity {
   readonly seenAtMs: number;
 }
 
+/** Each tick overwrites it, because a new object would live long enough to burden the garbage collector. */
+type Told = { -readonly [Field in keyof (Track & Seen)]: number };
+
 /** The other players in sight; whoever was not heard of for 3 s went out of it. */
 export class Others {
   /** It's absent until the game reads figures. */
   past: ShownPast<number> | undefined;
-  readonly #told = new Map<number, Track & { readonly seenAtMs: number }>();
+  readonly #told = new Map<number, Told>();
   #clock = new RemoteClock();
 
   /** Another region speaks from now on, by a clock of its own. */
@@ -285,9 +288,9 @@ export class Others {
     nowMs: number,
   ): number {
     const atMs = this.#clock.localMs(stampMs, nowMs);
-    for (const { player, lat, lon, north, east } of avatars) {
-      if (lat === VANISHED.lat && north === VANISHED.north) this.#told.delete(player);
-      else if (player !== self) this.#put(player, { lat, lon, north, east, atMs, seenAtMs: nowMs });
+    for (const avatar of avatars) {
+      if (avatar.lat === VANISHED.lat && avatar.north === VANISHED.north) this.#told.delete(avatar.player);
+      else if (avatar.player !== self) this.#put(avatar, atMs, nowMs);
     }
     return atMs;
   }
@@ -302,11 +305,19 @@ export class Others {
     return seen;
   }
 
-  #put(player: number, told: Track & Seen): void {
-    const former = this.past && this.#told.get(player);
-    if (former === undefined) this.past?.forget(player);
-    else this.past?.note(player, spotOf(former), spotOf(told), notedAtMs(told.atMs, told.seenAtMs));
-    this.#told.set(player, told);
+  #put({ player, lat, lon, north, east }: Avatar, atMs: number, seenAtMs: number): void {
+    const told = this.#told.get(player);
+    if (told === undefined) {
+      this.past?.forget(player);
+      return void this.#told.set(player, { lat, lon, north, east, atMs, seenAtMs });
+    }
+    this.past?.note(player, spotOf(told), spotOf({ lat, lon, north, east, atMs }), notedAtMs(atMs, seenAtMs));
+    told.lat = lat;
+    told.lon = lon;
+    told.north = north;
+    told.east = east;
+    told.atMs = atMs;
+    told.seenAtMs = seenAtMs;
   }
 }
 

@@ -7,7 +7,7 @@ import type { Point } from '../base/tile-grid.ts';
 import { POSES } from '../wire/space/poses.ts';
 import { notedAtMs, type ShownPast } from '../wire/space/shown-past.ts';
 import { isSameSpot, spotFrom } from '../wire/spot.ts';
-import { decodeThings, type SeenThing, type ThingsFrame } from '../wire/space/things.ts';
+import { decodeThings, type PlacedThing, type SeenThing, type ThingsFrame } from '../wire/space/things.ts';
 
 /** Reports that a thing came into sight, changed, or went out of sight. */
 export interface ThingChange {
@@ -22,10 +22,8 @@ export interface ThingChange {
 export class ThingsInSight {
   /** It's absent until the game reads figures. */
   past: ShownPast<number> | undefined;
-  /** By the numbers of this client. */
-  readonly #things = new Map<number, SeenThing>();
-  /** The same by those of the gateway. */
-  #numbers = new Map<number, number>();
+  /** By the gateway's numbers. Each thing has the client's number in it. */
+  #things = new Map<number, SeenThing>();
   /** All that is in sight, of which only a part has come. */
   #coming: Map<number, SeenThing> | undefined;
   #last = 0;
@@ -36,8 +34,8 @@ export class ThingsInSight {
   /** Where they are by then. */
   at(nowMs: number): ReadonlyMap<number, SeenThing> {
     const things = new Map<number, SeenThing>();
-    for (const [number, thing] of this.#things)
-      if (thing.of !== POSES) things.set(number, { ...thing, place: spotFrom(thing.place, nowMs, nowMs) });
+    for (const thing of this.#things.values())
+      if (thing.of !== POSES) things.set(thing.thing, seenAs(thing.thing, thing, spotFrom(thing.place, nowMs, nowMs)));
     return things;
   }
 
@@ -65,13 +63,14 @@ export class ThingsInSight {
     if (isAll) this.#coming = new Map();
     const coming = this.#coming;
     if (coming === undefined) {
-      const whole = things.slice();
-      for (const { thing, place } of moved) {
-        const former = this.#things.get(this.#numbers.get(thing) ?? 0);
-        if (former !== undefined) whole.push(seenAs(thing, former, place));
+      const changes: ThingChange[] = [];
+      for (const number of gone) {
+        const thing = this.#things.get(number);
+        if (thing !== undefined) changes.push({ kind: 'went', thing });
+        this.#things.delete(number);
       }
-      const changes = gone.flatMap((number) => this.#went(number));
-      for (const thing of whole) this.#put(thing, changes);
+      for (const thing of things) this.#put(thing, thing, changes);
+      for (const thing of moved) this.#put(thing, undefined, changes);
       return changes;
     }
     for (const thing of things) coming.set(thing.thing, thing);
@@ -87,40 +86,30 @@ export class ThingsInSight {
   }
 
   #replace(things: readonly SeenThing[]): readonly ThingChange[] {
-    const known = new Map(Array.from(this.#things.values(), (thing) => [idOf(thing), thing.thing]));
-    const numbers = new Map<number, number>();
-    for (const thing of things) {
-      const number = known.get(idOf(thing));
-      if (number !== undefined) numbers.set(thing.thing, number);
+    const numbers = new Map(things.map((thing) => [idOf(thing), thing.thing]));
+    const kept = new Map<number, SeenThing>();
+    const changes: ThingChange[] = [];
+    for (const thing of this.#things.values()) {
+      const number = numbers.get(idOf(thing));
+      if (number === undefined || kept.has(number)) changes.push({ kind: 'went', thing });
+      else kept.set(number, thing);
     }
-    this.#numbers = numbers;
-    const here = new Set(numbers.values());
-    const left = [...this.#things.values()].filter(({ thing }) => !here.has(thing));
-    for (const { thing } of left) this.#things.delete(thing);
-    const changes = left.map((thing): ThingChange => ({ kind: 'went', thing }));
-    for (const thing of things) this.#put(thing, changes);
+    this.#things = kept;
+    for (const thing of things) this.#put(thing, thing, changes);
     return changes;
   }
 
-  #put(given: SeenThing, changes: ThingChange[]): void {
-    const known = this.#numbers.get(given.thing);
-    const number = known ?? ++this.#last;
-    const thing = seenAs(number, given, given.place);
-    const former = this.#things.get(number);
-    if (known === undefined) this.#numbers.set(given.thing, number);
-    this.#things.set(number, thing);
-    if (this.past && former && !isSameSpot(former.place, thing.place))
-      this.past.note(number, former.place, thing.place, this.#notedAtMs);
-    if (former === undefined) changes.push({ kind: 'came', thing });
-    else if (!isSame(former, thing)) changes.push({ kind: 'changed', thing });
-  }
-
-  #went(given: number): readonly ThingChange[] {
-    const number = this.#numbers.get(given) ?? 0;
-    const thing = this.#things.get(number);
-    this.#numbers.delete(given);
-    this.#things.delete(number);
-    return thing === undefined ? [] : [{ kind: 'went', thing }];
+  /** Without `described`, the thing keeps its row. */
+  #put({ thing: given, place }: PlacedThing, described: SeenThing | undefined, changes: ThingChange[]): void {
+    const former = this.#things.get(given);
+    const source = described ?? former;
+    if (source === undefined) return;
+    const thing = seenAs(former?.thing ?? ++this.#last, source, place);
+    this.#things.set(given, thing);
+    if (former === undefined) return void changes.push({ kind: 'came', thing });
+    if (!isSameSpot(former.place, place)) this.past?.note(thing.thing, former.place, place, this.#notedAtMs);
+    else if (isSame(former, thing)) return;
+    changes.push({ kind: 'changed', thing });
   }
 }
 
@@ -128,9 +117,8 @@ function seenAs(thing: number, { region, of, key, row }: SeenThing, place: SeenT
   return { thing, region, of, key, place, row };
 }
 
-/** Nearly every change shows in the place or in a plain column, which spares the comparison as JSON. */
+/** Nearly every change shows in a plain column, which spares the comparison as JSON. */
 function isSame(one: SeenThing, other: SeenThing): boolean {
-  if (!isSameSpot(one.place, other.place)) return false;
   for (const column in one.row) {
     const value = one.row[column];
     if (typeof value !== 'object' && value !== other.row?.[column]) return false;

@@ -68,7 +68,7 @@ export type ServerMotion =
   | { readonly kind: 'correction'; readonly correction: Correction };
 
 /** Client to server. A client writes no other bytes, so its bundle does without `ByteWriter`. */
-export function encodeUpdate(update: MotionUpdate): Uint8Array {
+export function encodeUpdate(update: MotionUpdate): Uint8Array<ArrayBuffer> {
   const view = new DataView(new ArrayBuffer(21));
   view.setUint8(0, UPDATE);
   view.setUint32(1, update.sequence, true);
@@ -133,9 +133,13 @@ function readTick(reader: ByteReader): ServerMotion {
   }
   const avatars: Avatar[] = [];
   while (reader.remaining > 0) {
-    const player = reader.u32();
-    const [lat, lon] = [readLat(reader), readLon(reader)];
-    avatars.push({ player, lat, lon, north: readI16(reader), east: readI16(reader) });
+    avatars.push({
+      player: reader.u32(),
+      lat: readLat(reader),
+      lon: readLon(reader),
+      north: readI16(reader),
+      east: readI16(reader),
+    });
   }
   return { kind: 'tick', timeMs, avatars };
 }

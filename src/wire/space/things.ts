@@ -227,13 +227,15 @@ export interface SeenThing {
   readonly row: Readonly<Record<string, unknown>>;
 }
 
+export type PlacedThing = Pick<SeenThing, 'thing' | 'place'>;
+
 export interface ThingsFrame {
   readonly timeMs: number;
   readonly isAll: boolean;
   readonly isMore: boolean;
   readonly things: readonly SeenThing[];
   /** Things that were shown before: their rows are as they were. */
-  readonly moved: readonly Pick<SeenThing, 'thing' | 'place'>[];
+  readonly moved: readonly PlacedThing[];
   readonly gone: readonly number[];
 }
 
@@ -252,17 +254,17 @@ export function decodeThings(bytes: Uint8Array, at: number | ((stampMs: number) 
   const timeMs = reader.u32();
   const nowMs = typeof at === 'number' ? at : at(timeMs);
   const flags = reader.u8();
-  const places = new Map<number, Spot>();
-  for (let left = reader.u16(); left > 0; left--) places.set(reader.u32(), readSeen(reader, nowMs));
+  const moved: PlacedThing[] = [];
+  for (let left = reader.u16(); left > 0; left--) moved.push({ thing: reader.u32(), place: readSeen(reader, nowMs) });
   const { rows, gone } = describedIn(reader);
   const things = (rows ?? []).map(({ thing, region = '', of, key, row }) => {
-    const place = places.get(thing);
-    if (place === undefined) throw new InvalidInputError(`thing ${thing} without a place`);
-    places.delete(thing);
-    return { thing, region, of, key, place, row };
+    // Gateways write the rows in the order of their places, so the search is short.
+    let at = 0;
+    while (at < moved.length && moved[at]?.thing !== thing) at++;
+    const placed = at === 0 ? moved.shift() : moved.splice(at, 1)[0];
+    if (placed === undefined) throw new InvalidInputError(`thing ${thing} without a place`);
+    return { thing, region, of, key, place: placed.place, row };
   });
-  const moved: ThingsFrame['moved'][number][] = [];
-  places.forEach((place, thing) => moved.push({ thing, place }));
   return { timeMs, isAll: (flags & FORGET_ALL) !== 0, isMore: (flags & MORE) !== 0, things, moved, gone: gone ?? [] };
 }
 
