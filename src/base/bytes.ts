@@ -401,6 +401,11 @@ export function readList<Item>(reader: ByteReader, read: () => Item): Item[] {
   return items;
 }
 
+/** For frames with a fixed layout. With it, a browser's bundle does without `ByteReader`. */
+export function dataViewOf(bytes: Uint8Array): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+}
+
 export function startsWith(bytes: Uint8Array, start: Uint8Array): boolean {
   for (let at = 0; at < start.length; at++) if (bytes[at] !== start[at]) return false;
   return true;

@@ -157,7 +157,7 @@ export function isSameSpot(one: Spot, other: Spot): boolean {
   return north === way.north && east === way.east && since === way.since && until === way.until;
 }
 
-export function readI16(reader: ByteReader): number {
+function readI16(reader: ByteReader): number {
   return (reader.u16() << 16) >> 16;
 }
 
@@ -173,16 +173,14 @@ export function writeSeen(writer: ByteWriter, spot: Spot, nowMs: number): void {
     .u16((way?.until ?? 0) / SEEN_UNIT_MS);
 }
 
-export function readSeen(reader: ByteReader, nowMs: number): Spot {
-  const lat = reader.i32();
-  const lon = reader.i32();
-  const up = reader.i32();
+/** Reads what `writeSeen` has written, from the byte `at` on. The caller makes sure that all 18 bytes are there. */
+export function readSeen(view: DataView, at: number, nowMs: number): Spot {
+  const lat = view.getInt32(at, true);
+  const lon = view.getInt32(at + 4, true);
+  const up = view.getInt32(at + 8, true);
   if (Math.abs(lat) > LAT_MAX || Math.abs(lon) > LON_HALF_TURN) throw new InvalidInputError('no place on Earth');
-  const way = {
-    north: readI16(reader),
-    east: readI16(reader),
-    since: nowMs,
-    until: nowMs + reader.u16() * SEEN_UNIT_MS,
-  };
-  return way.until === nowMs ? { lat, lon, up } : { lat, lon, up, way };
+  const until = nowMs + view.getUint16(at + 16, true) * SEEN_UNIT_MS;
+  if (until === nowMs) return { lat, lon, up };
+  const way = { north: view.getInt16(at + 12, true), east: view.getInt16(at + 14, true), since: nowMs, until };
+  return { lat, lon, up, way };
 }

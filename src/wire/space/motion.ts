@@ -4,7 +4,7 @@
 // frame is and so its version: a changed layout gets a new one. Numbers are little-endian, and
 // docs/reference/motion.md gives every byte for other languages.
 // Invariant: a frame has a length that its kind allows, else it is refused whole.
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { ByteReader, ByteWriter, dataViewOf } from '../../base/bytes.ts';
 import { latAt, lonAt, type Track, type Velocity } from '../../base/dead-reckoning.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
@@ -37,6 +37,8 @@ export const VANISHED: Place & Velocity = { lat: -LAT_MAX, lon: 0, north: -0x800
 const CORRECTION = 3;
 const UPDATE = 4;
 const TICK = 5;
+const TICK_HEAD_BYTES = 5;
+const CORRECTION_BYTES = 14;
 const REASONS = ['too-fast', 'outside-region', 'not-in-the-world', 'moved', 'blocked'] as const;
 
 /** What every update, tick and correction holds of a place. `sequence` wraps after 2^32 - 1. */
@@ -85,7 +87,7 @@ export function decodeUpdate(bytes: Uint8Array): MotionUpdate {
   const reader = new ByteReader(bytes);
   if (reader.u8() !== UPDATE) throw new InvalidInputError('a motion frame that is no update');
   const [sequence, timeMs] = [reader.u32(), reader.u32()];
-  const [lat, lon] = [readLat(reader), readLon(reader)];
+  const [lat, lon] = [checkedLat(reader.i32()), checkedLon(reader.i32())];
   const update = { sequence, timeMs, lat, lon, north: readI16(reader), east: readI16(reader) };
   reader.end();
   return update;
@@ -93,7 +95,7 @@ export function decodeUpdate(bytes: Uint8Array): MotionUpdate {
 
 /** Server to client. */
 export function encodeCorrection(correction: Correction): Uint8Array {
-  const writer = new ByteWriter(14);
+  const writer = new ByteWriter(CORRECTION_BYTES);
   return writer
     .u8(CORRECTION)
     .u32(correction.sequence)
@@ -119,49 +121,40 @@ export function writeAvatar(writer: ByteWriter, avatar: Track & { readonly playe
 
 /** What a server sends; throws `InvalidInputError` for anything else. */
 export function decodeServerMotion(bytes: Uint8Array): ServerMotion {
-  const reader = new ByteReader(bytes);
-  const kind = reader.u8();
-  if (kind === TICK) return readTick(reader);
-  if (kind === CORRECTION) return readCorrection(reader);
-  throw new InvalidInputError(`motion frame ${kind}`);
+  const { 0: kind, length } = bytes;
+  if (kind === TICK && length % AVATAR_BYTES === TICK_HEAD_BYTES) return readTick(dataViewOf(bytes), length);
+  if (kind === CORRECTION && length === CORRECTION_BYTES) return readCorrection(dataViewOf(bytes));
+  throw new InvalidInputError(`motion frame ${kind} of ${length} bytes`);
 }
 
-function readTick(reader: ByteReader): ServerMotion {
-  const timeMs = reader.u32();
-  if (reader.remaining % AVATAR_BYTES !== 0) {
-    throw new InvalidInputError(`${reader.remaining} bytes are no whole number of avatars`);
-  }
+function readTick(view: DataView, length: number): ServerMotion {
   const avatars: Avatar[] = [];
-  while (reader.remaining > 0) {
+  for (let at = TICK_HEAD_BYTES; at < length; at += AVATAR_BYTES) {
     avatars.push({
-      player: reader.u32(),
-      lat: readLat(reader),
-      lon: readLon(reader),
-      north: readI16(reader),
-      east: readI16(reader),
+      player: view.getUint32(at, true),
+      lat: checkedLat(view.getInt32(at + 4, true)),
+      lon: checkedLon(view.getInt32(at + 8, true)),
+      north: view.getInt16(at + 12, true),
+      east: view.getInt16(at + 14, true),
     });
   }
-  return { kind: 'tick', timeMs, avatars };
+  return { kind: 'tick', timeMs: view.getUint32(1, true), avatars };
 }
 
-function readCorrection(reader: ByteReader): ServerMotion {
-  const sequence = reader.u32();
-  const lat = readLat(reader);
-  const lon = readLon(reader);
-  const reason = REASONS[reader.u8() - 1];
+function readCorrection(view: DataView): ServerMotion {
+  const lat = checkedLat(view.getInt32(5, true));
+  const lon = checkedLon(view.getInt32(9, true));
+  const reason = REASONS[view.getUint8(13) - 1];
   if (reason === undefined) throw new InvalidInputError('a correction without a known reason');
-  reader.end();
-  return { kind: 'correction', correction: { sequence, lat, lon, reason } };
+  return { kind: 'correction', correction: { sequence: view.getUint32(1, true), lat, lon, reason } };
 }
 
-function readLat(reader: ByteReader): number {
-  const lat = reader.i32();
+function checkedLat(lat: number): number {
   if (lat < -LAT_MAX || lat > LAT_MAX) throw new InvalidInputError(`${lat} is no latitude`);
   return lat;
 }
 
-function readLon(reader: ByteReader): number {
-  const lon = reader.i32();
+function checkedLon(lon: number): number {
   if (lon < -LON_HALF_TURN || lon > LON_HALF_TURN) throw new InvalidInputError(`${lon} is no longitude`);
   return lon;
 }

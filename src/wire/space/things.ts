@@ -3,7 +3,7 @@
 // `world/space/things.ts` keeps those of a region, `world/space/scenes.ts` what each player was shown. A player gets them in
 // frames of their own (kind 6), and only after the call `position.scene`: docs/reference/motion.md has every byte.
 // Invariant: a frame that was cut or has anything behind its end is refused whole.
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { type ByteReader, ByteWriter, dataViewOf } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { isListOf, isObject, parsedJson } from '../json-checks.ts';
 import { type Audience, GROUPS_MAX } from './audiences.ts';
@@ -130,6 +130,8 @@ const MORE = 2;
 /** Of a thing besides its texts. */
 const THING_BYTES = 86;
 const PLACE_BYTES = 22;
+/** The kind, the time, the flags and the count of places. */
+const HEAD_BYTES = 8;
 /** Frames are cut about here. Texts may take three times as much, and a link has frames of 64 KiB at most. */
 const FRAME_BYTES = 8_192;
 /** Of one frame. */
@@ -249,28 +251,30 @@ interface Described {
  * anything that a gateway would not send.
  */
 export function decodeThings(bytes: Uint8Array, at: number | ((stampMs: number) => number)): ThingsFrame {
-  const reader = new ByteReader(bytes);
-  if (reader.u8() !== THINGS) throw new InvalidInputError('a frame that shows no things');
-  const timeMs = reader.u32();
+  if (bytes[0] !== THINGS || bytes.length < HEAD_BYTES) throw new InvalidInputError('a frame that shows no things');
+  const view = dataViewOf(bytes);
+  const timeMs = view.getUint32(1, true);
   const nowMs = typeof at === 'number' ? at : at(timeMs);
-  const flags = reader.u8();
+  const flags = view.getUint8(5);
+  const end = HEAD_BYTES + view.getUint16(6, true) * PLACE_BYTES;
+  if (end > bytes.length) throw new InvalidInputError('things without their places');
   const moved: PlacedThing[] = [];
-  for (let left = reader.u16(); left > 0; left--) moved.push({ thing: reader.u32(), place: readSeen(reader, nowMs) });
-  const { rows, gone } = describedIn(reader);
+  for (let from = HEAD_BYTES; from < end; from += PLACE_BYTES)
+    moved.push({ thing: view.getUint32(from, true), place: readSeen(view, from + 4, nowMs) });
+  const { rows, gone }: Described = end === bytes.length ? {} : describedIn(bytes.subarray(end));
   const things = (rows ?? []).map(({ thing, region = '', of, key, row }) => {
     // Gateways write the rows in the order of their places, so the search is short.
-    let at = 0;
-    while (at < moved.length && moved[at]?.thing !== thing) at++;
-    const placed = at === 0 ? moved.shift() : moved.splice(at, 1)[0];
+    let index = 0;
+    while (index < moved.length && moved[index]?.thing !== thing) index++;
+    const placed = index === 0 ? moved.shift() : moved.splice(index, 1)[0];
     if (placed === undefined) throw new InvalidInputError(`thing ${thing} without a place`);
     return { thing, region, of, key, place: placed.place, row };
   });
   return { timeMs, isAll: (flags & FORGET_ALL) !== 0, isMore: (flags & MORE) !== 0, things, moved, gone: gone ?? [] };
 }
 
-function describedIn(reader: ByteReader): Described {
-  if (reader.remaining === 0) return {};
-  const given = parsedJson(decoder.decode(reader.rawView(reader.remaining)), 'the rows of things');
+function describedIn(bytes: Uint8Array): Described {
+  const given = parsedJson(decoder.decode(bytes), 'the rows of things');
   if (isObject(given) && isListOf(given['rows'] ?? [], isRow) && isListOf(given['gone'] ?? [], Number.isInteger))
     return given;
   throw new InvalidInputError('things without their rows');
