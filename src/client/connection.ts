@@ -13,6 +13,7 @@ import { type MapMotion, MapStay } from './map-stay.ts';
 import { Others, type Seen, MotionLane } from './motion.ts';
 import { OwnPose } from './own-pose.ts';
 import type { Proof } from './proofs.ts';
+import { reporting, reportingSoon, RESOLVED } from './reporting.ts';
 import {
   ClientSession,
   type ClientState,
@@ -436,7 +437,7 @@ export class Connection {
         if (effect.push === CHUNKS_PUSH) return this.#isOut ? undefined : this.stay.heardChunks(effect.value);
         if (effect.push === MAP_PUSH) this.#heardOfMap(effect.value);
         if (effect.push === CALLS_PUSH) this.ownPose.repeat();
-        return queueMicrotask(() => this.#listeners.push(effect.push, effect.value));
+        return reportingSoon(() => this.#listeners.push(effect.push, effect.value));
       case 'state':
         if (effect.state === 'ready') this.#linked();
         else this.#unlinked();
@@ -544,17 +545,9 @@ export class Connection {
     if (changes.length === 0) return;
     const seen: ThingChange[] = [];
     for (const change of changes) if (change.thing.of !== POSES) seen.push(this.stay.saw(change));
-    queueMicrotask(() => {
-      for (const change of seen) {
-        try {
-          this.#listeners.thing(change);
-        } catch (cause) {
-          // The game gets its error, and the other changes too.
-          queueMicrotask(() => {
-            throw cause;
-          });
-        }
-      }
+    // If a listener throws, the game gets the other changes too.
+    void RESOLVED.then(() => {
+      for (const change of seen) reporting(() => this.#listeners.thing(change));
     });
   }
 
@@ -575,7 +568,7 @@ export class Connection {
   }
 
   #tellMotion(motion: Motion): void {
-    queueMicrotask(() => this.#listeners.motion(motion));
+    reportingSoon(() => this.#listeners.motion(motion));
   }
 
   #afterInput(): void {

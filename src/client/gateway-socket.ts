@@ -7,6 +7,7 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { framesIn, LIST_FRAMES_MAX, PLAYER_FRAME_BYTES_MAX, READS_LISTS } from '../wire/clients/player.ts';
 import { afterMicrotasks } from './after-microtasks.ts';
+import { RESOLVED } from './reporting.ts';
 
 /** In UTF-16 units, with brackets and commas. No unit takes more than three bytes. */
 const LIST_LENGTH_MAX = Math.floor(PLAYER_FRAME_BYTES_MAX / 3);
@@ -15,8 +16,6 @@ const HELD_EVENTS_MAX = 4_096;
 /** Browsers report this code for a connection that failed (RFC 6455, section 7.4.1). */
 const NOT_OPENED = 1_006;
 const NO_FRAMES: readonly unknown[] = [];
-/** Its `then` queues a microtask. In Node.js, `queueMicrotask` also makes an async resource each time. */
-const RESOLVED: Promise<void> = Promise.resolve();
 
 /**
  * The part of the standard WebSocket interface that the client uses. The WebSockets of browsers, Node.js and `ws` all

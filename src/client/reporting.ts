@@ -10,3 +10,11 @@ export function reporting(run: () => void): void {
     });
   }
 }
+
+/** Its `then` queues a microtask. In Node.js, `queueMicrotask` also makes an async resource each time. */
+export const RESOLVED: Promise<void> = Promise.resolve();
+
+/** Runs the game's code in a microtask. */
+export function reportingSoon(run: () => void): void {
+  void RESOLVED.then(() => reporting(run));
+}
