@@ -51,12 +51,12 @@ export class Gait {
   walkTo(frame: Frame, target: Place): { readonly place: Place; readonly progress: WalkProgress } {
     const { map } = frame;
     let place = frame.from;
-    // A frame without a way uses no time, so that the game can walk to another target in the same frame.
-    if (!isSame(place, target) && this.#nextEnd(map, place, target) === undefined) return { place, progress: 'no-way' };
-    let units = this.#take(frame);
+    let units = isSame(place, target) ? this.#take(frame) : undefined;
     while (!isSame(place, target)) {
       const end = this.#nextEnd(map, place, target);
       if (end === undefined) return { place, progress: 'no-way' };
+      // A frame without a way uses no time, so that the game can walk to another target in the same frame.
+      units ??= this.#take(frame);
       const x = end.lon - place.lon;
       const y = place.lat - end.lat;
       const length = Math.sqrt(x * x + y * y);
