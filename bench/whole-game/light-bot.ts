@@ -7,9 +7,11 @@ import { placeAt } from '../../src/wire/spot.ts';
 
 /** No bot reads a thing's velocity. */
 const STANDING = { x: 0, y: 0 };
+const TABLES = ['field.monsters', 'field.drops', 'places.doors', 'places.scenery'];
 
 export class LightBot extends Bot {
-  readonly #seen = new Map<number, SeenThing>();
+  /** The things in sight by table. A bot never looks at other tables. */
+  readonly #seen = new Map(TABLES.map((of) => [of, new Map<number, SeenThing>()]));
   best: unknown;
   around: unknown;
   /** All tasks end, but the bot stays connected. */
@@ -21,10 +23,11 @@ export class LightBot extends Bot {
     me.shop.catalogue.watch((wares) => (this.catalogue = wares), ignore);
     me.ladder.best.watch((board) => (this.best = board), ignore);
     me.ladder.around.watch((board) => (this.around = board), ignore);
-    for (const [number, thing] of me.position.things) this.#seen.set(number, thing);
+    for (const [number, thing] of me.position.things) this.#seen.get(thing.of)?.set(number, thing);
     me.position.onThing(({ kind, thing }) => {
-      if (kind === 'went') this.#seen.delete(thing.thing);
-      else this.#seen.set(thing.thing, thing);
+      const table = this.#seen.get(thing.of);
+      if (kind === 'went') table?.delete(thing.thing);
+      else table?.set(thing.thing, thing);
     });
   }
 
@@ -33,14 +36,17 @@ export class LightBot extends Bot {
   }
 
   override thing(number: number): MapThing | undefined {
-    const seen = this.#seen.get(number);
-    return seen && this.#onMap(seen);
+    for (const table of this.#seen.values()) {
+      const seen = table.get(number);
+      if (seen) return this.#onMap(seen);
+    }
+    return undefined;
   }
 
   override things(of: string, fits: (row: MapThing['row']) => boolean = () => true): MapThing[] {
     const found: { readonly thing: MapThing; readonly tiles: number }[] = [];
-    for (const seen of this.#seen.values()) {
-      const thing = seen.of === of && fits(seen.row) ? this.#onMap(seen) : undefined;
+    for (const seen of this.#seen.get(of)?.values() ?? []) {
+      const thing = fits(seen.row) ? this.#onMap(seen) : undefined;
       if (thing) found.push({ thing, tiles: this.distanceTo(thing) });
     }
     return found.sort((a, b) => a.tiles - b.tiles).map(({ thing }) => thing);
