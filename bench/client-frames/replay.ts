@@ -72,6 +72,10 @@ function playGame({ position }: Me): void {
   prove(position.figures.length > 0, 'a page has nothing to draw');
 }
 
+function takeStep({ players, event }: { readonly players: readonly Replayer[]; readonly event: TapeEvent }): void {
+  for (const player of players) player.take(event);
+}
+
 /** Plays the warm-up, and returns a function that plays the rest. */
 async function warmUp(copies: number, entered: (me: Me, tape: number) => void): Promise<() => Promise<void>> {
   const clock = restartClientTime(0);
@@ -89,7 +93,7 @@ async function warmUp(copies: number, entered: (me: Me, tape: number) => void): 
       const atMs = turn[0]?.event.atMs ?? 0;
       if (atMs <= fromMs || atMs > untilMs) continue;
       clock.advance(atMs - clock.monotonicMs());
-      for (const { players, event } of turn) for (const player of players) player.take(event);
+      turn.forEach(takeStep);
       await new Promise((resolve) => process.nextTick(resolve));
     }
     clock.advance(untilMs - clock.monotonicMs());

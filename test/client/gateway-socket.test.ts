@@ -131,3 +131,26 @@ test('a game gets the answers and pushes of a list in their order, behind any nu
   );
   assert.deepEqual(seen, ['first', 'push', 'second', 'push']);
 });
+
+test('a socket that hands out views keeps doing so, and any other is asked for buffers', () => {
+  const [types, heard]: [string[], number[][]] = [[], []];
+  for (const binaryType of ['nodebuffer', 'blob']) {
+    const { Scripted, emit } = scripted();
+    const made: Socket[] = [];
+    class Typed extends Scripted {
+      override binaryType = binaryType;
+      constructor() {
+        super();
+        made.push(this);
+      }
+    }
+    const ignore = (): void => {};
+    const binary = (bytes: Uint8Array): void => void heard.push([...bytes]);
+    new GatewaySocket(Typed, 'ws://a', { opened: ignore, frames: ignore, closed: ignore, binary }).close();
+    const view = Buffer.of(1, 2, 3).subarray(1);
+    emit('message', { data: binaryType === 'nodebuffer' ? view : Uint8Array.from(view).buffer });
+    types.push(...made.map((socket) => socket.binaryType));
+  }
+  assert.deepEqual(types, ['nodebuffer', 'arraybuffer']);
+  assert.deepEqual(heard.map(String), ['2,3', '2,3']);
+});

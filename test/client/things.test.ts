@@ -1,6 +1,7 @@
 // The things that a player sees, over frames, gateways and releases: what a game reads in `position.things`, and hears.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { InvalidInputError } from '../../src/base/errors.ts';
 import { connect } from '../../src/client/index.ts';
 import { type ThingChange, ThingsInSight } from '../../src/client/things.ts';
 import { decodeThings, encodeThings, type NumberedThing, type ThingsShown } from '../../src/wire/space/things.ts';
@@ -210,4 +211,28 @@ test("a listener's error surfaces, and the game still hears of the frame's other
   await waitUntil('both have thrown', () => errors.length === 2);
   assert.deepEqual(errors, ['herb 1', 'herb 2']);
   me.session.close();
+});
+
+test('a frame is read in the middle of a larger buffer, and refused if it is cut anywhere', () => {
+  const [frame = assert.fail()] = encodeThings(all(herb(5, 1), herb(6, 2)), 0);
+  const inside = Uint8Array.of(9, ...frame, 9).subarray(1, -1);
+  assert.deepEqual(decodeThings(inside, 0), decodeThings(frame, 0));
+  // Without its rows, the frame says that both things have moved.
+  const rowsAt = frame.indexOf('{'.charCodeAt(0));
+  for (let length = 0; length < frame.length; length++)
+    if (length !== rowsAt) assert.throws(() => decodeThings(inside.subarray(0, length), 0), InvalidInputError);
+});
+
+test('each thing gets its own place, however moved things and rows alternate', () => {
+  const things = new ThingsInSight();
+  seen(things, all(herb(1, 1), herb(2, 2), herb(3, 3), herb(4, 4)));
+  const put = [1, 2, 3, 4].map((number) => {
+    const { thing } = herb(number, number);
+    return { number, isMoved: number % 2 === 1, thing: { ...thing, place: { lat: number, lon: 0 } } };
+  });
+  const changes = seen(things, { isAll: false, put, gone: [] });
+  assert.deepEqual(
+    changes.map(({ thing }) => `${String(thing.key)} at ${thing.place.lat}`),
+    ['2 at 2', '4 at 4', '1 at 1', '3 at 3'],
+  );
 });

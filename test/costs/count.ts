@@ -17,6 +17,7 @@ for (const flag of ['--no-opt', '--no-maglev', '--no-sparkplug', '--no-flush-byt
 const { CountedWorld, sleep } = await import('./counted-world.ts');
 const { busyFeatures, idleFeatures } = await import('./features.ts');
 const { BUYERS, sagas, trades } = await import('./economy.ts');
+const { countReceivedFrames } = await import('./received-frames.ts');
 
 const PLAYERS = 8;
 const ROWS = 100;
@@ -82,6 +83,11 @@ async function countEach(
   return divided(await world.count(() => work().then(() => sleep(CATCH_UP_MS))), inFlight * each);
 }
 
+async function receivedFrame(): Promise<Counts> {
+  const { counts, frames } = await countReceivedFrames();
+  return divided(counts, frames);
+}
+
 /** The game loads last, so that its module hooks can't affect the other workloads. */
 async function wholeGame(): Promise<Counts> {
   const { countWholeGame } = await import('./whole-game.ts');
@@ -104,6 +110,7 @@ try {
     'a transfer beside thirty idle features': await (await open([...busyFeatures, ...idleFeatures]))(transfer, 64, 3),
     'a stock trade': await countWorkload(trades, 64, 3),
     'a saga of three steps': await countWorkload(sagas, BUYERS, 3),
+    'a frame that a client receives': await receivedFrame(),
     "a player's second of a whole game": await wholeGame(),
   };
   const text = `${JSON.stringify({ v8: process.versions.v8.split('.').slice(0, 2).join('.'), counts }, undefined, 2)}\n`;

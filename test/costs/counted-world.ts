@@ -31,6 +31,13 @@ performance.now = () => clientNowMs;
 /** Waits in the world's time, while `run` moves the clocks. */
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
+/** Counts work that needs no world. */
+export async function countWork(work: () => Promise<unknown>): Promise<Counts> {
+  await functionCalls();
+  const allocatedBytes = await allocatedBy(work);
+  return { calls: await functionCalls(), allocatedBytes, ...NO_WORK };
+}
+
 export class CountedWorld {
   readonly #world: SeedWorld;
   #io = { ...NO_WORK };
@@ -84,10 +91,8 @@ export class CountedWorld {
         return read();
       },
     });
-    await functionCalls();
     this.#io = { ...NO_WORK };
-    const allocated = await allocatedBy(() => this.run(work()));
-    return { calls: await functionCalls(), allocatedBytes: allocated, ...this.#io };
+    return { ...(await countWork(() => this.run(work()))), ...this.#io };
   }
 
   #sent(bytes: number): void {
