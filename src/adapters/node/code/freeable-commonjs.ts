@@ -1,14 +1,18 @@
 // Lets freeable ES modules import CommonJS, and frees that too.
 //
 // `freeable-modules.ts` links the modules. Node.js still runs all CommonJS. But only `require.cache` holds it, and that
-// cache can forget a module.
+// cache can forget a module. Node.js also loads each file that the code gets with `import()` or `createRequire`.
 import { createRequire, Module } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
+import { strippedTypes } from './compiled-source.ts';
 import { IS_LOAD_HOOK_HARMLESS } from './import-trace.ts';
 import type { KeptSource } from './kept-contents.ts';
+import { importsIn, withoutComments } from './syntax-tree.ts';
 
 const ES_FORMATS: readonly unknown[] = ['module', 'module-typescript', 'json'];
+/** Such code may load further modules while it runs. */
+const LOADS_BY_ITSELF = /\bimport\s*\(|\bimport\.meta\.resolve\b|\bcreateRequire\b/;
 const WHOLE_EXPORTS = ['default', 'module.exports'];
 const { cache } = createRequire(import.meta.url);
 
@@ -20,19 +24,42 @@ export interface SplitCode {
 }
 
 /** Returns `undefined` if only Node.js can load the code, for example because a file is on both sides. */
-export function splitAtCommonJs(files: readonly KeptSource[]): SplitCode | undefined {
+export function splitAtCommonJs(
+  files: readonly KeptSource[],
+  textOf: (file: KeptSource) => string,
+): SplitCode | undefined {
   const byName = new Map(files.map((file) => [file.name, file]));
-  const importsOf = ({ imports }: KeptSource): readonly KeptSource[] =>
-    Object.values(imports).flatMap((target) => ('kept' in target ? (byName.get(target.kept) ?? []) : []));
-  const [linked, imported] = [new Set(files.slice(0, 1)), new Set<KeptSource>()];
+  const importsOf = ({ imports }: KeptSource, specifiers = Object.keys(imports)): readonly KeptSource[] =>
+    specifiers.flatMap((specifier) => {
+      const target = imports[specifier];
+      return target !== undefined && 'kept' in target ? (byName.get(target.kept) ?? []) : [];
+    });
+  const [linked, imported, ofNode] = [new Set(files.slice(0, 1)), new Set<KeptSource>(), new Set<KeptSource>()];
   for (const file of linked) {
     if (!ES_FORMATS.includes(file.format)) return undefined;
-    for (const each of importsOf(file)) (each.exportNames === undefined ? linked : imported).add(each);
+    const { declared, called } = specifiersOf(file, textOf(file));
+    for (const each of importsOf(file, declared)) (each.exportNames === undefined ? linked : imported).add(each);
+    for (const each of importsOf(file, called)) ofNode.add(each);
   }
-  const required = new Set(imported);
-  for (const file of required) for (const each of importsOf(file)) required.add(each);
-  if (required.size > 0 && !IS_LOAD_HOOK_HARMLESS) return undefined;
-  return required.isDisjointFrom(linked) ? { linked, imported } : undefined;
+  for (const file of imported) ofNode.add(file);
+  for (const file of ofNode) for (const each of importsOf(file)) ofNode.add(each);
+  if (ofNode.size > 0 && !IS_LOAD_HOOK_HARMLESS) return undefined;
+  return ofNode.isDisjointFrom(linked) ? { linked, imported } : undefined;
+}
+
+/** Tells the specifiers of a module's `import` statements from those that a call may load. One can be both. */
+function specifiersOf({ format, imports }: KeptSource, text: string): { declared: string[]; called: string[] } {
+  const all = Object.keys(imports);
+  if (format === 'json' || !LOADS_BY_ITSELF.test(text)) return { declared: all, called: [] };
+  // Types and comments often have the word `import(`, and they load nothing.
+  const script = withoutComments(format === 'module-typescript' ? strippedTypes(text) : text);
+  const declared = [...importsIn(script)];
+  const isCalled = (specifier: string): boolean => {
+    const statements = declared.filter((each) => each === specifier).length;
+    const mentions = script.split(/['"`]/).filter((each) => each === specifier).length;
+    return statements === 0 || mentions > statements;
+  };
+  return { declared, called: all.filter(isCalled) };
 }
 
 /** It runs in its turn among the imports, and exports the same values as under Node.js. */

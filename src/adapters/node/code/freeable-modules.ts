@@ -2,18 +2,15 @@
 //
 // `kept-module.ts` loads published code with it. It needs the flag
 // `--experimental-vm-modules`, which our launcher and the supervisor pass.
-import { createRequire, isBuiltin, type LoadFnOutput } from 'node:module';
+import { createRequire, isBuiltin, type LoadFnOutput, registerHooks } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import vm from 'node:vm';
 import { commonJsModule } from './freeable-commonjs.ts';
 import { strippedTypes } from './compiled-source.ts';
-import { withoutComments } from './syntax-tree.ts';
 import { withoutWarnings } from './without-warnings.ts';
 
-/** Such code loads further modules by itself. */
-const NEEDS_NODES_LOADER = /\bimport\s*\(|\bimport\.meta\.resolve\b|\bcreateRequire\b/;
 const loadShared: (path: string) => Exports = createRequire(import.meta.url);
 /** Node.js keeps a module's callback while one of its functions lives. So that function keeps the whole version. */
 const versions = new WeakMap<object, Exports>();
@@ -32,16 +29,17 @@ export function canFree(): boolean {
   return vm.SourceTextModule?.prototype.linkRequests !== undefined;
 }
 
-/** Types and comments often have the word `import(`, so they don't count. */
-export function needsNodesLoader(text: string, format: string | undefined): boolean {
-  if (format === 'json' || !NEEDS_NODES_LOADER.test(text)) return false;
-  return NEEDS_NODES_LOADER.test(withoutComments(format?.endsWith('typescript') ? strippedTypes(text) : text));
-}
-
 /** Returns the function that runs the code, or `undefined` if only Node.js can load it. */
 export function linkFreeable(graph: ModuleGraph): (() => Exports) | undefined {
   const fillMeta = (meta: ImportMeta, { identifier: url }: vm.Module): void => {
-    Object.assign(meta, { url, filename: fileURLToPath(url), dirname: dirname(fileURLToPath(url)), main: false });
+    const filename = fileURLToPath(url);
+    Object.assign(meta, {
+      dirname: dirname(filename),
+      filename,
+      main: false,
+      resolve: resolveFor.bind(null, url),
+      url,
+    });
   };
   const made = withoutWarnings(() => compileAll(graph, fillMeta));
   const own = [...made.values()].filter((each) => each instanceof vm.SourceTextModule);
@@ -75,10 +73,33 @@ function compileAll(
       identifier,
       format === 'json'
         ? moduleOf({ default: JSON.parse(text.replace(/^\ufeff/, '')) })
-        : uncached(() => new vm.SourceTextModule(text, { identifier, initializeImportMeta })),
+        : uncached(() => new vm.SourceTextModule(text, { identifier, initializeImportMeta, importModuleDynamically })),
     );
   }
   return made;
+}
+
+/** Passes an `import()` to Node.js, as if Node.js had loaded the importing module. */
+function importModuleDynamically(
+  specifier: string,
+  { identifier: filename }: vm.Module,
+  attributes: object,
+): Promise<vm.Module> {
+  const options = { filename, importModuleDynamically: vm.constants.USE_MAIN_CONTEXT_DEFAULT_LOADER };
+  return withoutWarnings(() => {
+    const run = uncached(() => vm.compileFunction('return import(name, options)', ['name', 'options'], options));
+    return run(specifier, { with: attributes }) as Promise<vm.Module>;
+  });
+}
+
+/** Does the work of `import.meta.resolve` for the module at `parentURL`. */
+function resolveFor(parentURL: string, specifier: string): string {
+  const hooks = registerHooks({ resolve: (asked, context, next) => next(asked, { ...context, parentURL }) });
+  try {
+    return import.meta.resolve(specifier);
+  } finally {
+    hooks.deregister();
+  }
 }
 
 /** V8's cache would keep each compiled module, and all its data. */

@@ -16,7 +16,7 @@ import { plainText, sha256 } from './code-digest.ts';
 import { type CountSteps, forgetCounted, stepCounter } from './counted-source.ts';
 import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
 import { forgetCommonJs, splitAtCommonJs } from './freeable-commonjs.ts';
-import { canFree, type Exports, linkFreeable, needsNodesLoader } from './freeable-modules.ts';
+import { canFree, type Exports, linkFreeable } from './freeable-modules.ts';
 import { namesSealedLevel } from './load-marks.ts';
 import { LoadedVersions } from './loaded-versions.ts';
 import { ownImportOf, urlOfOwnImport } from './own-imports.ts';
@@ -303,14 +303,14 @@ function loadFreeable(home: string, files: readonly KeptSource[], countSteps: Co
 }
 
 function linkKept(home: string, files: readonly KeptSource[], countSteps: CountSteps): (() => Exports) | undefined {
-  const split = splitAtCommonJs(files);
+  const textOf = ({ name }: KeptSource): string => readFileSync(join(home, name), 'utf8');
+  const split = splitAtCommonJs(files, textOf);
   if (split === undefined) return undefined;
   const { byUrl, urlOf } = addressesOf(home, files);
   const [modules, commonJs] = [new Map<string, LoadFnOutput>(), new Map<string, readonly string[]>()];
   for (const [url, file] of byUrl) {
-    const { name, format, exportNames = [] } = file;
-    const source = readFileSync(join(home, name), 'utf8');
-    if (needsNodesLoader(source, format)) return undefined;
+    const { format, exportNames = [] } = file;
+    const source = textOf(file);
     if (split.linked.has(file)) modules.set(url, { format, source });
     // Node.js would see that level before the first module runs.
     else if (namesSealedLevel(source)) return undefined;
