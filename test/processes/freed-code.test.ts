@@ -6,6 +6,7 @@ import test, { type TestContext } from 'node:test';
 import { keepModule, loadKept, tryKept } from '../../src/adapters/node/code/kept-module.ts';
 import { loadModule, type ModuleCode } from '../../src/adapters/node/code/module-file.ts';
 import { stepsTaken, withinSteps } from '../../src/base/step-budget.ts';
+import { keptNamed, loadedDigests } from '../../src/host/core/kept-code.ts';
 import { EntryWork, type EntryWorkOptions } from '../../src/world/core/entry-work.ts';
 import type { FeatureRegistry } from '../../src/world/core/feature-versions.ts';
 import { collectGarbage, liveBytes } from '../support/freed.ts';
@@ -115,6 +116,57 @@ test('code that has `import(` only in a type is freed', async (t) => {
   const { folder, code } = await studio(t, { 'world.ts': world });
   for (const digest of ['first', 'a']) keepAndLoad(folder, digest, code);
   await replace(folder, code);
+});
+
+test('code that loads modules by itself is freed, and gets the same answers from both loaders', async (t) => {
+  const { folder, code } = await studio(t, {
+    'world.ts': `import { createRequire } from 'node:module';
+      export const run = (name: string) => import(name).then((found) => typeof found.world, (cause) => cause.code);
+      export const sides = createRequire(import.meta.url)('./dice.cjs').sides;
+      export const early = import('./later.js').then(({ later }) => later);
+      export const place = () => [import.meta.resolve('./map.png'), import.meta.resolve('node:path')];`,
+    'dice.cjs': "exports.sides = 6; exports.unused = () => import('node:path');",
+    'later.js': "export const later = 'here';",
+  });
+  const observe = async (digest: string) => {
+    const { run, sides, early, place } = Object(loadKept(folder, digest));
+    const answers = [sides, await early, await run('bluemarble'), await run('./missing.js')];
+    return { answers, place: place().join().replace(join(folder, digest), '') };
+  };
+  // Node.js loads code that reads asynchronously.
+  const reads = [{ question: 'look', path: '/' }] as const;
+  keepModule(folder, 'old', { ...code, reads: { ...code.reads, reads, isLate: true } });
+  keepModule(folder, 'a', code);
+  const byNode = await observe('old');
+  assert.deepEqual(byNode.answers, [6, 'here', 'function', 'ERR_MODULE_NOT_FOUND']);
+  assert.deepEqual(await observe('a'), byNode);
+  await replace(folder, code);
+  assert.deepEqual(await observe('a'), byNode);
+});
+
+test('a module that is imported by a statement and by a call runs once in each version', async (t) => {
+  const { folder, code } = await studio(t, {
+    'world.ts': `import { shared } from './shared.js';
+      export const isSame = import('./shared.js').then((again) => again.shared === shared);`,
+    'shared.js': 'export const shared = {};',
+  });
+  for (const digest of 'ab') assert.equal(await keepAndLoad(folder, digest, code)['isSame'], true);
+});
+
+test('a search for a former feature loads no freed version that lacks it', async (t) => {
+  const { home, folder, code } = await studio(t, { 'world.ts': WORLD, 'prices.json': '{}', 'motto.txt': '' });
+  const digests = [...'stuvwxyz'];
+  for (const digest of digests) keepModule(folder, digest, code);
+  const found = (name: string): number => [...keptNamed(home, name)].length;
+  const loaded = (): number => loadedDigests().filter((digest) => digests.includes(digest)).length;
+  assert.equal(found('inn'), 0);
+  await waitUntil('the older versions are freed', async () => {
+    await collectGarbage();
+    return loaded() <= 4;
+  });
+  assert.equal(found('inn'), 0);
+  assert.ok(loaded() <= 4);
+  assert.equal(found('shop'), digests.length);
 });
 
 test('a module that is both imported and required runs once in each version', async (t) => {

@@ -45,6 +45,8 @@ const DESCRIBED_BYTES_MAX: number = 8 * DESCRIPTION_BYTES_MAX;
 const READABLE = 0o666;
 /** How long each version took to load in this process, by its digest. */
 const loadTimesMs = new Map<string, number>();
+/** The names of each version's features, and of the events that they take. They outlive a freed version. */
+const namesByDigest = new Map<string, readonly string[]>();
 const freedVersions = new FinalizationRegistry<string>((digest) => loadTimesMs.delete(digest));
 
 /** Returns the folder for kept code, which is beside `topology.json`. */
@@ -103,9 +105,14 @@ export function keptFeatures(worldFolder: string, digest: string): readonly Feat
     freedVersions.register(loaded, digest);
   }
   const [features, retired] = [featuresIn(loaded), retiredIn(loaded)];
+  if (!namesByDigest.has(digest)) namesByDigest.set(digest, features.flatMap(namesIn));
   // The level is on disk, so read it only if it can matter.
   if (!retired.some((name) => findFeature(name) !== undefined)) return features;
   return withoutRetiredStock({ features, retired, apiLevel: keptLevel(folder, digest) });
+}
+
+function namesIn({ name, events = [] }: Feature): readonly string[] {
+  return [name, ...events.map(({ event }) => event.name)];
 }
 
 /** Loads the kept copy of a world file, because the original may have changed. Throws like `keptFeatures`. */
@@ -148,7 +155,7 @@ export function studioCode(worldFolder: string, digest: string): StudioCode {
     },
     featuresOf: (code) => (isCodeKept(worldFolder, code) ? keptFeatures(worldFolder, code) : undefined),
     skips: () => keptSkips(codeFolder(worldFolder)),
-    allKept: () => allKept(worldFolder),
+    allKept: (event) => allKept(worldFolder, event),
     named: (name) => keptNamed(worldFolder, name),
     logIns: (code) => (isCodeKept(worldFolder, code) ? keptLogIns(worldFolder, code) : {}),
     answers: (code) => answersOf(readDescription(`${codeFolder(worldFolder)}/${code}`, DESCRIPTION)),
@@ -160,13 +167,15 @@ export function studioCode(worldFolder: string, digest: string): StudioCode {
  * this name comes last, because the world may have retired it.
  */
 export function* keptNamed(worldFolder: string, name: string): Generator<Feature> {
-  yield* allKept(worldFolder).filter((each) => each.name === name);
+  yield* allKept(worldFolder, name).filter((each) => each.name === name);
   const stock = findFeature(name);
   if (stock !== undefined) yield stock;
 }
 
-function* allKept(worldFolder: string): Generator<Feature> {
+/** Leaves out the versions that are known to lack this feature or event. A second load would keep them for good. */
+function* allKept(worldFolder: string, name: string): Generator<Feature> {
   for (const digest of newestModules(codeFolder(worldFolder))) {
+    if (namesByDigest.get(digest)?.includes(name) === false) continue;
     try {
       yield* keptFeatures(worldFolder, digest);
     } catch (cause) {

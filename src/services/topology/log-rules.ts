@@ -35,7 +35,7 @@ export interface StudioCode {
   /** Returns all kept features of this name, the newest first. */
   named?(name: string): Iterable<Feature>;
   /** See `FeatureRegistry.allKept`. */
-  allKept?(): Iterable<Feature>;
+  allKept?(event: string): Iterable<Feature>;
   /** By which other services players log in, by some code. Throws `InvalidInputError` where this machine lacks a part of it. */
   logIns?(digest: string): LogIns;
   /** What the compiler knows of code by its digest, for descriptions; `undefined` where nobody has asked it. */
@@ -181,7 +181,7 @@ export function logRules(
         ({ log, family }) => log === plan.number || family === familyOf(plan),
       ),
     allBy: (code) => studio?.featuresOf?.(code),
-    allKept: () => studio?.allKept?.() ?? [],
+    allKept: (event) => studio?.allKept?.(event) ?? [],
     ...listener,
     refused(sentence, rules) {
       listener.refused?.(sentence, rules);

@@ -126,8 +126,8 @@ export interface FeatureRegistry {
   find(featureVersion: FeatureVersion): Feature | undefined;
   /** All features of a studio's by this code of it, those of other logs, too; absent where the code never changes. */
   allBy?(code: string): readonly Feature[] | undefined;
-  /** Loads the features of all kept code, the newest first. Machines keep different code, so no entry may ask. */
-  allKept?(): Iterable<Feature>;
+  /** Loads all kept code that may take this event, the newest first. Machines keep different code, so no entry may ask. */
+  allKept?(event: string): Iterable<Feature>;
 }
 
 export function versionOfFeature(

@@ -15,7 +15,7 @@ export interface HeldFeature {
   /** The feature was removed from its log. */
   readonly isRetired?: boolean;
   /** The log's events have it, because only former code may know a skipped one. */
-  readonly allKept?: () => Iterable<Feature>;
+  readonly allKept?: (event: string) => Iterable<Feature>;
 }
 
 /** A table with its rules, and the marks that apply to it. */

@@ -33,7 +33,7 @@ export function holdersIn(parts: RunningFeatures, rules: Rules): readonly HeldFe
     isRetired: true,
     state: sleeper.opened(feature, needed),
   }));
-  const allKept = (): Iterable<Feature> => rules.allKept?.() ?? [];
+  const allKept = (event: string): Iterable<Feature> => rules.allKept?.(event) ?? [];
   return [...parts.all.map((part) => (keepsEvents(part) ? { ...part, allKept } : part)), ...retired];
 }
 

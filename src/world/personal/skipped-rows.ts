@@ -77,7 +77,7 @@ function shapesIn(holders: readonly HeldFeature[]): Shapes {
   const known = new Map<string, ReturnType<Shapes>>();
   const [present, allKept] = [holders.map(({ feature }) => feature), holders.find(keepsEvents)?.allKept];
   return (name) => {
-    if (!known.has(name)) known.set(name, shapeAmong(present, name) ?? shapeAmong(allKept?.() ?? [], name));
+    if (!known.has(name)) known.set(name, shapeAmong(present, name) ?? shapeAmong(allKept?.(name) ?? [], name));
     return known.get(name);
   };
 }
