@@ -99,11 +99,13 @@ export async function proveKept({ file, features, retired, code }: WorldFile): P
   throw new StartError(`${file} has other features or tables in the copy that servers would run. ${cure}`);
 }
 
-/** Warns of a second copy of this package, and of each file that the code reads but the world doesn't keep. */
+/** Warns of a second copy of this package, of asynchronous reads, and of each read file that the world doesn't keep. */
 export function unkeptNotes({ file, code }: WorldFile): readonly string[] {
   if (code === undefined) return [];
   const advice = 'Each server reads it from its own disk, so no rule may depend on it.';
   const notes = code.reads.leftOut.map((sentence) => `${sentence} ${advice}`);
+  if (code.reads.isLate)
+    notes.push(`${file} reads a file asynchronously, so servers keep every version in memory. Use readFileSync.`);
   const copy = secondCopyIn(code.sources);
   if (copy === undefined) return notes;
   const warning =
