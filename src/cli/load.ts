@@ -111,7 +111,8 @@ async function runLoad(options: LoadOptions, program: readonly string[]): Promis
   const progress = (text: string): void => terminal.note(`${text}\n`);
   const stops = new Stops(terminal, clock);
   try {
-    const world = new TemporaryWorld({ ...options, program, port }, clock);
+    // `up` must not get the bots' file. It would run it as a program, whose players nobody counts.
+    const world = new TemporaryWorld({ ...options, bots: undefined, program, port }, clock);
     stops.onSecond(() => world.askToStop());
     progress(`starting a temporary world in ${world.folder}`);
     const plan = { program, bots, players, warmUpMs, forMs, p99MsMax };

@@ -38,6 +38,7 @@ async function load(t: TestContext, words: string, files: Readonly<Record<string
   const ended = once(child, 'close').then(async () => {
     assert.ok(!existsSync(/temporary world in (.*)/.exec(said.err)?.[1] ?? ''));
     assert.ok(!existsSync(join(cwd, '.bluemarble')));
+    assert.ok(!existsSync(join(cwd, 'bots/ran')), "the bots' file also ran as a program");
     assert.equal(await takenPort('127.0.0.1', [port, port + 1]), undefined);
     return { code: child.exitCode, ...said };
   });
@@ -45,7 +46,8 @@ async function load(t: TestContext, words: string, files: Readonly<Record<string
 }
 
 test("load plays the manual's bot in steps, and names its calls and rules", async (t) => {
-  const bots = `${MANUALS_BOT.replace('1_000', '100')} console.log('noise'); export const checkBots = () => 'All waved.';`;
+  const bots = `${MANUALS_BOT.replace('1_000', '100')} console.log('noise'); export const checkBots = () => 'All waved.';
+    if (import.meta.main) process.getBuiltinModule('fs').writeFileSync(new URL('ran', import.meta.url), '');`;
   const { ended } = await load(t, '--players 2,4 --warm-up 1ms --for 2s --json', { 'bots/main.ts': bots });
   const { code, out, err } = await ended;
   assert.equal(code, 0, out + err);
