@@ -61,7 +61,12 @@ export function loadLines({ steps, checked, problems }: LoadReport): readonly st
 function priceLines(steps: readonly LoadStep[]): readonly string[] {
   const [price, players] = [priceOf(steps), count(PRICED_PLAYERS, 'player')];
   if (price !== null) return table(`ESTIMATE FOR ${players} online, day and night`, [price], PRICE);
-  return steps.length === 0 ? [] : [`For an estimate of ${players}, name two steps, as in --players 100,200.`, ''];
+  if (steps.length === 0) return [];
+  const cure =
+    steps.length === 1
+      ? 'name two steps, as in --players 100,200.'
+      : 'raise --warm-up or --players. The last step took no more cores than the one before.';
+  return [`For an estimate of ${players}, ${cure}`, ''];
 }
 
 function detailsOf({ players, rules, calls, botCores, done }: LoadStep): readonly string[] {

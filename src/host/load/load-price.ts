@@ -19,11 +19,13 @@ export interface LoadPrice {
   readonly trafficBytesPerMonth: number;
 }
 
-/** Returns `null` for a single step, unless that step had enough players. */
+/** Returns `null` unless a step had enough players, or the last two steps show what further players cost. */
 export function priceOf(steps: readonly LoadStep[]): LoadPrice | null {
   const large = steps.find(({ players }) => players >= PRICED_PLAYERS);
   const [before, last] = large === undefined ? steps.slice(-2) : [undefined, large];
   if (last === undefined) return null;
+  // A young world still compiles its code, which can hide all that further players cost.
+  if (before !== undefined && last.cores <= before.cores) return null;
   const estimate = (totalOf: (step: LoadStep) => number): number => {
     if (before === undefined) return (totalOf(last) * PRICED_PLAYERS) / last.players;
     // Noise can make a larger step seem cheaper.
@@ -32,7 +34,10 @@ export function priceOf(steps: readonly LoadStep[]): LoadPrice | null {
   };
   const bytesIn = (seconds: number, of: 'diskBytes' | 'auditLogBytes' | 'receivedBytes'): number | null => {
     if ([before, last].some((step) => step?.perPlayerSecond[of] === null)) return null;
-    return seconds * estimate(({ players, perPlayerSecond }) => players * (perPlayerSecond[of] ?? 0));
+    const rate = estimate(({ players, perPlayerSecond }) => players * (perPlayerSecond[of] ?? 0));
+    // Players share the writes to a disk. But a new player causes as much audit log and traffic as the others do.
+    const least = of === 'diskBytes' ? 0 : PRICED_PLAYERS * (last.perPlayerSecond[of] ?? 0);
+    return seconds * Math.max(rate, least);
   };
   return {
     players: PRICED_PLAYERS,

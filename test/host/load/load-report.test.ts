@@ -51,6 +51,23 @@ test('the estimate for 1,000 players counts the idle world once', () => {
   assert.equal(priceOf([small, { ...large, players: 2_000 }, { ...large, players: 4_000 }])?.cores, 0.3);
 });
 
+test("a warm-up that hides the players' cost gives no estimate", () => {
+  const steps = [stepWith(), { ...stepWith(), players: 100, cores: 0.45 }];
+  assert.equal(priceOf(steps), null);
+  assert.match(loadLines({ steps, checked: null, problems: [] }).join(), /raise --warm-up or --players/);
+});
+
+test('the estimate gives each player at least the audit log that one had in the last step', () => {
+  const small = stepWith();
+  const large = {
+    ...small,
+    players: 100,
+    cores: 0.6,
+    perPlayerSecond: { ...small.perPlayerSecond, auditLogBytes: 60 },
+  };
+  assert.equal(priceOf([small, large])?.auditLogBytesPerMonth, 60 * 1_000 * 30 * 86_400);
+});
+
 test('a step in which a node restarted gives no figures', () => {
   assert.throws(() => stepOf(50, BOTS, serversAt(5), serversAt(15, [1, 3])), /node-2 stopped/);
 });
