@@ -38,6 +38,7 @@ const SPEED: Figures = {
   'p99 ms': ({ p99Ms }) => p99Ms,
   MB: ({ memoryBytes }) => memoryBytes / 1e6,
   'calls done': ({ done }) => done,
+  elections: ({ failovers }) => failovers,
   "bots' cores": ({ botCores }) => botCores,
 };
 const BYTES: Figures = {

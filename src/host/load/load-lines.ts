@@ -69,7 +69,7 @@ function priceLines(steps: readonly LoadStep[]): readonly string[] {
   return [`For an estimate of ${players}, ${cure}`, ''];
 }
 
-function detailsOf({ players, rules, calls, botCores, done }: LoadStep): readonly string[] {
+function detailsOf({ players, rules, calls, botCores, done, failovers }: LoadStep): readonly string[] {
   const at = `with ${count(players, 'player')}`;
   return [
     ...table(`COSTLIEST RULES AND QUERIES ${at}, on all nodes together`, rules.slice(0, ROWS_MAX), {
@@ -79,6 +79,9 @@ function detailsOf({ players, rules, calls, botCores, done }: LoadStep): readonl
       'ms/s': ({ msPerSecond }) => msPerSecond.toFixed(1),
     }),
     ...table(`SLOWEST CALLS ${at}`, calls.slice(0, ROWS_MAX), { call: ({ call }) => call, ...CALLS }),
+    ...(failovers > 0
+      ? [`Logs held ${count(failovers, 'election')}, although no node failed. This machine is too small for the load.`]
+      : []),
     ...(botCores > BOT_CORES_MAX
       ? ['The bots filled their core, which adds to the latency. Let them compute less.']
       : []),

@@ -68,6 +68,15 @@ test('the estimate gives each player at least the audit log that one had in the 
   assert.equal(priceOf([small, large])?.auditLogBytesPerMonth, 60 * 1_000 * 30 * 86_400);
 });
 
+test('the report names elections during a step, and none from before it', () => {
+  const textWith = (terms: number): string => {
+    const step = stepOf(50, BOTS, { ...serversAt(5), terms: 7 }, { ...serversAt(15), terms });
+    return loadLines({ steps: [step], checked: null, problems: [] }).join('\n');
+  };
+  assert.match(textWith(9), /Logs held 2 elections, although no node failed/);
+  assert.doesNotMatch(textWith(7), /election/);
+});
+
 test('a step in which a node restarted gives no figures', () => {
   assert.throws(() => stepOf(50, BOTS, serversAt(5), serversAt(15, [1, 3])), /node-2 stopped/);
 });
