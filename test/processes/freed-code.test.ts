@@ -120,9 +120,8 @@ test('code that has `import(` only in a type is freed', async (t) => {
 
 test('code that loads modules by itself is freed, and gets the same answers from both loaders', async (t) => {
   const { folder, code } = await studio(t, {
-    'world.ts': `import { createRequire } from 'node:module';
-      export const run = (name: string) => import(name).then((found) => typeof found.world, (cause) => cause.code);
-      export const sides = createRequire(import.meta.url)('./dice.cjs').sides;
+    'world.ts': `export const run = (name: string) => import(name).then((found) => typeof found.world, (cause) => cause.code);
+      export { sides } from './dice.cjs';
       export const early = import('./later.js').then(({ later }) => later);
       export const place = () => [import.meta.resolve('./map.png'), import.meta.resolve('node:path')];`,
     'dice.cjs': "exports.sides = 6; exports.unused = () => import('node:path');",
@@ -152,6 +151,44 @@ test('a module that is imported by a statement and by a call runs once in each v
   });
   for (const digest of 'ab') assert.equal(await keepAndLoad(folder, digest, code)['isSame'], true);
 });
+
+const ITEMS = {
+  'items.js': 'export const items = [];',
+  'swords.js': "import { items } from './items.js'; items.push('sword');",
+};
+const COUNTER = { 'ids.js': 'let last = 0; export const nextId = () => ++last;' };
+const MAKE_REQUIRE = "import { createRequire } from 'node:module';";
+const REQUIRING_GAMES = {
+  "a helper's `require`": {
+    ...ITEMS,
+    'world.ts': `import { requireFor } from './help.js'; import { items } from './items.js';
+      requireFor(import.meta.url)('./swords.js'); export const count = items.length;`,
+    'help.js': `${MAKE_REQUIRE} export const requireFor = (url) => createRequire(url);`,
+  },
+  'a computed name of an imported file': {
+    ...ITEMS,
+    'world.ts': `${MAKE_REQUIRE} import { items } from './items.js';
+      createRequire(import.meta.url)('./items' + '.js').items.push('sword'); export const count = items.length;`,
+  },
+  'an ES module that the world file requires': {
+    ...COUNTER,
+    'world.ts': `${MAKE_REQUIRE} export const count = createRequire(import.meta.url)('./ids.js').nextId();`,
+  },
+  'an ES module that CommonJS requires': {
+    ...COUNTER,
+    'world.ts': "import old from './old.cjs'; export const count = old.nextId();",
+    'old.cjs': "exports.nextId = require('./ids.js').nextId;",
+  },
+};
+
+for (const [what, files] of Object.entries(REQUIRING_GAMES)) {
+  test(`code with ${what} has the same data in each version, also long after it was replaced`, async (t) => {
+    const { folder, code } = await studio(t, files);
+    for (const digest of 'abcdef') assert.equal(keepAndLoad(folder, digest, code)['count'], 1);
+    await liveBytes();
+    assert.equal(loadKept(folder, 'b')['count'], 1);
+  });
+}
 
 test('a search for a former feature loads no freed version that lacks it', async (t) => {
   const { home, folder, code } = await studio(t, { 'world.ts': WORLD, 'prices.json': '{}', 'motto.txt': '' });

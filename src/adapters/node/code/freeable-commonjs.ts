@@ -1,7 +1,7 @@
 // Lets freeable ES modules import CommonJS, and frees that too.
 //
 // `freeable-modules.ts` links the modules. Node.js still runs all CommonJS. But only `require.cache` holds it, and that
-// cache can forget a module. Node.js also loads each file that the code gets with `import()` or `createRequire`.
+// cache can forget a module. Node.js also loads each file that the code gets with `import()`.
 import { createRequire, Module } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
@@ -12,7 +12,9 @@ import { importsIn, withoutComments } from './syntax-tree.ts';
 
 const ES_FORMATS: readonly unknown[] = ['module', 'module-typescript', 'json'];
 /** Such code may load further modules while it runs. */
-const LOADS_BY_ITSELF = /\bimport\s*\(|\bimport\.meta\.resolve\b|\bcreateRequire\b/;
+const LOADS_BY_ITSELF = /\bimport\s*\(|\bimport\.meta\.resolve\b/;
+/** Any module may then require any file, and the record of imports doesn't show which. That file would run twice. */
+const MAKES_REQUIRE = /\bcreateRequire\b/;
 const WHOLE_EXPORTS = ['default', 'module.exports'];
 const { cache } = createRequire(import.meta.url);
 
@@ -28,6 +30,7 @@ export function splitAtCommonJs(
   files: readonly KeptSource[],
   textOf: (file: KeptSource) => string,
 ): SplitCode | undefined {
+  if (files.some((file) => MAKES_REQUIRE.test(textOf(file)))) return undefined;
   const byName = new Map(files.map((file) => [file.name, file]));
   const importsOf = ({ imports }: KeptSource, specifiers = Object.keys(imports)): readonly KeptSource[] =>
     specifiers.flatMap((specifier) => {
@@ -41,7 +44,11 @@ export function splitAtCommonJs(
     for (const each of importsOf(file, declared)) (each.exportNames === undefined ? linked : imported).add(each);
     for (const each of importsOf(file, called)) ofNode.add(each);
   }
-  for (const file of imported) ofNode.add(file);
+  const required = new Set(imported);
+  for (const file of required) for (const each of importsOf(file)) required.add(each);
+  // Node.js never forgets an ES module, so a second load would find the first one's state in it.
+  if ([...required].some(({ format }) => format !== 'json' && ES_FORMATS.includes(format))) return undefined;
+  for (const file of required) ofNode.add(file);
   for (const file of ofNode) for (const each of importsOf(file)) ofNode.add(each);
   if (ofNode.size > 0 && !IS_LOAD_HOOK_HARMLESS) return undefined;
   return ofNode.isDisjointFrom(linked) ? { linked, imported } : undefined;
