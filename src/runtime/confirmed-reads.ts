@@ -1,11 +1,11 @@
 // Answers the queries that a group has confirmed, from its applied state.
 //
 // `raft-group.ts` and `external-log-group.ts` have one each. A confirmed read may be served at any later time, because the
-// state only gets newer. So queries of players wait in a `WorkLine` while the node is busy.
+// state only gets newer. So queries of players wait in `QueryLines` while the node is busy.
 import type { AppliedState } from './applied-state.ts';
 import type { Clock } from './ports.ts';
 import type { RulesBarrier, WaitingCall } from './rules-barrier.ts';
-import { WorkLine } from './work-line.ts';
+import { QueryLines } from './query-lines.ts';
 
 type Answer = WaitingCall['answer'];
 
@@ -21,12 +21,12 @@ interface ConfirmedReadsOptions {
 
 export class ConfirmedReads {
   readonly #options: ConfirmedReadsOptions;
-  readonly #line: WorkLine;
+  readonly #line: QueryLines;
   #served = 0;
 
   constructor(options: ConfirmedReadsOptions) {
     this.#options = options;
-    this.#line = new WorkLine(options.clock, options.guarded);
+    this.#line = new QueryLines(options.clock, options.guarded);
   }
 
   get served(): number {
@@ -38,7 +38,7 @@ export class ConfirmedReads {
   }
 
   offer(request: Uint8Array, answer: Answer): void {
-    this.#line.offerQuery(request, answer, () => this.#serve(request, answer));
+    this.#line.offer(request, answer, () => this.#serve(request, answer));
   }
 
   refuseAll(): void {

@@ -40,7 +40,8 @@ import { Proposals } from './proposals.ts';
 import { RulesBarrier, type WaitingCall } from './rules-barrier.ts';
 import { type Troubles, wentBackText } from './troubles.ts';
 import { WakeLoop } from './wake-loop.ts';
-import { TURN_MS_MAX, WorkLine } from './work-line.ts';
+import { QueryLines } from './query-lines.ts';
+import { TURN_MS_MAX } from './work-line.ts';
 
 /** Commands and reads that wait here; more are refused, since their answers would be late. */
 const WAITING_MAX = 65_536;
@@ -120,7 +121,7 @@ export class ReplicaSet implements Group, RuledLog {
   readonly #afterFlush: AfterFlush<Written>;
   readonly #admission: Admission;
   readonly #bursts: ApplyBursts;
-  readonly #playerReads: WorkLine;
+  readonly #playerReads: QueryLines;
   readonly #proposals = new Proposals();
   readonly #reads = new Map<
     number,
@@ -188,7 +189,7 @@ export class ReplicaSet implements Group, RuledLog {
       applicable: () => this.#copy.applicable,
     });
     this.#bursts = new ApplyBursts(clock, () => this.#loop.wake(), options.timing?.lagEntriesMax);
-    this.#playerReads = new WorkLine(clock, guarded);
+    this.#playerReads = new QueryLines(clock, guarded);
     this.#afterFlush = new AfterFlush({
       journal: storage.journal,
       done: (written) => this.#durable(written),
@@ -258,7 +259,7 @@ export class ReplicaSet implements Group, RuledLog {
   }
 
   query(request: Uint8Array, answer: Answer, at: ReadPlace | ReadBound = { kind: 'primary' }): void {
-    this.#playerReads.offerQuery(request, answer, () => this.#beginRead(request, answer, at));
+    this.#playerReads.offer(request, answer, () => this.#beginRead(request, answer, at));
   }
 
   #beginRead(request: Uint8Array, answer: Answer, at: ReadPlace | ReadBound): void {

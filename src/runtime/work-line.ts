@@ -3,8 +3,6 @@
 // Without it a node would do all that has arrived before it reads its links again, and others would take it for dead.
 // Work runs at once while the turn has time left. The rest waits in a `WaitingLine`.
 // Invariant: each piece of work either runs or is refused, once.
-import { type GroupAnswer, overloaded } from '../wire/peers/peer.ts';
-import { isForPlayer } from '../wire/calls/query-caller.ts';
 import type { Clock } from './ports.ts';
 import { type WaitingCall, WaitingLine } from './waiting-line.ts';
 
@@ -36,12 +34,6 @@ export class WorkLine {
     if (this.#line.length === 0 && this.#spentMs < TURN_MS_MAX) this.#runTimed(run);
     else this.#line.join({ run, refuse, sinceMs: this.#clock.monotonicMs() });
     this.#awaitTurn();
-  }
-
-  /** Only players' queries wait, live ones too. The world's own are few, and events and placement depend on them. */
-  offerQuery(request: Uint8Array, answer: (answer: GroupAnswer) => void, run: Work['run']): void {
-    if (isForPlayer('query', request)) this.offer(run, (retryAfterMs) => answer(overloaded(retryAfterMs)));
-    else run();
   }
 
   refuseAll(): void {
