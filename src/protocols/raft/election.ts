@@ -100,6 +100,8 @@ export function decideHeld(s: RaftState): void {
 
 function onPreVote(s: RaftState, from: NodeId, message: Of<'pre-vote'>): void {
   const granted = message.term > s.term && !s.leaderIsFresh && !s.isHealing && isComplete(s, message);
+  // The asker misses the leader too, but can't win without us. Our own pauses must not delay its failover.
+  if (!granted && s.role === 'follower') s.endExtraPatience();
   // Our own term goes along: one who asks with an older term learns it here and nowhere else.
   const { term: askedTerm, sentMs } = message;
   s.sendNow(from, { kind: 'pre-vote-reply', term: s.term, askedTerm, granted, sentMs });

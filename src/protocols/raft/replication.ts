@@ -67,7 +67,9 @@ export function sendHeartbeats(s: RaftState): void {
 export function onMemberLost(s: RaftState, node: NodeId): void {
   const progress = s.progress.get(node);
   if (progress?.state === 'replicate') progress.probe();
-  if (progress !== undefined) useSpares(s);
+  if (progress === undefined) return;
+  progress.wasAway = true;
+  useSpares(s);
 }
 
 /** A needed follower may have failed, so the spare ones get everything at once until the next commit. */
@@ -189,7 +191,9 @@ function heardMember(
   const progress = s.progress.get(from);
   if (s.role !== 'leader' || message.term < s.term || progress === undefined) return undefined;
   // A new leader's first answers take a round trip, which isn't a delay.
-  s.strain.note(s.nowMs - progress.heardMs - s.options.heartbeatMs - s.roundTripMs, s.nowMs);
+  const lateMs = s.nowMs - progress.heardMs - s.options.heartbeatMs - s.roundTripMs;
+  s.strain.note(progress.wasAway ? 0 : lateMs, s.nowMs);
+  progress.wasAway = false;
   progress.heardMs = s.nowMs;
   progress.answeredRound = Math.max(progress.answeredRound, message.round);
   return progress;

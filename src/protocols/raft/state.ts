@@ -354,9 +354,15 @@ export class RaftState {
    * who have heard its last message a moment later, shall miss it too when the first of them asks.
    */
   get patienceMs(): number {
-    const { electionMsMin, electionMsMax, options, lateness, strain } = this;
-    const usualMs = Math.min(electionMsMin + options.rankDelayMs + LATENESS_FACTOR * lateness.ms, electionMsMax);
-    return Math.min(usualMs + strain.allowanceMs, this.#busyMsMax(usualMs));
+    const usualMs = this.#usualPatienceMs();
+    return Math.min(usualMs + this.strain.allowanceMs, this.#busyMsMax(usualMs));
+  }
+
+  /** Waits no longer for the leader than on a calm machine, until it speaks again. */
+  endExtraPatience(): void {
+    const usualMs = this.#usualPatienceMs();
+    if (this.leader === undefined || this.patienceMs === usualMs) return;
+    this.electionDueMs = Math.min(this.electionDueMs, Math.max(this.nowMs, this.leaderHeardMs + usualMs));
   }
 
   /** Whether a leader was heard so recently that no election may disturb it. */
@@ -414,6 +420,11 @@ export class RaftState {
     served.delete(ticket);
     const { number } = remote;
     this.sendNow(remote.from, { kind: 'read-reply', term: this.term, number, index: index ?? 0 });
+  }
+
+  #usualPatienceMs(): number {
+    const { electionMsMin, electionMsMax, options, lateness } = this;
+    return Math.min(electionMsMin + options.rankDelayMs + LATENESS_FACTOR * lateness.ms, electionMsMax);
   }
 
   #busyMsMax(usualMs: number): number {

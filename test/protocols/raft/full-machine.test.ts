@@ -83,3 +83,24 @@ test('one long pause of a follower does not slow the next failover', () => {
   pause(cluster, followers.slice(0, 1), 5_000);
   assert.ok(failoverMs(cluster, leader) < 350);
 });
+
+test('a busy follower with the only complete log takes over as soon as a calm one misses the leader', () => {
+  const { cluster, leader, followers } = settled(7);
+  const [busy, calm] = followers;
+  for (const ms of [300, 300]) pause(cluster, [busy], ms);
+  cluster.cut = (_, to) => to === calm.id;
+  cluster.propose(leader, 'only the busy follower gets this');
+  cluster.run(10);
+  assert.ok(failoverMs(cluster, leader, () => (cluster.cut = () => false)) < 400);
+});
+
+test('restarts of its followers do not keep a leader in office longer once it is cut off', () => {
+  const { cluster, leader, followers } = settled(8);
+  for (const follower of followers) {
+    leader.node.peerLost(follower.id, cluster.nowMs);
+    pause(cluster, [follower], 2_000);
+  }
+  cluster.cut = (_, to) => to === leader.id;
+  cluster.run(500);
+  assert.notEqual(leader.node.role, 'leader');
+});

@@ -16,7 +16,7 @@ export const QUEUE_BYTES_MAX: number = 16 * 1024 * 1024;
 const LINGER_MS = 200;
 /** A punctual peer leaves no longer gap between two frames, unless the link rests. */
 const GAP_MS_MAX = 160;
-/** A peer that is late again and again may be silent this much longer. */
+/** A peer that is late again and again keeps its link at most this much longer. */
 const BUSY_MS_MAX = 2_000;
 
 export interface LinkPlan {
@@ -59,9 +59,14 @@ export class PeerLink {
     this.#socket.on('close', () => this.close('closed'));
   }
 
-  /** How long nothing has come over the link, beyond an announced rest and what a busy peer is allowed. */
+  /** How long nothing has come over the link, beyond a rest that the other end has announced. */
   silentMs(nowMs: number): number {
-    return nowMs - this.#heardMs - this.#keepalive.excusedMs - Math.min(this.#strain.allowanceMs, BUSY_MS_MAX);
+    return nowMs - this.#heardMs - this.#keepalive.excusedMs;
+  }
+
+  /** The link of a busy peer stays open this much longer. It counts as silent as soon as any other link. */
+  get graceMs(): number {
+    return Math.min(this.#strain.allowanceMs, BUSY_MS_MAX);
   }
 
   /** Returns the keepalive that the caller must send now, if any. */

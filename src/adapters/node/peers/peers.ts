@@ -324,7 +324,7 @@ class TcpPeers implements Peers {
     for (const { id, link } of this.#peers.values()) {
       if (link === undefined) continue;
       const keepalive = link.dueKeepalive(use, nowMs);
-      if (link.silentMs(nowMs) > GIVEN_UP_MS && !stoodStill) link.close('silent');
+      if (link.silentMs(nowMs) > GIVEN_UP_MS + link.graceMs && !stoodStill) link.close('silent');
       else if (keepalive !== undefined) this.send(id, keepalive);
     }
     this.flush();
