@@ -34,6 +34,8 @@ export class Progress {
   appendedMs: number = Number.NEGATIVE_INFINITY;
   /** The last commit didn't need this member (`spare-followers.ts`). */
   isSpare = false;
+  /** The last batch filled the pipeline before it had all entries. */
+  isCutShort = false;
   /** Where the snapshot transfer stands. */
   snapshotWindow: SnapshotWindow = new SnapshotWindow();
   /** The round trip to the member and back, as far as it is known. */

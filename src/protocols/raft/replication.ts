@@ -41,6 +41,7 @@ export function sendAppends(s: RaftState): void {
   for (const [node, progress] of s.progress) {
     if (appendDueMs(s, progress) > s.nowMs) continue;
     while (progress.canSend && progress.next <= s.log.lastIndex) sendEntries(s, node, progress);
+    progress.isCutShort = progress.next <= s.log.lastIndex;
   }
 }
 

@@ -2,6 +2,7 @@
 //
 // `replication.ts` asks it. `base/spare-batches.ts` times the batches.
 // 1. A follower is spare if the last commit was made without it. It gets at most one batch in each `spareEveryMs`.
+//    A batch that doesn't fit the pipeline goes on as answers arrive, so a follower can always catch up.
 // 2. If a needed follower fails, a commit waits at most that long. Its substitute then stops being spare.
 // 3. The first successor is never spare, so its log lets it win the next election.
 // 4. Reads ask no spare follower, unless they still wait at the next heartbeat.
@@ -24,7 +25,8 @@ export function findSpares(s: RaftState): void {
 export function appendDueMs(s: RaftState, progress: Progress): number {
   if (!progress.canSend || progress.next > s.log.lastIndex) return Number.POSITIVE_INFINITY;
   const { spareEveryMs } = s.options;
-  if (spareEveryMs === undefined || !progress.isSpare || s.transfer !== undefined) return Number.NEGATIVE_INFINITY;
+  const mayWait = progress.isSpare && !progress.isCutShort && s.transfer === undefined;
+  if (spareEveryMs === undefined || !mayWait) return Number.NEGATIVE_INFINITY;
   return s.spareBatches.dueMs(progress.appendedMs, spareEveryMs, s.nowMs);
 }
 

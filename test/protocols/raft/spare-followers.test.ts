@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { LATE_COMMIT_MS } from '../../../src/base/spare-batches.ts';
 import { successorsOf } from '../../../src/protocols/raft/spare-followers.ts';
-import { RAFT_DEFAULTS } from '../../../src/protocols/raft/state.ts';
+import { RAFT_DEFAULTS, type RaftOptions } from '../../../src/protocols/raft/state.ts';
 import { Cluster, type Member } from '../../support/raft-cluster.ts';
 
 const SPARE_MS = 25;
@@ -12,7 +12,7 @@ const COMMANDS = 100;
 const SEEDS = [1, 2, 3, 4, 5, 6];
 
 /** One caller has just made many commands in a row. */
-function busyGroup(seed: number, raft: { spareEveryMs?: number } = { spareEveryMs: SPARE_MS }) {
+function busyGroup(seed: number, raft: Partial<RaftOptions> = { spareEveryMs: SPARE_MS }) {
   const cluster = new Cluster({ size: 5, seed, delayMsMin: 1, delayMsMax: 1, syncMsMax: 0, raft });
   const leader = cluster.elect();
   cluster.run(500);
@@ -89,5 +89,17 @@ test('the first successor of a busy leader wins the election at its first try', 
     cluster.run(ROUND_TRIP_MS);
     for (const member of followers) cluster.peerLost(member, leader.id);
     cluster.until(() => followers[0]?.node.role === 'leader', RAFT_DEFAULTS.rankDelayMs - 1, `seed ${seed}`);
+  }
+});
+
+test('a spare follower catches up at full speed if a batch does not fit the pipeline', () => {
+  for (const seed of SEEDS) {
+    const { cluster, leader, followers } = busyGroup(seed, {
+      spareEveryMs: 100,
+      appendEntriesMax: 1,
+      inFlightAppendsMax: 2,
+    });
+    const hasAll = (): boolean => followers.every(({ node }) => node.last === leader.node.last);
+    cluster.until(hasAll, 100 + COMMANDS * ROUND_TRIP_MS, 'all entries');
   }
 });
