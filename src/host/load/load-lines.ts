@@ -12,6 +12,8 @@ const BOT_CORES_MAX = 0.7;
 /** With fewer calls, p99 is just the slowest call. */
 const CALLS_MIN = 100;
 
+const ROUGH_ESTIMATE = 'Cores, memory and disk writes can be off by a factor of two. Larger and longer steps help.';
+
 type Columns<Row> = Readonly<Record<string, (row: Row) => string>>;
 
 const CALLS: Columns<CallFigures> = {
@@ -50,7 +52,7 @@ export function loadLines({ steps, checked, problems }: LoadReport): readonly st
   const last = steps.at(-1);
   return [
     ...table('STEPS', steps, STEPS),
-    ...table('FOR EACH PLAYER', steps, COSTS),
+    ...table('FOR EACH PLAYER, with a share of the idle world', steps, COSTS),
     ...priceLines(steps),
     ...(last === undefined ? [] : detailsOf(last)),
     ...(checked === null ? [] : [checked]),
@@ -60,11 +62,15 @@ export function loadLines({ steps, checked, problems }: LoadReport): readonly st
 
 function priceLines(steps: readonly LoadStep[]): readonly string[] {
   const [price, players] = [priceOf(steps), count(PRICED_PLAYERS, 'player')];
-  if (price !== null) return table(`ESTIMATE FOR ${players} online, day and night`, [price], PRICE);
+  if (price !== null) {
+    const lines = table(`ESTIMATE FOR ${players} online, day and night`, [price], PRICE);
+    const isMeasured = steps.some((step) => step.players >= PRICED_PLAYERS);
+    return isMeasured ? lines : lines.toSpliced(-1, 0, ROUGH_ESTIMATE);
+  }
   if (steps.length === 0) return [];
   const cure =
     steps.length === 1
-      ? 'name two steps, as in --players 100,200.'
+      ? 'name three steps, as in --players 50,100,200.'
       : 'raise --warm-up or --players. The last step took no more cores than the one before.';
   return [`For an estimate of ${players}, ${cure}`, ''];
 }

@@ -39,10 +39,15 @@ export function priceOf(steps: readonly LoadStep[]): LoadPrice | null {
     const least = of === 'diskBytes' ? 0 : PRICED_PLAYERS * (last.perPlayerSecond[of] ?? 0);
     return seconds * Math.max(rate, least);
   };
+  const fewer = steps.filter(({ players }) => players < PRICED_PLAYERS);
   return {
     players: PRICED_PLAYERS,
     cores: estimate(({ cores }) => cores),
-    memoryBytes: estimate(({ memoryBytes }) => memoryBytes),
+    // A collection can make a larger step seem smaller.
+    memoryBytes: Math.max(
+      estimate(({ memoryBytes }) => memoryBytes),
+      ...fewer.map(({ memoryBytes }) => memoryBytes),
+    ),
     diskBytesPerSecond: bytesIn(1, 'diskBytes'),
     auditLogBytesPerMonth: bytesIn(MONTH_SECONDS, 'auditLogBytes'),
     trafficBytesPerMonth: bytesIn(MONTH_SECONDS, 'receivedBytes') ?? 0,
