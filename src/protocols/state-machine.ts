@@ -63,6 +63,8 @@ export interface Applied {
   readonly late?: readonly LateAnswer[];
   /** The command was not applied: its number may be asked again. */
   readonly isUndone?: boolean;
+  /** Other code decides from here on. A replay must load it, so a checkpoint is due sooner. */
+  readonly hasNewCode?: boolean;
 }
 
 export interface StateMachine {

@@ -43,6 +43,8 @@ const STAGGER = 0.15;
  * player who was erased, is then gone from all files after four of these times.
  */
 const RENEWED_EVERY_MS = 86_400_000;
+/** So many publishes make a checkpoint due. A restart loads the code of each one since the last checkpoint. */
+const PUBLISHES_MAX = 4;
 /** Entries applied in one go; the rest waits until what arrived meanwhile was read. */
 const APPLY_ENTRIES_MAX = 1_024;
 /** Applying also stops after this time, so that costly rules can't hold up heartbeats. */
@@ -418,7 +420,10 @@ export class AppliedState {
     const { index, timeMs, data } = entry;
     this.passed(entry);
     if (entry.kind === 'command') {
-      const { reply, notices } = this.#o.machine.apply({ index, term: entry.term, timeMs, command: data, isOwn });
+      const { machine, limits } = this.#o;
+      const { reply, notices, hasNewCode } = machine.apply({ index, term: entry.term, timeMs, command: data, isOwn });
+      if (hasNewCode === true)
+        this.#bytesSince += Math.max(limits.checkpointBytesMin, this.#stateBytes) / PUBLISHES_MAX;
       this.#digest = digestWith(this.#digest, reply);
       notify(entry, notices, reply);
     } else {

@@ -431,12 +431,14 @@ class FeatureMachine implements StateMachine {
 
   apply(entry: AppliedEntry): Applied {
     this.#index = entry.index;
-    markCode(this.#code);
+    const code = this.#code;
+    markCode(code);
     beginRun(this.#here.number, entry.index, entry.term ?? 0, entry.timeMs);
     try {
       const applied = this.#apply(entry);
       if (this.#division.follow()) this.#settle();
-      return this.#division.answers?.completed(applied, entry.index) ?? applied;
+      const completed = this.#division.answers?.completed(applied, entry.index) ?? applied;
+      return this.#code === code ? completed : { ...completed, hasNewCode: true };
     } finally {
       endRun();
     }

@@ -30,6 +30,8 @@ export class ChangingLog {
   lost: LostValues[] = [];
   /** Has the lines of all copies, also of those that replay the log. */
   readonly audited: AuditLine[] = [];
+  /** Counts the entries after which other code decided. */
+  codeChanges = 0;
   /** Hears of each exception in a feature or a read. */
   failed: (fault: Fault) => void = () => {};
   readonly #stock: readonly Feature[];
@@ -162,7 +164,9 @@ export class ChangingLog {
   #apply(command: Uint8Array): Uint8Array {
     const entry = { index: this.#entries.length + 1, timeMs: this.#timeMs, command };
     this.#entries.push(entry);
-    return this.#live.machine.apply(entry).reply;
+    const { reply, hasNewCode } = this.#live.machine.apply(entry);
+    if (hasNewCode === true) this.codeChanges += 1;
+    return reply;
   }
 
   #stockOf(file: number): readonly Feature[] {
