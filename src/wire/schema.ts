@@ -423,9 +423,11 @@ function isReadAs(value: unknown, read: unknown): boolean {
   if (typeof read !== 'object') return read === value;
   if (typeof value !== 'object' || value === null) return false;
   if (read instanceof Uint8Array) return value instanceof Uint8Array && isEqual(value, read);
-  if (Array.isArray(read) && (!Array.isArray(value) || value.length !== read.length)) return false;
+  if (Array.isArray(read))
+    return Array.isArray(value) && value.length === read.length && read.every((each, at) => isReadAs(value[at], each));
   const given = value as Record<string, unknown>;
   const fields = read as Record<string, unknown>;
-  for (const name in fields) if (!isReadAs(given[name], fields[name])) return false;
+  // With `for...in`, each new shape of object made V8 compile this function again.
+  for (const name of Object.keys(fields)) if (!isReadAs(given[name], fields[name])) return false;
   return true;
 }
