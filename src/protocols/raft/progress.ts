@@ -25,8 +25,8 @@ export class Progress {
   /** The highest confirmation round that the member has answered. */
   answeredRound = 0;
   heardMs: number;
-  /** The member's link has broken since then, so its silence says nothing about its load. */
-  wasAway = false;
+  /** The member hasn't answered since the election or a broken link, so its silence says nothing about its load. */
+  wasAway = true;
   /** Since when a learner has been near the end of the log; `undefined` while it is not. */
   nearSinceMs: number | undefined;
   sentMs: number;

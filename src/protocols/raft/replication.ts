@@ -191,7 +191,7 @@ function heardMember(
   }
   const progress = s.progress.get(from);
   if (s.role !== 'leader' || message.term < s.term || progress === undefined) return undefined;
-  // A new leader's first answers take a round trip, which isn't a delay.
+  // A first answer may come from the failed leader, as it returns.
   const lateMs = s.nowMs - progress.heardMs - s.options.heartbeatMs - s.roundTripMs;
   s.strain.note(progress.wasAway ? 0 : lateMs, s.nowMs);
   progress.wasAway = false;

@@ -104,3 +104,15 @@ test('restarts of its followers do not keep a leader in office longer once it is
   cluster.run(500);
   assert.notEqual(leader.node.role, 'leader');
 });
+
+test('former leaders that return from a freeze earn nobody extra time', () => {
+  const { cluster } = settled(9);
+  for (let round = 0; round < 8; round++) {
+    const leader = cluster.leader ?? assert.fail();
+    assert.ok(failoverMs(cluster, leader) < 220, `round ${round}`);
+    cluster.run(300);
+    leader.frozen = false;
+    leader.node.stalled(cluster.nowMs);
+    cluster.run(1_000);
+  }
+});
