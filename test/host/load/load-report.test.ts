@@ -46,7 +46,10 @@ test('the estimate for 1,000 players counts the idle world once', () => {
   const small = stepWith();
   const large = { ...small, players: 100, cores: 0.6, memoryBytes: 1.9e8 };
   const text = loadLines({ steps: [small, large], checked: null, problems: [] }).join('\n');
-  assert.match(text.replaceAll(/ +/g, ' '), /^2.4 200 MB - 260 GB a month 5,184 GB a month\n.*can be off by a factor of two/m);
+  assert.match(
+    text.replaceAll(/ +/g, ' '),
+    /^2.4 200 MB - 260 GB a month 5,184 GB a month\n.*can be off by a factor of two/m,
+  );
   assert.equal(priceOf([small]), null);
   assert.equal(priceOf([small, { ...large, players: 2_000 }, { ...large, players: 4_000 }])?.cores, 0.3);
 });

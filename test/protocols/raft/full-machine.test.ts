@@ -86,7 +86,7 @@ test('one long pause of a follower does not slow the next failover', () => {
 
 test('a busy follower with the only complete log takes over as soon as a calm one misses the leader', () => {
   const { cluster, leader, followers } = settled(7);
-  const [busy, calm] = followers;
+  const [busy, calm] = followers as [Member, Member];
   for (const ms of [300, 300]) pause(cluster, [busy], ms);
   cluster.cut = (_, to) => to === calm.id;
   cluster.propose(leader, 'only the busy follower gets this');
