@@ -637,8 +637,8 @@ export class Run {
 
   #startChild(name: string, args: readonly string[], listener: ChildListener): Child {
     const stderrFile = `${this.#world.folder}/${name}.stderr`;
-    const hasSmallHeap = this.#world.topology.nodes.some((node) => node.name === name && node.isCombined === true);
-    return startChild({ script: this.#ports.script, args, stderrFile, hasSmallHeap }, listener);
+    const isCombined = this.#world.topology.nodes.some((node) => node.name === name && node.isCombined === true);
+    return startChild({ script: this.#ports.script, args, stderrFile, isCombined }, listener);
   }
 
   #abort(): void {

@@ -6,7 +6,7 @@ import { closeSync, copyFileSync, mkdtempSync, openSync, rmSync, statSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { type Child, type ChildExit, startChild } from '../../src/adapters/node/processes/children.ts';
+import { type Child, type ChildExit, heapFlags, startChild } from '../../src/adapters/node/processes/children.ts';
 import { untilGone } from '../support/processes.ts';
 
 const CHILDREN = new URL('../../src/adapters/node/processes/children.ts', import.meta.url).href;
@@ -163,4 +163,12 @@ test('children end when their parent is killed, also one that was paused', async
   supervisor.kill('SIGKILL');
   await once(supervisor, 'exit');
   for (const pid of JSON.parse(String(line))) await untilGone(pid);
+});
+
+test('only a combined node on a small machine gets the small old space', () => {
+  const oldSpace = (isCombined: boolean, gigabytes: number) =>
+    heapFlags(isCombined, gigabytes * 1024 ** 3).findLast((flag) => flag.startsWith('--initial-old-space-size'));
+  assert.equal(oldSpace(true, 1), '--initial-old-space-size=48');
+  assert.equal(oldSpace(true, 1.9), '--initial-old-space-size=128');
+  assert.equal(oldSpace(false, 1), '--initial-old-space-size=128');
 });

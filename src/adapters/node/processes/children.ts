@@ -6,6 +6,7 @@
 // What a child writes to its standard error goes to a file: a full pipe can never stop it.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { appendFileSync, closeSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { stripVTControlCharacters } from 'node:util';
 import { guardPaused } from './pause-guard.ts';
 
@@ -42,8 +43,19 @@ export const HEAP_FLAGS: readonly string[] = [
   '--experimental-vm-modules',
 ];
 
-/** A combined node is for a small server, so it collects its garbage earlier. Larger heaps grow as on other nodes. */
-const SMALL_HEAP_FLAGS: readonly string[] = [...HEAP_FLAGS, '--initial-old-space-size=48'];
+/** Three combined nodes with the usual heap would leave a server of 1 GB no room for a publish. */
+const SMALL_MACHINE_BYTES_MAX: number = 1.5 * 1024 ** 3;
+
+/** On a small machine, a combined node collects its garbage earlier. Larger heaps grow as on other nodes. */
+export function heapFlags(isCombined: boolean, machineBytes: number = usableMemoryBytes()): readonly string[] {
+  const savesMemory = isCombined && machineBytes <= SMALL_MACHINE_BYTES_MAX;
+  return savesMemory ? [...HEAP_FLAGS, '--initial-old-space-size=48'] : HEAP_FLAGS;
+}
+
+/** A container or a service may have a limit below the machine's memory. Node.js reports 0 if it knows of none. */
+function usableMemoryBytes(): number {
+  return Math.min(totalmem(), process.constrainedMemory() || Infinity);
+}
 
 export type ChildSignal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 
@@ -74,8 +86,8 @@ export interface ChildStart {
   readonly script: string;
   readonly args: readonly string[];
   readonly stderrFile: string;
-  /** Whether the process saves memory at some cost in processor time. */
-  readonly hasSmallHeap?: boolean;
+  /** Whether the process is a node with all roles. */
+  readonly isCombined?: boolean;
   /** Set beside the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -118,7 +130,7 @@ function launch(start: ChildStart, listener: ChildListener): Child {
   let offset = sizeOf(start.stderrFile);
   let child: ChildProcess;
   try {
-    const flags = start.hasSmallHeap === true ? SMALL_HEAP_FLAGS : HEAP_FLAGS;
+    const flags = heapFlags(start.isCombined === true);
     child = spawn(process.execPath, [...flags, ...process.execArgv, start.script, ...start.args], {
       stdio: ['ignore', 'ignore', fd, 'ipc'],
       env: { ...FRUGAL, ...process.env, ...start.environment },
