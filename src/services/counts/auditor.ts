@@ -23,6 +23,8 @@ const BYTES_PER_MS = 25;
 export const LARGE_KEPT_MS_MAX = 60_000;
 /** Busy copies are rarely counted at the same position, so their hashes prove little. They rest so many times as long. */
 const BUSY_TIMES = 4;
+/** Otherwise a small busy copy would be counted at every question, which takes 2 % of a game's processor time. */
+const BUSY_KEPT_MS_MIN = 5_000;
 /** A copy is busy once it has moved at more questions in a row than this. */
 const BUSY_MOVES = 2;
 /** Only damaged memory or a query that writes can change a state without an entry. A rare walk finds that too. */
@@ -156,7 +158,8 @@ class CopyCounter {
       const tookMs = Math.round(clock.monotonicMs() - beganMs);
       this.#latest = { audit: { group: group.name, ...hashed, facts: { ...facts, ...held }, tookMs }, beganMs };
       this.#keptUntilMs = clock.monotonicMs() + keptMs(tookMs, bytes);
-      this.#keptIfBusyUntilMs = clock.monotonicMs() + keptMs(tookMs * BUSY_TIMES, bytes * BUSY_TIMES);
+      const busyMs = Math.max(keptMs(tookMs * BUSY_TIMES, bytes * BUSY_TIMES), BUSY_KEPT_MS_MIN);
+      this.#keptIfBusyUntilMs = clock.monotonicMs() + busyMs;
       const untilMs = beganMs + Math.max(UNCHANGED_MS_MIN, keptMs(tookMs, bytes) * UNCHANGED_TIMES);
       this.#walk = known ?? { parts: new WeakSet(parts), inspection, facts, untilMs };
       this.#restsUntilMs = clock.monotonicMs() + Math.min(tookMs, REST_MS_MAX);

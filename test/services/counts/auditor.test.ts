@@ -215,14 +215,19 @@ test('an unchanged copy is walked once a minute, and again after an entry or a s
   assert.equal((await copy.ask()).stateHash, copy.group.inspect().stateHash);
 });
 
-test('a busy copy is walked rarely, and soon after it has come to rest', async () => {
-  const copy = audited();
-  const walks = countWalks(copy, 100_000);
-  for (let second = 1; second <= 40; second++) {
-    copy.play(second, 'holdings.open');
-    await copy.ask();
-    copy.clock.advance(1_000);
-  }
-  assert.equal(walks.count, 3);
-  assert.equal((await copy.ask()).applied, 40);
-});
+for (const { bytes, count } of [
+  { bytes: 100_000, count: 3 },
+  { bytes: 100, count: 10 },
+]) {
+  test(`a busy copy of ${bytes} bytes is walked rarely, and soon after it has come to rest`, async () => {
+    const copy = audited();
+    const walks = countWalks(copy, bytes);
+    for (let second = 1; second <= 40; second++) {
+      copy.play(second, 'holdings.open');
+      await copy.ask();
+      copy.clock.advance(1_000);
+    }
+    assert.equal(walks.count, count);
+    assert.equal((await copy.ask()).applied, 40);
+  });
+}
