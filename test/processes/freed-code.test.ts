@@ -7,6 +7,7 @@ import { keepModule, loadKept, tryKept } from '../../src/adapters/node/code/kept
 import { loadModule, type ModuleCode } from '../../src/adapters/node/code/module-file.ts';
 import { stepsTaken, withinSteps } from '../../src/base/step-budget.ts';
 import { keptNamed, loadedDigests } from '../../src/host/core/kept-code.ts';
+import { readWorldFile, unkeptNotes } from '../../src/host/core/world-file.ts';
 import { EntryWork, type EntryWorkOptions } from '../../src/world/core/entry-work.ts';
 import type { FeatureRegistry } from '../../src/world/core/feature-versions.ts';
 import { collectGarbage, liveBytes } from '../support/freed.ts';
@@ -111,12 +112,19 @@ test('V8 keeps no text of freed CommonJS', async (t) => {
   await waitUntil('the heap is level', async () => (await liveBytes()) - before < 4 * textBytes);
 });
 
-test('code that has `import(` only in a type is freed', async (t) => {
-  const world = "export const run = (): import('node:assert').AssertionError | Error => new Error('no');";
-  const { folder, code } = await studio(t, { 'world.ts': world });
-  for (const digest of ['first', 'a']) keepAndLoad(folder, digest, code);
-  await replace(folder, code);
-});
+const HARMLESS_MENTIONS = {
+  '`import(` only in a type': "export const run = (): import('node:assert').AssertionError | Error => new Error('no');",
+  '`createRequire` only in a comment': 'export const run = () => {}; // This needs no createRequire.',
+  '`createRequire` only in a type': "import type { createRequire } from 'node:module'; export const run = () => {};",
+};
+
+for (const [what, world] of Object.entries(HARMLESS_MENTIONS)) {
+  test(`code that has ${what} is freed`, async (t) => {
+    const { folder, code } = await studio(t, { 'world.ts': world });
+    for (const digest of ['first', 'a']) keepAndLoad(folder, digest, code);
+    await replace(folder, code);
+  });
+}
 
 test('code that loads modules by itself is freed, and gets the same answers from both loaders', async (t) => {
   const { folder, code } = await studio(t, {
@@ -189,6 +197,16 @@ for (const [what, files] of Object.entries(REQUIRING_GAMES)) {
     assert.equal(loadKept(folder, 'b')['count'], 1);
   });
 }
+
+test('a world file that uses `createRequire` gets a warning, unless only a comment has that word', async (t) => {
+  const notesOf = async (line: string) => {
+    const file = join(studioFolder(t), 'world.ts');
+    writeFileSync(file, `${line}\nexport const retired = ['gone'];\nexport default [];`);
+    return unkeptNotes(await readWorldFile(file)).join();
+  };
+  assert.match(await notesOf(`${MAKE_REQUIRE} createRequire(import.meta.url);`), /world\.ts uses createRequire/);
+  assert.equal(await notesOf('// createRequire'), '');
+});
 
 test('a search for a former feature loads no freed version that lacks it', async (t) => {
   const { home, folder, code } = await studio(t, { 'world.ts': WORLD, 'prices.json': '{}', 'motto.txt': '' });

@@ -30,36 +30,43 @@ export function splitAtCommonJs(
   files: readonly KeptSource[],
   textOf: (file: KeptSource) => string,
 ): SplitCode | undefined {
-  if (files.some((file) => MAKES_REQUIRE.test(textOf(file)))) return undefined;
+  if (files.some((file) => makesRequire(file, textOf(file)))) return undefined;
   const byName = new Map(files.map((file) => [file.name, file]));
   const importsOf = ({ imports }: KeptSource, specifiers = Object.keys(imports)): readonly KeptSource[] =>
     specifiers.flatMap((specifier) => {
       const target = imports[specifier];
       return target !== undefined && 'kept' in target ? (byName.get(target.kept) ?? []) : [];
     });
-  const [linked, imported, ofNode] = [new Set(files.slice(0, 1)), new Set<KeptSource>(), new Set<KeptSource>()];
+  const [linked, imported, loadedByCall] = [new Set(files.slice(0, 1)), new Set<KeptSource>(), new Set<KeptSource>()];
   for (const file of linked) {
     if (!ES_FORMATS.includes(file.format)) return undefined;
     const { declared, called } = specifiersOf(file, textOf(file));
     for (const each of importsOf(file, declared)) (each.exportNames === undefined ? linked : imported).add(each);
-    for (const each of importsOf(file, called)) ofNode.add(each);
+    for (const each of importsOf(file, called)) loadedByCall.add(each);
   }
-  const required = new Set(imported);
-  for (const file of required) for (const each of importsOf(file)) required.add(each);
+  const withImports = (first: Iterable<KeptSource>): ReadonlySet<KeptSource> => {
+    const reached = new Set(first);
+    for (const file of reached) for (const each of importsOf(file)) reached.add(each);
+    return reached;
+  };
+  const required = withImports(imported);
   // Node.js never forgets an ES module, so a second load would find the first one's state in it.
   if ([...required].some(({ format }) => format !== 'json' && ES_FORMATS.includes(format))) return undefined;
-  for (const file of required) ofNode.add(file);
-  for (const file of ofNode) for (const each of importsOf(file)) ofNode.add(each);
+  const ofNode = required.union(withImports(loadedByCall));
   if (ofNode.size > 0 && !IS_LOAD_HOOK_HARMLESS) return undefined;
   return ofNode.isDisjointFrom(linked) ? { linked, imported } : undefined;
 }
 
+/** A process can't free a version that has such a file. */
+export function makesRequire(file: Pick<KeptSource, 'format'>, text: string): boolean {
+  return scriptWith(MAKES_REQUIRE, file, text) !== undefined;
+}
+
 /** Tells the specifiers of a module's `import` statements from those that a call may load. One can be both. */
-function specifiersOf({ format, imports }: KeptSource, text: string): { declared: string[]; called: string[] } {
-  const all = Object.keys(imports);
-  if (format === 'json' || !LOADS_BY_ITSELF.test(text)) return { declared: all, called: [] };
-  // Types and comments often have the word `import(`, and they load nothing.
-  const script = withoutComments(format === 'module-typescript' ? strippedTypes(text) : text);
+function specifiersOf(file: KeptSource, text: string): { declared: string[]; called: string[] } {
+  const all = Object.keys(file.imports);
+  const script = scriptWith(LOADS_BY_ITSELF, file, text);
+  if (script === undefined) return { declared: all, called: [] };
   const declared = [...importsIn(script)];
   const isCalled = (specifier: string): boolean => {
     const statements = declared.filter((each) => each === specifier).length;
@@ -67,6 +74,13 @@ function specifiersOf({ format, imports }: KeptSource, text: string): { declared
     return statements === 0 || mentions > statements;
   };
   return { declared, called: all.filter(isCalled) };
+}
+
+/** Returns the file's JavaScript if that has the words. Types and comments often have them too, and they load nothing. */
+function scriptWith(words: RegExp, { format }: Pick<KeptSource, 'format'>, text: string): string | undefined {
+  if (format === 'json' || !words.test(text)) return undefined;
+  const script = withoutComments(format?.endsWith('-typescript') === true ? strippedTypes(text) : text);
+  return words.test(script) ? script : undefined;
 }
 
 /** It runs in its turn among the imports, and exports the same values as under Node.js. */
