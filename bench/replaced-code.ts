@@ -4,6 +4,7 @@
 // version is in force.
 import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type quest from '../examples/quest/world.ts';
@@ -21,6 +22,7 @@ import type { ProbedMemory } from './heap-probe.ts';
 import { table } from './spread.ts';
 import { programOf, ROOT } from './whole-game/sides.ts';
 
+const { SUPERVISOR_FLAGS }: { SUPERVISOR_FLAGS: string[] } = createRequire(import.meta.url)('../bin/new-node.cjs');
 const OPTIONS = { with: { type: 'string' }, port: { type: 'string', default: '28700' } } as const;
 /** Only the second half counts. Before it, processes gather their newest versions. */
 const PUBLISHES_MIN = 16;
@@ -57,8 +59,7 @@ export async function benchReplacedCode(publishes: number, words: readonly strin
   const folder = join(game, '.heaps');
   mkdirSync(folder);
   const probe = `--import=${import.meta.resolve('./heap-probe.ts')}?${new URLSearchParams({ folder })}`;
-  // The launcher passes the first flag to a supervisor.
-  const program = ['--experimental-vm-modules', probe, ...programOf(ROOT)];
+  const program = [...SUPERVISOR_FLAGS, probe, ...programOf(ROOT)];
   const files = { world: join(game, 'world.ts'), bots: join(game, 'bots/main.ts') };
   // `main.ts` removes all temporary folders, and ends the world after a failure.
   const world = new TemporaryWorld({ program, ...files, port: Number(port), topology: 'small' }, systemClock);

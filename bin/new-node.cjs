@@ -8,6 +8,8 @@ const findNode = require('./find-node.cjs');
 
 /** This lets a supervisor free code that a publish has replaced. */
 const NODE_FLAGS = ['--experimental-vm-modules'];
+/** A supervisor lives long and works little. V8 would let its young space grow to about 100 MB over many publishes. */
+const SUPERVISOR_FLAGS = ['--max-semi-space-size=16'];
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 /** How often is looked whether npm still lives. */
 const NPM_LOOK_MS = 500;
@@ -25,7 +27,8 @@ const NPM = OWNER || (process.env.npm_lifecycle_event === undefined ? undefined 
 function runUntilItEnds(node, words, environment) {
   if (isNpmGone()) process.exit(1);
   const env = Object.assign({}, environment, { BLUEMARBLE_LAUNCHER: String(process.pid) });
-  const child = childProcess.spawn(node, NODE_FLAGS.concat(words), { env: env, stdio: 'inherit' });
+  const flags = words.includes('up') ? NODE_FLAGS.concat(SUPERVISOR_FLAGS) : NODE_FLAGS;
+  const child = childProcess.spawn(node, flags.concat(words), { env: env, stdio: 'inherit' });
   const forward = function (signal) {
     // A terminal sends Ctrl-C to the whole group: the child has it already, and a second one would
     // read as impatience.
@@ -91,4 +94,4 @@ function isAlive(pid) {
   }
 }
 
-module.exports = { runUntilItEnds: runUntilItEnds };
+module.exports = { runUntilItEnds: runUntilItEnds, SUPERVISOR_FLAGS: NODE_FLAGS.concat(SUPERVISOR_FLAGS) };
