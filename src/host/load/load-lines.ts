@@ -2,7 +2,7 @@
 //
 // `cli/load.ts` prints it. It's pure.
 import { byteCount, count, grouped, milliseconds } from '../core/lines.ts';
-import { type LoadPrice, PRICED_PLAYERS, priceOf } from './load-price.ts';
+import { type LoadPrice, needsNoEstimate, PRICED_PLAYERS, priceOf } from './load-price.ts';
 import type { CallFigures, LoadReport, LoadStep } from './load-report.ts';
 
 /** `--json` has all rules and calls. */
@@ -12,7 +12,8 @@ const BOT_CORES_MAX = 0.7;
 /** With fewer calls, p99 is just the slowest call. */
 const CALLS_MIN = 100;
 
-const ROUGH_ESTIMATE = 'Cores, memory and disk writes can be off by a factor of two. Larger and longer steps help.';
+const ROUGH_ESTIMATE =
+  'Cores, memory and disk writes are rough: small steps can be far off. Run a step of 1,000 players to measure them.';
 
 type Columns<Row> = Readonly<Record<string, (row: Row) => string>>;
 
@@ -64,8 +65,7 @@ function priceLines(steps: readonly LoadStep[]): readonly string[] {
   const [price, players] = [priceOf(steps), count(PRICED_PLAYERS, 'player')];
   if (price !== null) {
     const lines = table(`ESTIMATE FOR ${players} online, day and night`, [price], PRICE);
-    const isMeasured = steps.some((step) => step.players >= PRICED_PLAYERS);
-    return isMeasured ? lines : lines.toSpliced(-1, 0, ROUGH_ESTIMATE);
+    return steps.some(needsNoEstimate) ? lines : lines.toSpliced(-1, 0, ROUGH_ESTIMATE);
   }
   if (steps.length === 0) return [];
   const cure =

@@ -19,9 +19,13 @@ export interface LoadPrice {
   readonly trafficBytesPerMonth: number;
 }
 
+export function needsNoEstimate({ players }: LoadStep): boolean {
+  return players >= PRICED_PLAYERS;
+}
+
 /** Returns `null` unless a step had enough players, or the last two steps show what further players cost. */
 export function priceOf(steps: readonly LoadStep[]): LoadPrice | null {
-  const large = steps.find(({ players }) => players >= PRICED_PLAYERS);
+  const large = steps.find(needsNoEstimate);
   const [before, last] = large === undefined ? steps.slice(-2) : [undefined, large];
   if (last === undefined) return null;
   // A young world still compiles its code, which can hide all that further players cost.
@@ -39,7 +43,7 @@ export function priceOf(steps: readonly LoadStep[]): LoadPrice | null {
     const least = of === 'diskBytes' ? 0 : PRICED_PLAYERS * (last.perPlayerSecond[of] ?? 0);
     return seconds * Math.max(rate, least);
   };
-  const fewer = steps.filter(({ players }) => players < PRICED_PLAYERS);
+  const fewer = steps.filter((step) => !needsNoEstimate(step));
   return {
     players: PRICED_PLAYERS,
     cores: estimate(({ cores }) => cores),

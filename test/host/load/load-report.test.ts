@@ -48,7 +48,7 @@ test('the estimate for 1,000 players counts the idle world once', () => {
   const text = loadLines({ steps: [small, large], checked: null, problems: [] }).join('\n');
   assert.match(
     text.replaceAll(/ +/g, ' '),
-    /^2.4 200 MB - 260 GB a month 5,184 GB a month\n.*can be off by a factor of two/m,
+    /^2.4 200 MB - 260 GB a month 5,184 GB a month\n.*small steps can be far off/m,
   );
   assert.equal(priceOf([small]), null);
   assert.equal(priceOf([small, { ...large, players: 2_000 }, { ...large, players: 4_000 }])?.cores, 0.3);
