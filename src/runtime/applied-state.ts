@@ -420,10 +420,9 @@ export class AppliedState {
     const { index, timeMs, data } = entry;
     this.passed(entry);
     if (entry.kind === 'command') {
-      const { machine, limits } = this.#o;
+      const { machine } = this.#o;
       const { reply, notices, hasNewCode } = machine.apply({ index, term: entry.term, timeMs, command: data, isOwn });
-      if (hasNewCode === true)
-        this.#bytesSince += Math.max(limits.checkpointBytesMin, this.#stateBytes) / PUBLISHES_MAX;
+      if (hasNewCode === true) this.#bytesSince += this.#bytesBetweenCheckpoints(this.#stateBytes) / PUBLISHES_MAX;
       this.#digest = digestWith(this.#digest, reply);
       notify(entry, notices, reply);
     } else {
@@ -476,7 +475,11 @@ export class AppliedState {
 
   #dueAfter(stateBytes: number): number {
     const rank = Math.max(0, this.#log.membership.incoming.indexOf(this.#o.self));
-    return Math.max(this.#o.limits.checkpointBytesMin, stateBytes) * (1 + STAGGER * rank);
+    return this.#bytesBetweenCheckpoints(stateBytes) * (1 + STAGGER * rank);
+  }
+
+  #bytesBetweenCheckpoints(stateBytes: number): number {
+    return Math.max(this.#o.limits.checkpointBytesMin, stateBytes);
   }
 
   #walkTo(mark: SnapshotMark): Walk {

@@ -2,7 +2,7 @@
 //
 // The world's own queries never wait: they are few, and events and placement depend on them. Live queries have a line
 // of their own. A gateway rests a slow one for a long time, so a backlog of other queries must not slow them.
-import { isForPlayer } from '../wire/calls/query-caller.ts';
+import { isLiveQuery } from '../wire/calls/query-caller.ts';
 import { isFromPlayer } from '../wire/calls/senders.ts';
 import { type GroupAnswer, overloaded } from '../wire/peers/peer.ts';
 import type { Clock } from './ports.ts';
@@ -25,7 +25,7 @@ export class QueryLines {
   offer(request: Uint8Array, answer: (answer: GroupAnswer) => void, run: () => void): void {
     const refuse = (retryAfterMs: number): void => answer(overloaded(retryAfterMs));
     if (isFromPlayer('query', request)) this.#asked.offer(run, refuse);
-    else if (isForPlayer('query', request)) this.#live.offer(run, refuse);
+    else if (isLiveQuery(request)) this.#live.offer(run, refuse);
     else run();
   }
 

@@ -58,7 +58,7 @@ export function personalEvent(columns: Columns): PersonalEvent {
 }
 
 function writtenByName(values: unknown): Uint8Array {
-  return new ByteWriter().raw(BY_NAME).text(JSON.stringify(values)).view();
+  return new ByteWriter().raw(BY_NAME).text(JSON.stringify(values)).finish();
 }
 
 /** Returns `undefined` for values by position. */

@@ -140,8 +140,6 @@ export class OutcomeChecks {
       const sentIndex = this.#sendNewest(log, after, alike);
       for (const node of alike) otherCopy(log, node).sentIndex = sentIndex;
     }
-    // The others learn of a difference, even if this copy stops now.
-    this.#o.peers.flush();
     for (const node of nodes) this.#compare(log, node);
   }
 
@@ -159,7 +157,7 @@ export class OutcomeChecks {
   }
 
   #judge(log: ComparedLog, node: NodeId, { index, entry, ours, theirs }: Difference): void {
-    const { self, holders, nameOf, logger, troubles, fail } = this.#o;
+    const { self, holders, nameOf, logger, peers, troubles, fail } = this.#o;
     const { name } = log.checked;
     const advice = 'A rule depends on something beside the log. See "Copies disagree" in docs/operate/runbook.md';
     const what = `${name}: ${nameOf(node)} decided ${entry} differently from ${nameOf(self)}. ${advice}`;
@@ -169,6 +167,8 @@ export class OutcomeChecks {
     log.differences.note(node, { index, value: theirs });
     const outvoted = log.differences.divergent({ incoming: holders(log.number), outgoing: [] }, index);
     if (!outvoted.includes(self)) return;
+    // The others learn of the difference before this copy stops.
+    peers.flush();
     const stops = 'This node stops, so that no player gets its results';
     fail(
       new CorruptionError(

@@ -20,5 +20,9 @@ export function callerOf(query: QueryEnvelope): QueryCaller {
 
 /** Returns whether a player makes this call, or a gateway makes it for a player's live query. */
 export function isForPlayer(mode: 'command' | 'query', body: Uint8Array): boolean {
-  return isFromPlayer(mode, body) || (mode === 'query' && readable(body, decodeQuery)?.call.endsWith(WATCHED) === true);
+  return isFromPlayer(mode, body) || (mode === 'query' && isLiveQuery(body));
+}
+
+export function isLiveQuery(body: Uint8Array): boolean {
+  return readable(body, decodeQuery)?.call.endsWith(WATCHED) === true;
 }
