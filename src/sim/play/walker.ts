@@ -9,11 +9,12 @@ import type { EnterOutcome, Viewer } from '../../services/space/presences.ts';
 import type { SceneViewer } from '../../services/space/sights.ts';
 import type { Spaces } from '../../services/space/spaces.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { type Correction, decodeServerMotion, encodeUpdate, REGION_STRAY_MM } from '../../wire/space/motion.ts';
+import { type Correction, decodeServerMotion, encodeUpdate } from '../../wire/space/motion.ts';
 import { BURST_METRES, SPEED_METRES_PER_SECOND } from '../../world/space/footing.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { VirtualProcess } from '../machine/process.ts';
+import { areAlike, ReportedPlaces, textOf } from './reported-places.ts';
 
 const STEP_MM = 1_400;
 /** Farther than anybody can go before he leaps again: he is put back. */
@@ -99,8 +100,7 @@ export class Walker {
   #pausedUntilUs = 0;
   #askedUs = -Infinity;
   #wasCrossing = false;
-  /** When he left each place that he reported; infinity for the one where he is. */
-  readonly #leftUs = new Map<string, number>();
+  readonly #reported = new ReportedPlaces();
 
   constructor(options: WalkerOptions) {
     this.#o = options;
@@ -148,9 +148,9 @@ export class Walker {
 
   /** For how long he has not been there; `undefined` if he never was. Others know a place only so well. */
   awayUs(place: Place): number | undefined {
-    const leftUs = this.#leftUs.get(textOf(place));
+    const leftUs = this.#reported.leftUs(place);
     if (leftUs === undefined) return undefined;
-    if (this.#isIn && distanceMm(place, this.#place) <= 2 * REGION_STRAY_MM) return 0;
+    if (this.#isIn && areAlike(place, this.#place)) return 0;
     return Math.max(0, this.#nowUs - leftUs);
   }
 
@@ -227,9 +227,8 @@ export class Walker {
   }
 
   #goes(place: Place): void {
-    this.#leftUs.set(textOf(this.#place), this.#nowUs);
     this.#place = place;
-    this.#leftUs.set(textOf(place), Infinity);
+    this.#reported.goTo(place, this.#nowUs);
   }
 
   #report(to: Place): void {
@@ -266,7 +265,7 @@ export class Walker {
     };
     this.#at(link, ({ presences, sights }) => {
       // Others may be shown him there before he is answered, or though he never is.
-      this.#leftUs.set(textOf(place), this.#nowUs + ENTERING_US_MAX);
+      this.#reported.expect(place, this.#nowUs + ENTERING_US_MAX);
       if (this.#o.sees !== undefined && link?.hasScene === false) {
         link.hasScene = true;
         sights.watch(playerId(this.player), link.scene);
@@ -311,7 +310,7 @@ export class Walker {
   }
 
   #gone(): void {
-    this.#leftUs.set(textOf(this.#place), this.#nowUs);
+    this.#reported.leave(this.#nowUs);
     this.#isIn = false;
     this.#isEntering = false;
     this.#isGone();
@@ -414,8 +413,4 @@ function canBe(place: Place, leapt: Leap | undefined, nowUs: number): boolean {
 
 function unitsOf(mm: number, lat: number): number {
   return Math.round(mm / (MM_PER_UNIT * cosine(lat)));
-}
-
-function textOf({ lat, lon }: Place): string {
-  return `${lat},${lon}`;
 }
