@@ -8,7 +8,7 @@ const findNode = require('./find-node.cjs');
 
 /** This lets a supervisor free code that a publish has replaced. */
 const NODE_FLAGS = ['--experimental-vm-modules'];
-/** A supervisor lives long and works little. V8 would let its young space grow to about 100 MB over many publishes. */
+/** A supervisor lives long and works little. V8 would let its young space grow to 64 MB or more over many publishes. */
 const SUPERVISOR_FLAGS = ['--max-semi-space-size=16'];
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 /** How often is looked whether npm still lives. */
