@@ -21,7 +21,7 @@ export function wordsToParse(program: Command, typed: readonly string[]): readon
   const [first, ...others] = typed;
   // Without a command, `up` runs, also when its options follow.
   if (first === undefined || first.startsWith('-'))
-    return PROGRAM_OPTIONS.includes(first ?? '') ? typed : ['up', ...typed];
+    return PROGRAM_OPTIONS.includes(first ?? '') ? typed : inCurrentSpelling(['up', ...typed]);
   const isHelp = first === 'help';
   const asked = isHelp ? others : typed;
   const words = inCurrentSpelling(asked);

@@ -24,9 +24,16 @@ export const RELEASED_SPELLINGS: ReadonlyMap<string, readonly string[]> = new Ma
   ['shards', ['shard', 'list']],
 ]);
 
-/** Replaces a released spelling at the start of a command line. */
+/** Replaces the released spellings in a command line. */
 export function inCurrentSpelling(words: readonly string[]): readonly string[] {
   const [first = '', ...rest] = words;
+  if (first === 'up') return words.map((word, at) => asEngineOption(word, words[at + 1]));
   const current = RELEASED_SPELLINGS.get(first);
   return current === undefined ? words : [...current, ...rest];
+}
+
+/** `up --service SLOT=ADDRESS` means `--engine`. Without a value, `--service` is another option. */
+function asEngineOption(word: string, next: string = ''): string {
+  const hasValue = word.startsWith('--service=') || (word === '--service' && /^[^-].*=/.test(next));
+  return hasValue ? word.replace('--service', '--engine') : word;
 }

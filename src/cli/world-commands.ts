@@ -70,7 +70,8 @@ interface UpOptions extends AskOptions, PageOptions {
   readonly wan: boolean;
   readonly dryRun: boolean;
   readonly engine: readonly string[];
-  readonly service: readonly string[];
+  readonly service: boolean;
+  readonly existing: boolean;
   readonly trialLimit?: number;
   readonly startLimit?: number;
   readonly regionHistory?: number;
@@ -114,11 +115,10 @@ export function upCommand(program: Command, script: string): void {
     .addOption(new Option('--default-world <file>').argParser(folder).hideHelp())
     .option(
       '--engine <door=address>',
-      'use your own PostgreSQL, Redis, Kafka or etcd: see `bluemarble world engines`; also --service',
+      'use your own PostgreSQL, Redis, Kafka or etcd: see `bluemarble world engines`',
       collected,
       [],
     )
-    .addOption(new Option('--service <slot=address>').argParser(collected).default([]).hideHelp())
     .option('--realms <names>', 'create the world with these realms: eu,asia', names)
     .option('--shards <n>', 'split the economy into this many logs', wholeNumber(1, SHARDS_MAX))
     .option('--accept-missing-spends', 'with --shards: add older ones although rules without `spends` may fail')
@@ -147,6 +147,7 @@ Examples:
   bluemarble up --topology my.json --only global-1,eu  this machine's nodes of a world on several machines
   bluemarble up --join 10.0.0.1 --data mine    a further machine of a running world: docs/operate/grow.md
   bluemarble up --backup /backups/monday --data mine  a new world from Monday's backup
+  bluemarble up --service --backup /mnt/backup  continue the world, or restore it on an empty disk
   bluemarble up --dry-run                      what a changed file or a new release would change
 ${EXIT_HELP}`,
     )
@@ -175,7 +176,8 @@ async function start(options: UpOptions, script: string): Promise<void> {
     isJson,
     trialMs: options.trialLimit,
     regionHistoryBytes: options.regionHistory,
-    engines: enginesOf([...options.engine, ...options.service]),
+    engines: enginesOf(options.engine),
+    isService: options.service,
   };
   const ports = { terminal: openTerminal(), clock, entropy, script };
   // A node would say so, and again at each start.
@@ -183,13 +185,13 @@ async function start(options: UpOptions, script: string): Promise<void> {
   if (bots !== undefined && !existsSync(bots)) throw new StartError(`There is no file ${bots}. Correct --bots.`);
   if (options.killButton && options.page === undefined) throw new StartError('--kill-button needs a page. Add --page.');
   checkBackupOptions(options);
+  const { at, again, trial: isSealed, existing: isExisting } = options;
+  const from = { ...settings, address: backup, at, again, isSealed, isExisting, isDryRun };
+  const restoredMs = await (await import('./restore-options.ts')).fillFolder(from, ports);
   if (isDryRun) {
     process.exitCode = await dryRun(settings, ports);
     return;
   }
-  const { at, again, trial: isSealed } = options;
-  const from = backup === undefined ? undefined : { ...settings, address: backup, at, again, isSealed };
-  const restoredMs = from && (await (await import('./restore-options.ts')).beginFrom(from, ports));
   const run = {
     ...settings,
     bots,
@@ -229,11 +231,14 @@ function withBackupOptions(up: Command): Command {
     )
     .option('--at <time>', 'with --backup: go back to this time in UTC, such as 14:05 or "10m ago"', pastTime)
     .option('--again <name>', 'with --backup: repeat an earlier restore, and give up the play since')
-    .option('--trial', 'with --backup: make only a copy, which calls nothing outside and has no backup', false);
+    .option('--trial', 'with --backup: make only a copy, which calls nothing outside and has no backup', false)
+    .option('--service', 'run only published code, and use --world or --backup only if the folder has no world', false)
+    .option('--existing', 'with --service: never create an empty world', false);
 }
 
 /** Throws `StartError` for options that don't go together. */
-function checkBackupOptions({ backup, at, trial, dryRun }: UpOptions): void {
+function checkBackupOptions({ backup, at, trial, dryRun, service, existing }: UpOptions): void {
+  if (existing && !service) throw new StartError('--existing is an option of a service. Add --service.');
   if (at === undefined && !trial) return;
   if (backup === undefined) throw new StartError('--at and --trial need a backup. Add --backup ADDRESS.');
   if (dryRun) throw new StartError("--dry-run doesn't read a backup. To try a restore, use --trial without it.");

@@ -46,7 +46,7 @@ import { ALL_DRAINED } from './growth/local-world.ts';
 import { editedOffline, hereAtStart, namedHere, withKeptTopologies } from './core/logged-topology.ts';
 import { byteCount, printResult } from './core/lines.ts';
 import { toType, unknownName } from './core/refusals.ts';
-import { rememberedFile } from './code/remembered-code.ts';
+import { rememberedFile, serviceFile } from './code/remembered-code.ts';
 import { Run, type RunPorts, type RunOptions } from './run.ts';
 import { plannedRisks } from './status/machine-risks.ts';
 import { type OwnTopology, movedBy, readOwnTopology, readPlaces, spreadBy } from './core/topology-file.ts';
@@ -101,7 +101,8 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
   const { clock, entropy, terminal } = ports;
   const booting = { clock, note: terminal.note };
   const askOnce = askOthers(options.folder, terminal.note);
-  const ask = options.joined === undefined ? askOnce : askPatiently(askOnce, options.worldFile !== undefined, ports);
+  const hasOwnFile = options.worldFile !== undefined && options.isService !== true;
+  const ask = options.joined === undefined ? askOnce : askPatiently(askOnce, hasOwnFile, ports);
   const {
     changes,
     former,
@@ -134,7 +135,7 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
         : 'has code that a restore or a publish has replaced, so this machine ignores it. Publish it only if it is correct';
     terminal.note(`${passedOver} ${why}.\n`);
   }
-  if (options.worldFile !== undefined && networkOf(world.topology) !== undefined)
+  if (hasOwnFile && networkOf(world.topology) !== undefined)
     terminal.note(
       "This world has invited machines, so --world isn't read. `bluemarble publish` changes its features.\n",
     );
@@ -246,6 +247,8 @@ export interface UpPlanOptions extends DefaultWorldOptions {
   readonly only?: readonly string[] | undefined;
   /** How much of its regions' audit logs each node keeps from now on. `Infinity` means all. */
   readonly regionHistoryBytes?: number | undefined;
+  /** A world that exists keeps the code that it last ran. The world file only creates a new one. */
+  readonly isService?: boolean | undefined;
   /** What `--join` has found out. */
   readonly joined?: Joined | undefined;
 }
@@ -284,7 +287,10 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     asking && reported ? hereAtStart(found, asking, withFileGateways(reported, topologyFile).topology) : asking;
   const published =
     reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
-  const read = published ?? named ?? keptInstead(reported, found) ?? (await rememberedFile(found));
+  const read =
+    options.isService === true && reported !== undefined
+      ? serviceFile(reported)
+      : (published ?? named ?? keptInstead(reported, found) ?? (await rememberedFile(found)));
   const file = read && (await fileForStart(reported, read, here === undefined));
   if (file !== undefined && !isCodeKept(folder, file.digest)) {
     await proveKept(file);
@@ -349,15 +355,17 @@ function foundWorld(options: UpPlanOptions): World | undefined {
 }
 
 /**
- * A service file keeps the options that founded the world before `world invite` opened it. Its world file may have
- * changed, and one machine with other features would stop their calls on all machines.
+ * A service file keeps the options that founded the world. Its world file may have changed, and nobody has published
+ * that. After `world invite`, one machine with other features would also stop their calls on all machines.
  */
 function withoutFirstOptions(options: UpPlanOptions, found: World | undefined): UpPlanOptions {
   const topology = (found ?? options.joined)?.topology;
-  if (topology === undefined || networkOf(topology) === undefined) return options;
+  if (topology === undefined) return options;
+  const withoutFile = { ...options, topologyName: undefined, worldFile: undefined, defaultFile: undefined };
+  if (networkOf(topology) === undefined) return options.isService === true ? withoutFile : options;
   const hasFirstPort = found !== undefined && options.basePort === found.basePort;
   const places = hasFirstPort && { basePort: undefined, topologyFile: undefined };
-  return { ...options, ...places, topologyName: undefined, worldFile: undefined, defaultFile: undefined };
+  return { ...withoutFile, ...places };
 }
 
 /** A new gateway of the file may run on this machine. */

@@ -37,7 +37,7 @@ interface Stage {
   readonly first: WorldFile;
   readonly second: WorldFile;
   read(name: string, source: string): Promise<WorldFile>;
-  start(worldFile?: string): Promise<PlannedWorld>;
+  start(worldFile?: string, isService?: boolean): Promise<PlannedWorld>;
 }
 
 /** Another machine runs by what was published. Its code has been fetched from there, as `apart.ts` does. */
@@ -70,8 +70,8 @@ async function stage(t: TestContext): Promise<Stage> {
   keepCode(folder, second);
   const ask: AskOthers = async (known) =>
     knownWorld({ folder, keyMark: '', ...known, heard: new Map([[OTHER, report]]) });
-  const start = (worldFile?: string): Promise<PlannedWorld> =>
-    planUp({ folder, topologyFile, worldFile, basePort: undefined, only: HERE }, systemEntropy, ask);
+  const start = (worldFile?: string, isService?: boolean): Promise<PlannedWorld> =>
+    planUp({ folder, topologyFile, worldFile, basePort: undefined, only: HERE, isService }, systemEntropy, ask);
   return { folder, topologyFile, topology, first, second, read, start };
 }
 
@@ -100,6 +100,29 @@ test('a file that the world never had is a change by restart', async (t) => {
   assert.match(notes.join(), /another machine runs other code than .*third.ts/);
   assert.deepEqual([world.own?.digest, passedOver], [third.digest, undefined]);
   assert.deepEqual(changes, ['your features run their changed code']);
+});
+
+test('a new machine under a service runs the code of the others, and not its own file', async (t) => {
+  const { read, second, start } = await stage(t);
+  const { changes, world } = await start((await read('third.ts', rules('c'))).file, true);
+  assert.deepEqual([world.own?.digest, changes], [second.digest, []]);
+});
+
+test('a service creates a world from its file, and then ignores a changed, broken or missing one', async (t) => {
+  const { first, folder, read } = await stage(t);
+  const options = { folder, topologyFile: undefined, basePort: undefined, topologyName: 'small' } as const;
+  const start = (worldFile: string, isService: boolean = true): Promise<PlannedWorld> =>
+    planUp({ ...options, worldFile, isService }, systemEntropy, () => assert.fail('no other machine'));
+  publishWorld((await start(first.file)).world);
+  const third = await read('third.ts', rules('c'));
+  writeFileSync(first.file, 'export default wor');
+  for (const file of [third.file, first.file, join(folder, 'missing.ts')]) {
+    const { changes, notes, world } = await start(file);
+    assert.deepEqual([world.own?.digest, changes, notes], [first.digest, [], []]);
+  }
+  assert.equal((await start(third.file, false)).world.own?.digest, third.digest);
+  rmSync(join(folder, 'code'), { recursive: true });
+  await assert.rejects(start(third.file), /lacks the code.*without --service/);
 });
 
 test("a start without --port serves the game's page beside the port that the world remembers", async (t) => {
