@@ -22,7 +22,7 @@ export interface ServiceLine {
   readonly goesBack: boolean;
   /** The line has `--join`, so the other machines provide the world. */
   readonly joins: boolean;
-  readonly only: readonly string[] | undefined;
+  readonly only?: readonly string[] | undefined;
 }
 
 export type ServiceStart =
