@@ -39,6 +39,7 @@ import type { HoldingsTotals } from '../../wire/status/world-view.ts';
 import { hubSentences } from './homes-view.ts';
 import { orderSentences } from './orders-view.ts';
 import { realmLines } from './realm-lines.ts';
+import { MISSING_BACKUP } from './missing-backup.ts';
 import { withFewRealms } from '../../wire/status/realm-views.ts';
 
 export interface ScreenSize {
@@ -98,6 +99,7 @@ export function renderScreen(
     ...warningLines(FINDING, view.findings?.map(({ text, times }) => `${text} (runs: ${times})`) ?? [], size),
     ...warningLines(ORDERS, orderSentences(view), size),
     ...backupLines(view.backup),
+    ...warningLines(BACKUP, view.lacksBackup === true ? [MISSING_BACKUP] : [], size),
     ...archiveLines(view),
     ...view.linkFaults.map((fault): Line => [piece('LINKS  ', 'faint'), piece(fault, 'bad')]),
     ...(view.inHand === undefined ? [] : [[piece('IN HAND  ', 'faint'), piece(view.inHand, 'warning')]]),
@@ -393,6 +395,7 @@ const HUB = 'IN THE HUB  ';
 const ORDERS = 'ORDERS   ';
 const FINDING = 'FINDING  ';
 const RISK = 'RISK     ';
+const BACKUP = 'BACKUP   ';
 const NOTE = 'NOTE     ';
 const SWITCH_ADVICE =
   'The shards use the older protocol, so your rules all run in the hub. Run `bluemarble shard switch`';

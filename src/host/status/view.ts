@@ -48,6 +48,7 @@ import { homesIn, homeTroubles } from './homes-view.ts';
 import { hasOlderShards } from '../../services/topology/homes.ts';
 import { ordersView } from './orders-view.ts';
 import { withRealmViews } from './realm-view.ts';
+import { lacksBackup } from './missing-backup.ts';
 import { isOfMergedRealm } from '../../services/topology/log-places.ts';
 
 export type * from '../../wire/status/world-view.ts';
@@ -117,6 +118,7 @@ export function viewOf(
     ...rulesView(now),
     archive: [...now.statuses.values()].flatMap(({ archive }) => archive ?? []),
     ...(around.backup && { backup: around.backup }),
+    ...(lacksBackup(topology, [...now.statuses.values()]) && { lacksBackup: true }),
     linkFaults: around.linkFaults,
     inHand: around.inHand,
     ...(revision === undefined ? {} : { revision, unfinished: unfinishedChanges(topology) }),

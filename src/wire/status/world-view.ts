@@ -153,6 +153,8 @@ export interface WorldView {
   readonly riskyRules?: readonly string[];
   /** It's absent while the world has no continuous backup. */
   readonly backup?: BackupView | undefined;
+  /** The world is public, and has no continuous backup. */
+  readonly lacksBackup?: true;
   /** How far the archive has each log; empty where the world has none, or nobody has said. */
   readonly archive?: readonly ArchivedStatus[];
   /** Faults that an operator laid on the links, by name. */
