@@ -16,11 +16,12 @@ export async function successorId(
   bucket: Bucket,
   atCut: string | undefined,
   name: string,
+  nowMs: number,
 ): Promise<string | undefined> {
   const answer = await bucket.get(OWNER);
   const isDamaged = answer.kind !== 'done' && answer.isDamaged === true;
   const former = (isDamaged ? undefined : await getJson(bucket, OWNER, bucketOwner))?.id ?? atCut;
-  return former && restoredId(former, name);
+  return former && restoredId(former, name, nowMs);
 }
 
 /** Returns a check that throws `BackupError`. Only a put takes over, so that a full bucket can still be swept. */
@@ -28,7 +29,7 @@ export function ownerCheck(
   bucket: Bucket,
   clock: Pick<Clock, 'monotonicMs'>,
   backupId: () => string | undefined,
-  superseded: () => void,
+  superseded: (owner: string) => void,
 ): (isPut: boolean) => Promise<void> {
   let last: { readonly owner: BucketOwner; readonly atMs: number } | undefined;
   return async (isPut) => {
@@ -37,7 +38,7 @@ export function ownerCheck(
     const owner = await getJson(bucket, OWNER, bucketOwner);
     if (owner === undefined) throw unusable(NOT_CLAIMED);
     if (!mayWrite(id, owner.id)) {
-      if (isSuperseded(id, owner.id)) superseded();
+      if (isSuperseded(id, owner.id)) superseded(owner.id);
       throw unusable(FENCED);
     }
     if (isPut && owner.id !== id) await putJson(bucket, OWNER, { ...owner, id });

@@ -17,24 +17,19 @@ import {
 } from '../../adapters/node/files/process-files.ts';
 import { serveControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { MOMENT_EVERY_MS, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
-import { findCut, listBackup } from '../../services/backup/reader.ts';
+import { findCut } from '../../services/backup/reader.ts';
 import { formatDuration } from '../core/duration.ts';
 import { timeText } from '../core/past-time.ts';
-import { waitFor } from '../core/waits.ts';
 import { findWorld, WORLD_FILE } from '../core/world-folder.ts';
 import { OWNER } from './bucket-files.ts';
 import { CONTENTS_FILE, DRAFT, hasWorldAlready, NUMBERS_REPEAT, WHOLE } from './contents.ts';
 import { withBackupAt } from './past-world.ts';
+import { refuseRunning } from './running-world.ts';
 import { type RestorePorts, type WantedMoment, writeMoment, writtenTime } from './write-moment.ts';
 
 /** Records the command that has made the world. */
 const RESTORED_FILE = '.from-backup.json';
-/** If the newest moment is older, its world has stopped. The margin is for clocks that differ. */
-const RECENT_MS = 300_000;
-/** A running world adds a moment within this many looks. */
-const LOOKS = 4;
 const REPLACES =
   'This world takes the bucket from the old one. If you only meant to rehearse, stop it now, and check `bluemarble status` of your real world.';
 /** Nodes replay all entries since a base state, and repeat erasures. */
@@ -100,32 +95,17 @@ async function fetchWorld(bucket: Bucket, start: BucketStart, ports: RestorePort
     // Players are waiting, so a wrong time is refused before the slower check.
     if (!isSealed) await findCut(bucket, { atMs });
   }
-  if (!isSealed) await refuseRunning(bucket, ports);
+  const refuseReturned = isSealed ? undefined : await refuseRunning(bucket, ports);
   const beganMs = clock.monotonicMs();
   const draft = `${folder}/${DRAFT}`;
   removeFolder(draft);
   keepFolderOutOfGit(makeFolder(draft));
   const to = timeText(await writeMoment(bucket, start, draft, ports));
+  await refuseReturned?.();
   publishJson(draft, RESTORED_FILE, { address, at: writtenTime(start), isSealed, to });
   if (hasFile(`${folder}/.gitignore`)) removeFile(draft, '.gitignore');
   finishFolder(draft, `${folder}/${WHOLE}`);
   const next = isSealed ? 'This copy calls nothing outside, and has no backup' : `Its backup continues in ${address}`;
   terminal.note(`Restored the world of ${to} in ${formatDuration(clock.monotonicMs() - beganMs)}. ${next}.\n`);
   if (!isSealed) terminal.note(`${REPLACES}\n${NUMBERS_REPEAT}\n`);
-}
-
-async function refuseRunning(bucket: Bucket, { clock, terminal }: RestorePorts): Promise<void> {
-  const newest = async (): Promise<number> =>
-    Math.max(0, ...(await listBackup(bucket)).map(({ spans }) => spans.at(-1)?.to ?? 0));
-  const first = await newest();
-  if (timeOfMoment(first) < clock.wallMs() - RECENT_MS) return;
-  terminal.note('Checking that the old world has stopped …\n');
-  for (let look = 0; look < LOOKS; look++) {
-    await waitFor(clock, MOMENT_EVERY_MS).over;
-    if ((await newest()) <= first) continue;
-    throw new StartError(
-      'A world still writes to this backup, so nothing was restored. Stop it with `bluemarble down` on each of its machines. ' +
-        'To try a restore beside it, add --trial.',
-    );
-  }
 }

@@ -22,6 +22,7 @@ import { uploadAuditLog } from './audit-uploads.ts';
 import { ownerCheck } from './bucket-claim.ts';
 import { auditFolder, whyOf } from './bucket-files.ts';
 import { NodeFacts, type NodeFactsOptions } from './node-facts.ts';
+import { playSpansIn } from './play-spans-file.ts';
 import { WorldUploads } from './world-uploads.ts';
 
 const RECEIPT_FILE = 'backup-receipt.json';
@@ -44,11 +45,12 @@ export interface NodeUploadsOptions extends NodeFactsOptions {
 /** Returns the ports through which a node backs up. */
 export function backupPorts(
   options: NodeUploadsOptions,
-): Pick<NodePorts, 'openBucket' | 'backupReceipt' | 'keepHistory' | 'historyTrouble'> {
+): Pick<NodePorts, 'openBucket' | 'backupReceipt' | 'playSpans' | 'keepHistory' | 'historyTrouble'> {
   const uploads = new NodeUploads(options);
   return {
     openBucket: (address, superseded) => uploads.open(address, superseded),
     backupReceipt: receiptIn(new SectorFile(`${options.data}/${RECEIPT_FILE}`)),
+    playSpans: playSpansIn(options.data),
     keepHistory: (log, upTo) => uploads.keepHistory(log, upTo),
     historyTrouble: () => uploads.trouble(),
   };
@@ -88,7 +90,7 @@ class NodeUploads {
     return this.#troubles.values().next().value;
   }
 
-  open(address: string, superseded: () => void): Bucket {
+  open(address: string, superseded: (owner: string) => void): Bucket {
     const bucket = openBucketInThread(address);
     const checkOwner = ownerCheck(bucket, this.#o.clock, () => this.#o.node().topology().backupId, superseded);
     const uploadFiles = this.#fileUpload(bucket);

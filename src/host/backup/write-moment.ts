@@ -100,7 +100,7 @@ async function placedWorld(wanted: WantedMoment, { bucket, past, latest, ports }
   const today = withEnginesOf(latest.topology, { ...world.topology, backup, ...(salts && { salts }) });
   const id = randomName(ports.entropy, BRANCH_ID_BYTES);
   // The nodes take the bucket over with this ID, which keeps the old world out.
-  const backupId = isSealed ? undefined : await successorId(bucket, today.backupId, id);
+  const backupId = isSealed ? undefined : await successorId(bucket, today.backupId, id, ports.clock.wallMs());
   const owning = { ...today, ...(backupId && { backupId }) };
   const topology = restoredTopology(owning, { id, isSealed, at, toMs: past.atMs, nowMs: ports.clock.wallMs() });
   if (!isSealed && isOnOneMachine(topology)) return { ...world, topology };

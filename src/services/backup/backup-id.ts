@@ -1,7 +1,8 @@
 // Decides which of several related worlds may write to a bucket.
 //
 // A bucket names its owner by the topology's `backupId`. The first ID is random. Worlds that stem from that one add
-// `.RANK.NAME` to it. A restored world outranks the bucket's owner, and a mere copy outranks nobody.
+// `.RANK.NAME` to it. A restored world outranks the bucket's owner, and a mere copy outranks nobody. A restored world
+// also adds the Unix second of its restore, which 0.3.0 ignores.
 
 /** A node that may not write gives this reason. It has no full stop, like the reasons of a bucket. */
 export const FENCED: string =
@@ -9,8 +10,14 @@ export const FENCED: string =
   "If players don't use this world, stop it. Otherwise run `bluemarble backup --to ADDRESS` with a new folder or prefix";
 
 /** Returns the ID of a world that is restored from this owner's bucket. */
-export function restoredId(owner: string, name: string): string {
-  return `${originOf(owner)}.${rankOf(owner) + 1}.${name}`;
+export function restoredId(owner: string, name: string, nowMs: number): string {
+  return `${originOf(owner)}.${rankOf(owner) + 1}.${name}.${Math.floor(nowMs / 1_000)}`;
+}
+
+/** Returns the Unix time of the restore that made this ID, if the ID has one. */
+export function restoreTimeOf(id: string): number | undefined {
+  const second = /^(?:[^.]+\.){3}(\d{1,12})$/.exec(id)?.[1];
+  return second === undefined ? undefined : Number(second) * 1_000;
 }
 
 /** Returns an ID that opens none of the original's buckets. */

@@ -21,7 +21,7 @@ import { BucketJob } from './bucket-job.ts';
 import { Layouts, type LayoutSource } from './layouts.ts';
 import { LogTail } from './log-tail.ts';
 import { sweep } from './retention.ts';
-import { RivalWatch, type WatchedShelf } from './rival-watch.ts';
+import { RivalWatch, type RivalWatchOptions, type WatchedShelf } from './rival-watch.ts';
 import { ShelfGuard } from './shelf-guard.ts';
 import type { ReceiptFile } from '../core/backup-receipt.ts';
 import type { ShelfRequests } from './shelf-vote.ts';
@@ -37,7 +37,7 @@ const LAST_MARKERS_MS_MAX = 500;
 const LAST_UPLOAD_MS_MAX = 1_500;
 const STOPPING_POLL_MS = 10;
 
-export interface NodeBackupOptions extends LayoutSource {
+export interface NodeBackupOptions extends LayoutSource, Pick<RivalWatchOptions, 'peers' | 'playSpans'> {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly entropy: Entropy;
@@ -47,7 +47,7 @@ export interface NodeBackupOptions extends LayoutSource {
   readonly topologyLog: Pick<TopologyLog, 'change'>;
   readonly limits?: Partial<ShippingLimits> | undefined;
   readonly requests: ShelfRequests;
-  openBucket(address: string, superseded: () => void): Bucket;
+  openBucket(address: string, superseded: (owner: string) => void): Bucket;
   readonly backupReceipt?: ReceiptFile | undefined;
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
 }
@@ -75,7 +75,12 @@ export class NodeBackup implements LogBackup {
 
   constructor(options: NodeBackupOptions) {
     this.#o = options;
-    this.#rivals = new RivalWatch({ ...options, watched: () => this.#target, vouched: () => this.#restartStore() });
+    this.#rivals = new RivalWatch({
+      ...options,
+      leadsWorld: () => this.#worldLog?.leads() === true,
+      watched: () => this.#target,
+      vouched: () => this.#restartStore(),
+    });
   }
 
   get isChecking(): boolean {
@@ -194,7 +199,7 @@ export class NodeBackup implements LogBackup {
     const { self: node, clock, entropy, logger, keepHistory, topology } = this.#o;
     const timeline = timelineOf(topology());
     if (timeline === undefined) return this.#nameTimeline();
-    const bucket = this.#o.openBucket(address, () => void (target.isSuperseded = true));
+    const bucket = this.#o.openBucket(address, (owner) => void (target.successor = owner));
     const shelf = { bucket, timeline, node };
     const guard = new ShelfGuard({ shelf, clock, name: randomName(entropy), file: this.#o.backupReceipt });
     const shipment = new Shipment({
@@ -221,7 +226,6 @@ export class NodeBackup implements LogBackup {
       guard,
       shipment,
       sweeping: new BucketJob(),
-      isSuperseded: false,
       hasGap: false,
       sweptMs: undefined,
       openedMs: clock.monotonicMs(),

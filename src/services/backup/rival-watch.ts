@@ -1,17 +1,29 @@
 // Decides what a node does when a related world has taken its bucket.
 //
-// `node-backup.ts` ticks it. A world is fenced if a restore owns its bucket, or if it finds a copy while it starts.
-// A mere copy proves no replacement, so a world in play then only loses its backup.
+// `node-backup.ts` ticks it. A world is fenced if it had stopped when a restore took its bucket, or if it finds a copy
+// while it starts. A world that was playing only loses its backup, because its rival may be a mistake.
 // The topology keeps either verdict, so no restart changes it.
-import type { Clock } from '../../runtime/ports.ts';
+import type { NodeId } from '../../base/id.ts';
+import { majority } from '../../base/quorum.ts';
+import type { Clock, Peers } from '../../runtime/ports.ts';
 import type { TopologyLog } from '../changes/topology-log.ts';
+import type { PlaySpansFile } from '../core/play-spans.ts';
 import { worldGroupOf } from '../topology/sites.ts';
 import type { Topology } from '../topology/topology.ts';
-import { copiedId } from './backup-id.ts';
+import { copiedId, restoreTimeOf } from './backup-id.ts';
 import { BucketJob } from './bucket-job.ts';
 import type { Shelf } from './format.ts';
+import { answerKnock, KNOCK_CHECK_MS } from './knock.ts';
+import { PlayRecord } from './play-record.ts';
 import type { ShelfGuard } from './shelf-guard.ts';
-import { serveShelfState, type ShelfRequests, type ShelfState, stateOfMost } from './shelf-vote.ts';
+import {
+  hasWorldOutlived,
+  serveOutlived,
+  serveShelfState,
+  type ShelfRequests,
+  type ShelfState,
+  stateOfMost,
+} from './shelf-vote.ts';
 import type { Shipment } from './shipment.ts';
 import { isFenced, lossOfBucket, timelineOf } from './timeline.ts';
 
@@ -25,15 +37,19 @@ export interface WatchedShelf {
   readonly shelf: Shelf;
   readonly guard: ShelfGuard;
   readonly shipment: Shipment;
-  /** The bucket names a related world as its owner. */
-  isSuperseded: boolean;
+  /** The bucket names this related world as its owner. */
+  successor?: string;
 }
 
 export interface RivalWatchOptions {
+  readonly self: NodeId;
   readonly clock: Clock;
+  readonly peers: Pick<Peers, 'connected'>;
+  readonly playSpans?: PlaySpansFile | undefined;
   readonly requests: ShelfRequests;
   readonly topologyLog: Pick<TopologyLog, 'change'>;
   topology(): Topology;
+  leadsWorld(): boolean;
   /** Returns `undefined` while the node has no shelf open. */
   watched(): WatchedShelf | undefined;
   /** Only this node's disk went back, so it may continue its shelf. */
@@ -43,6 +59,10 @@ export interface RivalWatchOptions {
 export class RivalWatch {
   readonly #o: RivalWatchOptions;
   readonly #voting = new BucketJob();
+  readonly #answering = new BucketJob();
+  readonly #play: PlayRecord;
+  /** Counts the periods of `KNOCK_CHECK_MS`. A late tick then doesn't delay the next check. */
+  #answeredPeriod: number | undefined;
   #isInPlay = false;
   /** A long replay may precede the first tick, so the start counts from there. */
   #firstTickMs: number | undefined;
@@ -51,6 +71,8 @@ export class RivalWatch {
 
   constructor(options: RivalWatchOptions) {
     this.#o = options;
+    this.#play = new PlayRecord(options.clock, options.playSpans);
+    serveOutlived(options.requests, (owner) => this.#hasOutlived(owner));
     serveShelfState(options.requests, (name) => ({ shelf: this.#shelfIn(name), isInPlay: this.#isInPlay }));
   }
 
@@ -72,14 +94,40 @@ export class RivalWatch {
     if (isUndecided || isFenced(topology)) this.#rivalMs = nowMs;
     else if (topology.backup === undefined || loss === 'in-play' || watched?.guard.isTrusted) this.#isInPlay = true;
     else this.#isInPlay ||= nowMs >= (this.#rivalMs ?? this.#firstTickMs) + START_MS_MAX;
+    if (topology.backup !== undefined && loss === undefined && this.#seesMost(topology)) this.#play.note();
     if (isUndecided) this.#voting.run(() => this.#vote(watched, topology));
+    else if (loss === undefined && watched?.guard.isTrusted === true) this.#answerIfDue(watched, nowMs);
+  }
+
+  /** A machine that has outlasted the others runs no world. */
+  #seesMost(topology: Topology): boolean {
+    const [{ self, peers }, members] = [this.#o, membersOf(topology)];
+    return members.filter((node) => node === self || peers.connected(node)).length >= majority(members.length);
+  }
+
+  #answerIfDue({ shelf }: WatchedShelf, nowMs: number): void {
+    const period = Math.floor(nowMs / KNOCK_CHECK_MS);
+    if (period === this.#answeredPeriod || !this.#o.leadsWorld()) return;
+    this.#answeredPeriod = period;
+    this.#answering.run(() => answerKnock(shelf.bucket));
+  }
+
+  /** The first proof needs no other machine's clock. The second also holds after a restart. */
+  async #hasOutlived(owner: string): Promise<boolean> {
+    const [ownedMs, restoredMs] = [this.#o.watched()?.guard.passedAtMs, restoreTimeOf(owner)];
+    if (ownedMs !== undefined && this.#play.isUnbrokenSince(ownedMs)) return true;
+    return restoredMs !== undefined && this.#play.hasPlayedSince(restoredMs);
   }
 
   async #vote(watched: WatchedShelf, topology: Topology): Promise<void> {
-    const { shelf, guard, isSuperseded } = watched;
-    const members = worldGroupOf(topology)?.members.filter((node) => topology.lost?.includes(node) !== true) ?? [];
-    const most = await stateOfMost(this.#o.requests, members, { timeline: shelf.timeline, isSuperseded });
-    if (most.shelf === 'overtaken') await this.#o.topologyLog.change((now) => withLoss(now, watched, most.isInPlay));
+    const [{ shelf, guard, successor }, { requests, topologyLog }] = [watched, this.#o];
+    if (successor !== undefined) {
+      const isInPlay = await hasWorldOutlived(requests, membersOf(topology), successor);
+      if (isInPlay !== undefined) await topologyLog.change((now) => withLoss(now, watched, isInPlay));
+      return;
+    }
+    const most = await stateOfMost(requests, membersOf(topology), shelf.timeline);
+    if (most.shelf === 'overtaken') await topologyLog.change((now) => withLoss(now, watched, most.isInPlay));
     if (most.shelf !== 'own') return;
     this.#o.vouched();
     guard.takeShelf();
@@ -94,16 +142,20 @@ export class RivalWatch {
   }
 }
 
-function hasRival({ isSuperseded, guard }: WatchedShelf): boolean {
-  return isSuperseded || guard.isOvertaken;
+function membersOf(topology: Topology): readonly NodeId[] {
+  return worldGroupOf(topology)?.members.filter((node) => topology.lost?.includes(node) !== true) ?? [];
+}
+
+function hasRival({ successor, guard }: WatchedShelf): boolean {
+  return successor !== undefined || guard.isOvertaken;
 }
 
 /** Not every node of a copy can notice that it is one. Another ID keeps them all out, also from later timelines. */
 function withLoss(now: Topology, watched: WatchedShelf, isInPlay: boolean): Topology {
-  const { shelf, backupId, guard, isSuperseded } = watched;
+  const { shelf, backupId, guard } = watched;
   const { timeline } = now;
   // A node that was down may only have missed a new timeline.
   if (!backupId || !timeline || now.backupId !== backupId || timelineOf(now) !== shelf.timeline) return now;
-  const lost = isInPlay && !isSuperseded ? 'in-play' : 'fenced';
+  const lost = isInPlay ? 'in-play' : 'fenced';
   return { ...now, backupId: copiedId(backupId, guard.name), timeline: { ...timeline, lost } };
 }

@@ -2,14 +2,16 @@
 //
 // `node-backup.ts` asks when its shelf is ahead of its disk. A world runs only with most of these members, and each of
 // them stores a bundle at every tick. So if half still have their own shelves, no other world has gone on.
-// The members also say whether their world is in play, because no mere copy may close such a world.
+// The members also say whether their world is in play, because neither a copy nor a restore may close such a world.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import { boolean, decodeWith, encodeWith, type Infer, object, oneOf, text } from '../../wire/schema.ts';
 
 const TOPIC = 'backup-shelf';
+const OUTLIVED_TOPIC = 'backup-outlived';
 const ANSWER_MS_MAX = 1_000;
 const timelineName = text(1, 64);
+const ownerId = text(1, 128);
 const shelfState = object({ shelf: oneOf(['own', 'overtaken', 'unknown'] as const), isInPlay: boolean() });
 export type ShelfState = Infer<typeof shelfState>;
 
@@ -23,20 +25,37 @@ export function serveShelfState(requests: ShelfRequests, stateIn: (timeline: str
   requests.serve(TOPIC, async (body) => encodeWith(shelfState, stateIn(decodeWith(timelineName, body))));
 }
 
-/**
- * The result is `overtaken` if most members say so, and `own` if too few are left who could. If the bucket has another
- * owner, each member that answers has lost its shelf. One member in play counts for all.
- */
+/** The result is `overtaken` if most members say so, and `own` if too few are left who could. One in play counts for all. */
 export async function stateOfMost(
   requests: ShelfRequests,
   members: readonly NodeId[],
-  { timeline, isSuperseded }: { readonly timeline: string; readonly isSuperseded: boolean },
+  timeline: string,
 ): Promise<ShelfState> {
   const body = encodeWith(timelineName, timeline);
   const replies = await Promise.all(members.map((node) => requests.ask(node, TOPIC, body, ANSWER_MS_MAX)));
   const states = replies.flatMap((reply) => (reply === undefined ? [] : decodeWith(shelfState, reply)));
-  const { own = [], overtaken = [] } = Object.groupBy(states, ({ shelf }) => (isSuperseded ? 'overtaken' : shelf));
+  const { own = [], overtaken = [] } = Object.groupBy(states, ({ shelf }) => shelf);
   const isInPlay = states.some((state) => state.isInPlay);
   if (overtaken.length >= majority(members.length)) return { shelf: 'overtaken', isInPlay };
   return { shelf: members.length - own.length < majority(members.length) ? 'own' : 'unknown', isInPlay };
+}
+
+export function serveOutlived(requests: ShelfRequests, hasOutlived: (owner: string) => Promise<boolean>): void {
+  requests.serve(OUTLIVED_TOPIC, async (body) => encodeWith(boolean(), await hasOutlived(decodeWith(ownerId, body))));
+}
+
+/**
+ * Asks whether the world was playing when `owner` took its bucket. One member's proof is enough, because that member saw
+ * most others. Returns `undefined` while too few members answer. A node of 0.3.0 never does, and decides by itself.
+ */
+export async function hasWorldOutlived(
+  requests: ShelfRequests,
+  members: readonly NodeId[],
+  owner: string,
+): Promise<boolean | undefined> {
+  const body = encodeWith(ownerId, owner);
+  const replies = await Promise.all(members.map((node) => requests.ask(node, OUTLIVED_TOPIC, body, ANSWER_MS_MAX)));
+  const answers = replies.flatMap((reply) => (reply === undefined ? [] : decodeWith(boolean(), reply)));
+  if (answers.includes(true)) return true;
+  return answers.length >= majority(members.length) ? false : undefined;
 }

@@ -30,8 +30,8 @@ test('each restored world takes the bucket over, and no earlier one gets it back
   assert.deepEqual(superseded, [copiedId('first', 'a')]);
   let old = worldWith('first');
   for (const name of ['a', 'b']) {
-    const restored = worldWith(await successorId(bucket, 'first', name));
-    const rival = worldWith(await successorId(bucket, 'first', 'rival'));
+    const restored = worldWith(await successorId(bucket, 'first', name, 0));
+    const rival = worldWith(await successorId(bucket, 'first', 'rival', 0));
     await old(true);
     await restored(true);
     clock.advance(20_000);

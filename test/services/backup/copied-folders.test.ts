@@ -143,22 +143,3 @@ test('one rolled-back disk fences no world that has two members left', async () 
   await nodes.pass(8);
   assert.deepEqual([nodes.topology.backupId, nodes.troubles.list()], ['first', []]);
 });
-
-for (const [when, restarted, moments] of [
-  ['that runs', [], 1],
-  ['whose machines restart in turn', [1, 2], 1],
-  ['that has never reached its bucket since its start', [1, 2, 3], 35],
-  ['that has just started', [1, 2, 3], 1],
-] as const) {
-  test(`a restore closes a world ${when}`, async () => {
-    const nodes = await running();
-    nodes.bucket.trouble = 'the bucket is away';
-    for (const node of restarted) nodes.start(node);
-    assert.equal(nodes.nodes.get(1)?.isChecking, restarted.length > 0);
-    await nodes.pass(moments);
-    assert.equal(nodes.nodes.get(1)?.isChecking, false, 'a bucket that is away keeps nobody out');
-    nodes.supersede.get(1)?.();
-    await nodes.pass(1);
-    assert.equal(nodes.topology.timeline?.lost, 'fenced');
-  });
-}

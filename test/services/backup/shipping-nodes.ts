@@ -12,6 +12,7 @@ import { Troubles } from '../../../src/runtime/troubles.ts';
 import { NodeBackup } from '../../../src/services/backup/node-backup.ts';
 import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
 import type { Receipt } from '../../../src/services/core/backup-receipt.ts';
+import type { PlaySpan } from '../../../src/services/core/play-spans.ts';
 import type { ShippingLimits } from '../../../src/services/backup/shipment.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
@@ -72,11 +73,12 @@ export class ShippingNodes {
   readonly clock = new VirtualClock();
   bucket = new MemoryBucket();
   receipts = new Map<number, Receipt>();
+  readonly #playSpans = new Map<number, readonly PlaySpan[]>();
   /** The markers are this many seconds ahead of the clock. */
   ahead = 0;
   /** The wall clock has jumped this far. */
   jumpedMs = 0;
-  readonly #served = new Map<number, (body: Uint8Array) => Promise<Uint8Array>>();
+  readonly #served = new Map<string, (body: Uint8Array) => Promise<Uint8Array>>();
   readonly troubles = new Troubles(this.clock);
   readonly economy = new TestLog();
   readonly world = new TestLog();
@@ -85,7 +87,7 @@ export class ShippingNodes {
   /** Nodes store through this, so a test can make it hang or fail. */
   put: Bucket['put'] = (key, bytes) => this.bucket.put(key, bytes);
   /** Each tells one node that a restored world owns the bucket. */
-  readonly supersede = new Map<number, () => void>();
+  readonly supersede = new Map<number, (owner: string) => void>();
   topology: Topology;
   readonly #limits: Partial<ShippingLimits>;
   /** Copies share it, so no two processes draw the same name. */
@@ -149,8 +151,13 @@ export class ShippingNodes {
         write: async (receipt) => void this.receipts.set(node, receipt),
       },
       requests: {
-        serve: (_topic, serve) => void this.#served.set(node, serve),
-        ask: async (to, _topic, body) => (this.nodes.has(to) ? this.#served.get(to)?.(body) : undefined),
+        serve: (topic, serve) => void this.#served.set(`${node} ${topic}`, serve),
+        ask: async (to, topic, body) => (this.nodes.has(to) ? this.#served.get(`${to} ${topic}`)?.(body) : undefined),
+      },
+      peers: { connected: (to) => this.nodes.has(to) },
+      playSpans: {
+        read: async () => this.#playSpans.get(node) ?? [],
+        write: async (spans) => void this.#playSpans.set(node, spans),
       },
       logger: { log() {} },
       moment: {

@@ -66,9 +66,9 @@ test('a replaced world that starts again serves nobody and runs no effect, until
     ...(!untilNight && { openStore: () => openCopyStorage(new VirtualDisk()) }),
     effects: { logsMessages: false, secret: () => undefined, contain: (work) => work() },
     openBucket(_address, superseded) {
-      if (isReplaced) queueMicrotask(superseded);
-      else watchers.push(superseded);
-      return bucket;
+      if (isReplaced) queueMicrotask(() => superseded('a.1.b'));
+      else watchers.push(() => superseded('a.1.b'));
+      return isReplaced ? Object.assign(new MemoryBucket(), { trouble: 'another world owns it' }) : bucket;
     },
   }));
   await world.ready();
@@ -106,27 +106,32 @@ test('a replaced world that starts again serves nobody and runs no effect, until
 
   isReplaced = false;
   for (const [how, backup] of Object.entries({ stops: null, moves: { to: '/d', keepMs: 60_000 } })) {
-    await t.test(`a world that is replaced in play reopens when its backup ${how}`, { skip: untilNight }, async () => {
-      const set = (plan: typeof backup) =>
-        change(
-          (now) => setBackup.edit(now, { kind: 'set-backup', backup: plan }, {} as ChangeFacts) as Topology,
-          6_000,
-        );
-      const ready = () => new Set([...world.nodes.values()].map((each) => routesOf(each).ready()));
-      await set({ to: '/c', keepMs: 60_000 });
-      await world.player(how);
-      for (const superseded of watchers.splice(0)) superseded();
-      for (let left = 60; left > 0 && node.status().gateway?.connections !== 0; left--) await world.clock.live(1_000);
-      assert.deepEqual([node.status().gateway?.connections, ready()], [0, new Set([false])]);
+    await t.test(
+      `a world that loses its bucket in play stays open, and is well when its backup ${how}`,
+      { skip: untilNight },
+      async () => {
+        const set = (plan: typeof backup) =>
+          change(
+            (now) => setBackup.edit(now, { kind: 'set-backup', backup: plan }, {} as ChangeFacts) as Topology,
+            6_000,
+          );
+        const ready = () => new Set([...world.nodes.values()].map((each) => routesOf(each).ready()));
+        await set({ to: '/c', keepMs: 60_000 });
+        await world.player(how);
+        for (const superseded of watchers.splice(0)) superseded();
+        const connections = node.status().gateway?.connections;
+        await world.clock.live(6_000);
+        assert.match(JSON.stringify(node.status().troubles), /plays on without a backup/);
+        assert.deepEqual([node.status().gateway?.connections, ready()], [connections, new Set([true])]);
 
-      await set(backup);
-      const [back, effects] = [await world.logIn(how), new Set(keys).size];
-      assert.equal((await back.link.call('till.pay', null, `${back.session}.1`))['kind'], 'done');
-      await world.clock.live(6_000);
-      const { gateway, troubles } = node.status();
-      assert.deepEqual([gateway?.connections, ready(), new Set(keys).size], [1, new Set([true]), effects + 1]);
-      assert.deepEqual([troubles, world.failures], [[], []]);
-      if (backup) assert.ok(world.clock.wallMs() - timeOfMoment((await findCut(bucket)).moment) < 6_000);
-    });
+        await set(backup);
+        const [back, effects] = [await world.logIn(how), new Set(keys).size];
+        assert.equal((await back.link.call('till.pay', null, `${back.session}.1`))['kind'], 'done');
+        await world.clock.live(6_000);
+        assert.deepEqual([ready(), new Set(keys).size], [new Set([true]), effects + 1]);
+        assert.deepEqual([node.status().troubles, world.failures], [[], []]);
+        if (backup) assert.ok(world.clock.wallMs() - timeOfMoment((await findCut(bucket)).moment) < 6_000);
+      },
+    );
   }
 });

@@ -1,0 +1,42 @@
+// Refuses a restore while the backup's own world still runs.
+//
+// `from-bucket.ts` calls it before and after it fetches. It can't notice a world that doesn't reach the bucket at all.
+// `services/backup/rival-watch.ts` keeps such a world open.
+import { StartError } from '../../adapters/node/start-error.ts';
+import { MOMENT_EVERY_MS, timeOfMoment } from '../../base/moment.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import { knock, KNOCK_CHECK_MS } from '../../services/backup/knock.ts';
+import { listBackup } from '../../services/backup/reader.ts';
+import type { CommandPorts } from '../core/commands.ts';
+import { waitFor } from '../core/waits.ts';
+
+/** A restore waits for an answer only if the newest moment is younger. An idle world uploads more often. */
+const RECENT_MS = 3_600_000;
+/** A running world answers within this time, also over a slow network. */
+const ANSWER_MS_MAX = KNOCK_CHECK_MS + 2 * MOMENT_EVERY_MS;
+const STILL_RUNS =
+  'A world still writes to this backup, so nothing was restored. Stop it with `bluemarble down` on each of its machines. ' +
+  'To try a restore beside it, add --trial.';
+
+/** Throws `StartError` if the world runs. The returned function throws it if the world has come back since. */
+export async function refuseRunning(bucket: Bucket, { clock, terminal }: CommandPorts): Promise<() => Promise<void>> {
+  const first = await newestMoment(bucket);
+  // The restore reports a bucket without a backup, and must leave nothing in it.
+  const knocked = first === 0 ? undefined : await knock(bucket);
+  const refuseAnswered = async (): Promise<void> => {
+    if (await knocked?.isAnswered()) throw new StartError(STILL_RUNS);
+  };
+  if (timeOfMoment(first) < clock.wallMs() - RECENT_MS) return refuseAnswered;
+  terminal.note('Checking that the old world has stopped …\n');
+  for (let waitedMs = 0; waitedMs < ANSWER_MS_MAX; waitedMs += MOMENT_EVERY_MS) {
+    await waitFor(clock, MOMENT_EVERY_MS).over;
+    await refuseAnswered();
+    // A world of 0.3.0 answers no knock, but it uploads at every moment.
+    if ((await newestMoment(bucket)) > first) throw new StartError(STILL_RUNS);
+  }
+  return refuseAnswered;
+}
+
+async function newestMoment(bucket: Bucket): Promise<number> {
+  return Math.max(0, ...(await listBackup(bucket)).map(({ spans }) => spans.at(-1)?.to ?? 0));
+}
