@@ -151,7 +151,7 @@ function opened(now: Topology, network: Network | null): Topology | string {
     return `The log of ${outside} is in etcd, so its members can't change. First run \`bluemarble world move-log ${outside} embedded\`.`;
   const [slot] = Object.entries(now.engines ?? {}).find(([, address]) => LOCAL_SERVER.test(address)) ?? [];
   if (slot !== undefined)
-    return `Other machines can't reach this world's ${slot} at a loopback address. First change it with \`bluemarble up --service ${slot}=ADDRESS\`.`;
+    return `Other machines can't reach this world's ${slot} at a loopback address. First change it with \`bluemarble up --engine ${slot}=ADDRESS\`.`;
   const bucket = now.backup?.to;
   if (bucket !== undefined && (!bucket.startsWith('s3://') || LOCAL_SERVER.test(bucket.replaceAll(/%2F|%3A/gi, '/'))))
     return "Other machines can't write to this machine's backup. First run `bluemarble backup --to s3://BUCKET/PREFIX`, or `bluemarble backup --stop`.";
