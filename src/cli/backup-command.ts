@@ -4,7 +4,7 @@ import { bucketAddress } from '../adapters/buckets/address.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { parseLongSpan } from '../host/core/duration.ts';
-import { KEEP_MS_MAX, KEEP_MS_MIN } from '../services/topology/backup-plan.ts';
+import { DEFAULT_LOSS_MS, KEEP_MS_MAX, KEEP_MS_MIN, LOSS_MS_MAX } from '../services/topology/backup-plan.ts';
 import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson } from './options.ts';
 
 const WAIT_MS = 600_000;
@@ -13,6 +13,7 @@ interface BackupOptions extends AskOptions {
   readonly check: boolean;
   readonly to?: string;
   readonly keep?: number;
+  readonly maxLoss?: number;
   readonly stop?: boolean;
   readonly list?: string | true;
   readonly wait: number;
@@ -29,6 +30,14 @@ export function backupCommand(program: Command): void {
     .option('--to <address>', 'back up continuously to s3://BUCKET/PREFIX, or to a folder that all machines share')
     .option('--keep <span>', 'how far the world can go back, such as 12h or 30d (default at first: 7d)', retention)
     .addOption(
+      new Option(
+        '--max-loss <span>',
+        'how much play a disaster may cost, up to 2m; more is cheaper (default at first: 10s)',
+      )
+        .argParser(loss)
+        .conflicts(['stop', 'list']),
+    )
+    .addOption(
       new Option('--wait <span>', 'how long to wait for the first moment, or 0')
         .argParser((text) => (text === '0' ? 0 : duration(text)))
         .default(WAIT_MS, '10m'),
@@ -44,6 +53,7 @@ For S3, the nodes need a key in their environment, such as AWS_ACCESS_KEY_ID and
 
 Examples:
   bluemarble backup --to s3://my-bucket/my-game --keep 30d
+  bluemarble backup --max-loss 1m
   bluemarble backup --list
   bluemarble backup /backups/monday
   bluemarble backup /backups/monday --check
@@ -52,7 +62,7 @@ ${EXIT_HELP}`,
     )
     .action(async (into: string | undefined, options: BackupOptions) => {
       const { to, keep, stop, list, check } = options;
-      const isContinuous = (to ?? keep ?? stop ?? list) !== undefined;
+      const isContinuous = (to ?? keep ?? options.maxLoss ?? stop ?? list) !== undefined;
       if (isContinuous ? into !== undefined || check : into === undefined)
         throw new StartError('Either name a folder for a one-time copy, or use --to, --keep, --stop or --list.');
       process.exitCode = await (into === undefined ? runContinuous(options) : runOnce(into, options));
@@ -60,7 +70,8 @@ ${EXIT_HELP}`,
 }
 
 /** Commander would quote a wrong address, which may hold a secret. So this function checks it. */
-async function runContinuous({ data, json: isJson, to, keep, stop, list, wait }: BackupOptions): Promise<number> {
+async function runContinuous(options: BackupOptions): Promise<number> {
+  const { data, json: isJson, to, keep, maxLoss: lossMs, stop, list, wait } = options;
   const [terminal, asked] = [openTerminal(), { folder: data, isJson }];
   if (list !== undefined) {
     const { runListBackup } = await import('../host/backup/list-backup.ts');
@@ -69,7 +80,7 @@ async function runContinuous({ data, json: isJson, to, keep, stop, list, wait }:
   const request = { to: to === undefined ? to : bucketAddress(to), keepMs: keep, stops: stop === true, waitMs: wait };
   const { runSetBackup } = await import('../host/growth/set-backup.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
-  return runSetBackup({ ...asked, ...request }, { clock, terminal });
+  return runSetBackup({ ...asked, ...request, lossMs }, { clock, terminal });
 }
 
 async function runOnce(into: string, { data, check, json: isJson }: BackupOptions): Promise<number> {
@@ -78,6 +89,12 @@ async function runOnce(into: string, { data, check, json: isJson }: BackupOption
   const { takeBackup } = await import('../host/backup/take.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   return takeBackup({ folder: data, into, isJson }, { clock, terminal });
+}
+
+function loss(text: string): number {
+  const lossMs = parseLongSpan(text) ?? 0;
+  if (lossMs >= DEFAULT_LOSS_MS && lossMs <= LOSS_MS_MAX) return lossMs;
+  throw new InvalidArgumentError('It must be a span from 10s to 2m, such as 30s.');
 }
 
 function retention(text: string): number {

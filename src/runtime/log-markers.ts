@@ -11,6 +11,10 @@ export interface NodeMoment {
   readonly now: number;
   /** Raises it to `moment`, if that is higher. */
   reach(moment: number): void;
+  /** Ends a rest: the moment catches up with the clock, and then rises at least once more. */
+  wake?(): void;
+  /** The clock stops raising the moment, until `wake`. Messages and markers still raise it. */
+  rest?(): void;
 }
 
 /** Other nodes learn how long a log is before its entries are applied. So a start counts all markers on the disk. */
@@ -30,8 +34,14 @@ export class LogMarkers {
     this.#append = append;
   }
 
-  /** Appends a marker if the moment has risen. A marker of an earlier term doesn't count, because it may be lost. */
+  /** Call it before each entry. It ends a rest first, so that no time within that rest has the entry. */
   appendIfDue(term: number): void {
+    this.#node.wake?.();
+    this.tick(term);
+  }
+
+  /** Appends a marker if the moment has risen. A marker of an earlier term doesn't count, because it may be lost. */
+  tick(term: number): void {
     const { now } = this.#node;
     if (now === 0 || (now === this.#marked && term === this.#term) || !this.#append(encodeMarker(now))) return;
     this.#term = term;

@@ -104,7 +104,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
       leads: () => this.isLeader && this.#state.term === this.node.term,
       committed: () => this.applied,
       appendMarker: () => {
-        this.#markers?.appendIfDue(this.node.term);
+        this.#markers?.tick(this.node.term);
         this.#options.wake(this);
       },
     };
@@ -211,7 +211,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     if (!this.isLeader) return;
     this.changeRules();
     if (this.#state.isWorkDue) this.#appendMarked(TIME_ENTRY);
-    else this.#markers?.appendIfDue(this.node.term);
+    else this.#markers?.tick(this.node.term);
   }
 
   changeRules(): boolean {

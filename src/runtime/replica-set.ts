@@ -208,7 +208,7 @@ export class ReplicaSet implements Group, RuledLog {
       committed: () => this.#copy.reached('quorum'),
       audited: () => this.#reportedStanding?.committed ?? 0,
       appendMarker: () => {
-        this.#markers?.appendIfDue(this.#copy.promised);
+        this.#markers?.tick(this.#copy.promised);
         this.#loop.wake();
       },
     };
@@ -596,7 +596,7 @@ export class ReplicaSet implements Group, RuledLog {
     // The primary enters the time into the log where the state has waited for it.
     const isWorkDue = this.#copy.isPrimary && this.#state.isWorkDue;
     if (isWorkDue) this.#appendMarked(TIME_ENTRY);
-    else if (this.#copy.isPrimary) this.#markers?.appendIfDue(this.#copy.promised);
+    else if (this.#copy.isPrimary) this.#markers?.tick(this.#copy.promised);
     this.changeRules();
     this.#proposals.expire(nowMs);
     // Other timers of this tick may add entries, which then share the sync.

@@ -203,7 +203,7 @@ export class StoreCopy implements Group {
       leads: () => this.#isOpen && this.#o.states.isLevel,
       committed: () => this.#durableMarker,
       appendMarker: () => {
-        this.#markers?.appendIfDue(TERM);
+        this.#markers?.tick(TERM);
         this.#loop.wake();
       },
     };
@@ -502,7 +502,7 @@ export class StoreCopy implements Group {
     const nowMs = this.#nowMs;
     // The record says nothing new. It has the state saved again where nothing else changes.
     if (this.#state.wasQuiet()) this.#stage(this.#o.states.did({ kind: 'level', isLevel: this.#o.states.isLevel }));
-    this.#markers?.appendIfDue(TERM);
+    this.#markers?.tick(TERM);
     this.#gossip.tick(nowMs);
     for (const queue of Object.values(this.#waiting)) {
       while (queue[0] !== undefined && queue[0].untilMs <= nowMs) queue.shift()?.answer({ kind: 'uncertain' });

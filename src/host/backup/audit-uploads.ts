@@ -2,6 +2,7 @@
 //
 // `node-uploads.ts` calls it for each base state, since a replay writes all later lines again. Objects are named by
 // their spans, so any holder of the log can go on. Invariant: a piece is removed only after its successor is stored.
+// The last piece grows until it's full, so the number of objects follows the lines, and not the log's age.
 import { sha256 } from '../../adapters/node/code/code-digest.ts';
 import type { AuditHistory, Bucket } from '../../runtime/ports.ts';
 import { valueOf } from '../../services/backup/backup-error.ts';
@@ -36,12 +37,13 @@ export interface AuditUpload {
 export async function uploadAuditLog(upload: AuditUpload): Promise<boolean> {
   const { bucket, folder, files, log, upTo } = upload;
   const extent = await files.extent(log);
-  const all = await listPieces(bucket, folder);
+  const all = await withoutSuperseded(bucket, await listPieces(bucket, folder));
   const trims = [...all.filter(({ content }) => content === 'trimmed'), ...extent.gaps.filter((gap) => gap.isTrimmed)];
   const start = trims.reduce((most, trim) => Math.max(most, trim.upTo), 0);
   const kept = all.filter((piece) => hasLines(piece) && piece.after >= start);
   for (const span of uncovered({ after: start, upTo }, [...kept, ...extent.gaps])) {
-    for (let { after } = span; after < span.upTo;) {
+    const last = kept.find((piece) => piece.upTo === span.after);
+    for (let after = (last && (await extend(upload, last, span.upTo, extent))) ?? span.after; after < span.upTo;) {
       const piece = await readPiece(upload, { after, upTo: span.upTo }, PIECE_BYTES);
       valueOf(await bucket.put(piece.key, piece.bytes));
       after = piece.upTo;
@@ -66,6 +68,27 @@ export async function uploadAuditLog(upload: AuditUpload): Promise<boolean> {
     extent,
   );
   return gaps.every(({ isTrimmed }) => isTrimmed);
+}
+
+/** Removes the pieces that a longer one has replaced. They have stayed until now, because a restore may have listed them. */
+async function withoutSuperseded(bucket: Bucket, pieces: readonly AuditPiece[]): Promise<readonly AuditPiece[]> {
+  const ends = new Map(pieces.filter(hasLines).map(({ after, upTo }) => [after, upTo]));
+  const isSuperseded = (piece: AuditPiece): boolean => hasLines(piece) && piece.upTo < (ends.get(piece.after) ?? 0);
+  const superseded = pieces.filter(isSuperseded).map(({ key }) => key);
+  if (superseded.length > 0) valueOf(await bucket.remove(superseded));
+  return pieces.filter((piece) => !isSuperseded(piece));
+}
+
+/** Stores a piece again with the lines that follow it, if it has room. Returns the position that the bucket then has. */
+async function extend(upload: AuditUpload, last: AuditPiece, upTo: number, extent: AuditExtent): Promise<number> {
+  const { bucket, folder, forgotten } = upload;
+  if (!isAtHand(last, extent, upTo)) return last.upTo;
+  // A node that lags behind an erasure would bring its texts back.
+  const [own, known] = [new Set(forgotten), (await getJson(bucket, folder + FORGOTTEN, players)) ?? []];
+  if (!known.every((player) => own.has(player))) return last.upTo;
+  const piece = await readPiece(upload, { after: last.after, upTo }, PIECE_BYTES);
+  if (piece.upTo > last.upTo) valueOf(await bucket.put(piece.key, piece.bytes));
+  return Math.max(piece.upTo, last.upTo);
 }
 
 /** Replaces each piece whose lines an erasure has changed. */

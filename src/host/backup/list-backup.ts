@@ -23,7 +23,9 @@ interface Times {
   readonly toMs: number;
 }
 
-interface ListedTimeline extends Omit<Timeline, 'spans'> {
+interface ListedTimeline extends Omit<Timeline, 'spans' | 'restsUntil'> {
+  /** The world has rested since its newest moment, which stands for all times up to this one. */
+  readonly restsUntilMs?: number;
   readonly spans: readonly Times[];
   readonly gaps: readonly Times[];
   readonly publishedAtMs: readonly number[];
@@ -68,17 +70,19 @@ async function bytesOfFiles(bucket: Bucket): Promise<number> {
 
 async function listed(
   bucket: Bucket,
-  { id, world, keepMs, bytes, faults, gapUntil, spans: moments }: Timeline,
+  { id, world, keepMs, bytes, faults, gapUntil, restsUntil, spans: moments }: Timeline,
 ): Promise<ListedTimeline> {
   const spans = moments.map(({ from, to }) => ({ fromMs: timeOfMoment(from), toMs: timeOfMoment(to) }));
   const gaps = spans.slice(1).map(({ fromMs }, at) => ({ fromMs: spans[at]?.toMs ?? 0, toMs: fromMs }));
   const [first, last] = [spans[0], spans.at(-1)];
   if (last && gapUntil) gaps.push({ fromMs: last.toMs, toMs: timeOfMoment(gapUntil) });
   const publishedAtMs = first ? (await publishTimes(bucket, id)).filter((atMs) => atMs > first.fromMs) : [];
-  return { id, world, keepMs, bytes, spans, gaps, publishedAtMs, faults };
+  const rest = restsUntil && { restsUntilMs: timeOfMoment(restsUntil) };
+  return { id, world, keepMs, bytes, spans, gaps, publishedAtMs, faults, ...rest };
 }
 
-function linesOf({ id, world, keepMs, bytes, spans, gaps, publishedAtMs, faults }: ListedTimeline): readonly string[] {
+function linesOf(timeline: ListedTimeline): readonly string[] {
+  const { id, world, keepMs, bytes, spans, gaps, restsUntilMs, publishedAtMs, faults } = timeline;
   const row = (label: string, { fromMs, toMs }: Times): string =>
     `  ${label}  ${timeText(fromMs)} to ${timeText(toMs)}`;
   return [
@@ -87,6 +91,7 @@ function linesOf({ id, world, keepMs, bytes, spans, gaps, publishedAtMs, faults 
       row('RESTORES', span),
       ...gaps.slice(at, at + 1).map((gap) => row('GAP     ', gap)),
     ]),
+    ...(restsUntilMs ? [`  IDLE      since then. Its next moment is due by ${timeText(restsUntilMs)}`] : []),
     ...publishedAtMs.map((atMs) => `  PUBLISH   ${timeText(atMs)}`),
     ...faults.map((fault) => `  FAULT     ${fault}`),
   ];

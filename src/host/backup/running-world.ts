@@ -7,6 +7,7 @@ import { MOMENT_EVERY_MS, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { knock, KNOCK_CHECK_MS } from '../../services/backup/knock.ts';
 import { listBackup } from '../../services/backup/reader.ts';
+import { ringBell } from '../../services/backup/rest-note.ts';
 import type { CommandPorts } from '../core/commands.ts';
 import { waitFor } from '../core/waits.ts';
 
@@ -28,6 +29,8 @@ export async function refuseRunning(bucket: Bucket, { clock, terminal }: Command
   };
   if (timeOfMoment(first) < clock.wallMs() - RECENT_MS) return refuseAnswered;
   terminal.note('Checking that the old world has stopped …\n');
+  // A full bucket refuses the knock. The bell then still makes a resting world upload, if it can.
+  for (const { id } of await listBackup(bucket)) await ringBell(bucket, id);
   for (let waitedMs = 0; waitedMs < ANSWER_MS_MAX; waitedMs += MOMENT_EVERY_MS) {
     await waitFor(clock, MOMENT_EVERY_MS).over;
     await refuseAnswered();

@@ -1,4 +1,4 @@
-// `bluemarble backup --to`, `--keep` and `--stop`: starts, changes or stops the continuous backup of a running world.
+// `bluemarble backup --to`, `--keep`, `--max-loss` and `--stop`: starts, changes or stops the continuous backup of a running world.
 //
 // The nodes try the bucket before anything changes, so this process needs no key for it. Each step is safe to repeat.
 import { s3Address } from '../../adapters/buckets/address.ts';
@@ -9,16 +9,18 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { userName } from '../../adapters/node/terminal.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 import { type SetBackup, setBackup } from '../../services/changes/backup-change.ts';
-import { DEFAULT_KEEP_MS } from '../../services/topology/backup-plan.ts';
+import { DEFAULT_KEEP_MS, planOf } from '../../services/topology/backup-plan.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
+import type { BackupView } from '../../wire/status/world-view.ts';
+import { revisionHas } from '../../world/core/revision.ts';
 import { readJsonOf } from '../core/ask-node.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../core/commands.ts';
 import { formatLongSpan } from '../core/duration.ts';
 import { makeChange } from './change-command.ts';
 import { printResult } from '../core/lines.ts';
 import { isOperatorsFolder } from '../machines/operators-folder.ts';
-import { BackupWatch } from '../status/backup-watch.ts';
+import { BackupWatch, costOf } from '../status/backup-watch.ts';
 import { readPlaces } from '../core/topology-file.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../core/world-folder.ts';
@@ -29,18 +31,21 @@ const STATUS_MS_MAX = 3_000;
 const ID_BYTES = 12;
 const NO_NODE =
   'No node answers, so nothing was changed. The world must run this release: `bluemarble status` shows whether it does.';
+const OLDER_NODES =
+  'Nothing was changed, because some nodes may run an older release, which lacks --max-loss. `bluemarble status` names them.';
 
 export interface BackupRequest extends AskOptions {
   /** The bucket's checked address. By default, the backup keeps its address. */
   readonly to: string | undefined;
   readonly keepMs: number | undefined;
+  readonly lossMs?: number | undefined;
   readonly stops: boolean;
   /** The command waits so long for the first moment that can be restored. */
   readonly waitMs: number;
 }
 
 /** `--json` prints this. */
-interface BackupReport {
+interface BackupReport extends Pick<BackupView, 'lossMs' | 'monthlyWrites'> {
   /** `starting` means that the backup is on, but has no recent moment yet. */
   readonly state: 'on' | 'starting' | 'off' | 'refused' | 'unknown';
   readonly isChanged: boolean;
@@ -72,6 +77,7 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   const world = await lookAtWorld(request.folder);
   if (typeof world === 'string') return refused(world);
   const change = changeFor(request, world.topology);
+  if (change.backup?.lossMs !== undefined && !(await canChooseLoss(world.topology))) return refused(OLDER_NODES);
   const tried = setBackup.edit(world.topology, change, { running: [] });
   const fault =
     typeof tried === 'string' ? tried : request.to && (await probe(world, request.to, change.id ?? '', ports));
@@ -83,18 +89,23 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
     return { state: 'off', isChanged, text: `The continuous backup is off.${left ?? ''}` };
   }
   const { to, keepMs } = change.backup;
+  const topology = { ...world.topology, backup: change.backup };
+  const view = new BackupWatch().see(topology, await statusesOf(topology), ports.clock.wallMs());
+  const { lossMs, monthlyWrites } = view ?? {};
+  const setting = { isChanged, to, keepMs, ...(lossMs && monthlyWrites && { lossMs, monthlyWrites }) };
   const on = `The world backs up to ${to}, and keeps ${formatLongSpan(keepMs)}.`;
+  const cost = view === undefined ? '' : `\nThe backup ${costOf(view)}.`;
   const former = world.topology.backup?.to ?? to;
   if (former !== to)
     ports.terminal.note(`Earlier times stay in ${former}, until you delete it. Later erasures don't reach it.\n`);
   if (isChanged && request.waitMs > 0) ports.terminal.note('Waiting until the bucket can restore the world …\n');
   const newestAtMs = await awaitMoment(world, to, request.waitMs, ports);
   if (newestAtMs === undefined) {
-    const text = `${on} It has no recent moment to restore yet. \`bluemarble status\` shows its age.`;
-    return { state: 'starting', isChanged, to, keepMs, text };
+    const text = `${on} It has no recent moment to restore yet. \`bluemarble status\` shows its age.${cost}`;
+    return { state: 'starting', ...setting, text };
   }
-  const text = `${on} Its newest moment is ${new Date(newestAtMs).toISOString()}.`;
-  return { state: 'on', isChanged, to, keepMs, newestAtMs, text };
+  const text = `${on} Its newest moment is ${new Date(newestAtMs).toISOString()}.${cost}`;
+  return { state: 'on', ...setting, newestAtMs, text };
 }
 
 /** Asks a node for the topology, since a container's file may be years old. Returns a sentence if none answers. */
@@ -116,12 +127,18 @@ async function lookAgain(nodes: readonly NodePlan[], key: OrderKey): Promise<See
 
 function changeFor(request: BackupRequest, { backup, backupId = newId() }: Topology): SetBackup {
   if (request.stops) return { kind: 'set-backup', backup: null };
-  const { to = backup?.to, keepMs = backup?.keepMs ?? DEFAULT_KEEP_MS } = request;
+  const { to = backup?.to, keepMs = backup?.keepMs ?? DEFAULT_KEEP_MS, lossMs = backup?.lossMs ?? null } = request;
   if (to === undefined) throw new StartError('This world has no continuous backup yet. Name its address with --to.');
   const [inner = '', outer = ''] = [to, request.folder].map((path) => `${path.replaceAll('\\', '/')}/`);
   if (s3Address(to) === undefined && inner.startsWith(outer))
     throw new StartError(`${to} is inside the world's folder, and would be lost with it. Name another disk, or S3.`);
-  return { kind: 'set-backup', backup: { to, keepMs }, id: backupId };
+  return { kind: 'set-backup', backup: planOf({ to, keepMs, lossMs }), id: backupId };
+}
+
+/** A node of 0.3.0 can't read a topology with a loss. */
+async function canChooseLoss(topology: Topology): Promise<boolean> {
+  if (topology.backup?.lossMs !== undefined) return true;
+  return (await statusesOf(topology)).some(({ engineRevision = 0 }) => revisionHas(engineRevision, 'chosen-loss'));
 }
 
 /** Returns a sentence if a node can't use the bucket. Nodes take turns, because each removes all probes that it finds. */

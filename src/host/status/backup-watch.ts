@@ -4,7 +4,10 @@
 // of the CRDT store. The watch remembers the reports, so the age keeps growing while nobody uploads a log.
 import { timeOfMoment } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
+import { shippingNodes } from '../../services/backup/moment-relay.ts';
+import { monthlyWrites } from '../../services/backup/pace.ts';
 import { timelineOf } from '../../services/backup/timeline.ts';
+import { DEFAULT_LOSS_MS } from '../../services/topology/backup-plan.ts';
 import { STORE_NAME, storeCopies } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
@@ -13,8 +16,8 @@ import { formatDuration, formatLongSpan } from '../core/duration.ts';
 import { type Line, piece } from '../core/lines.ts';
 import { listed } from '../../base/listed.ts';
 
-/** A healthy backup is under 10 s old. A failover between two of a supervisor's rare polls can look like more. */
-const BEHIND_MS = 30_000;
+/** A healthy backup is younger than its loss. A failover between two of a supervisor's rare polls can look like more. */
+const MARGIN_MS = 20_000;
 const LOGS_NAMED_MAX = 5;
 
 type Report = Pick<NodeStatus, 'node' | 'backup'> & { readonly store?: unknown };
@@ -27,6 +30,8 @@ export class BackupWatch {
   /** No moment up to this one counts, because some log's first state is too late for it. */
   #baseMoment = 0;
   #newest = 0;
+  /** An earlier report had this marker. A log that rests at a lower one has missed it, and holds the backup up. */
+  #highestMarker = 0;
   #hasStore = false;
 
   /** `nowMs` is the Unix time of the reports. Returns `undefined` while the backup is off. */
@@ -38,31 +43,40 @@ export class BackupWatch {
     if (backup === undefined || timeline !== this.#timeline || isAhead) {
       [this.#timeline, this.#sinceMs, this.#newest, this.#hasStore] = [timeline, undefined, 0, false];
       this.#moments.clear();
-      this.#baseMoment = 0;
+      [this.#baseMoment, this.#highestMarker] = [0, 0];
     }
     if (backup === undefined) return undefined;
     this.#sinceMs ??= nowMs;
     this.#hasStore ||= statuses.some(({ store }) => store !== undefined);
     const reports = statuses.filter((status) => timeline !== undefined && status.backup?.timeline === timeline);
     for (const report of reports) this.#note(report);
+    for (const { moment, restsAt = moment } of reports.flatMap((report) => report.backup?.logs ?? []))
+      this.#highestMarker = Math.max(this.#highestMarker, restsAt);
     const logs = [...groups, ...regions].map(({ name }) => ({ name, moment: this.#moments.get(name) ?? 0 }));
     if (this.#hasStore) logs.push({ name: STORE_NAME, moment: this.#momentOfStore(topology) });
     // A new log has no moment yet, and the earlier moments don't need it.
     const shared = Math.min(...logs.map(({ moment }) => moment));
     if (shared > this.#baseMoment) this.#newest = Math.max(this.#newest, shared);
     const newestAtMs = this.#newest === 0 ? undefined : timeOfMoment(this.#newest);
+    const { lossMs = DEFAULT_LOSS_MS } = backup;
+    const behindMs = lossMs + MARGIN_MS;
+    const copies = this.#hasStore ? storeCopies(topology).length : 0;
+    const size = { nodes: shippingNodes(topology).length, logs: groups.length + regions.length, storeCopies: copies };
     return {
       to: backup.to,
       keepMs: backup.keepMs,
+      lossMs,
+      monthlyWrites: monthlyWrites(backup, size),
       ...(newestAtMs !== undefined && { newestAtMs, ageMs: Math.max(0, Math.round(nowMs - newestAtMs)) }),
-      isBehind: nowMs - (newestAtMs ?? this.#sinceMs) > BEHIND_MS,
-      awaited: logs.filter(({ moment }) => nowMs - timeOfMoment(moment) > BEHIND_MS).map(({ name }) => name),
+      isBehind: nowMs - (newestAtMs ?? this.#sinceMs) > behindMs,
+      awaited: logs.filter(({ moment }) => nowMs - timeOfMoment(moment) > behindMs).map(({ name }) => name),
       hasGap: reports.some((report) => report.backup?.hasGap === true || (report.backup?.gaps ?? 0) > 0),
     };
   }
 
   #note({ node, backup }: Report): void {
-    for (const { log, moment, hasBase, baseMoment = 0 } of backup?.logs ?? []) {
+    for (const { log, moment: reported, restsAt = Infinity, hasBase, baseMoment = 0 } of backup?.logs ?? []) {
+      const moment = restsAt < this.#highestMarker ? Math.min(restsAt, reported) : reported;
       const key = log === STORE_NAME ? node : log;
       this.#baseMoment = Math.max(this.#baseMoment, baseMoment);
       if (hasBase) this.#moments.set(key, Math.max(moment, this.#moments.get(key) ?? 0));
@@ -84,13 +98,21 @@ export function backupTroubles(backup: BackupView | undefined): readonly Trouble
   return [{ node: 'backup', about: 'backup', text, times: 1, lastsMs: ageMs }];
 }
 
+/** Says what the backup risks and costs. */
+export function costOf({ lossMs, monthlyWrites: writes }: BackupView): string | undefined {
+  if (lossMs === undefined || writes === undefined) return undefined;
+  const [idle, inPlay] = [writes.idle, writes.inPlay].map((count) => count.toLocaleString('en-US'));
+  return `may lose ${formatLongSpan(lossMs)}, and sends about ${idle} (idle) to ${inPlay} PUT and LIST requests a month`;
+}
+
 export function backupLines(backup: BackupView | undefined): readonly Line[] {
   if (backup === undefined) return [];
   const { to, keepMs, ageMs, isBehind, hasGap } = backup;
   const age = ageMs === undefined ? 'no recent moment yet' : `${formatDuration(ageMs)} old`;
-  const label = piece('BACKUP  ', 'faint');
+  const [label, cost] = [piece('BACKUP  ', 'faint'), costOf(backup)];
   return [
     [label, piece(age, isBehind ? 'bad' : 'plain'), piece(`, keeps ${formatLongSpan(keepMs)} in ${to}`)],
+    ...(cost === undefined ? [] : [[label, piece(cost, 'faint')]]),
     ...(hasGap ? [[label, piece('has had a gap: see `bluemarble backup --list`', 'warning')]] : []),
   ];
 }

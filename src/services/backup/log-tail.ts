@@ -3,7 +3,7 @@
 // Every copy has one while the backup is on. So a new leader can ship the entries that the former one never did.
 // Invariant: the chunks follow each other without a gap, and all belong to the copy's present state.
 import { ByteWriter } from '../../base/bytes.ts';
-import { momentOfEntry, momentOfState } from '../../base/moment.ts';
+import { MOMENT_EVERY_MS, momentOfEntry, momentOfState } from '../../base/moment.ts';
 import { writeEntry } from '../../protocols/raft/entry-codec.ts';
 import type { Entry, SnapshotMark } from '../../protocols/raft/messages.ts';
 import type { StateListener } from '../../runtime/applied-state.ts';
@@ -13,13 +13,16 @@ import type { Layouts } from './layouts.ts';
 import { weightOf } from './log-reader.ts';
 
 const CHUNK_BYTES: number = 256 * 1024;
-/** A tail keeps about 30 s of committed entries. The former leader's uploads may have lagged that much. */
-const MARKERS_KEPT = 15;
+/** A tail keeps the markers of one bundle, and of 28 s before it. The former leader's uploads may have lagged that much. */
+const LAG_MARKERS = 14;
 /** Beyond this, the oldest chunks go, even if nobody has shipped them. */
 const TAIL_BYTES_MAX: number = 16 * 1024 * 1024;
 
 export class LogTail implements StateListener {
   readonly log: BackedLog;
+  /** Some entry may belong to no moment yet, so the log needs a higher marker. */
+  isUnmarked = true;
+  readonly #bundleMs: () => number;
   readonly #layouts: Layouts | undefined;
   readonly #writer = new ByteWriter(256);
   #chunks: Chunk[] = [];
@@ -33,15 +36,16 @@ export class LogTail implements StateListener {
   #isBroken = false;
 
   /** Only the log of the group `world` has `layouts`. */
-  constructor(log: BackedLog, layouts: Layouts | undefined, journaled: readonly Entry[] = []) {
+  constructor(log: BackedLog, layouts: Layouts | undefined, bundleMs: () => number, journaled: readonly Entry[] = []) {
     this.log = log;
+    this.#bundleMs = bundleMs;
     this.#layouts = layouts;
     const start = positionOf(log.state.mark);
     const [first, ...rest] = this.#leadingTo(start, journaled);
     this.#sealed = first === undefined ? start : positionOf({ ...first, moment: momentOfEntry(first) });
     for (const entry of rest) this.passed(entry);
     this.#seal(0);
-    this.#sealed = start;
+    [this.#sealed, this.isUnmarked] = [start, true];
   }
 
   passed(entry: Entry): void {
@@ -51,13 +55,15 @@ export class LogTail implements StateListener {
     writeEntry(this.#writer, entry);
     this.#newest = entry;
     const marker = momentOfEntry(entry);
+    if (marker === 0) this.isUnmarked = true;
+    else if (marker > this.#sealed.moment) this.isUnmarked = false;
     if (marker > 0 || this.#writer.length >= CHUNK_BYTES) this.#seal(marker);
   }
 
   replaced(mark: SnapshotMark): void {
     this.#writer.reset();
     [this.#chunks, this.#markers, this.#bytes, this.#newest] = [[], [], 0, undefined];
-    this.#sealed = positionOf(mark);
+    [this.#sealed, this.isUnmarked] = [positionOf(mark), true];
     this.#isBroken = this.#taken !== undefined;
   }
 
@@ -82,11 +88,15 @@ export class LogTail implements StateListener {
     this.#isBroken = false;
   }
 
+  get #markersKept(): number {
+    return LAG_MARKERS + this.#bundleMs() / MOMENT_EVERY_MS;
+  }
+
   /** A checkpoint may be newer than the last upload. The journal still has the entries between, from a marker on. */
   #leadingTo({ index, term }: Position, journaled: readonly Entry[]): readonly Entry[] {
     const end = journaled.findLastIndex((entry) => entry.index === index && entry.term === term) + 1;
     let [first, markers] = [end, 0];
-    for (let at = end - 1; markers <= MARKERS_KEPT; at--) {
+    for (let at = end - 1; markers <= this.#markersKept; at--) {
       const entry = journaled[at];
       if (entry === undefined || this.#layouts?.isChangedBy(entry) === true) break;
       if (momentOfEntry(entry) > 0) [first, markers] = [at, markers + 1];
@@ -110,7 +120,7 @@ export class LogTail implements StateListener {
 
   #trim(): void {
     const settled = this.#taken ?? this.log.committed();
-    while (this.#bytes > TAIL_BYTES_MAX || (this.#markers[MARKERS_KEPT] ?? Infinity) <= settled) {
+    while (this.#bytes > TAIL_BYTES_MAX || (this.#markers[this.#markersKept] ?? Infinity) <= settled) {
       const oldest = this.#chunks.shift();
       if (oldest === undefined) return;
       this.#bytes -= weightOf(oldest);

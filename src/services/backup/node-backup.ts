@@ -1,7 +1,7 @@
 // Runs a node's part of the continuous backup, for as long as the topology asks for one.
 //
 // `node.ts` has one, and each copy of a log adds itself. While the backup is off, it has no timer and sees no entry.
-// The node that leads the group `world` also names the timeline, and removes old objects.
+// The node that leads the group `world` also names the timeline, watches over rests, and removes old objects.
 import type { NodeId } from '../../base/id.ts';
 import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../base/moment.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -20,6 +20,9 @@ import { FENCED } from './backup-id.ts';
 import { BucketJob } from './bucket-job.ts';
 import { Layouts, type LayoutSource } from './layouts.ts';
 import { LogTail } from './log-tail.ts';
+import { MomentRelay } from './moment-relay.ts';
+import { paceOf } from './pace.ts';
+import { RestKeeper } from './rest-keeper.ts';
 import { sweep } from './retention.ts';
 import { RivalWatch, type RivalWatchOptions, type WatchedShelf } from './rival-watch.ts';
 import { ShelfGuard } from './shelf-guard.ts';
@@ -29,7 +32,6 @@ import { Shipment, SHIPPING_LIMITS, type ShippingLimits } from './shipment.ts';
 import { isFenced, lossOfBucket, randomName, timelineOf, withTimeline } from './timeline.ts';
 
 const MINUTE_MS = 60_000;
-const SWEEP_EVERY_MS = 600_000;
 /** A node that restarts often must still sweep. */
 const FIRST_SWEEP_MS = 15_000;
 /** A stopping node waits this long for its last markers, and then for the bucket. Its process has 3 s in all. */
@@ -59,6 +61,14 @@ interface Target extends WatchedShelf {
   hasGap: boolean;
   sweptMs: number | undefined;
   readonly openedMs: number;
+  /** It's `undefined` while another node leads the group `world`. */
+  leading: Leading | undefined;
+}
+
+interface Leading {
+  readonly rests: RestKeeper;
+  /** The bucket's record of the uptime lacks the time since then. */
+  since: { readonly moment: number; readonly atMs: number };
 }
 
 export class NodeBackup implements LogBackup {
@@ -67,6 +77,7 @@ export class NodeBackup implements LogBackup {
   readonly #tails = new Map<number, LogTail>();
   readonly #opening = new BucketJob();
   readonly #rivals: RivalWatch;
+  readonly #relay: MomentRelay;
   #target: Target | undefined;
   #cancelTick: (() => void) | undefined;
   #shippedBytes = 0;
@@ -80,6 +91,11 @@ export class NodeBackup implements LogBackup {
       leadsWorld: () => this.#worldLog?.leads() === true,
       watched: () => this.#target,
       vouched: () => this.#restartStore(),
+    });
+    this.#relay = new MomentRelay({
+      ...options,
+      leadsWorld: () => this.#target !== undefined && this.#worldLog?.leads() === true,
+      hurry: () => void (this.#isStopped || this.#target?.shipment.hurry([...this.#tails.values()])),
     });
   }
 
@@ -164,7 +180,8 @@ export class NodeBackup implements LogBackup {
   }
 
   #follow(log: BackedLog, journaled?: readonly Entry[]): void {
-    const tail = new LogTail(log, log === this.#worldLog ? new Layouts(log, this.#o) : undefined, journaled);
+    const layouts = log === this.#worldLog ? new Layouts(log, this.#o) : undefined;
+    const tail = new LogTail(log, layouts, () => this.#bundleMs, journaled);
     log.state.listener = tail;
     this.#tails.set(log.number, tail);
   }
@@ -179,6 +196,11 @@ export class NodeBackup implements LogBackup {
     return this.#logs.get(worldGroupOf(this.#o.topology())?.number ?? 0);
   }
 
+  get #bundleMs(): number {
+    const { backup } = this.#o.topology();
+    return backup === undefined ? MOMENT_EVERY_MS : paceOf(backup).bundleMs;
+  }
+
   #tickAt(atMs: number): void {
     this.#cancelTick?.();
     this.#cancelTick = this.#o.clock.wakeAt(atMs, () => this.#tick());
@@ -189,9 +211,14 @@ export class NodeBackup implements LogBackup {
     if (backup === undefined) return;
     this.#tickAt(nextTickMs(this.#o.clock.monotonicMs(), MOMENT_EVERY_MS));
     if (this.#target === undefined && this.#logs.size > 0) this.#opening.run(() => this.#open(backup));
-    this.#target?.shipment.tick(this.#tails.values());
+    const tails = [...this.#tails.values()];
+    this.#target?.shipment.tick(tails);
     this.#rivals.tick();
-    if (this.#target?.guard.isTrusted === true) this.#sweepIfDue(this.#target, backup);
+    const isSettled = this.#target?.shipment.isSettled ?? tails.length === 0;
+    if (isSettled && !tails.some(({ log, isUnmarked }) => isUnmarked && log.leads())) this.#o.moment.rest?.();
+    else this.#o.moment.wake?.();
+    if (this.#target?.guard.isTrusted === true) this.#lead(this.#target, backup);
+    if (this.#target !== undefined) this.#relay.tick();
     this.#report();
   }
 
@@ -208,6 +235,8 @@ export class NodeBackup implements LogBackup {
       clock,
       keepHistory,
       limits: { ...SHIPPING_LIMITS, ...this.#o.limits },
+      moment: () => this.#o.moment.now,
+      bundleMs: () => this.#bundleMs,
       facts: () => ({
         world: topology().world,
         keepMs: topology().backup?.keepMs ?? keepMs,
@@ -229,6 +258,7 @@ export class NodeBackup implements LogBackup {
       hasGap: false,
       sweptMs: undefined,
       openedMs: clock.monotonicMs(),
+      leading: undefined,
     };
     this.#target = target;
   }
@@ -253,22 +283,36 @@ export class NodeBackup implements LogBackup {
     this.#target = undefined;
   }
 
-  #sweepIfDue(target: Target, { keepMs }: BackupPlan): void {
-    const { clock, topology } = this.#o;
-    const { shelf, sweeping, sweptMs, openedMs } = target;
+  #lead(target: Target, plan: BackupPlan): void {
+    const { clock, moment } = this.#o;
     if (this.#worldLog?.leads() !== true) {
       // The next leader sweeps at once, and takes over both reports.
-      [sweeping.trouble, target.hasGap, target.sweptMs] = [undefined, false, undefined];
+      [target.sweeping.trouble, target.hasGap, target.sweptMs] = [undefined, false, undefined];
+      target.leading = undefined;
       return;
     }
+    target.leading ??= {
+      rests: new RestKeeper({ shelf: target.shelf, clock, moment, rung: () => this.#relay.answerBell() }),
+      since: { moment: moment.now, atMs: clock.monotonicMs() },
+    };
+    target.leading.rests.tick(paceOf(plan));
+    this.#sweepIfDue(target, target.leading, plan);
+  }
+
+  #sweepIfDue(target: Target, leading: Leading, plan: BackupPlan): void {
+    const { clock, moment, topology } = this.#o;
+    const { shelf, sweeping, sweptMs, openedMs } = target;
+    const [{ keepMs }, { sweepMs, sweepAtRestMs }] = [plan, paceOf(plan)];
     const isUrgent = sweptMs === undefined || sweeping.trouble !== undefined;
-    const pauseMs = isUrgent ? FIRST_SWEEP_MS : Math.min(SWEEP_EVERY_MS, keepMs / 4);
+    const pauseMs = isUrgent ? FIRST_SWEEP_MS : leading.rests.busyMs > sweptMs ? sweepMs : sweepAtRestMs;
     if (clock.monotonicMs() < (sweptMs ?? openedMs) + pauseMs) return;
     target.sweptMs = clock.monotonicMs();
+    const led = { from: leading.since.moment, ranMs: Math.floor(target.sweptMs - leading.since.atMs) };
+    leading.since = { moment: moment.now, atMs: target.sweptMs };
     const { retired = [] } = topology();
     const found = ({ length }: readonly unknown[]): void => void (target.hasGap = length > 1);
     sweeping.run(() =>
-      sweep(shelf.bucket, { timeline: shelf.timeline, keepMs, nowMs: clock.wallMs(), retired, found }),
+      sweep(shelf.bucket, { timeline: shelf.timeline, keepMs, nowMs: clock.wallMs(), led, retired, found }),
     );
   }
 

@@ -2,7 +2,7 @@
 //
 // `shipment.ts` opens one when a copy begins to lead. A bundle names a base only once it also has the base's last entry.
 // That proves the base committed, although a primary's state is ahead of its commits.
-import { timeOfMoment } from '../../base/moment.ts';
+import { momentAt, timeOfMoment } from '../../base/moment.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { ShippedLog } from '../../wire/status/backup-status.ts';
 import type { Base, Chunk, Layout, Run } from './format.ts';
@@ -33,6 +33,8 @@ export class OpenStretch {
   #unnamed: Base | undefined;
   #lastBase: { readonly at: Progress; stateBytes: number } | undefined;
   #isBaseUnderWay = false;
+  /** The bucket had all of the log at this time. */
+  #wholeMs: number | undefined;
 
   constructor(tail: LogTail, serial: number) {
     this.tail = tail;
@@ -75,13 +77,25 @@ export class OpenStretch {
     this.#stored = { ...this.#bundled, hasBase: this.#base !== null };
   }
 
+  /** Says whether the bucket can restore a moment from this stretch alone. */
+  get isServing(): boolean {
+    return this.#stored.hasBase && this.#stored.moment > (this.#firstBase?.moment ?? Infinity);
+  }
+
+  /** Call it at each tick at which the bucket works. A log that has nothing to ship isn't behind. */
+  noteRest(moment: number, nowMs: number): void {
+    if (!this.tail.isUnmarked && this.#stored.moment >= moment) this.#wholeMs = nowMs;
+  }
+
   /** Moments run ahead after a clock was set back. The report then has the time at which the entries were collected. */
   shipped(clock: Clock): ShippedLog {
     const { moment, addedMs, hasBase } = this.#stored;
     const collected = Math.floor((clock.wallMs() - clock.monotonicMs() + addedMs) / timeOfMoment(1));
     const shown = Math.max(0, Math.min(moment, collected));
     const base = hasBase && this.#firstBase && { baseMoment: this.#firstBase.moment - (moment - shown) };
-    return { log: this.tail.log.name, moment: shown, hasBase, ...base };
+    const rested = this.#wholeMs === undefined ? 0 : momentAt(clock.wallMs() - clock.monotonicMs() + this.#wholeMs);
+    const rest = rested > shown && { moment: rested, restsAt: moment };
+    return { log: this.tail.log.name, moment: shown, hasBase, ...base, ...rest };
   }
 
   /** Each stretch begins with a base, so that it never depends on another for long. */

@@ -1,7 +1,7 @@
 // Reads a continuous backup: its timelines, the whole world at a moment, or one log before an entry.
 //
 // It needs only the bucket, and writes nothing. Every function throws `BackupError`, and never falls back to an
-// older moment by itself.
+// older moment by itself. Only a time within the last rest gives the moment at which that rest began.
 import type { NodeId } from '../../base/id.ts';
 import { DATE_MS_MAX, momentAt, momentOfEntry, timeOfMoment } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
@@ -14,11 +14,10 @@ import { BackupError } from './backup-error.ts';
 import { type Catalog, type LinkedStretch, logKey, type MomentSpan, readCatalogs, termAt } from './catalog.ts';
 import { decoded } from './format.ts';
 import { LogReader, type ReadLog } from './log-reader.ts';
+import { lostEnd } from './lost-end.ts';
 import { keptOf } from './node-index.ts';
-import { firstMomentOf } from './timeline.ts';
+import { endOfRest, findNote } from './rest-note.ts';
 
-/** The logs of a healthy backup end within this time of each other. */
-const LAG_MS_MAX = 10_000;
 const LIST_HELP = '`bluemarble backup --list` shows the times that can be restored.';
 
 /** A timeline is one history of a world. */
@@ -32,6 +31,8 @@ export interface Timeline {
   readonly spans: readonly MomentSpan[];
   /** The world played on until this moment, but some log ends with the last span. It's absent without such a gap. */
   readonly gapUntil?: number;
+  /** The world began to rest at its newest moment, which stands for all times up to this one. */
+  readonly restsUntil?: number;
   /** Each sentence names a damaged object that may hide further moments. */
   readonly faults: readonly string[];
 }
@@ -73,15 +74,27 @@ export interface FoundEntry {
 
 /** Returns the timelines, the oldest first. It fetches only indexes, and the last minute's bundles. */
 export async function listBackup(bucket: Bucket): Promise<readonly Timeline[]> {
-  return (await readCatalogs(bucket)).map(({ id, world, keepMs, spans, faults, shelves, horizon, logs }) => {
+  const timelines = (await readCatalogs(bucket)).map(async (catalog) => {
+    const { id, world, keepMs, spans, faults, shelves, horizon } = catalog;
     const bytes = shelves.reduce(
       (sum, { shelf, index }) => sum + Math.max(0, index.bytes - keptOf(horizon, shelf).bytes),
       0,
     );
-    const end = [...logs.values()].flat().reduce((most, { last }) => Math.max(most, last.moment), 0);
-    const hasGap = timeOfMoment(end - (spans.at(-1)?.to ?? firstMomentOf(id))) > LAG_MS_MAX;
-    return { id, world, keepMs, bytes, spans, faults, ...(hasGap && { gapUntil: end }) };
+    const note = await findNote(bucket, id);
+    const gapUntil = await lostEnd(catalog, note?.bundleMs);
+    const restsUntil = gapUntil === undefined ? endOfRest(note, spans.at(-1)?.to) : undefined;
+    return {
+      id,
+      world,
+      keepMs,
+      bytes,
+      spans,
+      faults,
+      ...(gapUntil && { gapUntil }),
+      ...(restsUntil && { restsUntil }),
+    };
   });
+  return Promise.all(timelines);
 }
 
 /** Returns a warning if the world has played on after the newest moment that can be restored. */
@@ -97,8 +110,15 @@ export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}
   const catalogs = ranked(await readCatalogs(bucket), timeline);
   const moment = atMs === undefined ? newestMoment(catalogs) : Math.floor(atMs / timeOfMoment(1));
   const catalog = catalogs.find((each) => hasMoment(each, moment));
-  if (catalog === undefined) throw absence(catalogs, moment);
-  return cutAt(catalog, moment, new LogReader());
+  if (catalog !== undefined) return cutAt(catalog, moment, new LogReader());
+  for (const each of catalogs) {
+    const newest = each.spans.at(-1)?.to ?? Infinity;
+    if (newest > moment || each.faults.length > 0) continue;
+    const note = await findNote(bucket, each.id);
+    const isResting = moment <= (endOfRest(note, newest) ?? 0) && (await lostEnd(each, note?.bundleMs)) === undefined;
+    if (isResting) return cutAt(each, newest, new LogReader());
+  }
+  throw absence(catalogs, moment);
 }
 
 function hasMoment({ spans }: Catalog, moment: number): boolean {

@@ -22,6 +22,7 @@ import {
 } from './format.ts';
 import { LogReader } from './log-reader.ts';
 import { isSameStretch, keptOf, readBundle } from './node-index.ts';
+import { addUptime, type Period, startOfUptime } from './uptime.ts';
 
 /** A folder does one call at a time, so a longer one would hold up this node's bundles. */
 const REMOVED_AT_ONCE = 200;
@@ -32,6 +33,8 @@ export interface Sweep {
   readonly timeline: string;
   readonly keepMs: number;
   readonly nowMs: number;
+  /** This node has led for this period since its last sweep. */
+  readonly led: Period;
   /** These nodes never write again, so their indexes may go too. */
   readonly retired: readonly number[];
   /** Gets the timeline's restorable moments. No single node knows them, and the sweep reads them anyway. */
@@ -39,17 +42,20 @@ export interface Sweep {
 }
 
 /** Throws `BackupError`. */
-export async function sweep(bucket: Bucket, { timeline, keepMs, nowMs, retired, found }: Sweep): Promise<void> {
+export async function sweep(bucket: Bucket, { timeline, keepMs, nowMs, led, retired, found }: Sweep): Promise<void> {
   const catalogs = await readCatalogs(bucket);
   const own = catalogs.find(({ id }) => id === timeline);
   const newest = own?.spans.at(-1)?.to;
   if (own === undefined || newest === undefined) return;
   found?.(own.spans);
   const related = catalogs.filter(({ world }) => world === own.world);
+  const uptime = await addUptime(bucket, led, keepMs);
   const starts = new Map<Catalog, number>();
   for (const catalog of related) {
     const keptMs = Math.max(keepMs, catalog === own ? 0 : catalog.keepMs);
-    starts.set(catalog, Math.min(newest, momentAt(nowMs - keptMs), await startOfPlay(related, keptMs / 2)));
+    // Both measures may miss time, so the later start is right too.
+    const running = Math.max(startOfUptime(uptime, keptMs / 2), await startOfPlay(related, keptMs / 2));
+    starts.set(catalog, Math.min(newest, momentAt(nowMs - keptMs), running));
   }
   const fromOf = (catalog: Catalog): number => starts.get(catalog) ?? 0;
   await trim(own, fromOf(own), retired);

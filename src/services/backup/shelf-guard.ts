@@ -8,10 +8,13 @@ import type { Clock } from '../../runtime/ports.ts';
 import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
 import { findEither, FOLDER_BUNDLES, INDEX_FOLDER, indexKey, nodeIndex, type Shelf } from './format.ts';
 import { endOfShelf } from './node-index.ts';
+import { ANSWER_MS, ringBell } from './rest-note.ts';
 import type { Receipt, ReceiptFile } from '../core/backup-receipt.ts';
 
-/** A running original stores another bundle within this time. */
+/** A running original stores another bundle within this time, unless it rests. */
 const WATCH_MS = MOMENT_EVERY_MS;
+/** A bucket that refuses every removal must still get the backup. */
+const RINGS_MAX = 2;
 export const NEW_TIMELINE_HELP = 'Run `bluemarble backup --stop`, and then `backup --to`.';
 const OVERTAKEN =
   "This node's disk was copied or rolled back. It ships again once most members of `world` vouch for it.";
@@ -35,6 +38,7 @@ export class ShelfGuard {
   #receipt: Receipt | undefined;
   #trustedFromMs = Infinity;
   #isTrusted = false;
+  #ringsLeft = 0;
   #isFileOutdated = false;
 
   constructor(options: ShelfGuardOptions) {
@@ -73,6 +77,12 @@ export class ShelfGuard {
       this.#receipt = { timeline: shelf.timeline, hasIndex: found !== undefined, writers };
       this.passedAtMs = clock.wallMs();
       this.#trustedFromMs = own === undefined ? beganMs : beganMs + WATCH_MS;
+      this.#ringsLeft = own === undefined ? 0 : RINGS_MAX;
+    }
+    const rung = this.#ringsLeft > 0 && !this.#isTrusted ? await ringBell(shelf.bucket, shelf.timeline) : undefined;
+    if (rung !== undefined) {
+      this.#ringsLeft = rung.kind === 'done' ? 0 : this.#ringsLeft - 1;
+      this.#trustedFromMs = clock.monotonicMs() + ANSWER_MS;
     }
     this.#isTrusted = beganMs >= this.#trustedFromMs;
   }

@@ -1,7 +1,7 @@
 // Tells one rolled-back disk from a copy of the whole world, by asking the members of the group `world`.
 //
 // `node-backup.ts` asks when its shelf is ahead of its disk. A world runs only with most of these members, and each of
-// them stores a bundle at every tick. So if half still have their own shelves, no other world has gone on.
+// them stores a bundle for every moment. So if half still have their own shelves, no other world has gone on.
 // The members also say whether their world is in play, because neither a copy nor a restore may close such a world.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';

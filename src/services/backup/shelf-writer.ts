@@ -3,6 +3,7 @@
 // `shipment.ts` owns it. Each method throws `BackupError`, and may then be called again.
 // Invariants: bundles are stored in order. A key of a bundle or base never gets other bytes, because a failed call may
 // still arrive. So a new writer skips to the next folder, and records that in the index before anything else.
+import { MOMENT_EVERY_MS } from '../../base/moment.ts';
 import { ignoreDamage, valueOf } from './backup-error.ts';
 import {
   type Base,
@@ -24,10 +25,9 @@ import {
   type Shelf,
 } from './format.ts';
 import { keptOf, loadIndex, withBundle } from './node-index.ts';
+import { INDEX_EVERY_BUNDLES } from './pace.ts';
 import type { ShelfGuard } from './shelf-guard.ts';
 
-/** A reader fetches at most this many bundles besides the index. */
-const INDEX_EVERY_BUNDLES = 30;
 /** Two copies of a folder may open a shelf at once. So a writer checks the shelf before each of its first bundles. */
 const CHECKED_BUNDLES = 2;
 
@@ -91,7 +91,11 @@ export class ShelfWriter {
       this.#staged = undefined;
     }
     const facts = this.#o.facts();
-    if (this.#index.next - this.#indexed < INDEX_EVERY_BUNDLES && facts.keepMs === this.#index.keepMs) return;
+    const unindexed = this.#index.next - this.#indexed;
+    // Retention keeps all bundles after the index. A resting world needs hours for 30 of them.
+    const ageMsMax = Math.max(facts.keepMs / 2, INDEX_EVERY_BUNDLES * MOMENT_EVERY_MS);
+    const isOld = unindexed > 0 && facts.writtenMs - this.#index.writtenMs > ageMsMax;
+    if (unindexed < INDEX_EVERY_BUNDLES && !isOld && facts.keepMs === this.#index.keepMs) return;
     // The stretches of the last bundle may still be open.
     const first = Math.min(await firstKept(shelf), this.#index.next - 1);
     const stretches = this.#index.stretches.filter(({ lastBundle }) => lastBundle >= first);

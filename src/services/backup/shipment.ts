@@ -2,6 +2,7 @@
 //
 // `node-backup.ts` ticks it. No log ever waits for it. If the backlog grows too large or too old, it drops everything.
 // It then begins again with new bases, as after a restart, and the backup has a gap.
+import { MOMENT_EVERY_MS } from '../../base/moment.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { ShippedLog } from '../../wire/status/backup-status.ts';
 import { BackupError, isDamage } from './backup-error.ts';
@@ -9,13 +10,16 @@ import { BaseUploads, type BaseUploadsOptions } from './base-uploads.ts';
 import { BucketJob } from './bucket-job.ts';
 import type { LogTail } from './log-tail.ts';
 import { OpenStretch, type Progress } from './open-stretch.ts';
+import { BASE_EVERY_MS } from './pace.ts';
 import { NEW_TIMELINE_HELP } from './shelf-guard.ts';
 import { ShelfWriter, type ShelfWriterOptions } from './shelf-writer.ts';
 
 /** The logs of a bundle share this, and each may add one more chunk. */
 const BUNDLE_BYTES: number = 4 * 1024 * 1024;
-/** Entries that wait longer count as trouble. */
-const SLOW_MS = 10_000;
+/** Entries count as trouble if they wait this much longer than the time between two bundles. */
+const SLOW_MS = 8_000;
+/** The bell may ring again before it's back in the bucket. So its answer covers the next tick too. */
+const HURRIED_TICKS = 2;
 
 export interface ShippingLimits {
   /** A log gets a new base after this time, or after half of the retention. Erased data leaves with the old one. */
@@ -26,7 +30,7 @@ export interface ShippingLimits {
 }
 
 export const SHIPPING_LIMITS: ShippingLimits = {
-  baseEveryMs: 3_600_000,
+  baseEveryMs: BASE_EVERY_MS,
   baseAfterBytes: 32 * 1024 * 1024,
   backlogBytesMax: 64 * 1024 * 1024,
 };
@@ -34,6 +38,10 @@ export const SHIPPING_LIMITS: ShippingLimits = {
 export interface ShipmentOptions extends ShelfWriterOptions, Pick<BaseUploadsOptions, 'keepHistory'> {
   readonly clock: Clock;
   readonly limits: ShippingLimits;
+  /** Returns the node's moment. */
+  moment(): number;
+  /** Returns the time between two bundles in play. */
+  bundleMs(): number;
   /** Some entries will never reach the bucket. */
   dropped(): void;
 }
@@ -52,8 +60,11 @@ export class Shipment {
   #behindMs: number | undefined;
   /** After a drop, nothing is collected until the bucket works again. */
   #hasDropped = false;
-  /** Each tick stores a bundle, even an empty one. So a copy of this node's folder soon lags behind the shelf. */
   #isBundleDue = false;
+  /** The last bundle became due at this moment and time. */
+  #due = { moment: 0, atMs: -Infinity };
+  #hurriedTicks = 0;
+  #isSettled = false;
   #isStopped = false;
 
   constructor(options: ShipmentOptions) {
@@ -68,8 +79,13 @@ export class Shipment {
     return this.#bundleJob.isRunning;
   }
 
+  /** Says whether the bucket works, and can restore each log that this node leads. Until then, it needs more moments. */
+  get isSettled(): boolean {
+    return this.#isSettled;
+  }
+
   get trouble(): string | undefined {
-    const isSlow = this.#hasDropped || this.#lagMs >= SLOW_MS;
+    const isSlow = this.#hasDropped || this.#lagMs >= SLOW_MS + this.#o.bundleMs();
     return this.#bundleJob.trouble ?? this.#baseJob.trouble ?? (isSlow ? 'The bucket is too slow.' : undefined);
   }
 
@@ -78,7 +94,7 @@ export class Shipment {
   }
 
   /** A node that stops has no time for the guard's second check, and says so with `isLast`. */
-  tick(tails: Iterable<LogTail>, isLast: boolean = false): void {
+  tick(tails: readonly LogTail[], isLast: boolean = false): void {
     const { limits, facts, guard } = this.#o;
     if (guard.isOvertaken) return this.#forget();
     // Retention may remove the base of an older backlog.
@@ -88,9 +104,21 @@ export class Shipment {
       this.#o.dropped();
     }
     for (const tail of tails) this.#collect(tail);
-    this.#isBundleDue = !isLast;
+    const isServed = (tail: LogTail): boolean => !tail.log.leads() || this.#open.get(tail)?.isServing === true;
+    this.#isSettled = this.#writing !== undefined && this.trouble === undefined && tails.every(isServed);
+    const [moment, atMs] = [this.#o.moment(), this.#o.clock.monotonicMs()];
+    if (this.#isSettled) for (const stretch of this.#open.values()) stretch.noteRest(moment, atMs);
+    if (isLast) this.#isBundleDue = this.backlogBytes > 0;
+    else if (this.#needsBundle(moment, atMs)) [this.#isBundleDue, this.#due] = [true, { moment, atMs }];
+    this.#hurriedTicks = Math.max(0, this.#hurriedTicks - 1);
     if (!isLast || this.#behindMs !== undefined) this.#bundleJob.run(() => this.#send(isLast));
     this.#uploadBases();
+  }
+
+  /** Stores a bundle now and at the next tick, to show that this node runs. */
+  hurry(tails: readonly LogTail[]): void {
+    this.#hurriedTicks = HURRIED_TICKS;
+    this.tick(tails);
   }
 
   /** Takes the last entries of a copy that closes. */
@@ -108,7 +136,18 @@ export class Shipment {
     return this.#behindMs === undefined ? 0 : this.#o.clock.monotonicMs() - this.#behindMs;
   }
 
+  /** A new moment gets a bundle, even an empty one. So a copy of this node's folder soon lags behind the shelf. */
+  #needsBundle(moment: number, nowMs: number): boolean {
+    const { backlogBytes } = this;
+    if (!this.#isSettled || this.#hurriedTicks > 0 || backlogBytes >= BUNDLE_BYTES) return true;
+    const [bundleMs, waitedMs] = [this.#o.bundleMs(), nowMs - this.#due.atMs];
+    // A tick may come late, and the next one must still count.
+    const isTime = bundleMs === MOMENT_EVERY_MS || waitedMs > bundleMs - MOMENT_EVERY_MS / 2;
+    return isTime && (backlogBytes > 0 || moment > this.#due.moment);
+  }
+
   #forget(): void {
+    this.#isSettled = false;
     for (const tail of this.#open.keys()) this.#close(tail);
     [this.#stretches, this.#writing, this.#behindMs] = [[], undefined, undefined];
   }
@@ -155,9 +194,9 @@ export class Shipment {
       for (const stretch of stretches) stretch.stored();
       const oldestMs = Math.min(...stretches.map((stretch) => stretch.oldestMs));
       [this.#stretches, this.#behindMs] = [stretches, oldestMs === Infinity ? undefined : oldestMs];
-      if (oldestMs === Infinity && !this.#isBundleDue) return;
-      this.#isBundleDue = false;
+      if (!this.#isBundleDue) return;
       writer.stage(stretches.map((stretch) => stretch.takeRun(writer.next, BUNDLE_BYTES / stretches.length)));
+      this.#isBundleDue = this.backlogBytes > 0;
     }
   }
 

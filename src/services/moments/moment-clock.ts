@@ -2,6 +2,7 @@
 //
 // `node.ts` has one. Its links send the moment along (`moment-links.ts`), and its logs append it (`runtime/log-markers`).
 // So an effect never has a lower moment than its cause. Clocks only decide how well a moment matches its time.
+// While no log of the node needs a marker, the backup lets the moment rest. An idle world then uploads nothing.
 // Source: Lai and Yang, "On distributed snapshots" (1987), with a counter in place of two colours.
 import { MOMENT_EVERY_MS, momentAt } from '../../base/moment.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -32,6 +33,9 @@ export class MomentClock implements NodeMoment {
   #risenMs = Number.NEGATIVE_INFINITY;
   #cancel: (() => void) | undefined;
   #isStopped = false;
+  #isResting = false;
+  /** An entry may follow the marker of this moment, so only a higher one may rest. */
+  #wokenAt = 0;
 
   constructor(options: MomentClockOptions) {
     this.#o = options;
@@ -45,6 +49,18 @@ export class MomentClock implements NodeMoment {
     if (moment <= this.#now) return;
     this.#now = moment;
     this.#risenMs = this.#o.clock.monotonicMs();
+  }
+
+  wake(): void {
+    if (this.#isResting) {
+      this.#isResting = false;
+      if (this.#o.isTicking() && this.#o.isChecked()) this.reach(momentAt(this.#o.clock.wallMs()));
+    }
+    this.#wokenAt = this.#now;
+  }
+
+  rest(): void {
+    if (this.#now > this.#wokenAt) this.#isResting = true;
   }
 
   /** Gateways only pass moments on. One that could name any moment would give all later backups a wrong time. */
@@ -70,10 +86,13 @@ export class MomentClock implements NodeMoment {
     if (this.#isStopped || !isTicking()) return;
     const [nowMs, wallMs] = [clock.monotonicMs(), clock.wallMs()];
     if (!isChecked()) return this.#tickAt(nextTickMs(nowMs, UNCHECKED_MS));
-    const due = momentAt(wallMs);
+    if (!this.#isResting) this.#rise(momentAt(wallMs), nowMs);
+    this.#tickAt(nowMs + nextTickMs(wallMs, MOMENT_EVERY_MS) - wallMs);
+  }
+
+  #rise(due: number, nowMs: number): void {
     if (due > this.#now) this.reach(due);
     else if (nowMs - this.#risenMs >= AHEAD_LASTS_MS_MIN) this.reach(this.#now + 1);
-    this.#tickAt(nowMs + nextTickMs(wallMs, MOMENT_EVERY_MS) - wallMs);
   }
 
   #tickAt(atMs: number): void {

@@ -14,7 +14,7 @@ export interface BackupStatus {
   readonly shippedBytes: number;
   /** Counts how often the node has dropped entries since its start. The backup then has a gap. */
   readonly gaps: number;
-  /** Says whether the bucket has a gap within the retention. Only the leader of `world` looks, every 10 minutes. */
+  /** Says whether the bucket has a gap within the retention. Only the leader of `world` looks, at each sweep. */
   readonly hasGap?: boolean;
   /** Says whether the node has just started, and still checks that no other world has its bucket. */
   readonly isChecking?: boolean;
@@ -23,8 +23,10 @@ export interface BackupStatus {
 /** The progress of one log's backup. */
 export interface ShippedLog {
   readonly log: string;
-  /** The newest moment that this node has stored, in Unix seconds. It's 0 at first, and never ahead of the clock. */
+  /** This node has stored the log up to this time, in Unix seconds. It's 0 at first, and never ahead of the clock. */
   readonly moment: number;
+  /** The newest stored marker, if the log has rested since. `moment` goes on with the clock meanwhile. */
+  readonly restsAt?: number;
   /** It's `false` until this node has stored a whole state. Until then, a restore needs the former leader's. */
   readonly hasBase: boolean;
   /** The node's first state has this moment, and serves only later ones. It's absent without a state. */

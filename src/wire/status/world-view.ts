@@ -328,10 +328,14 @@ export interface CrowdStats {
 export interface BackupView {
   readonly to: string;
   readonly keepMs: number;
+  /** Losing every machine may cost this much play. An older supervisor reports neither this nor `monthlyWrites`. */
+  readonly lossMs?: number;
+  /** Estimates the PUT and LIST requests of 30 days, without any play and with constant play. */
+  readonly monthlyWrites?: { readonly idle: number; readonly inPlay: number };
   /** The newest moment that can be restored, in Unix ms. It's absent until the nodes have reported one. */
   readonly newestAtMs?: number;
   readonly ageMs?: number;
-  /** The backup has had no new moment for 30 seconds. */
+  /** The backup is 20 seconds older than its loss allows. */
   readonly isBehind: boolean;
   /** The bucket has nothing recent of these logs. */
   readonly awaited: readonly string[];

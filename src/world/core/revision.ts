@@ -144,6 +144,8 @@ export const FIRST_REVISIONS = {
   'large-topologies': 2,
   /** A publish goes on without the nodes that are down. */
   'fenced-publishes': 2,
+  /** A backup may have another loss than the default. */
+  'chosen-loss': 2,
   /** Every node can run code of API level 4. */
   'api-level-4': 2,
 } as const;

@@ -52,6 +52,7 @@ test('another node continues an audit log, and a restore gets no line after its 
   const lines = [said(2, 'first'), said(5), said(9), said(14)];
   await upload(lines, 7);
   await upload([...lines, markOf(COVERED, 3, 3)], 20);
+  await upload(lines, 20);
   assert.equal(has('first'), 1);
   assert.deepEqual(await fetch(10), { orders: [2, 5, 9], end: 10, gaps: [] });
   assert.deepEqual(await fetch(99), { orders: [2, 5, 9, 14], end: 20, gaps: [] });
@@ -70,11 +71,31 @@ test('the bucket forgets erased and trimmed lines, and a slower node brings neit
   const lines = [said(2, 'ancient'), said(5, 'private'), said(9)];
   await upload(lines, 9);
   await upload(lines.with(1, said(5, '')), 10, [7]);
-  assert.deepEqual([has('private'), has('ancient')], [0, 1]);
+  assert.deepEqual([has('private'), has('ancient')], [0, 2]);
   await upload([trimMarkAt(4, 4), said(5, ''), said(9)], 11, [7]);
   await upload(lines, 12);
   assert.deepEqual([has('private'), has('ancient')], [0, 0]);
   assert.deepEqual(await fetch(12), { orders: [5, 9], end: 12, gaps: [{ after: 0, upTo: 4, isTrimmed: true }] });
+});
+
+test('a quiet log keeps two audit objects, however many bases it gets', async (t) => {
+  const { bucket, upload, fetch } = auditBucket(t);
+  const lines = [said(2), said(45), said(71)];
+  for (let upTo = 10; upTo <= 100; upTo += 10) await upload(lines, upTo);
+  assert.equal(bucket.objects.size, 2);
+  assert.deepEqual(await fetch(50), { orders: [2, 45], end: 50, gaps: [] });
+  assert.deepEqual(await fetch(100), { orders: [2, 45, 71], end: 100, gaps: [] });
+});
+
+test('a full audit object stays as it is, and a slower node extends no object with erased text', async (t) => {
+  const { bucket, upload, fetch, has } = auditBucket(t);
+  const long = Array.from({ length: 60 }, (_, at) => said(at + 1, 'x'.repeat(50_000)));
+  await upload([...long, said(61, 'private')], 61);
+  const [full = ''] = bucket.objects.keys();
+  await upload([...long, said(61, '')], 62, [7]);
+  await upload([...long, said(61, 'private')], 63);
+  assert.deepEqual([bucket.objects.has(full), has('private')], [true, 0]);
+  assert.deepEqual((await fetch(63)).gaps, []);
 });
 
 function uploadsOf(bucket: MemoryBucket, worldFolder: string, keyByte: number): WorldUploads {

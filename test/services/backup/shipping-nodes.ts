@@ -5,8 +5,9 @@ import { nodeId } from '../../../src/base/id.ts';
 import { encodeMarker, momentAt, momentOfEntry, timeOfMoment } from '../../../src/base/moment.ts';
 import type { Entry, SnapshotMark } from '../../../src/protocols/raft/messages.ts';
 import type { BackedLog } from '../../../src/runtime/backed-log.ts';
+import { LogMarkers } from '../../../src/runtime/log-markers.ts';
 import { MARK_NONE } from '../../../src/runtime/journal-group.ts';
-import type { Bucket } from '../../../src/runtime/ports.ts';
+import type { Bucket, Clock } from '../../../src/runtime/ports.ts';
 import type { StoredState } from '../../../src/runtime/stored-log.ts';
 import { Troubles } from '../../../src/runtime/troubles.ts';
 import { NodeBackup } from '../../../src/services/backup/node-backup.ts';
@@ -14,6 +15,8 @@ import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
 import type { Receipt } from '../../../src/services/core/backup-receipt.ts';
 import type { PlaySpan } from '../../../src/services/core/play-spans.ts';
 import type { ShippingLimits } from '../../../src/services/backup/shipment.ts';
+import { MomentClock } from '../../../src/services/moments/moment-clock.ts';
+import type { BackupPlan } from '../../../src/services/topology/backup-plan.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { encodeReply } from '../../../src/wire/calls/command.ts';
@@ -24,6 +27,11 @@ export const [ECONOMY, WORLD] = [2, 4];
 const NODES = [1, 2, 3];
 const NO_TOPOLOGY = encodeReply({ kind: 'rejected', order: 0, reason: 'unknown-call' });
 
+export interface ShippingOptions extends Partial<ShippingLimits>, Partial<Omit<BackupPlan, 'to'>> {
+  /** Each node then has a real moment, which only requests carry to the others. Use `live` and `play` with it. */
+  readonly canRest?: boolean;
+}
+
 /** Its state is its last command. */
 export class TestLog {
   entries: Entry[] = [];
@@ -32,6 +40,7 @@ export class TestLog {
   committed = Infinity;
   mark: SnapshotMark = MARK_NONE;
   readonly copies = new Map<number, BackedLog>();
+  readonly markers = new Map<number, LogMarkers>();
 
   append(kind: Entry['kind'], data: Uint8Array, timeMs: number): void {
     const place = { index: this.mark.index + 1, term: this.term, timeMs };
@@ -79,6 +88,9 @@ export class ShippingNodes {
   /** The wall clock has jumped this far. */
   jumpedMs = 0;
   readonly #served = new Map<string, (body: Uint8Array) => Promise<Uint8Array>>();
+  readonly #moments = new Map<number, MomentClock>();
+  /** No request reaches these nodes. */
+  readonly deaf = new Set<number>();
   readonly troubles = new Troubles(this.clock);
   readonly economy = new TestLog();
   readonly world = new TestLog();
@@ -89,11 +101,11 @@ export class ShippingNodes {
   /** Each tells one node that a restored world owns the bucket. */
   readonly supersede = new Map<number, (owner: string) => void>();
   topology: Topology;
-  readonly #limits: Partial<ShippingLimits>;
+  readonly #limits: ShippingOptions;
   /** Copies share it, so no two processes draw the same name. */
   #drawn = { count: 0 };
 
-  constructor({ keepMs = 86_400_000, ...limits }: Partial<ShippingLimits> & { readonly keepMs?: number } = {}) {
+  constructor({ keepMs = 86_400_000, lossMs, ...limits }: ShippingOptions = {}) {
     const seed = seedTopology({ world: 'shipped' });
     const groups = seed.groups.filter(({ number }) => number === ECONOMY || number === WORLD);
     this.topology = {
@@ -101,7 +113,7 @@ export class ShippingNodes {
       groups: groups.map((group) => ({ ...group, members: NODES.map(nodeId) })),
       regions: [],
       store: NODES.map(nodeId),
-      backup: { to: '/bucket', keepMs },
+      backup: { to: '/bucket', keepMs, ...(lossMs && { lossMs }) },
       backupId: 'first',
     };
     this.#limits = limits;
@@ -137,14 +149,17 @@ export class ShippingNodes {
   /** Starts a node from a checkpoint of its last entries. Its former process ends without a word. */
   start(node: number): void {
     const { bucket, clock, world } = this;
+    const own: Clock = {
+      monotonicMs: () => clock.monotonicMs(),
+      wallMs: () => clock.wallMs() + this.jumpedMs,
+      defer: (run) => clock.defer(run),
+      wakeAt: (atMs, wake) => clock.wakeAt(atMs, () => this.nodes.get(node) === backup && wake()),
+    };
+    const moment = new MomentClock({ clock: own, isTicking: () => true, isChecked: () => true });
+    this.#moments.set(node, moment);
     const backup: NodeBackup = new NodeBackup({
       self: nodeId(node),
-      clock: {
-        monotonicMs: () => clock.monotonicMs(),
-        wallMs: () => clock.wallMs() + this.jumpedMs,
-        defer: (run) => clock.defer(run),
-        wakeAt: (atMs, wake) => clock.wakeAt(atMs, () => this.nodes.get(node) === backup && wake()),
-      },
+      clock: own,
       entropy: { bytes: () => new Uint8Array(Uint32Array.of(this.#drawn.count++).buffer) },
       backupReceipt: {
         read: async () => this.receipts.get(node),
@@ -152,7 +167,11 @@ export class ShippingNodes {
       },
       requests: {
         serve: (topic, serve) => void this.#served.set(`${node} ${topic}`, serve),
-        ask: async (to, topic, body) => (this.nodes.has(to) ? this.#served.get(`${to} ${topic}`)?.(body) : undefined),
+        ask: async (to, topic, body) => {
+          if (!this.nodes.has(to) || this.deaf.has(to)) return undefined;
+          this.#moments.get(to)?.reach(moment.now);
+          return this.#served.get(`${to} ${topic}`)?.(body);
+        },
       },
       peers: { connected: (to) => this.nodes.has(to) },
       playSpans: {
@@ -160,12 +179,14 @@ export class ShippingNodes {
         write: async (spans) => void this.#playSpans.set(node, spans),
       },
       logger: { log() {} },
-      moment: {
-        get now() {
-          return world.mark.moment ?? 0;
-        },
-        reach() {},
-      },
+      moment: this.#limits.canRest
+        ? moment
+        : {
+            get now() {
+              return world.mark.moment ?? 0;
+            },
+            reach() {},
+          },
       troubles: node === 1 ? this.troubles : new Troubles(clock),
       limits: this.#limits,
       hasStore: true,
@@ -197,8 +218,10 @@ export class ShippingNodes {
     for (const [number, name, log] of logs) {
       const copy = { number, name, ...copyOf(log, node) };
       log.copies.set(node, copy);
+      log.markers.set(node, new LogMarkers(moment, (marker) => (log.append('noop', marker, own.wallMs()), true)));
       backup.add(copy, log.entries);
     }
+    if (this.#limits.canRest) moment.adopt();
     backup.adopt();
   }
 
@@ -215,6 +238,21 @@ export class ShippingNodes {
       }
       this.clock.advance(2_000);
       await setImmediate();
+    }
+  }
+
+  /** Appends a command as a real leader does. */
+  play(text: string, log: TestLog = this.economy): void {
+    log.markers.get(log.leader)?.appendIfDue(log.term);
+    this.write(text, log);
+  }
+
+  /** Lets time pass without play, in whole seconds. Leaders append the markers that are due. */
+  async live(ms: number): Promise<void> {
+    for (let left = ms; left > 0; left -= 1_000) {
+      this.clock.advance(1_000);
+      await setImmediate();
+      for (const { leader, markers, term } of this.#logs) if (this.nodes.has(leader)) markers.get(leader)?.tick(term);
     }
   }
 

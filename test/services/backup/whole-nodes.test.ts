@@ -53,6 +53,28 @@ test('a running world starts its backup without an election, and an orderly stop
   assert.deepEqual(world.failures, []);
 });
 
+test('whole nodes upload nothing while nobody plays, and soon have the first call after that', async () => {
+  const bucket = new MemoryBucket();
+  const world = new SeedWorld({}, [], undefined, () => ({
+    openBucket: () => bucket,
+    openStore: () => openCopyStorage(new VirtualDisk()),
+  }));
+  await world.ready();
+  const start = world.node(REGION).changeTopology((now) => withBackup(now, { to: '/b', keepMs: 86_400_000 }));
+  await Promise.all([start, world.clock.live(20_000)]);
+  const [before, restingMs] = [new Map(bucket.objects), world.clock.wallMs()];
+  await world.clock.live(6_000);
+  assert.deepEqual(bucket.objects, before);
+
+  await world.player('latecomer');
+  await world.clock.live(5_000);
+  const hasCall = async (atMs?: number): Promise<boolean> =>
+    (await (await findCut(bucket, { atMs })).read(1)).entries.some(({ data }) =>
+      Buffer.from(data).includes('latecomer'),
+    );
+  assert.deepEqual([await hasCall(), await hasCall(restingMs + 2_000), world.failures], [true, false, []]);
+});
+
 test('a replaced world that starts again serves nobody and runs no effect, until its backup stops', async (t) => {
   const [bucket, keys] = [new MemoryBucket(), new Array<string>()];
   const post = effect({ takes: {} }, (_, { key }) => (keys.push(key), new Promise<void>(() => {})));
