@@ -324,7 +324,12 @@ function sharedParts(
   });
   const reconciler = new Reconciler({ ...ports, troubles, isActive: () => isInLog(known.now) });
   topologyLog.watch(() => reconciler.wake());
-  const backup = backupFor(given, { clock: ports.clock, moment, troubles, topologyLog, limits, requests }, known);
+  const backup = backupFor(
+    given,
+    { clock: ports.clock, moment, troubles, topologyLog, limits, requests },
+    known,
+    releases,
+  );
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
   const setting = settingOf({ ...given, ...parts, ports, troubles, releases, threw, printed }, known);
   countOrdersAfresh(setting);
@@ -335,10 +340,12 @@ function backupFor(
   given: GivenSetting,
   parts: Pick<NodeBackupOptions, 'clock' | 'moment' | 'troubles' | 'topologyLog' | 'limits' | 'requests'>,
   known: KnownTopology,
+  releases: Releases | undefined,
 ): NodeBackup | undefined {
   const { openBucket } = given.ports;
   const world = { self: given.node, topology: () => known.now, hasStore: runsStore(given) };
-  return openBucket && new NodeBackup({ ...given.ports, ...parts, ...world, openBucket });
+  const mayRest = (): boolean => isWorldRevised({ releases }, 'paced-backups');
+  return openBucket && new NodeBackup({ ...given.ports, ...parts, ...world, openBucket, mayRest });
 }
 
 /** Code that is published a second time is still loaded, and has its old counts. */

@@ -94,7 +94,7 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   const { lossMs, monthlyWrites } = view ?? {};
   const setting = { isChanged, to, keepMs, ...(lossMs && monthlyWrites && { lossMs, monthlyWrites }) };
   const on = `The world backs up to ${to}, and keeps ${formatLongSpan(keepMs)}.`;
-  const cost = view === undefined ? '' : `\nThe backup ${costOf(view)}.`;
+  const cost = view === undefined ? '' : `\nThe backup ${costOf(view)}, depending on play.`;
   const former = world.topology.backup?.to ?? to;
   if (former !== to)
     ports.terminal.note(`Earlier times stay in ${former}, until you delete it. Later erasures don't reach it.\n`);
@@ -138,7 +138,7 @@ function changeFor(request: BackupRequest, { backup, backupId = newId() }: Topol
 /** A node of 0.3.0 can't read a topology with a loss. */
 async function canChooseLoss(topology: Topology): Promise<boolean> {
   if (topology.backup?.lossMs !== undefined) return true;
-  return (await statusesOf(topology)).some(({ engineRevision = 0 }) => revisionHas(engineRevision, 'chosen-loss'));
+  return (await statusesOf(topology)).some(({ engineRevision = 0 }) => revisionHas(engineRevision, 'paced-backups'));
 }
 
 /** Returns a sentence if a node can't use the bucket. Nodes take turns, because each removes all probes that it finds. */

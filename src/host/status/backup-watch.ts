@@ -102,7 +102,7 @@ export function backupTroubles(backup: BackupView | undefined): readonly Trouble
 export function costOf({ lossMs, monthlyWrites: writes }: BackupView): string | undefined {
   if (lossMs === undefined || writes === undefined) return undefined;
   const [idle, inPlay] = [writes.idle, writes.inPlay].map((count) => count.toLocaleString('en-US'));
-  return `may lose ${formatLongSpan(lossMs)}, and sends about ${idle} (idle) to ${inPlay} PUT and LIST requests a month`;
+  return `may lose ${formatLongSpan(lossMs)}, and sends ${idle} to ${inPlay} write requests a month`;
 }
 
 export function backupLines(backup: BackupView | undefined): readonly Line[] {

@@ -49,6 +49,8 @@ export interface NodeBackupOptions extends LayoutSource, Pick<RivalWatchOptions,
   readonly topologyLog: Pick<TopologyLog, 'change'>;
   readonly limits?: Partial<ShippingLimits> | undefined;
   readonly requests: ShelfRequests;
+  /** Returns `false` while an older node may lead `world`, since that one ends no rest. */
+  mayRest(): boolean;
   openBucket(address: string, superseded: (owner: string) => void): Bucket;
   readonly backupReceipt?: ReceiptFile | undefined;
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
@@ -215,7 +217,8 @@ export class NodeBackup implements LogBackup {
     this.#target?.shipment.tick(tails);
     this.#rivals.tick();
     const isSettled = this.#target?.shipment.isSettled ?? tails.length === 0;
-    if (isSettled && !tails.some(({ log, isUnmarked }) => isUnmarked && log.leads())) this.#o.moment.rest?.();
+    const needsMarker = tails.some(({ log, isUnmarked }) => isUnmarked && log.leads());
+    if (isSettled && !needsMarker && this.#o.mayRest()) this.#o.moment.rest?.();
     else this.#o.moment.wake?.();
     if (this.#target?.guard.isTrusted === true) this.#lead(this.#target, backup);
     if (this.#target !== undefined) this.#relay.tick();

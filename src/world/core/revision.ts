@@ -144,8 +144,8 @@ export const FIRST_REVISIONS = {
   'large-topologies': 2,
   /** A publish goes on without the nodes that are down. */
   'fenced-publishes': 2,
-  /** A backup may have another loss than the default. */
-  'chosen-loss': 2,
+  /** A backup rests while nobody plays, and may have another loss than the default. */
+  'paced-backups': 2,
   /** Every node can run code of API level 4. */
   'api-level-4': 2,
 } as const;

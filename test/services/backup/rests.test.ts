@@ -171,6 +171,13 @@ test('erased text leaves a resting world after the retention, but not when the c
   await nodes.check(moment - 4 * 60);
 });
 
+test('a world whose upgrade is unfinished never rests', async () => {
+  const nodes = await resting();
+  nodes.isUpgraded = false;
+  await nodes.live(MINUTE_MS);
+  assert.ok((await findCut(nodes.bucket)).moment >= nodes.moment - 4);
+});
+
 test('the default loss stays out of the topology', () => {
   const plan = { to: '/bucket', keepMs: HOUR_MS };
   for (const given of [plan, { ...plan, lossMs: 10_000 }]) assert.deepEqual(backupPlan.parse(given, 'plan'), plan);

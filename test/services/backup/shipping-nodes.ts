@@ -89,6 +89,7 @@ export class ShippingNodes {
   jumpedMs = 0;
   readonly #served = new Map<string, (body: Uint8Array) => Promise<Uint8Array>>();
   readonly #moments = new Map<number, MomentClock>();
+  isUpgraded = true;
   /** No request reaches these nodes. */
   readonly deaf = new Set<number>();
   readonly troubles = new Troubles(this.clock);
@@ -190,6 +191,7 @@ export class ShippingNodes {
       troubles: node === 1 ? this.troubles : new Troubles(clock),
       limits: this.#limits,
       hasStore: true,
+      mayRest: () => this.isUpgraded,
       topology: () => this.topology,
       topologyLog: {
         change: async (edit) => {

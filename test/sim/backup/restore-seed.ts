@@ -23,7 +23,7 @@ const SETTLE_MS_MAX = 30_000;
 export interface PlayedSeed {
   readonly seed: number;
   readonly play: TroubledPlay;
-  /** Players were calling at these moments. */
+  /** Players were calling or resting at these moments. */
   readonly moments: readonly number[];
 }
 
@@ -32,7 +32,11 @@ export async function playSeed(seed: number): Promise<PlayedSeed> {
   const play = new TroubledPlay(seed);
   await play.play();
   const moments = [];
-  for (let atMs = play.fromMs + MARGIN_MS + MOMENT_EVERY_MS; atMs <= play.untilMs; atMs += MOMENT_EVERY_MS)
+  for (
+    let atMs = play.fromMs - play.restMs + MARGIN_MS + MOMENT_EVERY_MS;
+    atMs <= play.untilMs;
+    atMs += MOMENT_EVERY_MS
+  )
     moments.push(momentAt(BEGAN_MS + atMs));
   await untilShipped(play.game, play.bucket, moments.at(-1) ?? 0);
   play.game.finish();

@@ -16,6 +16,8 @@ export const BEGAN_MS = WALL_START_MS;
 /** Clocks then differ by less than a second, so each node believes its own. */
 export const SKEW_MS_MAX = 450;
 const PLAY_MS = 7_000;
+/** The moment stands still for about half of this. */
+const REST_MS = 16_000;
 const THINK_MS_MAX = 300;
 const FAULT_MS_MAX = 2_000;
 const HOUR_MS = 3_600_000;
@@ -26,6 +28,8 @@ export class TroubledPlay {
   readonly bucket = new MemoryBucket();
   /** Nodes then forget entries within seconds. A new leader may lack unshipped ones, which leaves a gap. */
   readonly hasShortLogs: boolean;
+  /** The world idles this long just before the players call. */
+  readonly restMs: number;
   /** Players call between these virtual times. */
   fromMs = 0;
   untilMs = 0;
@@ -34,6 +38,7 @@ export class TroubledPlay {
   constructor(seed: number) {
     const random = new Random(`backup ${seed}`);
     this.hasShortLogs = seed % 2 === 0;
+    this.restMs = seed % 4 === 3 ? REST_MS : 0;
     const topology = drawTopology(random, FIRST_CODE, 2);
     const copy = { topology, wallMs: BEGAN_MS, digest: FIRST_CODE.digest, earlier: new Map() };
     this.game = new SimulatedGame(FIRST_CODE.features, {
@@ -59,6 +64,7 @@ export class TroubledPlay {
     await game.start();
     await Promise.all([game.split('eu', { at: FIRST_ZONE_AT, km: 1 }), players.enter(NAMES)]);
     await untilShipped(game, this.bucket, 0);
+    if (this.restMs > 0) await game.wait(this.restMs);
     [this.fromMs, this.untilMs] = [this.nowMs, this.nowMs + PLAY_MS];
     await Promise.all([
       ...players.all.map((player) => this.#act(player)),

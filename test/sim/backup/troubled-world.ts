@@ -69,14 +69,15 @@ export function strike(game: SimulatedGame, random: Random, forMs: number): () =
   return () => cluster.start(node);
 }
 
-/** Waits until the bucket can restore this moment, or a later one. */
+/** Waits until the bucket can restore this moment, or a later one. An idle world may have begun to rest before it. */
 export async function untilShipped(game: SimulatedGame, bucket: Bucket, moment: number): Promise<void> {
   const { queue } = game.judged;
   for (const endMs = queue.nowMs + SHIPPED_MS_MAX; queue.nowMs < endMs; await game.wait(250)) {
     const [timeline] = await listBackup(bucket);
     if (timeline?.spans.some(({ to }) => to >= moment)) return;
   }
-  assert.fail(`the bucket still lacks moment ${moment}`);
+  const [timeline] = await listBackup(bucket);
+  assert.ok((timeline?.restsUntil ?? -1) >= moment, `the bucket still lacks moment ${moment}`);
 }
 
 /** Fills the disks of a game that hasn't started. */
