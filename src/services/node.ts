@@ -324,12 +324,8 @@ function sharedParts(
   });
   const reconciler = new Reconciler({ ...ports, troubles, isActive: () => isInLog(known.now) });
   topologyLog.watch(() => reconciler.wake());
-  const backup = backupFor(
-    given,
-    { clock: ports.clock, moment, troubles, topologyLog, limits, requests },
-    known,
-    releases,
-  );
+  const forBackup = { clock: ports.clock, moment, troubles, topologyLog, limits, requests };
+  const backup = backupFor(given, forBackup, known, releases);
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
   const setting = settingOf({ ...given, ...parts, ports, troubles, releases, threw, printed }, known);
   countOrdersAfresh(setting);

@@ -28,7 +28,7 @@ const fields = object({
 });
 
 export const backupPlan: Schema<BackupPlan> = {
-  form: fields.form,
+  ...fields,
   parse: (input, path) => planOf(fields.parse(input, path)),
   encode: (writer, plan) => fields.encode(writer, { lossMs: null, ...plan }),
   decode: (reader) => planOf(fields.decode(reader)),
