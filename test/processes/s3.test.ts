@@ -35,6 +35,21 @@ test('a wrong key is named as the cause, and is not printed', withS3, async (t) 
   }
 });
 
+test('a read or a removal shows that a bucket keeps old versions', withS3, async (t) => {
+  const shown = async (): Promise<readonly boolean[]> => {
+    const [writer, address] = [await open(t), (await server()).addressOf(`games/${opened}`)];
+    const reader = openBucket(address);
+    t.after(() => reader.close());
+    await done(writer.put('a', Uint8Array.of(1)));
+    await done(reader.get('a'));
+    await done(writer.remove(['a']));
+    return [await done(reader.hasShownVersions()), await done(writer.hasShownVersions())];
+  };
+  assert.deepEqual(await shown(), [false, false]);
+  await (await server()).enableVersioning();
+  assert.deepEqual(await shown(), [true, true]);
+});
+
 test('a call to a server that hangs or has crashed ends, and says so', withS3, async (t) => {
   await (await server()).pause();
   assert.match(await why((await open(t, { callMsMax: 200 })).get('a')), /didn't answer within 0.2 s/);

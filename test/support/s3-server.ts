@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { CreateBucketCommand, PutBucketVersioningCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { findProgram, freePorts, startedEngine, startServer } from '../../src/adapters/servers/server-process.ts';
 
 const KEY = { accessKeyId: 'test-key', secretAccessKey: 'test-secret' };
@@ -67,6 +67,11 @@ export async function startS3({ host = '127.0.0.1' } = {}) {
   return {
     ...server,
     addressOf,
+    async enableVersioning() {
+      await client.send(
+        new PutBucketVersioningCommand({ Bucket: 'backups', VersioningConfiguration: { Status: 'Enabled' } }),
+      );
+    },
     /** Ends the server, and deletes all that it has. */
     async stop() {
       client.destroy();

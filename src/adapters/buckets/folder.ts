@@ -22,6 +22,7 @@ const TROUBLES: Readonly<Record<string, string>> = {
 };
 
 export class FolderStore implements ObjectStore {
+  readonly hasShownVersions = false;
   readonly #root: string;
   #last: Promise<unknown> = Promise.resolve();
   /** This belongs to the call that runs now. */

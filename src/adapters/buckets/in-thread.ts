@@ -2,14 +2,14 @@
 //
 // Loading that client takes about 0.2 s in one piece, and each request takes milliseconds. Players would wait for both.
 // The thread starts with the first call. If it ends, its calls fail, and the next call starts another.
-import type { Bucket, EngineAnswer } from '../../runtime/ports.ts';
+import type { EngineAnswer } from '../../runtime/ports.ts';
 import { type StartedThread, startThread, workInThread } from '../node/processes/thread.ts';
 import { s3Address } from './address.ts';
-import { openBucket } from './open.ts';
+import { openBucket, type OpenedBucket } from './open.ts';
 
 interface Call {
   readonly id: number;
-  readonly method: Exclude<keyof Bucket, 'close'>;
+  readonly method: Exclude<keyof OpenedBucket, 'close'>;
   readonly args: readonly unknown[];
 }
 
@@ -19,7 +19,7 @@ interface Reply {
 }
 
 /** It works like `openBucket`. A folder needs no thread. */
-export function openBucketInThread(address: string): Bucket {
+export function openBucketInThread(address: string): OpenedBucket {
   if (s3Address(address) === undefined) return openBucket(address);
   const waiting = new Map<number, (answer: Reply['answer']) => void>();
   let thread: StartedThread | undefined;
@@ -55,6 +55,7 @@ export function openBucketInThread(address: string): Bucket {
     get: (...args) => call('get', args),
     list: (...args) => call('list', args),
     remove: (...args) => call('remove', args),
+    hasShownVersions: () => call('hasShownVersions', []),
     async close() {
       isClosed = true;
       await thread?.end();

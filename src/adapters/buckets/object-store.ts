@@ -17,6 +17,8 @@ export interface ObjectStore {
   list(range: KeyRange, signal: AbortSignal): Promise<readonly BucketObject[]>;
   remove(keys: readonly string[], signal: AbortSignal): Promise<void>;
   close(): void;
+  /** A reply has shown that the store keeps replaced and removed objects. */
+  readonly hasShownVersions: boolean;
   /** Explains an exception to an operator. The text has no secret. */
   explain(cause: Error): string;
 }

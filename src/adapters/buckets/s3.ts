@@ -9,12 +9,15 @@ import { missingDriver } from '../node/keys/engine-tls.ts';
 import { StartError } from '../node/start-error.ts';
 import { isBucketKey, type S3Address } from './address.ts';
 import { checkSize, type KeyRange, type ObjectStore } from './object-store.ts';
+import { type RepeatOptions, Repeats } from './repeats.ts';
 
 /** S3 lists at most so many keys in one reply. */
 const PAGE_KEYS_MAX = 1_000;
 const REMOVED_AT_ONCE = 8;
 const CONNECT_MS_MAX = 3_000;
 const SILENT_MS_MAX = 5_000;
+/** A request's wait for a socket counts as connecting. So a restore gets more sockets than it has requests. */
+const RESTORE_AGENT = { maxSockets: 512 };
 const KEY_HELP = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
 
 interface Connection {
@@ -23,11 +26,15 @@ interface Connection {
 }
 
 export class S3Store implements ObjectStore {
+  hasShownVersions = false;
   readonly #address: S3Address;
+  readonly #repeats: Repeats | undefined;
   #connection: Connection | undefined;
 
-  constructor(address: S3Address) {
+  /** With `repeats`, reads outlast a store or a connection that drops them. */
+  constructor(address: S3Address, repeats?: RepeatOptions) {
     this.#address = address;
+    this.#repeats = repeats && new Repeats(repeats, (cause) => this.explain(cause));
   }
 
   async put(key: string, bytes: Uint8Array, abortSignal: AbortSignal): Promise<void> {
@@ -38,9 +45,15 @@ export class S3Store implements ObjectStore {
   }
 
   async get(key: string, abortSignal: AbortSignal): Promise<Uint8Array | undefined> {
-    const { api, client } = await this.#connect();
+    const connection = await this.#connect();
+    return this.#read(() => this.#getOnce(connection, key, abortSignal), abortSignal);
+  }
+
+  async #getOnce({ api, client }: Connection, key: string, abortSignal: AbortSignal): Promise<Uint8Array | undefined> {
     try {
-      const { Body } = await client.send(new api.GetObjectCommand(this.#named(key)), { abortSignal });
+      const { Body, VersionId } = await client.send(new api.GetObjectCommand(this.#named(key)), { abortSignal });
+      // An object from a time without versions has the version "null".
+      if (VersionId && VersionId !== 'null') this.hasShownVersions = true;
       const chunks: Uint8Array[] = [];
       let bytes = 0;
       for await (const chunk of Body as AsyncIterable<Uint8Array>) {
@@ -64,15 +77,16 @@ export class S3Store implements ObjectStore {
     let from: Partial<S3.ListObjectsV2Request> = start > prefix ? { StartAfter: base + start } : {};
     while (found.length < countMax) {
       const MaxKeys = Math.min(PAGE_KEYS_MAX, countMax - found.length + 1);
-      const request = new api.ListObjectsV2Command({ ...from, Bucket: bucket, Prefix: base + prefix, MaxKeys });
-      const page = await client.send(request, { abortSignal });
+      const request = { ...from, Bucket: bucket, Prefix: base + prefix, MaxKeys };
+      const listOnce = async (): Promise<S3.ListObjectsV2Output> =>
+        wholePage(await client.send(new api.ListObjectsV2Command(request), { abortSignal }));
+      const page = await this.#read(listOnce, abortSignal);
       for (const { Key = '', Size = 0 } of page.Contents ?? []) {
         const key = Key.slice(base.length);
         if (isBucketKey(key) && key > after) found.push({ key, bytes: Size });
       }
       // A page may be short or empty although more follow.
       if (page.IsTruncated !== true) break;
-      if (page.NextContinuationToken === undefined) throw new Error('a list was cut off');
       from = { ContinuationToken: page.NextContinuationToken };
     }
     return found.toSorted((a, b) => (a.key < b.key ? -1 : 1)).slice(0, countMax);
@@ -82,9 +96,12 @@ export class S3Store implements ObjectStore {
   async remove(keys: readonly string[], abortSignal: AbortSignal): Promise<void> {
     const { api, client } = await this.#connect();
     const removeOne = (key: string): Promise<unknown> =>
-      client.send(new api.DeleteObjectCommand(this.#named(key)), { abortSignal }).catch((cause: Error) => {
-        if (cause.name !== 'NoSuchKey') throw cause;
-      });
+      client.send(new api.DeleteObjectCommand(this.#named(key)), { abortSignal }).then(
+        ({ DeleteMarker, VersionId }) => (this.hasShownVersions ||= DeleteMarker === true && VersionId !== 'null'),
+        (cause: Error) => {
+          if (cause.name !== 'NoSuchKey') throw cause;
+        },
+      );
     for (let at = 0; at < keys.length; at += REMOVED_AT_ONCE) {
       await Promise.all(keys.slice(at, at + REMOVED_AT_ONCE).map(removeOne));
     }
@@ -101,7 +118,9 @@ export class S3Store implements ObjectStore {
     const status = cause.$metadata?.httpStatusCode;
     const code = (cause.code ?? cause.name).replace(/[^\w.]/g, '').slice(0, 64);
     if (code === 'CredentialsProviderError') return `the bucket needs a key: set ${KEY_HELP}`;
+    if (code === 'ENOTFOUND') return "the bucket is away (ENOTFOUND): its name doesn't resolve, so check its address";
     if (status === undefined) return `the bucket is away (${code === 'Error' ? cause.message : code})`;
+    if (status < 300) return `the bucket's reply broke off (${code})`;
     if (code === 'NoSuchBucket') return "the bucket doesn't exist: create it";
     if (code === 'RequestTimeTooSkewed') return "the bucket refuses this machine's time: set the clock";
     if (status === 507 || /quota|full/i.test(code)) return `the bucket is full (${code})`;
@@ -112,6 +131,10 @@ export class S3Store implements ObjectStore {
     return `the bucket refuses the request (${status} ${code}): check its region and endpoint`;
   }
 
+  #read<Value>(request: () => Promise<Value>, signal: AbortSignal): Promise<Value> {
+    return this.#repeats?.run(request, signal) ?? request();
+  }
+
   #named(key: string): { readonly Bucket: string; readonly Key: string } {
     return { Bucket: this.#address.bucket, Key: this.#address.prefix + key };
   }
@@ -120,15 +143,24 @@ export class S3Store implements ObjectStore {
     if (this.#connection !== undefined) return this.#connection;
     const api = await import('@aws-sdk/client-s3').catch(missingDriver('@aws-sdk/client-s3', 'a backup in S3'));
     const { endpoint, region = process.env['AWS_REGION'] || 'us-east-1' } = this.#address;
+    const agents = this.#repeats && { httpAgent: RESTORE_AGENT, httpsAgent: RESTORE_AGENT };
     const settings: S3.S3ClientConfig = {
       region,
       ...(endpoint === undefined ? { followRegionRedirects: true } : { endpoint, forcePathStyle: true }),
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
-      requestHandler: { connectionTimeout: CONNECT_MS_MAX, socketTimeout: SILENT_MS_MAX },
+      requestHandler: { connectionTimeout: CONNECT_MS_MAX, socketTimeout: SILENT_MS_MAX, ...agents },
     };
     return (this.#connection ??= { api, client: new api.S3Client(settings) });
   }
+}
+
+/** The client reads an empty reply as an empty list. That would hide objects, and so change what a restore finds. */
+function wholePage(page: S3.ListObjectsV2Output): S3.ListObjectsV2Output {
+  const isEmptyReply = (page.IsTruncated ?? page.Name ?? page.KeyCount ?? page.Contents) === undefined;
+  const lacksToken = page.IsTruncated === true && page.NextContinuationToken === undefined;
+  if (isEmptyReply || lacksToken) throw new Error('a list was cut off');
+  return page;
 }
 
 /** SeaweedFS skips a whole folder if a list starts after that folder's name. No key or folder has the returned name. */

@@ -37,6 +37,8 @@ export interface AuditPiece extends Span {
   readonly key: string;
   /** This is the hash of the lines. It's `trimmed` or `gap` if the object has only the mark that stands for them. */
   readonly content: string;
+  /** The size of the packed object. */
+  readonly bytes: number;
 }
 
 const word = text(1, 128);
@@ -67,14 +69,19 @@ export function pieceKey(folder: string, { after, upTo }: Span, content: string)
 
 /** Returns the pieces in the order of their starts. They may overlap. */
 export async function listPieces(bucket: Bucket, folder: string): Promise<readonly AuditPiece[]> {
-  return (await listNames(bucket, folder)).flatMap((name) => {
-    const [, after, upTo, content] = /^(\d+)-(\d+)-(\w+)$/.exec(name) ?? [];
-    return content === undefined ? [] : [{ key: folder + name, after: Number(after), upTo: Number(upTo), content }];
+  return valueOf(await bucket.list(folder)).flatMap(({ key, bytes }) => {
+    const [, after, upTo, content] = /^(\d+)-(\d+)-(\w+)$/.exec(key.slice(folder.length)) ?? [];
+    return content === undefined ? [] : [{ key, after: Number(after), upTo: Number(upTo), content, bytes }];
   });
 }
 
 export function hasLines({ content }: AuditPiece): boolean {
   return content !== 'gap' && content !== 'trimmed';
+}
+
+/** Bundles and bases never change, and neither does an object whose name ends with a hash of what it describes. */
+export function isWrittenOnce(key: string): boolean {
+  return /^logs\/.*\.(?:bundle|base-\d+-\d+)$|^files\/(?:code|code-files|timelines)\/(?:.*-)?[\da-f]{16,}$/.test(key);
 }
 
 export function sortable(number: number): string {

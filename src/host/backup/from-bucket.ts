@@ -1,6 +1,6 @@
 // `bluemarble up --backup ADDRESS`: fills a new folder with a moment of a continuous backup.
 //
-// 1. The folder gets a world only after everything was fetched and replayed. An interrupted restore starts over.
+// 1. The folder gets a world only after everything was fetched and replayed. An interrupted restore resumes.
 // 2. The same command continues the world that it has made, also without its `--at`. So it may stay in a service file.
 // 3. Two worlds must not both act for one game. While the old one runs, only a sealed copy may start.
 import { s3Address } from '../../adapters/buckets/address.ts';
@@ -24,7 +24,7 @@ import { timeText } from '../core/past-time.ts';
 import { findWorld, WORLD_FILE } from '../core/world-folder.ts';
 import { OWNER } from './bucket-files.ts';
 import { CONTENTS_FILE, DRAFT, hasWorldAlready, NUMBERS_REPEAT, WHOLE } from './contents.ts';
-import { withBackupAt } from './past-world.ts';
+import { removeDownloads, type ResumedRestore, withResumedRestore } from './resumed-restore.ts';
 import { refuseRunning } from './running-world.ts';
 import { type RestorePorts, type WantedMoment, writeMoment, writtenTime } from './write-moment.ts';
 
@@ -35,7 +35,7 @@ const REPLACES =
 /** Nodes replay all entries since a base state, and repeat erasures. */
 export const RESTORED_START_MS = 1_800_000;
 
-export interface BucketStart extends WantedMoment {
+export interface BucketStart extends WantedMoment, Pick<ResumedRestore, 'stopped'> {
   /** The world's folder. */
   readonly folder: string;
   /** Says whether the operator has named nodes or a topology file. */
@@ -64,7 +64,8 @@ export async function beginFromBucket(start: BucketStart, ports: RestorePorts): 
   const lock = await serveControl({ folder: makeFolder(folder), inUse }, busy);
   try {
     const isFetched = hasFile(`${folder}/${WHOLE}`) || findWorld(folder) !== undefined;
-    if (!isFetched) await withBackupAt(start.address, (bucket) => fetchWorld(bucket, start, ports));
+    if (!isFetched) await withResumedRestore(start, ports, (bucket) => fetchWorld(bucket, start, ports));
+    removeDownloads(folder);
     if (hasFile(`${folder}/${WHOLE}`)) moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
     if (isFetched) continueRestored(start, ports);
   } finally {

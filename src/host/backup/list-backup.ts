@@ -38,7 +38,7 @@ export async function runListBackup(
   terminal: Terminal,
 ): Promise<number> {
   const address = given ?? addressIn(folder);
-  const bucket = openBucket(address);
+  const bucket = openBucket(address, { repeats: {} });
   try {
     const timelines = await Promise.all((await listBackup(bucket)).map((each) => listed(bucket, each)));
     const fileBytes = await bytesOfFiles(bucket);
@@ -57,11 +57,14 @@ export async function runListBackup(
   }
 }
 
-function addressIn(folder: string): string {
+/** `option` is the one that takes an address instead. Throws `StartError` if the world has no backup. */
+export function addressIn(folder: string, option = '--list'): string {
   const file = `${folder}/${TOPOLOGY_FILE}`;
   const to = hasFile(file) ? readPlaces(file).backup?.to : undefined;
   if (to !== undefined) return to;
-  throw new StartError(`${folder} names no continuous backup. Name its address: \`bluemarble backup --list ADDRESS\`.`);
+  throw new StartError(
+    `${folder} names no continuous backup. Name its address: \`bluemarble backup ${option} ADDRESS\`.`,
+  );
 }
 
 async function bytesOfFiles(bucket: Bucket): Promise<number> {

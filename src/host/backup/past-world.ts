@@ -1,7 +1,7 @@
 // Opens a moment of a continuous backup: its topology, its code, and its logs as machines that no node runs.
 //
 // Restores and the commands that read the past call it. It never writes to the bucket.
-import { openBucket } from '../../adapters/buckets/open.ts';
+import { type BucketOptions, openBucket, type OpenedBucket } from '../../adapters/buckets/open.ts';
 import { makeTempFolder } from '../../adapters/node/files/drill-files.ts';
 import { removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -75,12 +75,13 @@ export function pastSource({ folder, address: given, atMs }: PastOptions): PastS
   );
 }
 
-/** Opens the bucket while `work` runs. A fault of the backup becomes a `StartError`. */
+/** Opens the bucket while `work` runs, and repeats dropped reads. A fault of the backup becomes a `StartError`. */
 export async function withBackupAt<Result>(
   address: string,
-  work: (bucket: Bucket) => Promise<Result>,
+  work: (bucket: OpenedBucket) => Promise<Result>,
+  options: BucketOptions = {},
 ): Promise<Result> {
-  const bucket = openBucket(address);
+  const bucket = openBucket(address, { repeats: {}, ...options });
   try {
     return await work(bucket);
   } catch (cause) {

@@ -9,7 +9,7 @@ import { findNode, type Topology } from '../../services/topology/topology.ts';
 import { isCodeKept } from '../core/kept-code.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import { parseWorld, type World } from '../core/world-folder.ts';
-import { listFacts } from './fetch-files.ts';
+import { fetchAll, listFacts } from './fetch-files.ts';
 
 export interface WorldVersion<Facts = World> {
   readonly atMs: number;
@@ -22,10 +22,10 @@ export async function fetchVersions(
   timeline: string,
   folder: string,
 ): Promise<readonly WorldVersion[]> {
-  const versions: WorldVersion[] = [];
-  for (const { atMs, fetch } of await listFacts(bucket, timeline))
-    versions.push({ atMs, world: parseWorld(folder, await fetch()) });
-  return versions;
+  return fetchAll(await listFacts(bucket, timeline), async ({ atMs, fetch }) => ({
+    atMs,
+    world: parseWorld(folder, await fetch()),
+  }));
 }
 
 /** Returns the times at which a timeline got other code. A log may have switched some seconds earlier. */

@@ -35,6 +35,7 @@ import { fetchAuditLog, fetchKey } from './fetch-files.ts';
 import { type LatestFacts, latestFacts } from './latest-facts.ts';
 import { atCut, openPastWorld, type PastSource, type PastWorld } from './past-world.ts';
 import { refuseRepeated, refuseYesterday } from './mistaken-times.ts';
+import { PROGRESS_EVERY_MS } from './resumed-restore.ts';
 import { versionAt } from './world-versions.ts';
 
 const BRANCH_ID_BYTES = 6;
@@ -125,7 +126,8 @@ async function writeNodes(world: World, restoring: Restoring): Promise<ReadonlyS
     const opened = openPastLog({ topology, code: past.code }, number, stored);
     for (const { code, isAsleep } of opened.machine.featureVersions()) if (code !== '' && !isAsleep) running.add(code);
     const folders = holdersOf(plan).map((node) => folderOf(world, node));
-    await fetchAuditLog(bucket, { timeline: past.cut.timeline, log: name, upTo: opened.end.index, folders });
+    const progress = auditProgress(name, ports);
+    await fetchAuditLog(bucket, { timeline: past.cut.timeline, log: name, upTo: opened.end.index, folders, progress });
     if (number !== homeIn(topology, erasures.name)) return stored;
     const erasing = eraseAgain(opened, world, restoring);
     return { ...stored, entries: [...stored.entries, ...erasing, ...signOutAgain(opened, erasing, restoring)] };
@@ -137,6 +139,16 @@ async function writeNodes(world: World, restoring: Restoring): Promise<ReadonlyS
     { world: topology.world, diskOf: (node, each) => diskOf(folderOf(world, node), each) },
   );
   return running;
+}
+
+/** A short history prints nothing. */
+function auditProgress(log: string, { clock, terminal }: CommandPorts): (done: number, total: number) => void {
+  let shownAtMs = clock.monotonicMs();
+  return (done, total) => {
+    if (clock.monotonicMs() < shownAtMs + PROGRESS_EVERY_MS) return;
+    shownAtMs = clock.monotonicMs();
+    terminal.note(`    The audit log of ${log} is at ${Math.floor((100 * done) / total)} %.\n`);
+  };
 }
 
 function eraseAgain(accounts: PastLog, world: World, { latest, ports }: Restoring): StoredState['entries'] {

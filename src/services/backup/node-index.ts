@@ -2,6 +2,7 @@
 //
 // The node adds each bundle that it has stored. A reader adds those that came after the stored index, in the same way.
 import { isDamage, valueOf } from './backup-error.ts';
+import { fetchAhead } from './fetch-ahead.ts';
 import {
   type Bundle,
   bundle,
@@ -72,12 +73,10 @@ export async function* fetchRange<Value>(
   end: number,
   fetch: (number: number) => Promise<Value>,
 ): AsyncGenerator<Value> {
+  // Readers often stop early. Batches then waste fewer requests than a window that is always full.
   for (let from = first; from < end; from += AT_ONCE) {
-    const fetches = Array.from({ length: Math.min(AT_ONCE, end - from) }, (_, at) => fetch(from + at));
-    for (const result of await Promise.allSettled(fetches)) {
-      if (result.status === 'rejected') throw result.reason;
-      yield result.value;
-    }
+    const batch = Array.from({ length: Math.min(AT_ONCE, end - from) }, (_, at) => from + at);
+    yield* fetchAhead(batch, { countMax: AT_ONCE }, fetch);
   }
 }
 

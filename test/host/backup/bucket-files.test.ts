@@ -98,6 +98,17 @@ test('a full audit object stays as it is, and a slower node extends no object wi
   assert.deepEqual((await fetch(63)).gaps, []);
 });
 
+test('a restore fetches the pieces of an audit log together, and skips the empty ones', async (t) => {
+  const { bucket, upload, fetch } = auditBucket(t);
+  for (let upTo = 1; upTo <= 9; upTo++) await upload([said(2), said(5), said(9)], upTo);
+  const get = bucket.get.bind(bucket);
+  const askedAtAnswer: number[] = [];
+  let asked = 0;
+  bucket.get = (key) => (asked++, get(key).finally(() => askedAtAnswer.push(asked)));
+  assert.deepEqual(await fetch(9), { orders: [2, 5, 9], end: 9, gaps: [] });
+  assert.deepEqual([bucket.objects.size, askedAtAnswer], [9, [3, 3, 3]]);
+});
+
 function uploadsOf(bucket: MemoryBucket, worldFolder: string, keyByte: number): WorldUploads {
   const node = { worldFolder, data: worldFolder, isSupervised: false, file: undefined };
   const [facts, key] = [new NodeFacts({ ...node, clock: { wallMs: () => keyByte } }), new Uint8Array(64).fill(keyByte)];
