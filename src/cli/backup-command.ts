@@ -16,12 +16,15 @@ interface BackupOptions extends AskOptions {
   readonly maxLoss?: number;
   readonly stop?: boolean;
   readonly list?: string | true;
+  readonly rehearse?: string | true;
   readonly wait: number;
 }
 
-export function backupCommand(program: Command): void {
+export function backupCommand(program: Command, script: string): void {
   const command = withData(program.command('backup'))
-    .usage('[options] <folder>\n   or: bluemarble backup [options] --to <address> | --keep <span> | --stop | --list')
+    .usage(
+      '[options] <folder>\n   or: bluemarble backup [options] --to <address> | --keep <span> | --stop | --list | --rehearse',
+    )
     .summary('back up the whole world while players play')
     .description(
       'Starts, changes or lists the continuous backup, which pauses nobody. With a folder instead, it copies the world once, and players wait a fraction of a second.',
@@ -44,6 +47,15 @@ export function backupCommand(program: Command): void {
     )
     .addOption(new Option('--stop', 'stop the continuous backup, and leave its data').conflicts(['to', 'keep']))
     .addOption(new Option('--list [address]', 'show the times that can be restored').conflicts(['to', 'keep', 'stop']))
+    .addOption(
+      new Option('--rehearse [address]', 'restore into a temporary copy, check its goods, and delete it').conflicts([
+        'to',
+        'keep',
+        'stop',
+        'list',
+        'check',
+      ]),
+    )
     .option('--check', 'check the one-time copy in that folder instead', false);
   withJson(command)
     .addHelpText(
@@ -55,12 +67,14 @@ Examples:
   bluemarble backup --to s3://my-bucket/my-game --keep 30d
   bluemarble backup --max-loss 1m
   bluemarble backup --list
+  bluemarble backup --rehearse                             exits with 1 if the backup fails a check
   bluemarble backup /backups/monday
   bluemarble backup /backups/monday --check
   bluemarble up --backup /backups/monday --data my-world   start a world from it
 ${EXIT_HELP}`,
     )
     .action(async (into: string | undefined, options: BackupOptions) => {
+      if (options.rehearse !== undefined) return runRehearsal(into, options, script);
       const { to, keep, stop, list, check } = options;
       const isContinuous = (to ?? keep ?? options.maxLoss ?? stop ?? list) !== undefined;
       if (isContinuous ? into !== undefined || check : into === undefined)
@@ -81,6 +95,17 @@ async function runContinuous(options: BackupOptions): Promise<number> {
   const { runSetBackup } = await import('../host/growth/set-backup.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   return runSetBackup({ ...asked, ...request, lossMs }, { clock, terminal });
+}
+
+async function runRehearsal(into: string | undefined, options: BackupOptions, script: string): Promise<void> {
+  if (into !== undefined) throw new StartError('--rehearse takes one address. Write it after the option.');
+  const { addressIn } = await import('../host/backup/list-backup.ts');
+  const { rehearseRestore } = await import('../host/rehearse-restore.ts');
+  const { systemClock: clock } = await import('../adapters/node/clock.ts');
+  const { systemEntropy: entropy } = await import('../adapters/node/keys/secrets.ts');
+  const { rehearse, data, json: isJson } = options;
+  const address = typeof rehearse === 'string' ? bucketAddress(rehearse) : addressIn(data, '--rehearse');
+  process.exitCode = await rehearseRestore(address, isJson, { terminal: openTerminal(), clock, entropy, script });
 }
 
 async function runOnce(into: string, { data, check, json: isJson }: BackupOptions): Promise<number> {

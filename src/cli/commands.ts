@@ -63,7 +63,7 @@ export function makeProgram(script: string): Command {
   upCommand(program, script);
   statusCommand(program);
   publishCommand(program);
-  backupCommand(program);
+  backupCommand(program, script);
   replayCommand(program, portNumber);
   downCommand(program);
   completionCommand(program);

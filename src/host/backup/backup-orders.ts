@@ -6,7 +6,7 @@ import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';
 import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
 import { staffHalfOf, supervisorToken } from '../../adapters/node/keys/world-key.ts';
-import { BackupError } from '../../services/backup/backup-error.ts';
+import { BackupError, valueOf } from '../../services/backup/backup-error.ts';
 import { type SetBackup, setBackup } from '../../services/changes/backup-change.ts';
 import type { WorldNode } from '../../services/node.ts';
 import { isOnOneMachine } from '../../services/restore/restored-topology.ts';
@@ -30,7 +30,7 @@ export type BackupOrder =
 
 export type OrderAnswer =
   | { readonly kind: 'seen'; readonly topology: Topology; readonly isSupervised: boolean }
-  | { readonly kind: 'done'; readonly isChanged: boolean }
+  | { readonly kind: 'done'; readonly isChanged: boolean; readonly isVersioned?: boolean }
   | { readonly kind: 'refused'; readonly why: string };
 
 /** Signs orders with the whole `world.key`, and the salt of its tokens. */
@@ -84,7 +84,7 @@ async function carryOut(order: BackupOrder, node: OrderedNode, isSupervised: boo
   try {
     if (order.kind === 'claim') await claimBucket(bucket, order.claim, topology.backup?.to === order.to);
     else await probeBucket(bucket, order.claim);
-    return { kind: 'done', isChanged: false };
+    return { kind: 'done', isChanged: false, isVersioned: valueOf(await bucket.hasShownVersions()) };
   } catch (cause) {
     if (!(cause instanceof BackupError)) throw cause;
     return { kind: 'refused', why: whyOf(cause) };

@@ -25,6 +25,7 @@ import { readPlaces } from '../core/topology-file.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { type OrderKey, sendOrder } from '../backup/backup-orders.ts';
+import { VERSIONED } from '../backup/versioned-bucket.ts';
 
 const AGAIN_MS = 500;
 const STATUS_MS_MAX = 3_000;
@@ -153,6 +154,8 @@ async function probe(
   for (const [kind, node] of steps) {
     const answer = await sendOrder(node, { kind, to, claim }, key);
     if (answer?.kind === 'refused') return `Nothing was changed, because ${node.name} can't use ${to}: ${answer.why}.`;
+    if (kind === 'probe' && node.id === first.id && answer?.kind === 'done' && answer.isVersioned === true)
+      terminal.note(`${VERSIONED}\n`);
     if (answer !== undefined) continue;
     if (kind === 'claim' || (await sendOrder(node, { kind: 'look' }, key)) !== undefined)
       return `Nothing was changed, because ${to} didn't answer ${node.name} in time.`;

@@ -103,14 +103,13 @@ export function describeReport(report: Report): readonly Line[] {
       ...totalsLines(report),
     );
   }
-  lines.push(
-    ...report.invariants.map((invariant): Line => {
-      const { name, detail } = invariant;
-      return [verdictOn(invariant), piece(name), piece(detail === '' ? '' : `: ${detail}`, 'faint')];
-    }),
-    [conclusionOf(report)],
-  );
+  lines.push(...report.invariants.map(describeInvariant), [conclusionOf(report)]);
   return lines;
+}
+
+export function describeInvariant(invariant: Invariant): Line {
+  const { name, detail } = invariant;
+  return [verdictOn(invariant), piece(name), piece(detail === '' ? '' : `: ${detail}`, 'faint')];
 }
 
 function verdictOn({ held, isUnshown }: Invariant): Piece {

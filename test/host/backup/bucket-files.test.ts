@@ -7,7 +7,7 @@ import test, { type TestContext } from 'node:test';
 import { AuditHistoryFiles } from '../../../src/adapters/node/audit/audit-history.ts';
 import { auditFileOf, readAuditLog, trimMarkAt } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { uploadAuditLog } from '../../../src/host/backup/audit-uploads.ts';
-import { auditFolder, CODE_FILES, KEYS } from '../../../src/host/backup/bucket-files.ts';
+import { auditFolder, CODE_FILES, KEYS, listPieces } from '../../../src/host/backup/bucket-files.ts';
 import { claimBucket, probeBucket } from '../../../src/host/backup/bucket-probe.ts';
 import { fetchAuditLog, fetchCode, fetchKey, listFacts } from '../../../src/host/backup/fetch-files.ts';
 import { NodeFacts } from '../../../src/host/backup/node-facts.ts';
@@ -100,13 +100,14 @@ test('a full audit object stays as it is, and a slower node extends no object wi
 
 test('a restore fetches the pieces of an audit log together, and skips the empty ones', async (t) => {
   const { bucket, upload, fetch } = auditBucket(t);
-  for (let upTo = 1; upTo <= 9; upTo++) await upload([said(2), said(5), said(9)], upTo);
+  // A node that lags behind an erasure extends no piece, so each base gets its own.
+  for (let upTo = 1; upTo <= 9; upTo++) await upload([said(2), said(5), said(9)], upTo, upTo === 1 ? [7] : []);
   const get = bucket.get.bind(bucket);
   const askedAtAnswer: number[] = [];
   let asked = 0;
   bucket.get = (key) => (asked++, get(key).finally(() => askedAtAnswer.push(asked)));
   assert.deepEqual(await fetch(9), { orders: [2, 5, 9], end: 9, gaps: [] });
-  assert.deepEqual([bucket.objects.size, askedAtAnswer], [9, [3, 3, 3]]);
+  assert.deepEqual([(await listPieces(bucket, auditFolder('a', 'eu'))).length, askedAtAnswer], [9, [3, 3, 3]]);
 });
 
 function uploadsOf(bucket: MemoryBucket, worldFolder: string, keyByte: number): WorldUploads {

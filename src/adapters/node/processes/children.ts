@@ -232,12 +232,12 @@ export function canPauseProcesses(): boolean {
 }
 
 /** Node throws for a signal that the system lacks. Signal 0 only checks that the process exists. */
-function knownSignal(signal: ChildSignal): ChildSignal | 0 {
+function knownSignal(signal: ChildSignal | 0): ChildSignal | 0 {
   return signal === 'SIGCONT' && !canPauseProcesses() ? 0 : signal;
 }
 
 /** Signals a process that is no child of this one. False when there is no such process of ours any more. */
-export function signalProcess(pid: number, signal: ChildSignal): boolean {
+export function signalProcess(pid: number, signal: ChildSignal | 0): boolean {
   try {
     return process.kill(pid, knownSignal(signal));
   } catch (cause) {
