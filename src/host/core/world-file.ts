@@ -3,7 +3,6 @@
 // `up`, `node`, `fault chaos` and the simulator read it. The export `drawDeed` chooses the actions of simulated players
 // (see `world/test-players/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
 // would be left out. Otherwise that feature's guarantee would only seem to hold.
-import { fileURLToPath } from 'node:url';
 import { issuerPackages } from '../../adapters/issuers/known-issuer.ts';
 import { smtpDriver } from '../../adapters/mail/smtp-driver.ts';
 import { usesSmtp } from '../../adapters/mail/smtp.ts';
@@ -14,7 +13,7 @@ import {
   type LoadOptions,
   type ModuleCode,
 } from '../../adapters/node/code/module-file.ts';
-import { makesRequire } from '../../adapters/node/code/freeable-commonjs.ts';
+import { fileWithRequire } from '../../adapters/node/code/freeable-commonjs.ts';
 import { tryKept } from '../../adapters/node/code/kept-module.ts';
 import { secondCopyIn } from '../../adapters/node/code/own-imports.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -108,10 +107,10 @@ export function unkeptNotes({ file, code }: WorldFile): readonly string[] {
   const notes = code.reads.leftOut.map((sentence) => `${sentence} ${advice}`);
   if (code.reads.isLate)
     notes.push(`${file} reads a file asynchronously, so servers keep every version in memory. Use readFileSync.`);
-  const requiring = code.sources.find((source) => makesRequire(source, Buffer.from(source.text).toString()));
+  const requiring = fileWithRequire(code.sources);
   if (requiring !== undefined)
     notes.push(
-      `${fileURLToPath(requiring.url)} uses createRequire, so servers keep every version in memory. ` +
+      `${requiring} uses createRequire, so servers keep every version in memory. ` +
         'Use import, or restart the servers after many publishes.',
     );
   const copy = secondCopyIn(code.sources);

@@ -6,7 +6,7 @@ import { createRequire, Module } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
 import { strippedTypes } from './compiled-source.ts';
-import { IS_LOAD_HOOK_HARMLESS } from './import-trace.ts';
+import { IS_LOAD_HOOK_HARMLESS, type ModuleSource } from './import-trace.ts';
 import type { KeptSource } from './kept-contents.ts';
 import { importsIn, withoutComments } from './syntax-tree.ts';
 
@@ -57,8 +57,13 @@ export function splitAtCommonJs(
   return ofNode.isDisjointFrom(linked) ? { linked, imported } : undefined;
 }
 
-/** A process can't free a version that has such a file. */
-export function makesRequire(file: Pick<KeptSource, 'format'>, text: string): boolean {
+/** Returns the path of a file that uses `createRequire`. A process can't free a version that has one. */
+export function fileWithRequire(sources: readonly ModuleSource[]): string | undefined {
+  const found = sources.find((source) => makesRequire(source, Buffer.from(source.text).toString()));
+  return found && fileURLToPath(found.url);
+}
+
+function makesRequire(file: Pick<KeptSource, 'format'>, text: string): boolean {
   return scriptWith(MAKES_REQUIRE, file, text) !== undefined;
 }
 
