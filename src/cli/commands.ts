@@ -8,6 +8,7 @@ import { banCommands, closingCommands } from './ban-commands.ts';
 import { chaosCommand } from './chaos.ts';
 import { completionCommand } from './completion-command.ts';
 import { deployCommand } from './deploy-command.ts';
+import { shipCommand } from './ship-command.ts';
 import { devCommand } from './dev.ts';
 import { erasureCommands } from './erasure-commands.ts';
 import { archiveCommand, enginesCommand, moveLogCommand } from './engines.ts';
@@ -158,6 +159,7 @@ function worldGroup(program: Command, script: string): void {
   const world = group(program, 'world', 'open the dashboard, and deploy, grow, audit or load a world', 'dashboard');
   dashboardCommand(world);
   deployCommand(world);
+  shipCommand(world);
   topologyCommand(world);
   certsCommand(world);
   inviteCommand(world);

@@ -6,7 +6,7 @@ import type { DeployTarget } from '../host/deploy/deploy.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
 import { EXIT_HELP, folder, topologyOption, withJson } from './options.ts';
 
-const TARGETS: readonly DeployTarget[] = ['docker', 'systemd', 'nginx', 'kubernetes'];
+const TARGETS: readonly DeployTarget[] = ['server', 'docker', 'systemd', 'caddy', 'nginx', 'kubernetes'];
 const domainName = matching(/^[a-z\d][a-z\d-]*(?:\.[a-z\d-]+)*$/, 'play.example.com');
 const imageName = matching(/^[a-z\d][\w./:-]*:\w[\w.-]*$/, 'registry.example/my-game:1, with a tag');
 
@@ -15,6 +15,8 @@ interface DeployWords {
   readonly data: string;
   readonly topology?: TopologyName;
   readonly domain?: string;
+  readonly backup?: string;
+  readonly page?: string;
   readonly image?: string;
   readonly force: boolean;
   readonly json: boolean;
@@ -23,11 +25,13 @@ interface DeployWords {
 export function deployCommand(program: Command): void {
   const command = program
     .command('deploy')
-    .summary('write files for Docker, systemd, nginx or Kubernetes')
+    .summary('write files for a server, Docker or Kubernetes')
     .description("Writes the files that run this project on your servers, into the project's folder `deploy`.")
     .addArgument(new Argument('<targets...>', 'the tools that you use').choices(TARGETS))
     .option('--world <file>', 'your world file', 'world.ts')
-    .option('--domain <name>', 'for nginx: the name that players call', domainName)
+    .option('--domain <name>', 'for a server, Caddy or nginx: the name that players call', domainName)
+    .option('--backup <address>', 'for a server: its bucket, as s3://BUCKET/PREFIX')
+    .option('--page <folder>', 'for a server: the page (default: dist with a `build` script, or else page)')
     .option('--image <name>', 'for Kubernetes: the image in your registry', imageName)
     .addOption(topologyOption())
     .option('--data <folder>', 'a world whose external services the servers also use', '.bluemarble')
@@ -37,8 +41,10 @@ export function deployCommand(program: Command): void {
       'after',
       `
 It starts and uploads nothing. It refuses a project that lacks a package which its servers need.
+\`server\` writes all that \`bluemarble world ship\` needs. It uses Caddy, unless you also name nginx.
 
 Examples:
+  bluemarble world deploy server --domain play.example.com --backup s3://my-bucket/my-game
   bluemarble world deploy systemd nginx --domain play.example.com
   bluemarble world deploy docker
   bluemarble world deploy kubernetes --image registry.example/my-game:1
@@ -46,10 +52,11 @@ ${EXIT_HELP}`,
     )
     .action(async (targets: readonly DeployTarget[], words: DeployWords) => {
       const { writeDeployment } = await import('../host/deploy/deploy.ts');
-      const { world, data, topology: topologyName, domain, image, force: isForced, json: isJson } = words;
+      const { world, data, topology: topologyName, domain, backup, image, force: isForced, json: isJson } = words;
       const places = { folder: folder('.'), data: folder(data), topologyName };
-      const worldFile = relative(places.folder, folder(world)).replaceAll(sep, '/');
-      await writeDeployment({ ...places, worldFile, targets, domain, image, isForced, isJson }, openTerminal());
+      const inProject = (path: string): string => relative(places.folder, folder(path)).replaceAll(sep, '/');
+      const paths = { worldFile: inProject(world), page: words.page && inProject(words.page) };
+      await writeDeployment({ ...places, ...paths, targets, domain, backup, image, isForced, isJson }, openTerminal());
     });
 }
 

@@ -43,6 +43,7 @@ test('deploy is safe to repeat, keeps an edited file, and keeps worlds out of th
   assert.match(refused.stderr, /would change deploy\/Dockerfile\..*--force/);
   assert.deepEqual(JSON.parse(deploy(project, 'systemd', 'docker', '--force', '--json').stdout).files, [
     { file: 'deploy/my-game.service', state: 'written' },
+    { file: 'deploy/command.sh', state: 'written' },
     { file: 'deploy/Dockerfile', state: 'replaced' },
     { file: 'deploy/Dockerfile.dockerignore', state: 'unchanged' },
   ]);
@@ -76,6 +77,7 @@ test('behind nginx, players play, log-ins return there, and a key needs TLS', { 
   const site = written(project, 'nginx.conf')
     .replaceAll(/:748(\d) /g, (_, at) => `:${players + Number(at)} `)
     .replaceAll('/etc/letsencrypt/live/localhost', project)
+    .replaceAll('/var/www/my-game', join(project, 'page'))
     .replace('listen 443 ssl;', `listen 127.0.0.1:${secure} ssl; listen 127.0.0.1:${plain};`);
   const main = `daemon off; master_process off; pid nginx.pid; events {} http { access_log off;\n${site}}`;
   writeFileSync(join(project, 'main.conf'), main);
@@ -95,6 +97,8 @@ test('behind nginx, players play, log-ins return there, and a key needs TLS', { 
     ),
   );
   assert.equal((await ask(`${viaTls}/v1/status`)).status, 404);
+  assert.match((await ask(viaTls)).body, /<title>Waves/);
+  assert.equal((await ask(`${viaTls}/world.ts`)).status, 404);
   assert.equal((await ask(`${viaTls}/readyz`)).status, 200);
 
   class TrustingSocket extends WebSocket {

@@ -29,7 +29,6 @@ test('a container that restarts with its old image keeps the published features'
   await until(second, allUp);
   await end(second, 'SIGTERM');
   assert.equal(findWorld(folder)?.own?.digest, published);
-  assert.match(await second.err, /is older than the published features/);
 });
 
 test('a project called root gets another user, and learns which secrets its effects need', (t) => {
@@ -42,6 +41,6 @@ test('a project called root gets another user, and learns which secrets its effe
   const imports = "import { world } from 'bluemarble'; import { herald } from './herald.ts';";
   writeFileSync(`${project}/world.ts`, `${imports} export default world({ herald }, { apiLevel: 3, stock: [] });`);
   const { stdout, stderr } = deploy(project, 'systemd');
-  assert.match(stdout, /Your effects need [A-Z_]+ in/, stderr);
+  assert.match(stdout, /Your game needs [A-Z_]+ in/, stderr);
   assert.match(readFileSync(`${project}/deploy/game.service`, 'utf8'), /^User=game$/m);
 });

@@ -3,20 +3,26 @@ import { secretFolders, writeProjectFile } from '../../adapters/node/files/deplo
 import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
-import { hasEffects } from '../../world/sagas/effects.ts';
 import { printResult } from '../core/lines.ts';
 import { printTopology } from '../core/topology-file.ts';
+import { CADDY_SITE, caddySite } from './caddy.ts';
 import { dockerfile, dockerignore } from './dockerfile.ts';
+import { INSTALLER, installerScript } from './installer.ts';
 import { kubernetesManifest, podTopology } from './kubernetes.ts';
-import { nginxSite } from './nginx.ts';
+import { nginxRedirect, nginxSite } from './nginx.ts';
 import { OUT, type Project, type ProjectPlaces, readProject } from './project.ts';
+import { pageOf, SERVER_PLAN, serverBackup } from './server-plan.ts';
 import { systemdUnit } from './systemd.ts';
+import { WRAPPER, wrapperScript } from './wrapper.ts';
 
-export type DeployTarget = 'docker' | 'systemd' | 'nginx' | 'kubernetes';
+export type DeployTarget = 'server' | 'docker' | 'systemd' | 'caddy' | 'nginx' | 'kubernetes';
 
 export interface DeployOptions extends ProjectPlaces {
   readonly targets: readonly DeployTarget[];
   readonly domain: string | undefined;
+  readonly backup: string | undefined;
+  /** The path begins at `folder`, and has slashes. */
+  readonly page: string | undefined;
   readonly image: string | undefined;
   readonly isForced: boolean;
   readonly isJson: boolean;
@@ -41,28 +47,34 @@ export async function writeDeployment(options: DeployOptions, terminal: Terminal
     );
   }
   for (const { file, text, state } of files) if (state !== 'unchanged') writeProjectFile(`${folder}/${file}`, text);
-  const effects = project.features.filter(hasEffects).flatMap((feature) => [...feature.effects.values()]);
-  const secrets = [...new Set(effects.flatMap((effect) => effect.secrets))];
+  const { secrets } = project;
   printResult(terminal, isJson, { name: project.name, files: files.map(({ file, state }) => ({ file, state })) }, [
     ...files.map(({ file, state }) => `${state.padEnd(9)} ${file}`),
-    'The files begin with the commands that use them.',
-    ...(secrets.length === 0 ? [] : [`Your effects need ${secrets.join(', ')} in each server's environment.`]),
+    targets.includes('server')
+      ? 'Next, run `npx bluemarble world ship --new`. Leave --new out if the world exists.'
+      : 'The files begin with the commands that use them.',
+    ...(secrets.length === 0 ? [] : [`Your game needs ${secrets.join(', ')} in each server's environment.`]),
     ...(project.hasS3 ? [] : ['To back up to S3, first add @aws-sdk/client-s3 to your dependencies.']),
   ]);
 }
 
 function textsOf(target: DeployTarget, project: Project, options: DeployOptions): Texts {
-  const { folder, domain, image } = options;
+  const { folder, targets, image } = options;
   switch (target) {
+    case 'server':
+      return serverTexts(project, options);
     case 'docker': {
       const ignored = dockerignore(readTextFile(`${folder}/.dockerignore`) ?? '', secretFolders(folder));
       return { Dockerfile: dockerfile(project), 'Dockerfile.dockerignore': ignored };
     }
     case 'systemd':
-      return { [`${project.name}.service`]: systemdUnit(project) };
-    case 'nginx':
-      if (domain === undefined) throw new StartError('nginx needs the name that players call: add --domain NAME.');
-      return { 'nginx.conf': nginxSite(project, domain) };
+      return { [`${project.name}.service`]: systemdUnit(project), [WRAPPER]: wrapperScript(project) };
+    case 'caddy':
+      return { [CADDY_SITE]: caddySite(project, domainFor('Caddy', options)) };
+    case 'nginx': {
+      const domain = domainFor('nginx', options);
+      return { 'nginx.conf': nginxSite(project, domain) + (targets.includes('server') ? nginxRedirect(domain) : '') };
+    }
     case 'kubernetes': {
       if (image === undefined) throw new StartError('Kubernetes needs an image: add --image REGISTRY/NAME:TAG.');
       const topology = podTopology(project.topology);
@@ -73,4 +85,23 @@ function textsOf(target: DeployTarget, project: Project, options: DeployOptions)
       };
     }
   }
+}
+
+function serverTexts(project: Project, options: DeployOptions): Texts {
+  const { name, worldFile } = project;
+  const domain = domainFor('A server', options);
+  const backup = serverBackup(project, options.backup);
+  const proxy = options.targets.includes('nginx') ? 'nginx' : 'caddy';
+  const page = pageOf(project, options.folder, options.page);
+  return {
+    ...textsOf('systemd', project, options),
+    ...textsOf(proxy, project, options),
+    [INSTALLER]: installerScript(project, { domain, backup, proxy }),
+    [SERVER_PLAN]: `${JSON.stringify({ name, domain, worldFile, page }, null, 2)}\n`,
+  };
+}
+
+function domainFor(target: string, { domain }: DeployOptions): string {
+  if (domain === undefined) throw new StartError(`${target} needs the name that players call: add --domain NAME.`);
+  return domain;
 }

@@ -14,7 +14,7 @@ export function dockerfile(project: Project): string {
 #   docker exec ${name} bluemarble status --data /data
 #
 # The world listens on 127.0.0.1:${PLAYERS_PORT} of the host, for a proxy: run \`bluemarble world deploy nginx\`.
-# Pass secrets with --env-file. To publish changed features, build again, and run:
+# Pass secrets with --env-file. A start runs only published code. To publish changed features, build again, and run:
 #
 #   docker run --rm --network host --pid container:${name} --volume ${name}:/data ${name} publish ${worldFile} --data /data
 #
@@ -33,7 +33,7 @@ ENV PATH=/game/node_modules/.bin:$PATH
 USER ${IMAGE_USER}:${IMAGE_USER}
 VOLUME /data
 ENTRYPOINT ["bluemarble"]
-CMD ${JSON.stringify([...upWords(project, '/data'), '--keep-published'])}
+CMD ${JSON.stringify([...upWords(project, '/data'), '--service'])}
 `;
 }
 

@@ -1,9 +1,16 @@
-// Writes the configuration with which nginx ends players' TLS, and passes only their paths to the gateways.
-import { OUT, PLAYERS_PORT, type Project } from './project.ts';
+// Writes the configuration with which nginx ends players' TLS, serves the page, and passes only players' paths on.
+import { gatewayAddresses, OUT, pageFolder, PLAYERS_PATHS, type Project } from './project.ts';
 
 export function nginxSite({ name, topology }: Pick<Project, 'name' | 'topology'>, domain: string): string {
-  const gateways = topology.nodes.filter(({ kind }) => kind === 'region');
-  return `# Lets players reach ${name} at wss://${domain}/v1/ws. Run as root, on each machine of the world:
+  const page = `root ${pageFolder(name)};
+# Browsers ask before they use their copy, so a reload shows a shipped page.
+add_header Cache-Control no-cache;
+add_header X-Content-Type-Options nosniff;
+# A page without a bundler keeps the names of its TypeScript files.
+location ~ \\.(ts|mjs)$ { types {} default_type text/javascript; }
+location / { try_files $uri $uri/ =404; }`;
+  return `# Serves the page of ${name} at https://${domain}, and its world at wss://${domain}/v1/ws.
+# On each machine of the world, copy your built page to ${pageFolder(name)}, and run as root:
 #
 #   certbot certonly --nginx -d ${domain} --deploy-hook 'nginx -s reload'
 #   cp ${OUT}/nginx.conf /etc/nginx/conf.d/${name}.conf && nginx -t && nginx -s reload
@@ -13,7 +20,9 @@ export function nginxSite({ name, topology }: Pick<Project, 'name' | 'topology'>
 upstream ${name} {
   # A player stays with one gateway, and gets the next one while it is down.
   hash $remote_addr consistent;
-${gateways.map((_, at) => `  server 127.0.0.1:${PLAYERS_PORT + at} fail_timeout=1s;`).join('\n')}
+${gatewayAddresses(topology)
+  .map((address) => `  server ${address} fail_timeout=1s;`)
+  .join('\n')}
 }
 
 server {
@@ -25,14 +34,25 @@ server {
 
   # A load balancer asks here, because nginx also answers while this machine's nodes are down.
   location = /readyz { proxy_pass http://${name}; proxy_next_upstream error timeout http_503; access_log off; }
-${nginxLocations(name).replaceAll(/^/gm, '  ')}
+${nginxLocations(name, page).replaceAll(/^/gm, '  ')}
 }
 `;
 }
 
-/** The manual shows this block, too. */
-export function nginxLocations(upstream: string): string {
-  return `location ~ ^/v1/(ws|calls|call/|log-in/) {
+/** Returns the block that sends a browser from HTTP to HTTPS. */
+export function nginxRedirect(domain: string): string {
+  return `
+server {
+  listen 80;
+  server_name ${domain};
+  location / { return 301 https://$host$request_uri; }
+}
+`;
+}
+
+/** `rest` handles all other paths. The manual shows this block, too. */
+export function nginxLocations(upstream: string, rest: string = 'location / { return 404; }'): string {
+  return `location ~ ${PLAYERS_PATHS} {
   proxy_pass http://${upstream};
   proxy_http_version 1.1;
   proxy_set_header Upgrade $http_upgrade;
@@ -44,5 +64,5 @@ export function nginxLocations(upstream: string): string {
   # The addresses of log-ins have one-time codes.
   access_log off;
 }
-location / { return 404; }`;
+${rest}`;
 }

@@ -17,6 +17,11 @@ const DRIVERS = [
   { scheme: 's3:', name: '@aws-sdk/client-s3', purpose: 'the backup' },
 ] as const;
 
+const FOR_LOG_INS = ['jose', 'openid-client'];
+const FOR_MAILS = 'nodemailer';
+/** A running world finds none of these if it started without it. */
+export const SERVER_PACKAGES: readonly string[] = [...FOR_LOG_INS, FOR_MAILS, ...DRIVERS.map(({ name }) => name)];
+
 /** `topology` belongs to the project's world, if it has one. */
 export function neededPackages(
   logIns: LogIns,
@@ -25,10 +30,10 @@ export function neededPackages(
 ): readonly NeededPackage[] {
   const addresses = [...Object.values(topology?.engines ?? {}), topology?.backup?.to].map(String);
   const issuer = Object.keys(logIns).find((name) => typeof logIns[name] === 'object');
-  const forLogIns = issuer === undefined ? [] : ['jose', 'openid-client'];
+  const forLogIns = issuer === undefined ? [] : FOR_LOG_INS;
   return [
     ...forLogIns.map((name) => ({ name, purpose: `the log-in ${issuer}` })),
-    ...(usesSmtp(mailer) ? [{ name: 'nodemailer', purpose: 'the mails' }] : []),
+    ...(usesSmtp(mailer) ? [{ name: FOR_MAILS, purpose: 'the mails' }] : []),
     ...DRIVERS.filter(({ scheme }) => addresses.some((address) => address.startsWith(scheme))),
   ];
 }

@@ -9,12 +9,15 @@ import { readWorldFile } from '../core/world-file.ts';
 import { withKeptTopologies } from '../core/logged-topology.ts';
 import { findWorld } from '../core/world-folder.ts';
 import { mailerOf } from '../../world/core/world-setup.ts';
+import { hasEffects } from '../../world/sagas/effects.ts';
 import { neededPackages } from './packages.ts';
 
 /** The deployment files go into this folder of the project. */
 export const OUT = 'deploy';
 /** Players connect at this port, and at the next ones if a machine has several gateways. */
 export const PLAYERS_PORT = 7_480;
+/** A proxy passes only these paths to the gateways. */
+export const PLAYERS_PATHS = '^/v1/(ws|calls|call/|log-in/)';
 /** Such a path means the same in a shell, a unit, a Dockerfile and YAML. */
 const PLAIN_PATH = /^\w[\w.-]*(?:\/\w[\w.-]*)*$/;
 /** Linux allows 32 characters in a user's name. */
@@ -45,6 +48,13 @@ export interface Project {
   readonly topology: Topology;
   /** This command installs the servers' packages. */
   readonly install: string;
+  /** This command adds a package for the servers. */
+  readonly add: string;
+  /** The install reads these paths of the project. */
+  readonly installedFrom: readonly string[];
+  readonly hasBuild: boolean;
+  /** Its effects and mails read these environment variables. */
+  readonly secrets: readonly string[];
   readonly needsGit: boolean;
   readonly hasS3: boolean;
   readonly features: readonly Feature[];
@@ -52,6 +62,7 @@ export interface Project {
 
 interface Manifest {
   readonly name?: unknown;
+  readonly scripts?: { readonly build?: unknown };
   readonly dependencies?: Readonly<Record<string, unknown>>;
 }
 
@@ -61,12 +72,12 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
   if (manifest.kind !== 'json') {
     throw new StartError(`${folder} has no readable package.json. Run this command in your project's folder.`);
   }
-  const { name: given, dependencies = {} } = (manifest.value ?? {}) as Manifest;
+  const { name: given, scripts, dependencies = {} } = (manifest.value ?? {}) as Manifest;
   const manager = MANAGERS.find(({ lock }) => hasFile(`${folder}/${lock}`));
   if (manager === undefined) {
     throw new StartError(`${folder} has no lock file, so servers could get other packages. Run \`npm install\` there.`);
   }
-  if (!PLAIN_PATH.test(worldFile)) {
+  if (!isPlainPath(worldFile)) {
     throw new StartError(`Put ${worldFile} inside the project, at a path of only letters, digits and . _ - /.`);
   }
   refuseOutsidePackages(dependencies);
@@ -81,6 +92,10 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
     throw new StartError(`Your servers need ${reasons}. Run \`${command}\`, and then this command again.`);
   }
   const name = plainName(given);
+  const effects = features.filter(hasEffects).flatMap((feature) => [...feature.effects.values()]);
+  const archives = Object.values(dependencies).flatMap(
+    (source) => /^file:(?:\.\/)?(.+)/.exec(String(source))?.[1] ?? [],
+  );
   return {
     name,
     worldFile,
@@ -88,6 +103,10 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
     topology: firstTopology({ world: name }, features, topologyName),
     features,
     install: manager.install,
+    add: manager.add,
+    installedFrom: [manager.lock, ...archives],
+    hasBuild: typeof scripts?.build === 'string',
+    secrets: [...new Set([...effects, mailerOf(features)].flatMap((each) => each?.secrets ?? []))],
     hasS3: Object.hasOwn(dependencies, '@aws-sdk/client-s3'),
     needsGit: Object.values(dependencies).some((source) => /^(?:git|bitbucket:)/.test(String(source))),
   };
@@ -97,6 +116,20 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
 export function upWords({ worldFile, topologyName }: Project, data: string): readonly string[] {
   const chosen = topologyName === undefined ? [] : ['--topology', topologyName];
   return ['up', '--world', worldFile, ...chosen, '--data', data, '--players-port', String(PLAYERS_PORT)];
+}
+
+/** Returns where a proxy on the same machine finds the gateways. */
+export function gatewayAddresses({ nodes }: Topology): readonly string[] {
+  return nodes.filter(({ kind }) => kind === 'region').map((_, at) => `127.0.0.1:${PLAYERS_PORT + at}`);
+}
+
+/** Returns the server's folder with the built page. */
+export function pageFolder(name: string): string {
+  return `/var/www/${name}`;
+}
+
+export function isPlainPath(path: string): boolean {
+  return PLAIN_PATH.test(path);
 }
 
 function refuseOutsidePackages(dependencies: Readonly<Record<string, unknown>>): void {

@@ -1,20 +1,23 @@
 // Writes the systemd unit that runs a game on a machine.
 import { OUT, PLAYERS_PORT, type Project, upWords } from './project.ts';
+import { WRAPPER } from './wrapper.ts';
 
 export function systemdUnit(project: Project): string {
   const { name, install, worldFile } = project;
-  return `# Runs ${name} on this machine. Install Node.js, copy the project to /srv/${name}, and run there as root:
+  return `# Runs ${name} on this machine. \`bluemarble world ship\` installs this unit.
+# To do it by hand, install Node.js, copy the project to /srv/${name}, and run there as root:
 #
 #   ${install}
 #   useradd --system --home-dir /var/cache/${name} ${name}
 #   cp ${OUT}/${name}.service /etc/systemd/system/ && systemctl enable --now ${name}
-#   sudo -u ${name} npx bluemarble status --data /var/lib/${name}
+#   install ${OUT}/${WRAPPER} /usr/local/bin/${name}
+#   ${name} status
 #
-# To publish changed features, copy the project here again, and run:
+# A start runs only published code. To publish changed features, copy the project here again, and run:
 #
-#   sudo -u ${name} npx bluemarble publish ${worldFile} --data /var/lib/${name}
+#   ${name} publish ${worldFile}
 #
-# The world listens on 127.0.0.1:${PLAYERS_PORT}, for a proxy: run \`bluemarble world deploy nginx\`.
+# The world listens on 127.0.0.1:${PLAYERS_PORT}, for a proxy: run \`bluemarble world deploy caddy\`.
 # A further machine gets the same project and unit. Before its first start, copy the end of the line that
 # \`bluemarble world invite\` has printed into /etc/${name}.env:
 #
@@ -33,9 +36,10 @@ StateDirectoryMode=0700
 # This is the user's home. If the machine's Node.js is too old, the first start downloads a newer one there.
 CacheDirectory=${name}
 # Put secrets into this file, such as AWS_SECRET_ACCESS_KEY, and let only root read it.
-# Further options of \`up\` go into its UP_OPTIONS.
+# Further options of \`up\` go into its UP_OPTIONS. With \`--backup ADDRESS\` there, an empty disk restores
+# the world. With \`--existing\`, it refuses to start. With neither, it founds a new world.
 EnvironmentFile=-/etc/${name}.env
-ExecStart=/usr/bin/env node_modules/.bin/bluemarble ${upWords(project, `/var/lib/${name}`).join(' ')} $UP_OPTIONS
+ExecStart=/usr/bin/env node_modules/.bin/bluemarble ${upWords(project, `/var/lib/${name}`).join(' ')} --service $UP_OPTIONS
 # The supervisor hands its logs over, and then ends its nodes.
 KillMode=mixed
 TimeoutStopSec=30

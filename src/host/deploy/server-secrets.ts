@@ -1,0 +1,52 @@
+// Chooses the secrets that `world ship` sends to a server, and writes them as systemd reads them.
+//
+// A server keeps the secrets that it has. So a colleague's own AWS key never replaces the bucket's by accident.
+import { readSecret } from '../../adapters/node/processes/shipping.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+
+const BUCKET_KEY = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'];
+
+export interface SecretNames {
+  /** The game's effects and mails read these. */
+  readonly ofGame: readonly string[];
+  /** The operator wants these sent, even if the server has them. */
+  readonly named: readonly string[];
+  readonly onServer: readonly string[];
+}
+
+/** Returns the values by their names. Throws `StartError` if the bucket's key or a named secret is missing. */
+export async function secretsToSend(
+  { ofGame, named, onServer }: SecretNames,
+  terminal: Terminal,
+): Promise<ReadonlyMap<string, string>> {
+  const lacking = [...BUCKET_KEY, ...ofGame].filter((name) => !onServer.includes(name));
+  const names = new Set([...lacking, ...named]);
+  if (BUCKET_KEY.some((name) => names.has(name)) && (await readSecret('AWS_SESSION_TOKEN')) !== undefined)
+    throw new StartError(
+      'Your AWS key is temporary, so the backup would stop. Unset all AWS variables, and ship again.',
+    );
+  const secrets = new Map<string, string>();
+  for (const name of names) {
+    const isNeeded = BUCKET_KEY.includes(name) || named.includes(name);
+    const value = await readSecret(name, `${name} for the server${isNeeded ? '' : ', or Enter to go on without'}: `);
+    if (value === undefined && isNeeded)
+      throw new StartError(`The server needs ${name}. Set that variable, or ship from a terminal, which asks for it.`);
+    if (value === undefined) terminal.note(`The server lacks ${name}, so the mails or effects that need it fail.\n`);
+    else if (/[\r\n]/.test(value))
+      throw new StartError(`${name} has several lines. Encode it as one, such as in Base64.`);
+    else secrets.set(name, value);
+  }
+  return secrets;
+}
+
+/** Returns the secrets that this computer's environment has, whether they are sent or not. */
+export async function secretsHere(ofGame: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const secrets = new Map<string, string>();
+  for (const name of [...BUCKET_KEY, ...ofGame]) secrets.set(name, (await readSecret(name)) ?? '');
+  return secrets;
+}
+
+export function environmentFile(secrets: ReadonlyMap<string, string>): string {
+  return [...secrets].map(([name, value]) => `${name}="${value.replaceAll(/[\\"$`]/g, '\\$&')}"\n`).join('');
+}

@@ -1,0 +1,138 @@
+// `bluemarble world ship` takes a project to its server over ssh: the first time, and with each later change.
+//
+// It checks, tests and builds before it uploads anything. On the server, the script of `installer.ts` does the rest.
+import { testProject } from '../../adapters/node/code/studio-project.ts';
+import { makeTempFolder } from '../../adapters/node/files/drill-files.ts';
+import { removeFolder } from '../../adapters/node/files/process-files.ts';
+import { askServer, buildPage, faultOfUrl, isResolving, sendToServer } from '../../adapters/node/processes/shipping.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { authoredWith } from '../../base/api-level.ts';
+import { type CommandPorts, EXIT_NOT_DONE } from '../core/commands.ts';
+import { formatDuration } from '../core/duration.ts';
+import { printResult } from '../core/lines.ts';
+import { waitFor } from '../core/waits.ts';
+import { INSTALLER } from './installer.ts';
+import { OUT, type Project, readProject } from './project.ts';
+import { type ReleaseSource, writeRelease } from './release.ts';
+import { readServerPlan, type ServerPlan } from './server-plan.ts';
+import { environmentFile, secretsHere, secretsToSend } from './server-secrets.ts';
+
+const EXIT_REFUSED = 2;
+const EXIT_SSH = 255;
+const LOOK_MS = 1_000;
+
+export interface ShipOptions {
+  readonly folder: string;
+  /** A destination of ssh. The default is root at the game's domain. */
+  readonly server: string | undefined;
+  readonly secrets: readonly string[];
+  readonly mayFound: boolean;
+  readonly restarts: boolean;
+  readonly hasTests: boolean;
+  /** The command waits so long for the certificate. */
+  readonly waitMs: number;
+  readonly isJson: boolean;
+}
+
+/** Returns the exit code. Throws `StartError` before anything changes on the server. */
+export async function shipProject(options: ShipOptions, ports: CommandPorts): Promise<number> {
+  const { folder, isJson } = options;
+  const { terminal, clock } = ports;
+  const beganMs = clock.monotonicMs();
+  const plan = readServerPlan(folder);
+  const { name, domain, worldFile } = plan;
+  if (!(await isResolving(domain)))
+    throw new StartError(`${domain} doesn't resolve, so nothing was shipped. Point it at your server in DNS first.`);
+  const project = await readProject({ folder, worldFile, data: `${folder}/.bluemarble`, topologyName: undefined });
+  const server = options.server ?? `root@${domain}`;
+  const onServer = await secretNamesOn(server, name);
+  const sent = await secretsToSend({ ofGame: project.secrets, named: options.secrets, onServer }, terminal);
+  await testAndBuild(project, plan, options, ports);
+  const secrets = new Map([...(await secretsHere(project.secrets)), ...sent]);
+  const code = await upload({ folder, plan, project, secrets }, sent, { ...options, server }, ports);
+  const url = `https://${domain}`;
+  const fault = code === 0 ? await awaitHttps(url, options.waitMs, ports) : undefined;
+  const state = code === EXIT_SSH ? 'unknown' : code !== 0 ? 'refused' : fault === undefined ? 'live' : 'unreachable';
+  const tookMs = Math.round(clock.monotonicMs() - beganMs);
+  const text = {
+    live: `Shipped ${name} to ${url} in ${formatDuration(tookMs)}. On the server, \`${name} status\` shows the world.`,
+    refused: `${name} wasn't shipped.`,
+    unknown: `The connection to ${server} ended, so the change may be shipped or not. It's safe to ship again.`,
+    unreachable: `${name} is on the server, but ${url} doesn't answer (${fault}). Point ${domain} at that server, and open its ports 80 and 443.`,
+  }[state];
+  if (isJson || state === 'live') printResult(terminal, isJson, { state, name, url, tookMs, text }, [text]);
+  if (state === 'live') return 0;
+  terminal.note(`${text}\n`);
+  return code === EXIT_REFUSED ? code : EXIT_NOT_DONE;
+}
+
+async function secretNamesOn(server: string, name: string): Promise<readonly string[]> {
+  const file = `/etc/${name}.env`;
+  const names = await askServer(server, `[ ! -e ${file} ] || sed -n 's/^\\([A-Za-z0-9_]*\\)=.*/\\1/p' ${file}`);
+  if (names !== undefined) return names.split('\n');
+  throw new StartError(
+    `Nothing was shipped, because ssh can't act as root on ${server}. Name root, or a user whose sudo needs no password.`,
+  );
+}
+
+async function testAndBuild(
+  { features, hasBuild }: Project,
+  { worldFile, domain, page }: ServerPlan,
+  { folder, hasTests }: ShipOptions,
+  { terminal }: CommandPorts,
+): Promise<void> {
+  const runsOwnScript = authoredWith(features, 'own-test-script');
+  const begins = (): void => terminal.note("Running your project's tests …\n");
+  const tests = hasTests ? await testProject(`${folder}/${worldFile}`, { runsOwnScript, begins }) : undefined;
+  if (tests?.kind === 'failed')
+    throw new StartError(`Nothing was shipped, because the tests of your project fail.\n${tests.text}`);
+  if (tests?.kind === 'none') terminal.note(`No tests ran, because ${tests.why}.\n`);
+  if (!hasBuild || page === undefined) return;
+  terminal.note('Building the page …\n');
+  if (!(await buildPage(folder, `wss://${domain}`)))
+    throw new StartError('Nothing was shipped, because `npm run build` failed. Follow the lines above.');
+}
+
+/** Returns the installer's exit code. */
+async function upload(
+  source: ReleaseSource,
+  sent: ReadonlyMap<string, string>,
+  { server, mayFound, restarts }: ShipOptions & { readonly server: string },
+  { terminal }: CommandPorts,
+): Promise<number> {
+  const stage = makeTempFolder('bluemarble-ship-');
+  try {
+    const leftOut = await writeRelease(source, stage);
+    if (leftOut.length > 0)
+      terminal.note(`These may be secret, or are links, so they stay here: ${leftOut.join(', ')}\n`);
+    terminal.note(`Uploading to ${server}${sent.size === 0 ? '' : `, with ${[...sent.keys()].join(', ')}`} …\n`);
+    const flags = [...(mayFound ? ['--new'] : []), ...(restarts ? ['--restart'] : [])];
+    const line = Buffer.from(environmentFile(sent)).toString('base64');
+    return await sendToServer(server, receivingScript(source.plan.name, flags), line, stage);
+  } finally {
+    removeFolder(stage);
+  }
+}
+
+/** `printf` is part of the shell, so no process gets the secrets as an argument. */
+function receivingScript(name: string, flags: readonly string[]): string {
+  return [
+    'set -eu; umask 022; read -r secrets',
+    `mkdir -p /srv/${name}.releases`,
+    `release=$(mktemp -d /srv/${name}.releases/$(date -u +%Y%m%d-%H%M%S)-XXXX)`,
+    'tar -xzmf - --no-same-owner -C "$release" || { rm -rf "$release"; exit 1; }',
+    'chmod -R a+rX,go-w "$release"; chmod 750 "$release/project"',
+    `printf %s "$secrets" | base64 -d | sh "$release/${OUT}/${INSTALLER}" ${flags.join(' ')}`,
+  ].join('; ');
+}
+
+/** Returns why players can't reach the world, or `undefined` once they can. */
+async function awaitHttps(url: string, waitMs: number, { clock, terminal }: CommandPorts): Promise<string | undefined> {
+  const untilMs = clock.monotonicMs() + waitMs;
+  for (let isFirst = true; ; isFirst = false) {
+    const fault = await faultOfUrl(`${url}/readyz`);
+    if (fault === undefined || clock.monotonicMs() >= untilMs) return fault;
+    if (isFirst) terminal.note(`Waiting for ${url} and its certificate …\n`);
+    await waitFor(clock, LOOK_MS).over;
+  }
+}
