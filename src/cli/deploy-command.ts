@@ -16,7 +16,7 @@ interface DeployWords {
   readonly topology?: TopologyName;
   readonly domain?: string;
   readonly backup?: string;
-  readonly page?: string;
+  readonly page?: string | false;
   readonly image?: string;
   readonly force: boolean;
   readonly json: boolean;
@@ -32,6 +32,7 @@ export function deployCommand(program: Command): void {
     .option('--domain <name>', 'for a server, Caddy or nginx: the name that players call', domainName)
     .option('--backup <address>', 'for a server: its bucket, as s3://BUCKET/PREFIX')
     .option('--page <folder>', 'for a server: the page (default: dist with a `build` script, or else page)')
+    .option('--no-page', 'for a server: the game has no web page')
     .option('--image <name>', 'for Kubernetes: the image in your registry', imageName)
     .addOption(topologyOption())
     .option('--data <folder>', 'a world whose external services the servers also use', '.bluemarble')

@@ -21,8 +21,8 @@ export interface DeployOptions extends ProjectPlaces {
   readonly targets: readonly DeployTarget[];
   readonly domain: string | undefined;
   readonly backup: string | undefined;
-  /** The path begins at `folder`, and has slashes. */
-  readonly page: string | undefined;
+  /** The path begins at `folder`, and has slashes. A game without a page has `false`. */
+  readonly page: string | false | undefined;
   readonly image: string | undefined;
   readonly isForced: boolean;
   readonly isJson: boolean;
@@ -92,7 +92,7 @@ function serverTexts(project: Project, options: DeployOptions): Texts {
   const domain = domainFor('A server', options);
   const backup = serverBackup(project, options.backup);
   const proxy = options.targets.includes('nginx') ? 'nginx' : 'caddy';
-  const page = pageOf(project, options.folder, options.page);
+  const page = options.page === false ? undefined : pageOf(project, options.folder, options.page);
   return {
     ...textsOf('systemd', project, options),
     ...textsOf(proxy, project, options),

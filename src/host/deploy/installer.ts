@@ -226,6 +226,8 @@ continue_world() {
         refuse "Nothing was shipped, because the world must restart for $reason. Players then reconnect. Add --restart."
       return
     fi
+  elif [ -L "$page" ] && ! is_given --restart; then
+    refuse "Nothing was shipped, because the service is stopped. If it may run again, add --restart."
   fi
   say "Starting the service with the published rules ..."
   former=$(readlink -e "/srv/$name" || true)

@@ -35,7 +35,7 @@ export interface ProjectPlaces {
   /** The path begins at `folder`, and has slashes. */
   readonly worldFile: string;
   /** A world in this folder shows which external services the game uses. */
-  readonly data: string;
+  readonly data: string | undefined;
   readonly topologyName: TopologyName | undefined;
 }
 
@@ -82,7 +82,7 @@ export async function readProject({ folder, worldFile, data, topologyName }: Pro
   }
   refuseOutsidePackages(dependencies);
   const { features, logIns } = await readWorldFile(`${folder}/${worldFile}`);
-  const world = findWorld(data);
+  const world = data === undefined ? undefined : findWorld(data);
   const missing = neededPackages(logIns, world && withKeptTopologies(world).topology, mailerOf(features)).filter(
     ({ name }) => !Object.hasOwn(dependencies, name),
   );

@@ -43,7 +43,7 @@ export async function shipProject(options: ShipOptions, ports: CommandPorts): Pr
   const { name, domain, worldFile } = plan;
   if (!(await isResolving(domain)))
     throw new StartError(`${domain} doesn't resolve, so nothing was shipped. Point it at your server in DNS first.`);
-  const project = await readProject({ folder, worldFile, data: `${folder}/.bluemarble`, topologyName: undefined });
+  const project = await readProject({ folder, worldFile, data: undefined, topologyName: undefined });
   const server = options.server ?? `root@${domain}`;
   const onServer = await secretNamesOn(server, name);
   const sent = await secretsToSend({ ofGame: project.secrets, named: options.secrets, onServer }, terminal);

@@ -57,7 +57,7 @@ done
 set -- setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups --no-new-privs \
   "$project/node_modules/.bin/bluemarble" "$@"
 # The operator's own key or cache must not replace the service's.
-unset XDG_CACHE_HOME XDG_RUNTIME_DIR TMPDIR $(env | sed -n 's/^\(AWS_[A-Za-z0-9_]*\)=.*/\1/p')
+unset XDG_CACHE_HOME XDG_RUNTIME_DIR TMPDIR $(env | sed -n '/^AWS_EC2_METADATA_DISABLED=/d; s/^\(AWS_[A-Za-z0-9_]*\)=.*/\1/p')
 export HOME="$home" USER="$user" LOGNAME="$user"
 lines=$([ ! -e "$secrets" ] || read_secrets <"$secrets")
 set -f
