@@ -54,7 +54,11 @@ for word; do
   case $word in ${worldFile} | ./${worldFile}) word=$project/${worldFile} ;; esac
   set -- "$@" "$word"
 done
-set -- setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups --no-new-privs \
+${RUN_AS_SERVICE}
+`;
+}
+
+const RUN_AS_SERVICE = String.raw`set -- setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups --no-new-privs \
   "$project/node_modules/.bin/bluemarble" "$@"
 # The operator's own key or cache must not replace the service's.
 unset XDG_CACHE_HOME XDG_RUNTIME_DIR TMPDIR $(env | sed -n '/^AWS_EC2_METADATA_DISABLED=/d; s/^\(AWS_[A-Za-z0-9_]*\)=.*/\1/p')
@@ -64,9 +68,7 @@ set -f
 IFS='
 '
 for line in $lines; do export "$line"; done
-exec "$@"
-`;
-}
+exec "$@"`;
 
 /** A shell would run `UP_OPTIONS=--join 10.0.0.1` as a command, and expand a `$` in a key. */
 const READ_SECRETS = String.raw`# Prints NAME=VALUE lines as systemd reads them. No value is run, or passed as an argument to a program.
