@@ -6,9 +6,10 @@ import herald from '../../examples/herald.ts';
 import receipts from '../../examples/receipts.ts';
 import { openDiscord, openGooglePlay, playError } from '../support/outside-services.ts';
 
-test("boasts wait for Discord's rate limit, keep their order, and mention nobody", async (t) => {
+test("boasts wait for Discord's rate limit, keep their order and their thread, and mention nobody", async (t) => {
   const discord = await openDiscord(t);
-  const game = await simulate(herald, { effects: { 'herald.post': { secrets: discord.secrets } } });
+  const secrets = { DISCORD_WEBHOOK: `${discord.secrets.DISCORD_WEBHOOK}?thread_id=77` };
+  const game = await simulate(herald, { effects: { 'herald.post': { secrets } } });
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   const heard: string[] = [];
   ann.herald.posted.on(({ outcome }) => heard.push(outcome));
@@ -19,6 +20,7 @@ test("boasts wait for Discord's rate limit, keep their order, and mention nobody
   assert.equal(discord.requests, 1);
   await game.pass('2 s');
   assert.deepEqual([discord.messages, discord.mentions], [['@everyone I won', 'me too'], 0]);
+  assert.equal(discord.query, 'thread_id=77&wait=true');
   discord.next.push([502], [404, { message: 'Unknown Webhook' }]);
   await ann.herald.boast({ text: 'again' }).orThrow();
   await game.pass('3 s');
@@ -62,4 +64,44 @@ test('a receipt pays once across players and shards, and its refund takes the go
     isRefunded: true,
     owed: 0,
   });
+});
+
+test('an order that a restore took back pays once, and only through staff if it was consumed', async (t) => {
+  const play = await openGooglePlay(t);
+  const real = { secrets: { ...play.secrets, PLAY_APP: `${play.secrets.PLAY_APP}/` } };
+  const game = await simulate(receipts, { effects: { 'shop.verify': real, 'shop.consume': real } });
+  const ann = await game.player('ann');
+  const [{ player }, product, heard] = [ann.session, 'gold_100' as const, new Array<string>()];
+  ann.shop.redeemed.on(({ result }) => heard.push(result));
+  const redeem = async (token: string): Promise<string | undefined> => {
+    await ann.shop.redeem({ product, token }).orThrow();
+    await game.pass('2 s');
+    return heard.splice(0).at(-1);
+  };
+  const deliver = async (token: string, more: object = {}): Promise<string | undefined> => {
+    await game.call('shop.deliver', { player, product, token, ...more }).orThrow();
+    await game.pass('2 s');
+    return ((await game.call('shop.delivery', { token }).orThrow()) as { result?: string } | null)?.result;
+  };
+  const gold = async (): Promise<number> => (await ann.holdings.mine().orThrow()).gold;
+
+  play.sell('consumed', { consumptionState: 1, obfuscatedExternalAccountId: String(player) });
+  assert.deepEqual([await redeem('consumed'), await gold()], ['ask-support', 0]);
+  assert.deepEqual([await deliver('consumed'), await deliver('consumed')], ['paid', 'already-redeemed']);
+  assert.deepEqual([await redeem('consumed'), await gold()], ['already-redeemed', 100]);
+
+  play.sell('open');
+  await game.call('shop.deliver', { player, product, token: 'open' }).orThrow();
+  await redeem('open');
+  assert.deepEqual([await gold(), play.purchases.get('open')?.['consumptionState']], [200, 1]);
+
+  play.sell('refunded', { consumptionState: 1, purchaseState: 1 });
+  play.sell('lost-account', { consumptionState: 1, obfuscatedExternalAccountId: '999' });
+  assert.deepEqual([await deliver('refunded'), await deliver('lost-account')], ['not-bought', 'not-yours']);
+  assert.equal(await deliver('lost-account', { player: 999 }), 'not-open');
+  assert.deepEqual([await deliver('lost-account', { buyer: 999 }), await gold()], ['paid', 300]);
+
+  play.paths.length = 0;
+  for (const token of ['..', '.', '../open:consume']) assert.equal(await redeem(token), 'not-bought');
+  assert.deepEqual(play.paths, ['/purchases/products/gold_100/tokens/..%2Fopen%3Aconsume']);
 });

@@ -26,9 +26,10 @@ async function serve(t: Ending, reply: (url: URL, body: string, request: Incomin
 
 export async function openDiscord(t: Ending) {
   const path = '/api/v10/webhooks/1/made-up-token-of-the-webhook';
-  const state = { messages: [] as string[], mentions: 0, requests: 0, next: [] as Reply[] };
+  const state = { messages: [] as string[], mentions: 0, requests: 0, query: '', next: [] as Reply[] };
   const address = await serve(t, ({ pathname, searchParams }, body, { method, headers }) => {
     state.requests += 1;
+    state.query = String(searchParams);
     if (state.next.length > 0) return state.next.shift();
     if (method !== 'POST' || pathname !== path) return [404, { message: 'Unknown Webhook' }];
     const { content, allowed_mentions: allowed = { parse: ['everyone'] } } = JSON.parse(body);
@@ -50,7 +51,7 @@ export function playError(code: number, reason: string): Reply {
 export async function openGooglePlay(t: Ending) {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 1_024 });
   const purchases = new Map<string, Record<string, unknown>>();
-  const state = { purchases, voided: [] as string[], next: [] as Reply[] };
+  const state = { purchases, paths: [] as string[], voided: [] as string[], next: [] as Reply[] };
   const logIn = (form: URLSearchParams): Reply => {
     const [head, claims = '', signature = ''] = (form.get('assertion') ?? '').split('.');
     const { aud, scope, iat, exp } = JSON.parse(Buffer.from(claims, 'base64url').toString());
@@ -65,6 +66,7 @@ export async function openGooglePlay(t: Ending) {
   const address: string = await serve(t, ({ pathname, searchParams }, body, { method, headers }) => {
     if (pathname === '/token') return logIn(new URLSearchParams(body));
     if (headers.authorization !== 'Bearer granted') return [401, {}];
+    state.paths.push(pathname.replace(APP, ''));
     if (state.next.length > 0) return state.next.shift();
     if (pathname === `${APP}/purchases/voidedpurchases`) return [200, pageOf(state.voided, searchParams)];
     const [, token = '', consumes] = PRODUCT.exec(pathname) ?? [];

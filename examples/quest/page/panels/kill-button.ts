@@ -33,14 +33,15 @@ function offer(deed: string, meanwhile: string, target: () => string | undefined
   button.addEventListener('click', async () => {
     button.disabled = true;
     part('kill-status').textContent = meanwhile;
-    show(await ask(`${deed}/${encodeURIComponent(target() ?? '')}`).catch(() => NO_ANSWER));
+    show(await ask(deed, target() ?? '').catch(() => NO_ANSWER));
     button.disabled = false;
   });
 }
 
-async function ask(path: string): Promise<Answer> {
+async function ask(deed: string, target: string): Promise<Answer> {
+  const address = new URL(`/bluemarble/${deed}/${encodeURIComponent(target)}`, location.href);
   const headers = { Authorization: `Bearer ${sessionStorage.getItem(STORED)}` };
-  const reply = await fetch(`/bluemarble/${path}`, { method: 'POST', headers });
+  const reply = await fetch(address, { method: 'POST', headers });
   return reply.ok ? reply.json() : { kind: 'refused', sentence: await reply.text() };
 }
 
