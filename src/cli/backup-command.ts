@@ -17,6 +17,7 @@ interface BackupOptions extends AskOptions {
   readonly stop?: boolean;
   readonly list?: string | true;
   readonly rehearse?: string | true;
+  readonly lostWork?: string | true;
   readonly wait: number;
 }
 
@@ -51,10 +52,18 @@ export function backupCommand(program: Command, script: string): void {
       new Option('--rehearse [address]', 'restore into a temporary copy, check its goods, and delete it').conflicts([
         'to',
         'keep',
+        'maxLoss',
+        'lostWork',
         'stop',
         'list',
         'check',
       ]),
+    )
+    .addOption(
+      new Option(
+        '--lost-work [address]',
+        'list the outside work that the last restore took back, such as purchases',
+      ).conflicts(['to', 'keep', 'maxLoss', 'stop', 'list']),
     )
     .option('--check', 'check the one-time copy in that folder instead', false);
   withJson(command)
@@ -68,6 +77,7 @@ Examples:
   bluemarble backup --max-loss 1m
   bluemarble backup --list
   bluemarble backup --rehearse                             exits with 1 if the backup fails a check
+  bluemarble backup --lost-work --json
   bluemarble backup /backups/monday
   bluemarble backup /backups/monday --check
   bluemarble up --backup /backups/monday --data my-world   start a world from it
@@ -76,7 +86,7 @@ ${EXIT_HELP}`,
     .action(async (into: string | undefined, options: BackupOptions) => {
       if (options.rehearse !== undefined) return runRehearsal(into, options, script);
       const { to, keep, stop, list, check } = options;
-      const isContinuous = (to ?? keep ?? options.maxLoss ?? stop ?? list) !== undefined;
+      const isContinuous = (to ?? keep ?? options.maxLoss ?? stop ?? list ?? options.lostWork) !== undefined;
       if (isContinuous ? into !== undefined || check : into === undefined)
         throw new StartError('Either name a folder for a one-time copy, or use --to, --keep, --stop or --list.');
       process.exitCode = await (into === undefined ? runContinuous(options) : runOnce(into, options));
@@ -85,7 +95,8 @@ ${EXIT_HELP}`,
 
 /** Commander would quote a wrong address, which may hold a secret. So this function checks it. */
 async function runContinuous(options: BackupOptions): Promise<number> {
-  const { data, json: isJson, to, keep, maxLoss: lossMs, stop, list, wait } = options;
+  const { data, json: isJson, to, keep, maxLoss: lossMs, stop, list, lostWork, wait } = options;
+  if (lostWork !== undefined) return runLostWork(lostWork, options);
   const [terminal, asked] = [openTerminal(), { folder: data, isJson }];
   if (list !== undefined) {
     const { runListBackup } = await import('../host/backup/list-backup.ts');
@@ -106,6 +117,13 @@ async function runRehearsal(into: string | undefined, options: BackupOptions, sc
   const { rehearse, data, json: isJson } = options;
   const address = typeof rehearse === 'string' ? bucketAddress(rehearse) : addressIn(data, '--rehearse');
   process.exitCode = await rehearseRestore(address, isJson, { terminal: openTerminal(), clock, entropy, script });
+}
+
+async function runLostWork(given: string | true, { data, json: isJson }: BackupOptions): Promise<number> {
+  const { showLostWork } = await import('../host/staff/show-lost-work.ts');
+  const { systemClock: clock } = await import('../adapters/node/clock.ts');
+  const address = given === true ? undefined : bucketAddress(given);
+  return showLostWork(address, { folder: data, isJson }, { clock, terminal: openTerminal() });
 }
 
 async function runOnce(into: string, { data, check, json: isJson }: BackupOptions): Promise<number> {

@@ -33,6 +33,7 @@ import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { namedHere } from '../core/logged-topology.ts';
 import { noteRewind } from './backup-rewind.ts';
 import { OWNER } from './bucket-files.ts';
+import { COPY_KNOWS_NO_WORK } from './lost-work-lines.ts';
 import { orRefuse } from '../core/refusals.ts';
 import { findWorld, WORLD_FILE } from '../core/world-folder.ts';
 import { SAGA_KEYS_REPEAT } from '../../services/topology/rewind.ts';
@@ -200,6 +201,7 @@ export async function beginFromBackup({ backup, folder, only, again }: BeginOpti
     SESSIONS_GO_ON,
     ...(keepsKeys ? [KEYS_GO_ON] : []),
     NUMBERS_REPEAT,
+    COPY_KNOWS_NO_WORK,
     ...(restoredMs === undefined ? [SAGA_KEYS_REPEAT] : []),
     ...(restore === undefined ? [UNNAMED] : []),
     ...(hadBackup ? [NO_BACKUP] : []),

@@ -24,6 +24,7 @@ import { timeText } from '../core/past-time.ts';
 import { findWorld, WORLD_FILE } from '../core/world-folder.ts';
 import { OWNER } from './bucket-files.ts';
 import { CONTENTS_FILE, DRAFT, hasWorldAlready, NUMBERS_REPEAT, WHOLE } from './contents.ts';
+import { keepLostWork } from './lost-work-file.ts';
 import { removeDownloads, type ResumedRestore, withResumedRestore } from './resumed-restore.ts';
 import { refuseRunning } from './running-world.ts';
 import { type RestorePorts, type WantedMoment, writeMoment, writtenTime } from './write-moment.ts';
@@ -102,11 +103,12 @@ async function fetchWorld(bucket: Bucket, start: BucketStart, ports: RestorePort
   removeFolder(draft);
   keepFolderOutOfGit(makeFolder(draft));
   const to = timeText(await writeMoment(bucket, start, draft, ports));
+  const lostWork = isSealed ? '' : await keepLostWork(bucket, draft, ports);
   await refuseReturned?.();
   publishJson(draft, RESTORED_FILE, { address, at: writtenTime(start), isSealed, to });
   if (hasFile(`${folder}/.gitignore`)) removeFile(draft, '.gitignore');
   finishFolder(draft, `${folder}/${WHOLE}`);
   const next = isSealed ? 'This copy calls nothing outside, and has no backup' : `Its backup continues in ${address}`;
   terminal.note(`Restored the world of ${to} in ${formatDuration(clock.monotonicMs() - beganMs)}. ${next}.\n`);
-  if (!isSealed) terminal.note(`${REPLACES}\n${NUMBERS_REPEAT}\n`);
+  if (!isSealed) terminal.note(`${REPLACES}\n${NUMBERS_REPEAT}\n${lostWork}`);
 }

@@ -58,6 +58,7 @@ const OWN_NAMES = [
     'players-*.json',
     'row-previews',
     'owed-erasures.json',
+    'lost-work.json',
   ],
   ['control.json', '*.sock', '*.stderr', '*.retired-*', '*.draft', '*.tmp', '.backup', '.from-backup*', '.publish'],
 ].flat();

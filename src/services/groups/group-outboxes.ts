@@ -6,7 +6,6 @@ import type { Events } from '../../runtime/ports.ts';
 import { erasures } from '../../system/erasures.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import type { Feature } from '../../world/core/feature.ts';
-import { isSagaFeature } from '../../world/sagas/feature.ts';
 import { isFenced } from '../backup/timeline.ts';
 import type { Route } from '../calls/route.ts';
 import { Dispatcher, ledGroup, type LedLog } from '../core/dispatcher.ts';
@@ -15,7 +14,8 @@ import { EventOutbox, PeerEvents, toLogs, toShards } from '../events/event-outbo
 import { openEvents } from '../events/stream-events.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { type AskOutside, openOutside } from '../sagas/outside.ts';
-import { askingAmong, SagaOutbox, type SagaOutboxOptions } from '../sagas/saga-outbox.ts';
+import { formerSagas } from '../sagas/outside-key.ts';
+import { askingAmong, SagaOutbox } from '../sagas/saga-outbox.ts';
 import { SanctionsOutbox } from '../sanctions/sanctions-outbox.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { isSealed } from '../topology/rewind.ts';
@@ -106,10 +106,7 @@ export class GroupOutboxes {
 
   #sagasOf(log: LedLog): SagaOutbox {
     const setting = this.#setting;
-    const former: SagaOutboxOptions['former'] = (began) => {
-      const feature = setting.studio?.former({ ...began, isAsleep: false });
-      return feature !== undefined && isSagaFeature(feature) ? feature : undefined;
-    };
+    const former = formerSagas(setting);
     const isHere = ({ name }: Feature): boolean => homeIn(setting.topology, name) === log.number;
     // Two worlds must not both act for one game, so the steps of a fenced one wait.
     const isPaused = (): boolean => isFenced(setting.topology) || setting.backup?.isChecking === true;

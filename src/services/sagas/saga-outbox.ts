@@ -27,10 +27,11 @@ import { withStamp } from '../../wire/staff/rewind-stamp.ts';
 import { isStaffSession, WENT_BACK } from '../../wire/staff/staff-calls.ts';
 import { UNDER_WAY } from '../../wire/zones/zones.ts';
 import type { Feature } from '../../world/core/feature.ts';
-import { hasUniqueKeys, isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
+import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import { SagaStates } from '../../world/sagas/saga-states.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../core/dispatcher.ts';
+import { type KeyFacts, outsideKey } from './outside-key.ts';
 import type { AskOutside } from './outside.ts';
 import { type Answer, done, failed, refused } from './step-answer.ts';
 
@@ -83,15 +84,11 @@ const IN_A_COMMAND: BatchLimits<Answered> = {
   bytesOf: ({ answer }) => answer.value.length + ANSWER_BYTES,
 };
 
-export interface SagaOutboxOptions {
+export interface SagaOutboxOptions extends KeyFacts {
   readonly route: Pick<Route, 'ask'>;
   readonly outside: AskOutside;
   /** That this log holds at the moment. */
   readonly features: () => readonly AskingFeature[];
-  /** One of former code; `undefined` where that is not kept. Absent where the code never changes. */
-  readonly former?: (began: NonNullable<StepToDo['began']>) => SagaFeature | undefined;
-  /** Sagas that start after this time may have the numbers of lost ones. */
-  readonly restoredMs?: number | undefined;
   /** Returns whether a log is a region or zone. These can go back alone. */
   readonly isRegion?: (log: number) => boolean;
 }
@@ -152,21 +149,11 @@ export class SagaOutbox implements LogOutbox<SentStep, Answered> {
     return this.#withUniqueKeys(name, again.length === 0 ? steps : [...reread(again, read), ...steps]);
   }
 
-  /** A payment service would answer a lost saga's key with its old result. So later keys also have the saga's start. */
   #withUniqueKeys(name: string, steps: readonly StepToDo[]): readonly StepToDo[] {
-    const { restoredMs = Infinity, former } = this.#o;
     if (steps.every(({ home }) => home !== 0)) return steps;
-    const { state: sagas, feature: running } = this.log.parts?.().find(({ feature }) => feature.name === name) ?? {};
+    const { state: sagas, feature } = this.log.parts?.().find((part) => part.feature.name === name) ?? {};
     if (!(sagas instanceof SagaStates)) return steps;
-    return steps.map((step) => {
-      // The saga's own code decides, so a publish changes no key.
-      const afterMs = hasUniqueKeys(step.began === null ? running : former?.(step.began)) ? 0 : restoredMs;
-      if (afterMs === Infinity) return step;
-      const [feature, saga, ...rest] = step.key.split('/');
-      const startedAtMs = sagas.find(Number(saga))?.startedAtMs ?? 0;
-      if (startedAtMs <= afterMs) return step;
-      return { ...step, key: [feature, `${saga}-${startedAtMs.toString(36)}`, ...rest].join('/') };
-    });
+    return steps.map((step) => ({ ...step, key: outsideKey(step, { feature, sagas }, this.#o) }));
   }
 
   send(sent: SentStep, answered: (answer: Answered | undefined) => void): void {

@@ -123,6 +123,11 @@ export class SagaStates {
     return found && viewOf(found);
   }
 
+  /** Returns how a saga was started. */
+  startOf(saga: number): Pick<RunningSaga, 'name' | 'version' | 'player' | 'input' | 'startedAtMs'> | undefined {
+    return this.#sagas.get(saga)?.rest;
+  }
+
   describe(saga: number): SagaHistory | undefined {
     const found = this.#sagaOf(saga);
     return found && storyOf(found);
