@@ -39,33 +39,15 @@ export function backupCommand(program: Command, script: string): void {
         'how much play a disaster may cost, up to 2m; more is cheaper (default at first: 10s)',
       )
         .argParser(loss)
-        .conflicts(['stop', 'list']),
+        .conflicts('stop'),
     )
     .addOption(
       new Option('--wait <span>', 'how long to wait for the first moment, or 0')
         .argParser((text) => (text === '0' ? 0 : duration(text)))
         .default(WAIT_MS, '10m'),
     )
-    .addOption(new Option('--stop', 'stop the continuous backup, and leave its data').conflicts(['to', 'keep']))
-    .addOption(new Option('--list [address]', 'show the times that can be restored').conflicts(['to', 'keep', 'stop']))
-    .addOption(
-      new Option('--rehearse [address]', 'restore into a temporary copy, check its goods, and delete it').conflicts([
-        'to',
-        'keep',
-        'maxLoss',
-        'lostWork',
-        'stop',
-        'list',
-        'check',
-      ]),
-    )
-    .addOption(
-      new Option(
-        '--lost-work [address]',
-        'list the outside work that the last restore took back, such as purchases',
-      ).conflicts(['to', 'keep', 'maxLoss', 'stop', 'list']),
-    )
-    .option('--check', 'check the one-time copy in that folder instead', false);
+    .addOption(new Option('--stop', 'stop the continuous backup, and leave its data').conflicts(['to', 'keep']));
+  withReadingOptions(command).option('--check', 'check the one-time copy in that folder instead', false);
   withJson(command)
     .addHelpText(
       'after',
@@ -91,6 +73,18 @@ ${EXIT_HELP}`,
         throw new StartError('Either name a folder for a one-time copy, or use --to, --keep, --stop or --list.');
       process.exitCode = await (into === undefined ? runContinuous(options) : runOnce(into, options));
     });
+}
+
+/** Each of these reads the bucket, and changes nothing. */
+function withReadingOptions(command: Command): Command {
+  const reading = (flags: string, text: string, ...others: readonly string[]): Option =>
+    new Option(flags, text).conflicts(['to', 'keep', 'maxLoss', 'stop', ...others]);
+  const rehearsal = 'restore into a temporary copy, check its goods, and delete it';
+  const lostWork = 'list the outside work that the last restore took back, such as purchases';
+  return command
+    .addOption(reading('--list [address]', 'show the times that can be restored'))
+    .addOption(reading('--rehearse [address]', rehearsal, 'list', 'lostWork', 'check'))
+    .addOption(reading('--lost-work [address]', lostWork, 'list'));
 }
 
 /** Commander would quote a wrong address, which may hold a secret. So this function checks it. */
