@@ -109,7 +109,8 @@ async function runRehearsal(into: string | undefined, options: BackupOptions, sc
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   const { systemEntropy: entropy } = await import('../adapters/node/keys/secrets.ts');
   const { rehearse, data, json: isJson } = options;
-  const address = typeof rehearse === 'string' ? bucketAddress(rehearse) : addressIn(data, '--rehearse');
+  const address =
+    typeof rehearse === 'string' ? bucketAddress(rehearse) : addressIn(data, '`bluemarble backup --rehearse ADDRESS`');
   process.exitCode = await rehearseRestore(address, isJson, { terminal: openTerminal(), clock, entropy, script });
 }
 

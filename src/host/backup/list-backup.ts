@@ -37,7 +37,7 @@ export async function runListBackup(
   { folder, isJson }: AskOptions,
   terminal: Terminal,
 ): Promise<number> {
-  const address = given ?? addressIn(folder);
+  const address = given ?? addressIn(folder, '`bluemarble backup --list ADDRESS`');
   const bucket = openBucket(address, { repeats: {} });
   try {
     const timelines = await Promise.all((await listBackup(bucket)).map((each) => listed(bucket, each)));
@@ -57,14 +57,12 @@ export async function runListBackup(
   }
 }
 
-/** `option` is the one that takes an address instead. Throws `StartError` if the world has no backup. */
-export function addressIn(folder: string, option = '--list'): string {
+/** `command` takes an address instead. Throws `StartError` if the world has no backup. */
+export function addressIn(folder: string, command: string): string {
   const file = `${folder}/${TOPOLOGY_FILE}`;
   const to = hasFile(file) ? readPlaces(file).backup?.to : undefined;
   if (to !== undefined) return to;
-  throw new StartError(
-    `${folder} names no continuous backup. Name its address: \`bluemarble backup ${option} ADDRESS\`.`,
-  );
+  throw new StartError(`${folder} names no continuous backup. Name its address: ${command}.`);
 }
 
 async function bytesOfFiles(bucket: Bucket): Promise<number> {

@@ -28,7 +28,7 @@ export function installerScript(project: Project, server: Server): string {
     .filter(Boolean)
     .join(' ');
   return String.raw`#!/bin/sh
-# Installs ${name} on a Debian server, or ships a change to it. "bluemarble world ship" runs this as root, in an
+# Installs ${name} on a Debian server, or ships a change to it. The command "world ship" runs this as root, in an
 # uploaded release. New secrets arrive on standard input. It's safe to run again.
 set -eu
 # A lost connection must not stop it between the rules and the page.
@@ -246,7 +246,7 @@ keep_backup() {
   used=$(run status --json | field "it.backup?.to ?? ''") ||
     fail "The world doesn't answer. Look at it with: journalctl -u $name. Then ship again."
   [ -z "$used" ] || [ "$used" = "$backup" ] ||
-    refuse "The world backs up to $used, but your project names $backup. Run \"$name backup --to\" or \"bluemarble world deploy server\", so that both agree."
+    refuse "The world backs up to $used, but your project names $backup. Move it with \"$name backup --to\". Or give its address to \"world deploy server\" in your project."
   set_up_options "--backup $backup"
   put 600 "$next/env" "/etc/$name.env"
   [ -n "$used" ] || run backup --to "$backup" || fail "The world has no backup yet. Follow the lines above, and ship again."
