@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ReportedPlaces } from '../../../src/sim/play/reported-places.ts';
 
-const [start, hairAway, farAway] = [0, 5, 10_000].map((lat) => ({ lat, lon: 0 }));
+const at = (lat: number) => ({ lat, lon: 0 });
+const [start, hairAway, farAway] = [at(0), at(5), at(10_000)];
 
 test('a walker who has stood nearly still leaves all places of that rest at once', () => {
   const places = new ReportedPlaces();
