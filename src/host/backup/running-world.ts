@@ -6,15 +6,20 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { MOMENT_EVERY_MS, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { knock, KNOCK_CHECK_MS } from '../../services/backup/knock.ts';
+import { REST_MS_MAX } from '../../services/backup/pace.ts';
 import { listBackup } from '../../services/backup/reader.ts';
 import { ringBell } from '../../services/backup/rest-note.ts';
+import { LOSS_MS_MAX } from '../../services/topology/backup-plan.ts';
 import type { CommandPorts } from '../core/commands.ts';
+import { timeText } from '../core/past-time.ts';
 import { waitFor } from '../core/waits.ts';
 
 /** A restore waits for an answer only if the newest moment is younger. An idle world uploads more often. */
 const RECENT_MS = 3_600_000;
 /** A running world answers within this time, also over a slow network. */
 const ANSWER_MS_MAX = KNOCK_CHECK_MS + 2 * MOMENT_EVERY_MS;
+/** A world that nobody can ask for a sign of life still stores a moment within this time. */
+const SILENT_MS_MAX = REST_MS_MAX + LOSS_MS_MAX + ANSWER_MS_MAX;
 const STILL_RUNS =
   'A world still writes to this backup, so nothing was restored. Stop it with `bluemarble down` on each of its machines. ' +
   'To try a restore beside it, add --trial.';
@@ -30,14 +35,26 @@ export async function refuseRunning(bucket: Bucket, { clock, terminal }: Command
   if (timeOfMoment(first) < clock.wallMs() - RECENT_MS) return refuseAnswered;
   terminal.note('Checking that the old world has stopped …\n');
   // A full bucket refuses the knock. The bell then still makes a resting world upload, if it can.
-  for (const { id } of await listBackup(bucket)) await ringBell(bucket, id);
+  const last = (await listBackup(bucket)).findLast(({ spans }) => spans.at(-1)?.to === first);
+  const rung = last && (await ringBell(bucket, last.id));
   for (let waitedMs = 0; waitedMs < ANSWER_MS_MAX; waitedMs += MOMENT_EVERY_MS) {
     await waitFor(clock, MOMENT_EVERY_MS).over;
     await refuseAnswered();
     // A world of 0.3.0 answers no knock, but it uploads at every moment.
     if ((await newestMoment(bucket)) > first) throw new StartError(STILL_RUNS);
   }
+  // A world can't answer a knock either if the bucket refuses removals.
+  if (rung !== undefined && rung.kind !== 'done') refuseUnasked(rung.why, timeOfMoment(first) + SILENT_MS_MAX, clock.wallMs());
   return refuseAnswered;
+}
+
+/** The world may be resting, and a key that only reads can't wake it. */
+function refuseUnasked(why: string, silentUntilMs: number, nowMs: number): void {
+  if (nowMs >= silentUntilMs) return;
+  throw new StartError(
+    `The old world may still run, so nothing was restored. To ask it, the restore must remove an object, but ${why}. ` +
+      `For a copy, add --trial. Otherwise use a key that may put and delete, or try again after ${timeText(silentUntilMs)}.`,
+  );
 }
 
 async function newestMoment(bucket: Bucket): Promise<number> {

@@ -3,11 +3,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Terminal } from '../../../src/adapters/node/terminal.ts';
 import { refuseRunning } from '../../../src/host/backup/running-world.ts';
+import type { Bucket } from '../../../src/runtime/ports.ts';
 import { restoredId } from '../../../src/services/backup/backup-id.ts';
 import { ShippingNodes } from './shipping-nodes.ts';
 
 const ALL = [1, 2, 3];
 const AWAY = { kind: 'unavailable', why: 'the bucket is away' } as const;
+const DENIED = { kind: 'uncertain', why: 'the bucket refuses the key' } as const;
+const terminal = { note: (_: string) => {} } as Terminal;
 
 async function running(): Promise<ShippingNodes> {
   const nodes = new ShippingNodes();
@@ -109,7 +112,6 @@ test('a world that is stopped after the restore stays closed', async () => {
 
 /** Lets time pass while a restore checks for a running world. */
 async function checked(nodes: ShippingNodes): Promise<() => Promise<void>> {
-  const terminal = { note: (_: string) => {} } as Terminal;
   const [[check]] = await Promise.all([
     Promise.allSettled([refuseRunning(nodes.bucket, { clock: nodes.clock, terminal })]),
     nodes.pass(8),
@@ -139,3 +141,32 @@ test('a bucket that refuses the knock can still be restored', async () => {
   nodes.bucket.put = async () => AWAY;
   await assert.doesNotReject(await checked(nodes));
 });
+
+for (const [what, lossMs] of [
+  ['that rests', 10_000],
+  ['that uploads rarely', 120_000],
+] as const) {
+  test(`a key that only reads restores nothing beside a world ${what}, until that must have stopped`, async () => {
+    const nodes = new ShippingNodes({ canRest: true, lossMs });
+    const { bucket, clock } = nodes;
+    const reading: Bucket = {
+      get: (key) => bucket.get(key),
+      list: (prefix, range) => bucket.list(prefix, range),
+      put: async () => DENIED,
+      remove: async () => DENIED,
+      close: () => bucket.close(),
+    };
+    const check = async () => {
+      const refusal = refuseRunning(reading, { clock, terminal }).then(() => '', String);
+      await nodes.live(16_000);
+      return refusal;
+    };
+    await nodes.live(20_000);
+    nodes.play('the last call');
+    await nodes.live(20_000);
+    assert.match(await check(), /may still run.*refuses the key.*--trial/);
+    nodes.nodes.clear();
+    await nodes.live(18 * 60_000);
+    assert.equal(await check(), '');
+  });
+}
