@@ -5,8 +5,11 @@
 import { removeFolder } from '../adapters/node/files/process-files.ts';
 import { makeProcessFolder } from '../adapters/node/files/process-folders.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { valueOf } from '../services/backup/backup-error.ts';
+import type { Bucket } from '../runtime/ports.ts';
+import { BackupError, valueOf } from '../services/backup/backup-error.ts';
 import { listBackup, lostPlay } from '../services/backup/reader.ts';
+import { getBytes, OWNER } from './backup/bucket-files.ts';
+import { newestKey } from './backup/fetch-files.ts';
 import { beginFromBucket, RESTORED_START_MS } from './backup/from-bucket.ts';
 import { withBackupAt } from './backup/past-world.ts';
 import { VERSIONED } from './backup/versioned-bucket.ts';
@@ -90,8 +93,21 @@ function checkBucket(address: string, stops: Stops): Promise<Findings> {
     const timelines = await listBackup(bucket);
     const detail = [...timelines.flatMap(({ faults }) => faults), lostPlay(timelines) ?? []].flat().join(' ');
     const check = { name: 'the indexes show no damage and no gap at the end', held: detail === '', detail };
-    return { checks: [check], isVersioned: valueOf(await bucket.hasShownVersions()) };
+    return { checks: [check, await checkKey(bucket)], isVersioned: valueOf(await bucket.hasShownVersions()) };
   });
+}
+
+/** A sealed copy reads neither object, but a real restore needs both. */
+async function checkKey(bucket: Bucket): Promise<Invariant> {
+  const name = "the bucket has the world's key, and names its owner";
+  try {
+    await newestKey(bucket);
+    await getBytes(bucket, OWNER);
+    return { name, held: true, detail: '' };
+  } catch (cause) {
+    if (!(cause instanceof BackupError)) throw cause;
+    return { name, held: false, detail: cause.message };
+  }
 }
 
 interface Copy {

@@ -78,6 +78,13 @@ test('a backup is rehearsed, and its restore resumes', { skip: untilNight }, asy
     assert.deepEqual(new Set(s3.requests.map(({ kind }) => kind)), new Set(['GET', 'LIST']));
   });
 
+  await t.test("a rehearsal fails without the world's key, although its copy needs none", async () => {
+    s3.meddle = ({ kind, key }, reply) => kind === 'GET' && key.includes('/keys/') && (reply.end('damaged'), true);
+    const { code, checks } = await resultOf(startRehearsal(to));
+    assert.equal(code, 1);
+    assert.match(JSON.stringify(checks), /files\/keys\/\S+ is damaged/);
+  });
+
   await t.test('a restore that was killed, and then locked out, fetches no bundle or base twice', async () => {
     const words = ['--backup', to, '--trial'];
     const killed = up(t, folderOf(t), ...words);

@@ -65,10 +65,15 @@ export async function listFacts(bucket: Bucket, timeline: string): Promise<reado
 
 /** Writes the newest `world.key` into a world's folder. So a replaced key stays replaced at every moment. */
 export async function fetchKey(bucket: Bucket, worldFolder: string): Promise<void> {
+  const key = await newestKey(bucket);
+  makeWithParents(worldFolder);
+  writeWorldKey(`${worldFolder}/${KEY_FILE}`, key);
+}
+
+export async function newestKey(bucket: Bucket): Promise<Uint8Array> {
   const name = (await listNames(bucket, KEYS)).at(-1);
   if (name === undefined) throw unusable(`it has no ${KEY_FILE}`);
-  makeWithParents(worldFolder);
-  writeWorldKey(`${worldFolder}/${KEY_FILE}`, await getBytes(bucket, KEYS + name));
+  return getBytes(bucket, KEYS + name);
 }
 
 /** Writes all kept code, and a timeline's skips, into a world's folder. */
