@@ -7,6 +7,7 @@ import { shellWord } from '../base/shell-word.ts';
 import { beginFromBackup } from '../host/backup/contents.ts';
 import { beginFromBucket, isContinuous, RESTORED_START_MS } from '../host/backup/from-bucket.ts';
 import { type PastOptions, pastSource } from '../host/backup/past-world.ts';
+import { restoreUnattended } from '../host/backup/service-refusals.ts';
 import { serviceStart } from '../host/backup/service-start.ts';
 import type { PastTime } from '../host/core/past-time.ts';
 import type { RunPorts } from '../host/run.ts';
@@ -34,7 +35,9 @@ export async function fillFolder(options: BackupOptions, ports: RunPorts): Promi
   if (start.kind === 'restore') {
     if (isDryRun) throw new StartError("The next start restores the world, and --dry-run doesn't read a backup.");
     // The line may still have the topology file that created the world.
-    return beginFrom(start.address, { ...options, topologyFile: undefined }, ports);
+    const restore = (): Promise<number | undefined> =>
+      beginFrom(start.address, { ...options, topologyFile: undefined }, ports);
+    return options.isSealed ? restore() : restoreUnattended(options.folder, restore);
   }
   if (start.kind !== 'continue') return undefined;
   for (const warning of start.warnings) ports.terminal.note(`${warning}\n`);

@@ -24,13 +24,16 @@ const STILL_RUNS =
   'A world still writes to this backup, so nothing was restored. Stop it with `bluemarble down` on each of its machines. ' +
   'To try a restore beside it, add --trial.';
 
+/** The old world has given a sign of life. */
+export class StillRunning extends StartError {}
+
 /** Throws `StartError` if the world runs. The returned function throws it if the world has come back since. */
 export async function refuseRunning(bucket: Bucket, { clock, terminal }: CommandPorts): Promise<() => Promise<void>> {
   const first = await newestMoment(bucket);
   // The restore reports a bucket without a backup, and must leave nothing in it.
   const knocked = first === 0 ? undefined : await knock(bucket);
   const refuseAnswered = async (): Promise<void> => {
-    if (await knocked?.isAnswered()) throw new StartError(STILL_RUNS);
+    if (await knocked?.isAnswered()) throw new StillRunning(STILL_RUNS);
   };
   if (timeOfMoment(first) < clock.wallMs() - RECENT_MS) return refuseAnswered;
   terminal.note('Checking that the old world has stopped …\n');
@@ -41,10 +44,11 @@ export async function refuseRunning(bucket: Bucket, { clock, terminal }: Command
     await waitFor(clock, MOMENT_EVERY_MS).over;
     await refuseAnswered();
     // A world of 0.3.0 answers no knock, but it uploads at every moment.
-    if ((await newestMoment(bucket)) > first) throw new StartError(STILL_RUNS);
+    if ((await newestMoment(bucket)) > first) throw new StillRunning(STILL_RUNS);
   }
   // A world can't answer a knock either if the bucket refuses removals.
-  if (rung !== undefined && rung.kind !== 'done') refuseUnasked(rung.why, timeOfMoment(first) + SILENT_MS_MAX, clock.wallMs());
+  if (rung !== undefined && rung.kind !== 'done')
+    refuseUnasked(rung.why, timeOfMoment(first) + SILENT_MS_MAX, clock.wallMs());
   return refuseAnswered;
 }
 

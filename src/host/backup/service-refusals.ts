@@ -1,0 +1,33 @@
+// Keeps a service from waiting until a live world pauses, and then replacing it.
+//
+// `restore-options.ts` restores through it. A service manager repeats a refused start for ever. So a staging service
+// without `--trial` would take the bucket at the real world's next reboot, and close that world.
+import { makeFolder, publishJson, readJson, removeFile } from '../../adapters/node/files/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { StillRunning } from './running-world.ts';
+
+const FILE = '.refused-restores.json';
+/** So many starts take about two minutes. An old world that is just stopping ends sooner. */
+export const REFUSALS_MAX = 10;
+
+/** Runs `restore`, unless the old world has refused it too often. Throws `StartError`. */
+export async function restoreUnattended<Result>(folder: string, restore: () => Promise<Result>): Promise<Result> {
+  const file = readJson(folder, FILE);
+  const refusals = file.kind === 'json' ? Number(file.value) || 0 : 0;
+  if (refusals >= REFUSALS_MAX) {
+    throw new StartError(
+      `The old world was running at ${refusals} starts, so this service no longer replaces it by itself. ` +
+        `For a copy, add --trial. To replace that world, stop it, and delete ${folder}/${FILE}.`,
+    );
+  }
+  try {
+    const result = await restore();
+    removeFile(folder, FILE);
+    return result;
+  } catch (cause) {
+    // After a failed request, the refusal comes inside another error.
+    const isRunning = [cause, Object(cause).cause].some((each) => each instanceof StillRunning);
+    if (isRunning) publishJson(makeFolder(folder), FILE, refusals + 1);
+    throw cause;
+  }
+}
