@@ -294,7 +294,7 @@ const PRUNE = String.raw`# Keeps the releases that the service runs, that it sta
 tidy() {
   rm -rf "$next"
   touch "$release/tried"
-  kept=$(running_project 2>/dev/null; readlink -e "/srv/$name" "$page") || true
+  kept=$(running_project 2>/dev/null || true; readlink -e "/srv/$name" "$page" || true)
   for each in "/srv/$name.releases"/*; do
     [ -e "$each/tried" ] || [ -n "$(find "$each" -maxdepth 0 -mtime +0)" ] || continue
     case $kept in *"$each/"*) ;; *) rm -rf "$each" ;; esac
