@@ -122,7 +122,8 @@ export class NodeBackup implements LogBackup {
     if (this.#isStopped) return;
     const topology = this.#o.topology();
     const { address, shelf } = this.#target ?? {};
-    if (address !== topology.backup?.to || shelf?.timeline !== timelineOf(topology)) this.#closeTarget();
+    if (address !== topology.backup?.to || shelf?.timeline !== timelineOf(topology))
+      this.#closeTarget(this.#target?.leading?.rests.end());
     if (topology.backup === undefined) {
       for (const tail of this.#tails.values()) this.#unfollow(tail);
       this.#cancelTick?.();
@@ -280,9 +281,11 @@ export class NodeBackup implements LogBackup {
     store?.replaced(store.log.state.mark);
   }
 
-  #closeTarget(): void {
+  /** The bucket stays open until `lastCall` has ended. */
+  #closeTarget(lastCall?: Promise<void>): void {
+    const bucket = this.#target?.shelf.bucket;
     this.#target?.shipment.stop();
-    void this.#target?.shelf.bucket.close();
+    void (lastCall?.then(() => bucket?.close()) ?? bucket?.close());
     this.#target = undefined;
   }
 

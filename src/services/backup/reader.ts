@@ -17,6 +17,7 @@ import { LogReader, type ReadLog } from './log-reader.ts';
 import { lostEnd } from './lost-end.ts';
 import { keptOf } from './node-index.ts';
 import { endOfRest, findNote } from './rest-note.ts';
+import { firstMomentOf } from './timeline.ts';
 
 const LIST_HELP = '`bluemarble backup --list` shows the times that can be restored.';
 
@@ -113,7 +114,8 @@ export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}
   if (catalog !== undefined) return cutAt(catalog, moment, new LogReader());
   for (const each of catalogs) {
     const newest = each.spans.at(-1)?.to ?? Infinity;
-    if (newest > moment || each.faults.length > 0) continue;
+    const isReplaced = each.id !== timeline && catalogs.some(({ id }) => id > each.id && firstMomentOf(id) <= moment);
+    if (newest > moment || isReplaced || each.faults.length > 0) continue;
     const note = await findNote(bucket, each.id);
     const isResting = moment <= (endOfRest(note, newest) ?? 0) && (await lostEnd(each, note?.bundleMs)) === undefined;
     if (isResting) return cutAt(each, newest, new LogReader());

@@ -53,6 +53,12 @@ export class RestKeeper {
     } else if (isBusy) this.#job.run(() => this.#removeNote());
   }
 
+  /** The world plays on without this timeline, so the note must cover no later time. It never fails. */
+  async end(): Promise<void> {
+    const { bucket, timeline } = this.#o.shelf;
+    await bucket.remove([noteKey(timeline)]);
+  }
+
   async #listen(note: RestNote): Promise<void> {
     const { bucket, timeline } = this.#o.shelf;
     const bell = await bucket.get(bellKey(timeline)).then(valueOf).catch(ignoreDamage);

@@ -9,7 +9,7 @@ import { endOfState } from '../../../src/runtime/stored-log.ts';
 import { findCut, listBackup, lostPlay } from '../../../src/services/backup/reader.ts';
 import { ringBell } from '../../../src/services/backup/rest-note.ts';
 import { isFenced } from '../../../src/services/backup/timeline.ts';
-import { backupPlan } from '../../../src/services/topology/backup-plan.ts';
+import { backupPlan, withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { ECONOMY, ShippingNodes, type ShippingOptions } from './shipping-nodes.ts';
 
 const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
@@ -104,6 +104,23 @@ test('a time in the present rest gives its first moment, but a time after a lost
   await assert.rejects(findCut(bucket, { atMs: nowMs + HOUR_MS }), /too new/);
   await playFor(nodes, 5_000);
   await assert.rejects(findCut(bucket, { atMs: nodes.clock.wallMs() + 10_000 }), /too new/);
+});
+
+test('a rest covers no time of a later timeline', async () => {
+  const nodes = await resting();
+  // A world that is lost during a rest leaves its note behind.
+  nodes.bucket.remove = async () => ({ kind: 'done', value: null });
+  const { timeline: _, ...restored } = nodes.topology;
+  nodes.adopt(restored);
+  await playFor(nodes, MINUTE_MS);
+  await assert.rejects(findCut(nodes.bucket, { atMs: nodes.clock.wallMs() + 2_000 }), /too new/);
+});
+
+test('a rest ends when its backup stops', async () => {
+  const nodes = await resting();
+  nodes.adopt(withBackup(nodes.topology, undefined));
+  await playFor(nodes, MINUTE_MS);
+  await assert.rejects(findCut(nodes.bucket, { atMs: nodes.clock.wallMs() }), /too new/);
 });
 
 test('a bucket that fails during a rest is reported, and the backup grows old', async () => {
