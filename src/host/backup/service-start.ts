@@ -22,6 +22,8 @@ export interface ServiceLine {
   readonly goesBack: boolean;
   /** The line has `--join`, so the other machines provide the world. */
   readonly joins: boolean;
+  /** The line has `--trial`. */
+  readonly isSealed?: boolean;
   readonly only?: readonly string[] | undefined;
 }
 
@@ -37,13 +39,13 @@ export function serviceStart(line: ServiceLine): ServiceStart {
   const isRestoring = !hasFile(`${folder}/${WORLD_FILE}`) && namesIn(folder).some((name) => name.startsWith(WHOLE));
   const found = isRestoring ? undefined : findWorld(folder, only);
   if (found !== undefined) return continuing(withKeptTopologies(found), line);
+  if (joins && !isRestoring) return { kind: 'join' };
   if (address !== undefined) return restoring(address, line);
   if (isRestoring) {
     throw new StartError(
       `A restore into ${folder} hasn't finished, so nothing was started. Add --backup ADDRESS, or repeat that restore.`,
     );
   }
-  if (joins) return { kind: 'join' };
   if (!isExisting) return { kind: 'create' };
   throw new StartError(
     `${folder} has no world, so nothing was started. Mount its disk, or add --backup ADDRESS to restore it. ` +
@@ -51,7 +53,14 @@ export function serviceStart(line: ServiceLine): ServiceStart {
   );
 }
 
-function continuing({ folder, topology, here }: World, { address, isExisting, goesBack }: ServiceLine): ServiceStart {
+function continuing({ folder, topology, here }: World, line: ServiceLine): ServiceStart {
+  const { address, isExisting, goesBack } = line;
+  if (line.isSealed === true && !isSealed(topology)) {
+    throw new StartError(
+      `${folder} has a world that calls your real services, so nothing was started. ` +
+        'For a copy, name a new folder with --data. To continue this world, leave --trial out.',
+    );
+  }
   // The other machines refill a machine's nodes. A world on one machine would begin again without its players.
   const isEmptied = here === undefined && !topology.nodes.some(({ name }) => hasFile(`${folder}/${name}`));
   if (isEmptied && (isExisting || address !== undefined)) {

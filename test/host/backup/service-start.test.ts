@@ -43,6 +43,14 @@ test('a world on its disk continues, with a warning if the line would restore so
   assert.match(JSON.stringify(serviceStart({ ...line, goesBack: true })), /continue.*Take --at/);
 });
 
+test('--trial never continues a real world', (t) => {
+  assert.throws(() => serviceStart({ ...diskWithWorld(t), address, isSealed: true }), /calls your real services/);
+});
+
+test('a machine that joins restores nothing', (t) => {
+  assert.equal(serviceStart({ ...emptyDisk(t), address, joins: true }).kind, 'join');
+});
+
 test('a forgotten --at never takes an empty disk back in time', (t) => {
   assert.throws(() => serviceStart({ ...emptyDisk(t), address, goesBack: true }), /only the newest moment/);
 });
