@@ -1,4 +1,4 @@
-// Writes the reference pages whose facts stand in the sources: commands, exports, metrics and calls of stock features.
+// Writes the reference pages whose facts stand in the sources: commands, exports, metrics, limits and stock calls.
 //
 // `npm run reference` writes them, and test/checks.test.ts compares. A page that also has sentences by hand marks the
 // generated parts: `<!-- metrics -->` up to `<!-- end -->`.
@@ -6,11 +6,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { commandsPage } from './reference/commands.ts';
 import { exportsPage } from './reference/exports.ts';
+import { sourcesIn, withLimits } from './reference/limits.ts';
 import { metricsTable } from './reference/metrics.ts';
 import { rolesTable } from './reference/staff-roles.ts';
 import { callTables } from './reference/stock-calls.ts';
 
 const ROOT: string = join(import.meta.dirname, '..');
+const LIMITS = 'docs/reference/limits.md';
 const PART = /^(<!-- ([\w ]+) -->\n)[^]*?^(<!-- end -->)$/gm;
 
 /** Each page as it must be, by its path. */
@@ -19,6 +21,7 @@ export function referencePages(): ReadonlyMap<string, string> {
   return new Map([
     ['docs/reference/cli.md', commandsPage()],
     ['docs/reference/feature-api.md', exportsPage(ROOT)],
+    [LIMITS, withLimits(readFileSync(join(ROOT, LIMITS), 'utf8'), sourcesIn(ROOT))],
     ...['monitoring', 'protocol', 'staff-roles', 'stock-features'].map((name) =>
       filled(`docs/reference/${name}.md`, parts),
     ),

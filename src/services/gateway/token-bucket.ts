@@ -80,7 +80,10 @@ export class CallPaces {
   }
 }
 
+const UPDATE_BURST = 60;
+const UPDATE_DEBT_MAX = 1_000;
+
 /** Twice the tick, so that a burst after a stall passes; more is dropped, since newer ones follow. */
 export function motionLimits(tickMs: number): BucketLimits {
-  return { perSecond: Math.ceil(2_000 / tickMs), burst: 60, debtMax: 1_000 };
+  return { perSecond: Math.ceil(2_000 / tickMs), burst: UPDATE_BURST, debtMax: UPDATE_DEBT_MAX };
 }
