@@ -39,7 +39,7 @@ test('a run is the same on every machine, whoever lives in it', async () => {
     const lives = motion !== undefined ? 'walkers' : regions !== undefined ? 'regions' : 'groups';
     return `${lives} ${(await runPlan(plan(seed, 2_000), stockWorld)).digest}`;
   });
-  assert.deepEqual(await Promise.all(digests), ['groups 47791c03', 'regions 351f35c7', 'walkers ed60206b']);
+  assert.deepEqual(await Promise.all(digests), ['groups 9c65595f', 'regions 2add01ba', 'walkers 459cddff']);
 });
 
 test('another seed gives another run', async () => {

@@ -3,6 +3,7 @@
 // Each log sends what it has learned to all gateways. A gateway also asks once a second what it has missed: the log that decides, and
 // if that doesn't answer, another log by turns. So it learns of a ban as long as it reaches anybody who knows of it.
 // A new gateway may need minutes for a long list. Meanwhile it asks about each player who comes.
+// It resumes no session before it has read that player's sanctions, because the token may be a thief's.
 // In an added realm, a gateway asks the realm's own logs first. So it knows after a restart what it knew before a cut.
 // Commands go to their logs all the same: only a log can tell a new one from one that it has done before.
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
@@ -57,8 +58,8 @@ export class Sanctions {
   #upTo = 0;
   /** These players' sanctions may lie in unread pages. It's `undefined` once the gateway has read the whole list. */
   #unchecked: Set<number> | undefined;
-  /** No log has answered since the start. */
-  #isUnread = false;
+  /** These players' sanctions have been read. It's `undefined` once any log has given its whole list. */
+  #checked: Set<number> | undefined;
   #turn = 0;
   #isMissing = false;
   /** Told of the players who are banned or signed out since. */
@@ -80,7 +81,7 @@ export class Sanctions {
     // Worlds whose studio has features of these names do without.
     if (this.#o.calls.find(knownSanctions.name) === undefined) return;
     this.#unchecked = new Set([EVERYBODY]);
-    this.#isUnread = true;
+    if (this.#home !== undefined) this.#checked = new Set();
     this.#look();
     this.#askRealm(this.#o.logs);
   }
@@ -134,8 +135,11 @@ export class Sanctions {
   /** The outcome of `account.resume`: a token is good for as long as its session. */
   resumed(outcome: Outcome<LoggedIn>): Outcome<LoggedIn> {
     if (outcome.kind !== 'done') return outcome;
-    if (this.#isUnread && this.#o.realmHome !== undefined) return { kind: 'unavailable', retryAfterMs: MISSED_MS };
     const { player, session } = outcome.value;
+    if (this.#checked !== undefined && !(this.#checked.has(player) && this.#checked.has(EVERYBODY))) {
+      this.entered(player);
+      return { kind: 'unavailable', retryAfterMs: MISSED_MS };
+    }
     return hasEnded(this.#known, { player, session, nowMs: this.#o.clock.wallMs() })
       ? rejected('token-expired', SIGNED_OUT)
       : outcome;
@@ -200,9 +204,11 @@ export class Sanctions {
       log,
       bound: BOUND,
       settle: (outcome) => {
+        // A log rejects the question if a studio's feature has taken its name. Such a world has no sanctions.
+        if (outcome.kind === 'rejected' && log === this.#home) this.#checked = undefined;
         if (outcome.kind !== 'done') return unanswered();
         const { list } = outcome.value;
-        this.#isUnread = false;
+        if (list.length < SANCTIONS_AT_ONCE) this.#checked = undefined;
         const before = this.#upTo;
         this.#upTo = Math.max(before, list.at(-1)?.change ?? 0);
         this.#take(list);
@@ -236,7 +242,8 @@ export class Sanctions {
         if (outcome.kind !== 'done') return this.entered(player);
         this.#take(outcome.value.list);
         const last = outcome.value.list[SANCTIONS_AT_ONCE - 1];
-        if (last !== undefined) this.#askAbout(player, log, last.change);
+        if (last === undefined) this.#checked?.add(player);
+        else this.#askAbout(player, log, last.change);
       },
     });
   }

@@ -7,6 +7,7 @@ import { Dispatcher, type LedLog } from '../../../src/services/core/dispatcher.t
 import { SanctionsOutbox } from '../../../src/services/sanctions/sanctions-outbox.ts';
 import { Sanctions } from '../../../src/services/gateway/sanctions.ts';
 import type { GroupCalls } from '../../../src/services/calls/group-calls.ts';
+import type { LoggedIn } from '../../../src/wire/calls/calls.ts';
 import { serviceValue } from '../../../src/wire/calls/command.ts';
 import { knownSanctions } from '../../../src/wire/staff/sanction-calls.ts';
 import { erasures } from '../../../src/system/erasures.ts';
@@ -117,25 +118,53 @@ test('a new ban waits behind one page of tombstones at most', () => {
   assert.equal(known(), 4_001);
 });
 
+function startGateway(clock: VirtualClock, log: AskedGroup, isUp = true) {
+  const link = { isUp, asks: 0 };
+  const ask = ({ body, settle }: { body: Uint8Array; settle(outcome: object): void }): void => {
+    link.asks += 1;
+    const value = serviceValue(knownSanctions, log.machine.query(body, log.index, log.timeMs));
+    const outcome = link.isUp ? { kind: 'done', value } : { kind: 'unavailable', retryAfterMs: 100 };
+    clock.wakeAt(clock.monotonicMs() + 190, () => settle(outcome));
+  };
+  const calls = { find: () => ({ group: 1 }), ask } as unknown as GroupCalls;
+  const gateway = new Sanctions({ clock, calls, logs: [1] });
+  gateway.start();
+  const resume = (player: number) => gateway.resumed({ kind: 'done', value: { player, session: 1 } as LoggedIn }).kind;
+  return { gateway, link, resume };
+}
+
+for (const [list, erased] of [
+  ['short', 0],
+  ['long', 3_200],
+] as const) {
+  test(`a new gateway never resumes an ended session, and soon resumes others, with a ${list} list`, () => {
+    const { clock, auth, eu } = open(erased);
+    clock.advance(20_000);
+    const said = { reason: 'stolen', note: '', by: 'mara', forMs: 3_600_000, report: null };
+    assert.equal(auth.serve('moderation.signOut', { player: 1, ...said }).kind, 'done');
+    clock.advance(2_000);
+    const { link, resume } = startGateway(clock, eu, false);
+    const seen = new Set<string>();
+    for (let ms = 0; ms < 8_000; ms += 10) {
+      link.isUp = ms >= 5_000;
+      seen.add(`${resume(1)}, ${resume(2)}`);
+      clock.advance(10);
+    }
+    assert.deepEqual([...seen], ['unavailable, unavailable', 'rejected, done']);
+  });
+}
+
 test('a new gateway reads a long list about once, and knows at once of a banned player who comes', () => {
   const { clock, eu, ban } = open(3_200);
   clock.advance(20_000);
   ban(1);
   ban(2);
   clock.advance(2_000);
-  let asks = 0;
-  const ask = ({ body, settle }: { body: Uint8Array; settle(outcome: object): void }): void => {
-    asks += 1;
-    const value = serviceValue(knownSanctions, eu.machine.query(body, eu.index, eu.timeMs));
-    clock.wakeAt(clock.monotonicMs() + 190, () => settle({ kind: 'done', value }));
-  };
-  const calls = { find: () => ({ group: 1 }), ask } as unknown as GroupCalls;
-  const gateway = new Sanctions({ clock, calls, logs: [1] });
-  gateway.start();
+  const { gateway, link } = startGateway(clock, eu);
   gateway.entered(2);
   clock.advance(400);
   assert.deepEqual([gateway.isBanned(1), gateway.isBanned(2)], [false, true]);
   clock.advance(20_000);
   assert.ok(gateway.isBanned(1));
-  assert.ok(asks < 130, `${asks} questions for 101 pages`);
+  assert.ok(link.asks < 130, `${link.asks} questions for 101 pages`);
 });
