@@ -56,6 +56,8 @@ export function openBucketInThread(address: string): OpenedBucket {
     list: (...args) => call('list', args),
     remove: (...args) => call('remove', args),
     hasShownVersions: () => call('hasShownVersions', []),
+    keyId: () => call('keyId', []),
+    clearUnused: () => call('clearUnused', []),
     async close() {
       isClosed = true;
       await thread?.end();

@@ -29,6 +29,12 @@ export class DamagedObject extends Error {
   }
 }
 
+/** Passes on every exception but damage. */
+export function ignoreDamaged(cause: unknown): undefined {
+  if (!(cause instanceof DamagedObject)) throw cause;
+  return undefined;
+}
+
 /** Throws for an object that is too large to be ours. */
 export function checkSize(key: string, bytes: number): void {
   if (bytes > OBJECT_BYTES_MAX) throw new DamagedObject(key, `it has ${bytes} bytes`);

@@ -1,13 +1,15 @@
-// Opens a bucket by its address, and adds compression, checksums and a time limit to each call.
+// Opens a bucket by its address, and adds compression, checksums, encryption and a time limit to each call.
 //
-// Each object is a gzip file. Its CRC and its length reveal damage, and Node packs it outside the main thread.
+// Each object is a gzip file, which may then be encrypted. Its CRC and its length reveal damage, and Node packs it
+// outside the main thread.
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync, gzip } from 'node:zlib';
 import type { Bucket, EngineAnswer } from '../../runtime/ports.ts';
 import { isBucketKey, s3Address } from './address.ts';
 import { type DownloadOptions, Downloads } from './downloads.ts';
+import { EncryptedStore } from './encrypted-store.ts';
 import { FolderStore } from './folder.ts';
-import { DamagedObject, OBJECT_BYTES_MAX, type ObjectStore } from './object-store.ts';
+import { DamagedObject, ignoreDamaged, OBJECT_BYTES_MAX, type ObjectStore } from './object-store.ts';
 import type { RepeatOptions } from './repeats.ts';
 import { S3Store } from './s3.ts';
 
@@ -26,6 +28,8 @@ const unpack = promisify(gunzip);
 
 export interface BucketOptions {
   readonly callMsMax?: number;
+  /** Stands in for `BLUEMARBLE_BACKUP_KEY`. */
+  readonly keys?: string;
   /** Reads outlast a store or a connection that drops them. Without this, they fail within seconds. */
   readonly repeats?: RepeatOptions;
   readonly downloads?: DownloadOptions;
@@ -38,13 +42,16 @@ export interface BucketOptions {
 export interface OpenedBucket extends Bucket {
   /** Says whether a read or a removal so far has shown that the bucket keeps old versions. It sends no request. */
   hasShownVersions(): Promise<EngineAnswer<boolean>>;
+  /** Returns the ID of the key that encrypts this backup, or would encrypt a new one. It's `null` for a plain one. */
+  keyId(): Promise<EngineAnswer<string | null>>;
+  /** Removes a claim after which nothing was stored. It needs no key. */
+  clearUnused(): Promise<EngineAnswer<null>>;
 }
 
 /** It connects with the first call. Throws `StartError` for a wrong address. */
 export function openBucket(address: string, options: BucketOptions = {}): OpenedBucket {
   const { callMsMax = CALL_MS_MAX } = options;
-  const s3 = s3Address(address);
-  const store: ObjectStore = s3 === undefined ? new FolderStore(address) : new S3Store(s3, options.repeats);
+  const store = storeAt(address, options);
   const downloads = options.downloads && new Downloads(options.downloads, address, store);
   const calls = new Set<AbortController>();
   let isClosed = false;
@@ -92,6 +99,8 @@ export function openBucket(address: string, options: BucketOptions = {}): Opened
       call('unavailable', [`${prefix}x`], (signal) => store.list({ prefix, after, countMax }, signal)),
     remove: (keys) => call('uncertain', keys, (signal) => store.remove(keys, signal).then(() => null)),
     hasShownVersions: async () => ({ kind: 'done', value: store.hasShownVersions }),
+    keyId: () => call('unavailable', [], async (signal) => (await store.encryption(signal))?.id ?? null),
+    clearUnused: () => call('uncertain', [], (signal) => store.clearUnused(signal).then(() => null)),
     async close() {
       isClosed = true;
       for (const each of calls) each.abort('the bucket is closed');
@@ -99,6 +108,11 @@ export function openBucket(address: string, options: BucketOptions = {}): Opened
       downloads?.close();
     },
   };
+}
+
+function storeAt(address: string, { repeats, keys }: BucketOptions): EncryptedStore {
+  const s3 = s3Address(address);
+  return new EncryptedStore(s3 === undefined ? new FolderStore(address) : new S3Store(s3, repeats), keys);
 }
 
 interface Source {
@@ -116,19 +130,17 @@ async function fetchObject(source: Source, key: string, signal: AbortSignal): Pr
     return keptBytes;
   }
   for (let tries = options.repeats === undefined ? 1 : DAMAGED_TRIES_MAX; ; tries--) {
-    const packed = await store.get(key, signal);
-    if (packed === undefined) return undefined;
-    const bytes = await (tries > 1 ? unpacked(key, packed).catch(ignoreDamaged) : unpacked(key, packed));
-    if (bytes === undefined) continue;
-    downloads?.keep(key, packed);
-    options.fetched?.(packed.length, false);
-    return bytes;
+    try {
+      const packed = await store.get(key, signal);
+      if (packed === undefined) return undefined;
+      const bytes = await unpacked(key, packed);
+      downloads?.keep(key, packed);
+      options.fetched?.(packed.length, false);
+      return bytes;
+    } catch (cause) {
+      if (tries === 1 || !(cause instanceof DamagedObject)) throw cause;
+    }
   }
-}
-
-function ignoreDamaged(cause: unknown): undefined {
-  if (!(cause instanceof DamagedObject)) throw cause;
-  return undefined;
 }
 
 async function unpacked(key: string, packed: Uint8Array): Promise<Uint8Array> {

@@ -6,7 +6,6 @@ import { hash } from 'node:crypto';
 import type * as S3 from '@aws-sdk/client-s3';
 import type { BucketObject } from '../../runtime/ports.ts';
 import { missingDriver } from '../node/keys/engine-tls.ts';
-import { StartError } from '../node/start-error.ts';
 import { isBucketKey, type S3Address } from './address.ts';
 import { checkSize, type KeyRange, type ObjectStore } from './object-store.ts';
 import { type RepeatOptions, Repeats } from './repeats.ts';
@@ -113,7 +112,6 @@ export class S3Store implements ObjectStore {
 
   /** A service's own message may quote the request, so the text has only its code. */
   explain(cause: NodeJS.ErrnoException & Partial<S3.S3ServiceException>): string {
-    if (cause instanceof StartError) return cause.message.replace(/\.$/, '');
     // A node shows this reason without a key, so it leaves out the bucket's name.
     const status = cause.$metadata?.httpStatusCode;
     const code = (cause.code ?? cause.name).replace(/[^\w.]/g, '').slice(0, 64);

@@ -9,10 +9,9 @@ import { FILES_FOLDER } from '../../services/backup/format.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
 import type { Span } from '../../wire/staff/audit-spans.ts';
 
-export const OWNER = 'files/owner';
+export { KEYS, OWNER } from '../../adapters/buckets/encrypted-store.ts';
+
 export const PROBES = 'files/probes/';
-/** Each key of the world has the name `NUMBER-MARK`. */
-export const KEYS = 'files/keys/';
 /** Each version of the code has the name `DIGEST-HASH`, and lists its files. */
 export const CODE = 'files/code/';
 /** Each file of the code has its SHA-256 as its name, so versions share it. */
