@@ -409,6 +409,7 @@ function statusOf(
     store: role.store?.(),
     archive: o.archive?.status(),
     backup: backup?.status(),
+    isBackupEncrypted: setting.ports.isBackupEncrypted?.(),
     outcomes: role.outcomes(),
     seesMajority: role.seesMajority(),
     placement: role.placement(),

@@ -10,7 +10,7 @@ import { SectorFile } from '../../adapters/node/files/sector-file.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { AuditHistory, Bucket, Clock, EngineAnswer } from '../../runtime/ports.ts';
-import { unusable } from '../../services/backup/backup-error.ts';
+import { unusable, valueOf } from '../../services/backup/backup-error.ts';
 import { receipt, type ReceiptFile } from '../../services/core/backup-receipt.ts';
 import { timelineOf } from '../../services/backup/timeline.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
@@ -45,7 +45,10 @@ export interface NodeUploadsOptions extends NodeFactsOptions {
 /** Returns the ports through which a node backs up. */
 export function backupPorts(
   options: NodeUploadsOptions,
-): Pick<NodePorts, 'openBucket' | 'backupReceipt' | 'playSpans' | 'keepHistory' | 'historyTrouble'> {
+): Pick<
+  NodePorts,
+  'openBucket' | 'backupReceipt' | 'playSpans' | 'keepHistory' | 'historyTrouble' | 'isBackupEncrypted'
+> {
   const uploads = new NodeUploads(options);
   return {
     openBucket: (address, superseded) => uploads.open(address, superseded),
@@ -53,6 +56,7 @@ export function backupPorts(
     playSpans: playSpansIn(options.data),
     keepHistory: (log, upTo) => uploads.keepHistory(log, upTo),
     historyTrouble: () => uploads.trouble(),
+    isBackupEncrypted: () => uploads.isEncrypted,
   };
 }
 
@@ -72,6 +76,8 @@ function receiptIn(file: SectorFile): ReceiptFile {
 }
 
 class NodeUploads {
+  /** It's `undefined` until the node has read the bucket that is open now. */
+  isEncrypted: boolean | undefined;
   readonly #o: NodeUploadsOptions;
   readonly #facts: NodeFacts;
   /** The bucket that is open now. */
@@ -92,7 +98,13 @@ class NodeUploads {
 
   open(address: string, superseded: (owner: string) => void): Bucket {
     const bucket = openBucketInThread(address);
-    const checkOwner = ownerCheck(bucket, this.#o.clock, () => this.#o.node().topology().backupId, superseded);
+    const checkClaim = ownerCheck(bucket, this.#o.clock, () => this.#o.node().topology().backupId, superseded);
+    const checkOwner = async (isPut: boolean): Promise<void> => {
+      await checkClaim(isPut);
+      if (this.isEncrypted !== undefined) return;
+      const keyId = valueOf(await bucket.keyId());
+      if (this.#bucket === guarded) this.isEncrypted = keyId !== null;
+    };
     const uploadFiles = this.#fileUpload(bucket);
     const guarded: Bucket = {
       put: (key, bytes) => after(checkOwner(true).then(uploadFiles), () => bucket.put(key, bytes)),
@@ -100,7 +112,7 @@ class NodeUploads {
       list: (prefix, range) => after(checkOwner(false), () => bucket.list(prefix, range)),
       remove: (keys) => after(checkOwner(false), () => bucket.remove(keys)),
       close: () => {
-        if (this.#bucket === guarded) this.#bucket = undefined;
+        if (this.#bucket === guarded) [this.#bucket, this.isEncrypted] = [undefined, undefined];
         this.#troubles.clear();
         return bucket.close();
       },

@@ -20,7 +20,7 @@ import { listed } from '../../base/listed.ts';
 const MARGIN_MS = 20_000;
 const LOGS_NAMED_MAX = 5;
 
-type Report = Pick<NodeStatus, 'node' | 'backup'> & { readonly store?: unknown };
+type Report = Pick<NodeStatus, 'node' | 'backup' | 'isBackupEncrypted'> & { readonly store?: unknown };
 
 export class BackupWatch {
   #timeline: string | undefined;
@@ -62,11 +62,13 @@ export class BackupWatch {
     const behindMs = lossMs + MARGIN_MS;
     const copies = this.#hasStore ? storeCopies(topology).length : 0;
     const size = { nodes: shippingNodes(topology).length, logs: groups.length + regions.length, storeCopies: copies };
+    const [isEncrypted] = reports.flatMap(({ isBackupEncrypted }) => isBackupEncrypted ?? []);
     return {
       to: backup.to,
       keepMs: backup.keepMs,
       lossMs,
       monthlyWrites: monthlyWrites(backup, size),
+      ...(isEncrypted !== undefined && { isEncrypted }),
       ...(newestAtMs !== undefined && { newestAtMs, ageMs: Math.max(0, Math.round(nowMs - newestAtMs)) }),
       isBehind: nowMs - (newestAtMs ?? this.#sinceMs) > behindMs,
       awaited: logs.filter(({ moment }) => nowMs - timeOfMoment(moment) > behindMs).map(({ name }) => name),
@@ -107,11 +109,12 @@ export function costOf({ lossMs, monthlyWrites: writes }: BackupView): string | 
 
 export function backupLines(backup: BackupView | undefined): readonly Line[] {
   if (backup === undefined) return [];
-  const { to, keepMs, ageMs, isBehind, hasGap } = backup;
+  const { to, keepMs, ageMs, isBehind, hasGap, isEncrypted } = backup;
+  const encryption = isEncrypted === undefined ? '' : isEncrypted ? 'encrypted, ' : 'not encrypted, ';
   const age = ageMs === undefined ? 'no recent moment yet' : `${formatDuration(ageMs)} old`;
   const [label, cost] = [piece('BACKUP  ', 'faint'), costOf(backup)];
   return [
-    [label, piece(age, isBehind ? 'bad' : 'plain'), piece(`, keeps ${formatLongSpan(keepMs)} in ${to}`)],
+    [label, piece(age, isBehind ? 'bad' : 'plain'), piece(`, ${encryption}keeps ${formatLongSpan(keepMs)} in ${to}`)],
     ...(cost === undefined ? [] : [[label, piece(cost, 'faint')]]),
     ...(hasGap ? [[label, piece('has had a gap: see `bluemarble backup --list`', 'warning')]] : []),
   ];

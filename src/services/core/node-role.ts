@@ -163,6 +163,8 @@ export interface NodePorts {
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
   /** Says why the bucket lacks audit lines, for `status`. */
   readonly historyTrouble?: (() => string | undefined) | undefined;
+  /** Returns `undefined` until the node has read its bucket. */
+  readonly isBackupEncrypted?: (() => boolean | undefined) | undefined;
   /** The cache that gateways share. Without it, each gateway keeps its own. */
   readonly cache?: Cache | undefined;
   /** Verifies the ID tokens by which players log in. Without it, no issuer can be reached. */

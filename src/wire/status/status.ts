@@ -371,6 +371,8 @@ export interface NodeStatus {
   readonly archive?: readonly ArchivedStatus[] | undefined;
   /** The node's part in the continuous backup. It's absent while the backup is off. */
   readonly backup?: BackupStatus | undefined;
+  /** It's absent until the node has read the backup's bucket. */
+  readonly isBackupEncrypted?: boolean | undefined;
   /** How many players' calls at this node's gateway ended in each outcome. */
   readonly outcomes: OutcomeCounts;
   /** Whether the node reaches a majority of the global nodes. If not, it refuses calls that need one. */

@@ -332,6 +332,8 @@ export interface BackupView {
   readonly lossMs?: number;
   /** Estimates the PUT and LIST requests of 30 days, without any play and with constant play. */
   readonly monthlyWrites?: { readonly idle: number; readonly inPlay: number };
+  /** It's absent until a node has read the bucket. */
+  readonly isEncrypted?: boolean;
   /** The newest moment that can be restored, in Unix ms. It's absent until the nodes have reported one. */
   readonly newestAtMs?: number;
   readonly ageMs?: number;
