@@ -1,13 +1,33 @@
 // `bluemarble backup`: the continuous backup, and a one-time copy. `bluemarble up --backup` is the way back.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { bucketAddress } from '../adapters/buckets/address.ts';
+import { newBackupKey } from '../adapters/buckets/backup-key.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { parseLongSpan } from '../host/core/duration.ts';
+import { printResult } from '../host/core/lines.ts';
 import { DEFAULT_LOSS_MS, KEEP_MS_MAX, KEEP_MS_MIN, LOSS_MS_MAX } from '../services/topology/backup-plan.ts';
 import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson } from './options.ts';
 
 const WAIT_MS = 600_000;
+const HELP = `
+For S3, the nodes need a key in their environment, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+To encrypt, start all nodes with a key from --new-key in BLUEMARBLE_BACKUP_KEY. Then name a new prefix with --to.
+Every command that reads that backup needs the same variable. One-time copies are never encrypted.
+
+Examples:
+  bluemarble backup --new-key
+  bluemarble backup --to s3://my-bucket/my-game --keep 30d
+  bluemarble backup --max-loss 1m
+  bluemarble backup --list
+  bluemarble backup --rehearse                             exits with 1 if the backup fails a check
+  bluemarble backup --lost-work --json
+  bluemarble backup /backups/monday
+  bluemarble backup /backups/monday --check
+  bluemarble up --backup /backups/monday --data my-world   start a world from it
+${EXIT_HELP}`;
+const KEEP_KEY =
+  'Keep this key in your password manager, and give it to your nodes as BLUEMARBLE_BACKUP_KEY. Nobody can restore without it.';
 
 interface BackupOptions extends AskOptions {
   readonly check: boolean;
@@ -18,6 +38,7 @@ interface BackupOptions extends AskOptions {
   readonly list?: string | true;
   readonly rehearse?: string | true;
   readonly lostWork?: string | true;
+  readonly newKey?: boolean;
   readonly wait: number;
 }
 
@@ -46,26 +67,24 @@ export function backupCommand(program: Command, script: string): void {
         .argParser((text) => (text === '0' ? 0 : duration(text)))
         .default(WAIT_MS, '10m'),
     )
-    .addOption(new Option('--stop', 'stop the continuous backup, and leave its data').conflicts(['to', 'keep']));
+    .addOption(new Option('--stop', 'stop the continuous backup, and leave its data').conflicts(['to', 'keep']))
+    .addOption(
+      new Option('--new-key', 'print a new key for encrypted backups, and change nothing').conflicts([
+        'to',
+        'keep',
+        'maxLoss',
+        'stop',
+        'list',
+        'rehearse',
+        'lostWork',
+        'check',
+      ]),
+    );
   withReadingOptions(command).option('--check', 'check the one-time copy in that folder instead', false);
   withJson(command)
-    .addHelpText(
-      'after',
-      `
-For S3, the nodes need a key in their environment, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
-
-Examples:
-  bluemarble backup --to s3://my-bucket/my-game --keep 30d
-  bluemarble backup --max-loss 1m
-  bluemarble backup --list
-  bluemarble backup --rehearse                             exits with 1 if the backup fails a check
-  bluemarble backup --lost-work --json
-  bluemarble backup /backups/monday
-  bluemarble backup /backups/monday --check
-  bluemarble up --backup /backups/monday --data my-world   start a world from it
-${EXIT_HELP}`,
-    )
+    .addHelpText('after', HELP)
     .action(async (into: string | undefined, options: BackupOptions) => {
+      if (options.newKey === true) return runNewKey(into, options);
       if (options.rehearse !== undefined) return runRehearsal(into, options, script);
       const { to, keep, stop, list, check } = options;
       const isContinuous = (to ?? keep ?? options.maxLoss ?? stop ?? list ?? options.lostWork) !== undefined;
@@ -100,6 +119,13 @@ async function runContinuous(options: BackupOptions): Promise<number> {
   const { runSetBackup } = await import('../host/growth/set-backup.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   return runSetBackup({ ...asked, ...request, lossMs }, { clock, terminal });
+}
+
+function runNewKey(into: string | undefined, { json: isJson }: BackupOptions): void {
+  if (into !== undefined) throw new StartError('--new-key takes no folder or file. It prints the key.');
+  const [terminal, made] = [openTerminal(), newBackupKey()];
+  printResult(terminal, isJson, made, [made.key]);
+  terminal.note(`${KEEP_KEY}\n`);
 }
 
 async function runRehearsal(into: string | undefined, options: BackupOptions, script: string): Promise<void> {

@@ -2,18 +2,21 @@
 //
 // They go over HTTP, so they also reach nodes without a supervisor. An order could send the world's key elsewhere, and
 // that port has no TLS. So its token signs the whole order, and a change counts only at one revision.
+import { backupKeys } from '../../adapters/buckets/backup-key.ts';
 import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';
 import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
 import { staffHalfOf, supervisorToken } from '../../adapters/node/keys/world-key.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
 import { BackupError, valueOf } from '../../services/backup/backup-error.ts';
 import { type SetBackup, setBackup } from '../../services/changes/backup-change.ts';
 import type { WorldNode } from '../../services/node.ts';
 import { isOnOneMachine } from '../../services/restore/restored-topology.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import { revisionHas } from '../../world/core/revision.ts';
 import { askNode } from '../core/ask-node.ts';
 import { type BucketOwner, whyOf } from './bucket-files.ts';
-import { claimBucket, probeBucket } from './bucket-probe.ts';
+import { checkEncryption, claimBucket, probeBucket } from './bucket-probe.ts';
 
 const PATH = '/v1/backup';
 /** A node closes a connection that is silent for longer. */
@@ -23,14 +26,27 @@ const OLD_KEY =
   "this world's key is from before 0.3.0, so a gateway's machine could sign this order too. " +
   'First follow "Limit the gateways of an older world" in docs/upgrade/0.3.0.md';
 
+interface BucketOrder {
+  readonly kind: 'claim' | 'probe';
+  readonly to: string;
+  readonly claim: BucketOwner;
+  /** The command's own environment has this key, so a new backup must use it. */
+  readonly keyId?: string | undefined;
+}
+
 export type BackupOrder =
   | { readonly kind: 'look' }
-  | { readonly kind: 'claim' | 'probe'; readonly to: string; readonly claim: BucketOwner }
+  | BucketOrder
   | { readonly kind: 'set'; readonly change: SetBackup; readonly revision: number | undefined; readonly by: string };
 
 export type OrderAnswer =
   | { readonly kind: 'seen'; readonly topology: Topology; readonly isSupervised: boolean }
-  | { readonly kind: 'done'; readonly isChanged: boolean; readonly isVersioned?: boolean }
+  | {
+      readonly kind: 'done';
+      readonly isChanged: boolean;
+      readonly isVersioned?: boolean;
+      readonly isEncrypted?: boolean;
+    }
   | { readonly kind: 'refused'; readonly why: string };
 
 /** Signs orders with the whole `world.key`, and the salt of its tokens. */
@@ -79,14 +95,24 @@ async function carryOut(order: BackupOrder, node: OrderedNode, isSupervised: boo
   // The answer travels in the clear, so it has neither passwords nor salts.
   const { engines: _engines, salts: _salts, ...topology } = node.topology();
   if (order.kind === 'look') return { kind: 'seen', topology, isSupervised };
-  if (order.kind === 'set') return change(order, node);
-  const bucket = openBucketInThread(order.to);
+  return order.kind === 'set' ? change(order, node) : tryBucket(order, node);
+}
+
+async function tryBucket({ kind, to, claim, keyId }: BucketOrder, node: OrderedNode): Promise<OrderAnswer> {
+  const isInUse = node.topology().backup?.to === to;
+  const isUpgraded = revisionHas(node.status().engineRevision ?? 0, 'encrypted-backups');
+  const bucket = openBucketInThread(to);
   try {
-    if (order.kind === 'claim') await claimBucket(bucket, order.claim, topology.backup?.to === order.to);
-    else await probeBucket(bucket, order.claim);
-    return { kind: 'done', isChanged: false, isVersioned: valueOf(await bucket.hasShownVersions()) };
+    if (!isInUse && kind === 'claim') valueOf(await bucket.clearUnused());
+    if (!isInUse) await checkEncryption(bucket, { keyId: () => keyId ?? backupKeys()[0]?.id, isUpgraded });
+    await (kind === 'claim' ? claimBucket(bucket, claim, isInUse) : probeBucket(bucket, claim));
+    const [isVersioned, isEncrypted] = [
+      valueOf(await bucket.hasShownVersions()),
+      valueOf(await bucket.keyId()) !== null,
+    ];
+    return { kind: 'done', isChanged: false, isVersioned, isEncrypted };
   } catch (cause) {
-    if (!(cause instanceof BackupError)) throw cause;
+    if (!(cause instanceof BackupError || cause instanceof StartError)) throw cause;
     return { kind: 'refused', why: whyOf(cause) };
   } finally {
     await bucket.close();

@@ -1,10 +1,32 @@
 // Tries a bucket from a node's own process, with that node's keys and mounts, before a backup starts.
 //
 // `backup-orders.ts` calls it. One node claims the bucket, and then every node must see that very claim.
+import { BACKUP_KEY } from '../../adapters/buckets/backup-key.ts';
+import type { OpenedBucket } from '../../adapters/buckets/open.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { unusable, valueOf } from '../../services/backup/backup-error.ts';
 import { mayWrite } from '../../services/backup/backup-id.ts';
 import { type BucketOwner, bucketOwner, getJson, KEYS, listNames, OWNER, PROBES, putJson } from './bucket-files.ts';
+
+export const CANT_ENCRYPT =
+  "some nodes may run an older release, which can't encrypt. Finish the upgrade first: `bluemarble status` names them";
+
+export interface WantedEncryption {
+  /** Returns the ID of the operator's key, or else of this node's. Throws `StartError` if that is no key. */
+  keyId(): string | undefined;
+  readonly isUpgraded: boolean;
+}
+
+/** A new backup must use the key that the command and each node have. An existing one stays as it is. */
+export async function checkEncryption(bucket: OpenedBucket, wanted: WantedEncryption): Promise<void> {
+  if ((await listNames(bucket, KEYS)).length > 0) return;
+  const [found, id] = [valueOf(await bucket.keyId()), wanted.keyId()];
+  if (id === undefined) return;
+  if (!wanted.isUpgraded) throw unusable(CANT_ENCRYPT);
+  if (found === id) return;
+  const fault = found === null ? "the backup wouldn't be encrypted" : `the backup would get the key ${found}`;
+  throw unusable(`${fault}. Start all nodes with the key ${id} first in ${BACKUP_KEY}`);
+}
 
 /** `isInUse` means that the world backs up to this address now. Throws `BackupError`. */
 export async function claimBucket(bucket: Bucket, claim: BucketOwner, isInUse: boolean): Promise<void> {

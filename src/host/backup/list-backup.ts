@@ -42,10 +42,13 @@ export async function runListBackup(
   try {
     const timelines = await Promise.all((await listBackup(bucket)).map((each) => listed(bucket, each)));
     const fileBytes = await bytesOfFiles(bucket);
+    const keyId = valueOf(await bucket.keyId());
     const isEmpty = timelines.every(({ spans }) => spans.length === 0);
     const size = `Code and audit logs take ${byteCount(fileBytes)}. The address is ${shellWord(address)}`;
-    const end = isEmpty ? `${address} has nothing to restore.` : size;
-    printResult(terminal, isJson, { address, timelines, fileBytes }, [...timelines.flatMap(linesOf), end]);
+    const encryption = keyId === null ? "It isn't encrypted." : `It's encrypted, and its key has the ID ${keyId}.`;
+    const end = isEmpty ? [`${address} has nothing to restore.`] : [size, encryption];
+    const result = { address, timelines, fileBytes, isEncrypted: keyId !== null, ...(keyId !== null && { keyId }) };
+    printResult(terminal, isJson, result, [...timelines.flatMap(linesOf), ...end]);
     return isEmpty || timelines.some(({ faults }) => faults.length > 0) ? EXIT_NOT_DONE : 0;
   } catch (cause) {
     if (!(cause instanceof BackupError)) throw cause;

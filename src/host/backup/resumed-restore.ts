@@ -2,11 +2,14 @@
 //
 // `from-bucket.ts` calls it. Each try reads the indexes again, and writes the whole world again. Only its downloads
 // outlast it. So no try can mix two moments.
+import { BACKUP_KEY, hasBackupKey } from '../../adapters/buckets/backup-key.ts';
+import type { OpenedBucket } from '../../adapters/buckets/open.ts';
 import { filesBelow } from '../../adapters/node/files/backup-files.ts';
 import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
 import { makeFolder, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Bucket } from '../../runtime/ports.ts';
+import { valueOf } from '../../services/backup/backup-error.ts';
 import type { CommandPorts } from '../core/commands.ts';
 import { byteCount, count } from '../core/lines.ts';
 import { repeat } from '../core/waits.ts';
@@ -15,6 +18,7 @@ import { withBackupAt } from './past-world.ts';
 
 const DOWNLOADS = '.from-backup.downloads';
 const FILE = 'objects';
+const PLAIN = `Warning: this backup isn't encrypted, although ${BACKUP_KEY} is set. If yours was, somebody has replaced it.\n`;
 export const PROGRESS_EVERY_MS = 3_000;
 
 export interface ResumedRestore {
@@ -38,8 +42,9 @@ export async function withResumedRestore(
   const progress = new Progress();
   const showProgress = (): void => terminal.note(progress.nextLine());
   const lines = repeat(clock, PROGRESS_EVERY_MS, showProgress);
-  const fetching = async (bucket: Bucket): Promise<void> => {
+  const fetching = async (bucket: OpenedBucket): Promise<void> => {
     void stopped?.then(() => bucket.close());
+    if (hasBackupKey() && valueOf(await bucket.keyId()) === null) terminal.note(PLAIN);
     await work(bucket);
   };
   try {

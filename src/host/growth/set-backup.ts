@@ -2,6 +2,7 @@
 //
 // The nodes try the bucket before anything changes, so this process needs no key for it. Each step is safe to repeat.
 import { s3Address } from '../../adapters/buckets/address.ts';
+import { backupKeys } from '../../adapters/buckets/backup-key.ts';
 import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { loadWholeKey } from '../../adapters/node/keys/world-key.ts';
@@ -25,6 +26,7 @@ import { readPlaces } from '../core/topology-file.ts';
 import { waitFor } from '../core/waits.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../core/world-folder.ts';
 import { type OrderKey, sendOrder } from '../backup/backup-orders.ts';
+import { CANT_ENCRYPT } from '../backup/bucket-probe.ts';
 import { VERSIONED } from '../backup/versioned-bucket.ts';
 
 const AGAIN_MS = 500;
@@ -34,6 +36,8 @@ const NO_NODE =
   'No node answers, so nothing was changed. The world must run this release: `bluemarble status` shows whether it does.';
 const OLDER_NODES =
   'Nothing was changed, because some nodes may run an older release, which lacks --max-loss. `bluemarble status` names them.';
+const ENCRYPTED = "It's encrypted. Nobody can restore it without its key, so keep a copy away from your servers.";
+const PLAIN = "It isn't encrypted. `bluemarble backup --help` says how to change that.";
 
 export interface BackupRequest extends AskOptions {
   /** The bucket's checked address. By default, the backup keeps its address. */
@@ -46,7 +50,7 @@ export interface BackupRequest extends AskOptions {
 }
 
 /** `--json` prints this. */
-interface BackupReport extends Pick<BackupView, 'lossMs' | 'monthlyWrites'> {
+interface BackupReport extends Pick<BackupView, 'lossMs' | 'monthlyWrites' | 'isEncrypted'> {
   /** `starting` means that the backup is on, but has no recent moment yet. */
   readonly state: 'on' | 'starting' | 'off' | 'refused' | 'unknown';
   readonly isChanged: boolean;
@@ -100,13 +104,13 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   if (former !== to)
     ports.terminal.note(`Earlier times stay in ${former}, until you delete it. Later erasures don't reach it.\n`);
   if (isChanged && request.waitMs > 0) ports.terminal.note('Waiting until the bucket can restore the world …\n');
-  const newestAtMs = await awaitMoment(world, to, request.waitMs, ports);
+  const { newestAtMs, isEncrypted } = (await awaitMoment(world, to, request.waitMs, ports)) ?? {};
   if (newestAtMs === undefined) {
     const text = `${on} It has no recent moment to restore yet. \`bluemarble status\` shows its age.${cost}`;
     return { state: 'starting', ...setting, text };
   }
-  const text = `${on} Its newest moment is ${new Date(newestAtMs).toISOString()}.${cost}`;
-  return { state: 'on', ...setting, newestAtMs, text };
+  const text = `${on} Its newest moment is ${new Date(newestAtMs).toISOString()}.${cost}\n${isEncrypted ? ENCRYPTED : PLAIN}`;
+  return { state: 'on', ...setting, newestAtMs, isEncrypted: isEncrypted === true, text };
 }
 
 /** Asks a node for the topology, since a container's file may be years old. Returns a sentence if none answers. */
@@ -150,10 +154,13 @@ async function probe(
   { terminal }: CommandPorts,
 ): Promise<string | undefined> {
   const claim = { id, world: topology.world, probe: newId() };
+  const keyId = topology.backup?.to === to ? undefined : backupKeys()[0]?.id;
   const steps = [['claim', first] as const, ...storingNodes(topology).map((node) => ['probe', node] as const)];
   for (const [kind, node] of steps) {
-    const answer = await sendOrder(node, { kind, to, claim }, key);
+    const answer = await sendOrder(node, { kind, to, claim, keyId }, key);
     if (answer?.kind === 'refused') return `Nothing was changed, because ${node.name} can't use ${to}: ${answer.why}.`;
+    if (keyId !== undefined && answer?.kind === 'done' && answer.isEncrypted === undefined)
+      return `Nothing was changed, because ${CANT_ENCRYPT}.`;
     if (kind === 'probe' && node.id === first.id && answer?.kind === 'done' && answer.isVersioned === true)
       terminal.note(`${VERSIONED}\n`);
     if (answer !== undefined) continue;
@@ -183,20 +190,20 @@ async function send(
   return { state: 'unknown', isChanged: false, text };
 }
 
-/** Returns the time of the newest moment, once it's recent. It prints the nodes' troubles meanwhile. */
+/** Returns the backup's state, once its newest moment is recent. It prints the nodes' troubles meanwhile. */
 async function awaitMoment(
   { topology: first, key }: SeenWorld,
   to: string,
   waitMs: number,
   { clock, terminal }: CommandPorts,
-): Promise<number | undefined> {
+): Promise<BackupView | undefined> {
   const [watch, shown, untilMs] = [new BackupWatch(), new Set<string>(), clock.monotonicMs() + waitMs];
   for (;;) {
     const world = await lookAgain(storingNodes(first), key);
     if (typeof world !== 'string' && world.topology.backup?.to === to) {
       const statuses = await statusesOf(world.topology);
       const view = watch.see(world.topology, statuses, clock.wallMs());
-      if (view?.newestAtMs !== undefined && !view.isBehind) return view.newestAtMs;
+      if (view?.newestAtMs !== undefined && !view.isBehind) return view;
       for (const { name, backup } of statuses) {
         const line = `${name}: ${backup?.trouble}\n`;
         if (backup?.trouble !== undefined && !shown.has(line)) terminal.note(line);

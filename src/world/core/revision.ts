@@ -146,6 +146,8 @@ export const FIRST_REVISIONS = {
   'fenced-publishes': 2,
   /** A backup rests while nobody plays, and may have another loss than the default. */
   'paced-backups': 2,
+  /** Every node can use an encrypted backup. */
+  'encrypted-backups': 2,
   /** Every node can run code of API level 4. */
   'api-level-4': 2,
 } as const;
