@@ -34,6 +34,7 @@ export function shipCommand(program: Command): void {
 Run \`bluemarble world deploy server\` once before. A server without a world restores the one in the bucket.
 If the publish is refused, players keep the former rules and the former page. It's safe to run the command again.
 A secret that the server lacks comes from your environment, or the command asks for it.
+With --new, the backup is encrypted. Unless you set BLUEMARBLE_BACKUP_KEY, the command saves a new key in ~/.config/bluemarble.
 
 Examples:
   bluemarble world ship --new

@@ -1,7 +1,16 @@
 // Tests what `bluemarble world ship` sends. A script stands in for ssh, and keeps its words and the upload.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { deploy, linkedProject } from '../support/deployed-project.ts';
@@ -26,9 +35,14 @@ function shippable(t: TestContext, domain = 'localhost') {
   const { status, stderr } = deploy(project, 'server', '--domain', domain, '--backup', BUCKET);
   assert.equal(status, 0, stderr);
   write(join(server, 'ssh'), SSH);
-  const own = Object.entries(process.env).filter(([name]) => !name.startsWith('AWS_'));
+  const own = Object.entries(process.env).filter(([name]) => !/^(?:AWS_|CI$|BLUEMARBLE_BACKUP_KEY)/.test(name));
   const ship = (more: object, ...words: string[]) => {
-    const env = { ...Object.fromEntries(own), PATH: `${server}:${process.env['PATH']}`, ...more };
+    const env = {
+      ...Object.fromEntries(own),
+      PATH: `${server}:${process.env['PATH']}`,
+      XDG_CONFIG_HOME: server,
+      ...more,
+    };
     return spawnSync(process.execPath, [...PROGRAM, 'world', 'ship', ...words], {
       cwd: project,
       env,
@@ -78,6 +92,25 @@ test("an upload has the rules and the page, but no world or key, and no command 
 
   ship({ ...KEY, ON_SERVER: Object.keys(KEY).join('\n') }, '--no-tests');
   assert.equal(got('secrets'), '', 'the server keeps the key that it has');
+});
+
+test("the studio keeps the backup's key, which only a new or a replaced server gets", (t) => {
+  const { server, ship, got } = shippable(t);
+  const sentKey = () => /^BLUEMARBLE_BACKUP_KEY="(.*)"$/m.exec(got('secrets'))?.[1];
+  assert.match(ship({ ...KEY, CI: 'true' }, '--new', '--no-tests').stderr, /CI job would lose the backup's key/);
+  const { stdout, stderr } = ship(KEY, '--new', '--no-tests');
+  const [, file = ''] = /saved it in (.*)/.exec(stderr) ?? assert.fail(stderr);
+  const key = readFileSync(file, 'utf8').trim();
+  assert.deepEqual([sentKey(), statSync(file).mode & 0o077], [key, 0]);
+  assert.ok(!`${stdout}${stderr}${got('words')}`.includes(key));
+  for (const words of [['--new'], []]) {
+    rmSync(join(server, 'secrets'));
+    ship(KEY, ...words, '--no-tests');
+    assert.equal(sentKey(), key, 'an interrupted ship and a replaced server get the same key');
+  }
+  ship({ ...KEY, ON_SERVER: Object.keys(KEY).join('\n') }, '--no-tests');
+  assert.equal(sentKey(), undefined, 'a server with a plain backup needs no restart');
+  assert.match(ship({ ...KEY, BLUEMARBLE_BACKUP_KEY: key.slice(1) }, '--no-tests').stderr, /is mistyped/);
 });
 
 test('a missing key, a key in a file and a failing test each stop the upload', (t) => {

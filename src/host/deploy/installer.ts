@@ -4,6 +4,7 @@
 // 1. The page changes only after the world has taken the rules.
 // 2. Only `--new` founds a world, and only with an empty bucket. Players reach it once it has a backup.
 // 3. A failed restart puts the former program, unit and secrets back.
+import { BACKUP_KEY } from '../../adapters/buckets/backup-key.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { CADDY_SITE } from './caddy.ts';
 import { SERVER_PACKAGES } from './packages.ts';
@@ -195,8 +196,10 @@ restart_reason() {
 const WORLD_STEPS = String.raw`# Prints "empty" or "used". Ends the script if the bucket can't be read.
 bucket_state() {
   run backup --list "$backup" --json >"$next/list" || true
+  keys='AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY'
+  ! grep -q ${BACKUP_KEY} "$next/list" || keys=${BACKUP_KEY}
   field "it.timelines.length + it.fileBytes === 0 ? 'empty' : 'used'" <"$next/list" ||
-    refuse "The server can't read the bucket, so the game stays as it was. To send another key, add: --secret AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"
+    refuse "The server can't read the bucket, so the game stays as it was. To send another key, add: --secret $keys"
 }
 
 open_world() {

@@ -1,9 +1,11 @@
 // `bluemarble world ship` takes a project to its server over ssh: the first time, and with each later change.
 //
 // It checks, tests and builds before it uploads anything. On the server, the script of `installer.ts` does the rest.
+import { hasBackupKey } from '../../adapters/buckets/backup-key.ts';
+import { studioKeyFile } from '../../adapters/buckets/studio-key-file.ts';
 import { testProject } from '../../adapters/node/code/studio-project.ts';
 import { makeTempFolder } from '../../adapters/node/files/drill-files.ts';
-import { removeFolder } from '../../adapters/node/files/process-files.ts';
+import { hasFile, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { askServer, buildPage, faultOfUrl, isResolving, sendToServer } from '../../adapters/node/processes/shipping.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { authoredWith } from '../../base/api-level.ts';
@@ -20,6 +22,7 @@ import { environmentFile, secretsHere, secretsToSend } from './server-secrets.ts
 const EXIT_REFUSED = 2;
 const EXIT_SSH = 255;
 const LOOK_MS = 1_000;
+const KEEP_KEY = 'Copy it into your password manager now. Without it, nobody can replace a lost server.';
 
 export interface ShipOptions {
   readonly folder: string;
@@ -36,7 +39,7 @@ export interface ShipOptions {
 
 /** Returns the exit code. Throws `StartError` before anything changes on the server. */
 export async function shipProject(options: ShipOptions, ports: CommandPorts): Promise<number> {
-  const { folder, isJson } = options;
+  const { folder, mayFound, isJson } = options;
   const { terminal, clock } = ports;
   const beganMs = clock.monotonicMs();
   const plan = readServerPlan(folder);
@@ -46,7 +49,9 @@ export async function shipProject(options: ShipOptions, ports: CommandPorts): Pr
   const project = await readProject({ folder, worldFile, data: undefined, topologyName: undefined });
   const server = options.server ?? `root@${domain}`;
   const onServer = await secretNamesOn(server, name);
-  const sent = await secretsToSend({ ofGame: project.secrets, named: options.secrets, onServer }, terminal);
+  const keyFile = studioKeyFile(`${name}@${domain}`);
+  const wanted = { ofGame: project.secrets, named: options.secrets, onServer, mayFound, keyFile };
+  const sent = await secretsToSend(wanted, terminal);
   await testAndBuild(project, plan, options, ports);
   const secrets = new Map([...(await secretsHere(project.secrets)), ...sent]);
   const code = await upload({ folder, plan, project, secrets }, sent, { ...options, server }, ports);
@@ -60,7 +65,9 @@ export async function shipProject(options: ShipOptions, ports: CommandPorts): Pr
     unknown: `The connection to ${server} ended, so the change may be shipped or not. It's safe to ship again.`,
     unreachable: `${name} is on the server, but ${url} doesn't answer (${fault}). Point ${domain} at that server, and open its ports 80 and 443.`,
   }[state];
-  if (isJson || state === 'live') printResult(terminal, isJson, { state, name, url, tookMs, text }, [text]);
+  const kept = mayFound && hasFile(keyFile) && !hasBackupKey() ? { backupKeyFile: keyFile } : undefined;
+  if (isJson || state === 'live') printResult(terminal, isJson, { state, name, url, tookMs, text, ...kept }, [text]);
+  if (kept !== undefined && code !== EXIT_REFUSED) terminal.note(`The backup's key is in ${keyFile}\n${KEEP_KEY}\n`);
   if (state === 'live') return 0;
   terminal.note(`${text}\n`);
   return code === EXIT_REFUSED ? code : EXIT_NOT_DONE;

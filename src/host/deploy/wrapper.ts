@@ -2,6 +2,7 @@
 //
 // The project is read-only there, so commands run in a work folder. Its `.bluemarble` is a link to the service's data.
 // That gives every command the right default, and `dev --at` and restores a place to write.
+import { BACKUP_KEY } from '../../adapters/buckets/backup-key.ts';
 import { OUT, type Project } from './project.ts';
 
 export const WRAPPER = 'command.sh';
@@ -61,7 +62,7 @@ ${RUN_AS_SERVICE}
 const RUN_AS_SERVICE = String.raw`set -- setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups --no-new-privs \
   "$project/node_modules/.bin/bluemarble" "$@"
 # The operator's own key or cache must not replace the service's.
-unset XDG_CACHE_HOME XDG_RUNTIME_DIR TMPDIR $(env | sed -n '/^AWS_EC2_METADATA_DISABLED=/d; s/^\(AWS_[A-Za-z0-9_]*\)=.*/\1/p')
+unset XDG_CACHE_HOME XDG_RUNTIME_DIR TMPDIR ${BACKUP_KEY} $(env | sed -n '/^AWS_EC2_METADATA_DISABLED=/d; s/^\(AWS_[A-Za-z0-9_]*\)=.*/\1/p')
 export HOME="$home" USER="$user" LOGNAME="$user"
 lines=$([ ! -e "$secrets" ] || read_secrets <"$secrets")
 set -f
