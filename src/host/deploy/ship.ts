@@ -67,7 +67,8 @@ export async function shipProject(options: ShipOptions, ports: CommandPorts): Pr
   }[state];
   const kept = mayFound && hasFile(keyFile) && !hasBackupKey() ? { backupKeyFile: keyFile } : undefined;
   if (isJson || state === 'live') printResult(terminal, isJson, { state, name, url, tookMs, text, ...kept }, [text]);
-  if (kept !== undefined && code !== EXIT_REFUSED) terminal.note(`The backup's key is in ${keyFile}\n${KEEP_KEY}\n`);
+  if (kept !== undefined && code !== EXIT_REFUSED)
+    terminal.note(`The backup key that this computer has made is in ${keyFile}\n${KEEP_KEY}\n`);
   if (state === 'live') return 0;
   terminal.note(`${text}\n`);
   return code === EXIT_REFUSED ? code : EXIT_NOT_DONE;
