@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { type BucketOptions, openBucket } from '../../src/adapters/buckets/open.ts';
-import { isWrittenOnce } from '../../src/host/backup/bucket-files.ts';
+import { isWrittenOnce, OWNER } from '../../src/host/backup/bucket-files.ts';
 import { done, keysIn, why } from '../support/bucket-contract.ts';
 import { type Meddle, MeddlingS3, refuse } from '../support/meddling-s3.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -18,7 +18,7 @@ const [FIRST, SECOND, INDEX] = ['logs/a/1/0/000.bundle', 'logs/a/1/0/001.bundle'
 async function filled(t: TestContext) {
   const s3 = await MeddlingS3.start(t);
   const store = (key: string, text: string, prefix = 'game') => s3.objects.set(`${prefix}/${key}`, gzipSync(text));
-  for (const key of [FIRST, SECOND, INDEX]) store(key, 'old');
+  for (const key of [OWNER, FIRST, SECOND, INDEX]) store(key, 'old');
   const open = (options: BucketOptions = {}, prefix = 'game') => {
     const bucket = openBucket(s3.addressOf(prefix), { repeats: {}, ...options });
     t.after(() => bucket.close());
@@ -67,14 +67,17 @@ test('a read and a list outlast', { concurrency: true }, async (t) => {
 
 test('a list that ends early between two objects hides none', async (t) => {
   const { s3, open } = await filled(t);
+  // The first request reads the owner.
   s3.meddle = (_, reply, body) =>
-    s3.requests.length === 1 && (reply.end(body.subarray(0, body.lastIndexOf('<Contents>'))), true);
+    s3.requests.length === 2 && (reply.end(body.subarray(0, body.lastIndexOf('<Contents>'))), true);
   assert.deepEqual(await keysIn(open().bucket, 'logs/'), [FIRST, SECOND]);
 });
 
 test('a wrong key is named after one request, and a damaged object after three', async (t) => {
   const { s3, open } = await filled(t);
-  const { bucket } = open();
+  const { bucket, read } = open();
+  await read(INDEX);
+  s3.requests.length = 0;
   s3.objects.set(`game/${FIRST}`, Buffer.from('no gzip'));
   assert.match(await why(bucket.get(FIRST)), /000\.bundle is damaged/);
   assert.equal(s3.requests.length, 3);
@@ -98,7 +101,7 @@ test('the next try reuses only whole downloads that this bucket still has', asyn
     const { read } = open({ downloads: { file, isWrittenOnce } }, prefix);
     s3.requests.length = 0;
     const texts = [await read(FIRST), await read(SECOND), await read(INDEX)];
-    return { texts, gets: s3.requests.filter(({ kind }) => kind === 'GET').length };
+    return { texts, gets: s3.requests.filter(({ kind, key }) => kind === 'GET' && !key.endsWith(OWNER)).length };
   };
   await restore();
   store(INDEX, 'new');
@@ -110,7 +113,7 @@ test('the next try reuses only whole downloads that this bucket still has', asyn
     assert.deepEqual(await restore(), { texts: ['old', 'old', 'new'], gets: 2 });
     assert.equal((await restore()).gets, 1);
   }
-  for (const key of [FIRST, SECOND, INDEX]) store(key, 'two', 'other');
+  for (const key of [OWNER, FIRST, SECOND, INDEX]) store(key, 'two', 'other');
   assert.deepEqual(await restore('other'), { texts: ['two', 'two', 'two'], gets: 3 });
   store(FIRST, 'rewritten');
   s3.objects.delete(`game/${SECOND}`);
