@@ -39,7 +39,7 @@ async function assertRestores(t: TestContext, keys: string, address: string): Pr
   const world = await start(t, keys, folderOf(t), '--backup', address);
   assert.match(await run(world.folder, 'player', 'who', NAME), new RegExp(NAME));
   await untilBackedUp(world);
-  assert.match(await run(world.folder, 'status'), / \(encrypted\)/);
+  assert.match(await run(world.folder, 'status'), /BACKUP +encrypted/);
   await end(world, 'SIGTERM');
 }
 

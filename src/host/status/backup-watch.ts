@@ -110,12 +110,12 @@ export function costOf({ lossMs, monthlyWrites: writes }: BackupView): string | 
 export function backupLines(backup: BackupView | undefined): readonly Line[] {
   if (backup === undefined) return [];
   const { to, keepMs, ageMs, isBehind, hasGap, isEncrypted } = backup;
-  const encryption = isEncrypted === undefined ? '' : isEncrypted ? ' (encrypted)' : ' (not encrypted)';
   const age = ageMs === undefined ? 'no recent moment yet' : `${formatDuration(ageMs)} old`;
   const [label, cost] = [piece('BACKUP  ', 'faint'), costOf(backup)];
   return [
-    [label, piece(age, isBehind ? 'bad' : 'plain'), piece(`, keeps ${formatLongSpan(keepMs)} in ${to}${encryption}`)],
+    [label, piece(age, isBehind ? 'bad' : 'plain'), piece(`, keeps ${formatLongSpan(keepMs)} in ${to}`)],
     ...(cost === undefined ? [] : [[label, piece(cost, 'faint')]]),
+    ...(isEncrypted === undefined ? [] : [[label, piece(isEncrypted ? 'encrypted' : 'not encrypted', 'faint')]]),
     ...(hasGap ? [[label, piece('has had a gap: see `bluemarble backup --list`', 'warning')]] : []),
   ];
 }
