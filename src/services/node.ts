@@ -341,7 +341,8 @@ function backupFor(
   const { openBucket } = given.ports;
   const world = { self: given.node, topology: () => known.now, hasStore: runsStore(given) };
   const mayRest = (): boolean => isWorldRevised({ releases }, 'paced-backups');
-  return openBucket && new NodeBackup({ ...given.ports, ...parts, ...world, openBucket, mayRest });
+  const mayShare = (): boolean => isWorldRevised({ releases }, 'shared-uploads');
+  return openBucket && new NodeBackup({ ...given.ports, ...parts, ...world, openBucket, mayRest, mayShare });
 }
 
 /** Code that is published a second time is still loaded, and has its old counts. */

@@ -47,13 +47,14 @@ export function backupPorts(
   options: NodeUploadsOptions,
 ): Pick<
   NodePorts,
-  'openBucket' | 'backupReceipt' | 'playSpans' | 'keepHistory' | 'historyTrouble' | 'isBackupEncrypted'
+  'openBucket' | 'backupReceipt' | 'playSpans' | 'prepareUpload' | 'keepHistory' | 'historyTrouble' | 'isBackupEncrypted'
 > {
   const uploads = new NodeUploads(options);
   return {
     openBucket: (address, superseded) => uploads.open(address, superseded),
     backupReceipt: receiptIn(new SectorFile(`${options.data}/${RECEIPT_FILE}`)),
     playSpans: playSpansIn(options.data),
+    prepareUpload: () => uploads.prepare(),
     keepHistory: (log, upTo) => uploads.keepHistory(log, upTo),
     historyTrouble: () => uploads.trouble(),
     isBackupEncrypted: () => uploads.isEncrypted,
@@ -82,6 +83,7 @@ class NodeUploads {
   readonly #facts: NodeFacts;
   /** The bucket that is open now. */
   #bucket: Bucket | undefined;
+  #prepare: (() => Promise<void>) | undefined;
   /** Each log has its latest upload here. A newer one ends the retries of the one before. */
   readonly #uploads = new Map<string, { readonly ended: Promise<unknown>; cancel(): void }>();
   readonly #troubles = new Map<string, string>();
@@ -106,8 +108,9 @@ class NodeUploads {
       if (this.#bucket === guarded) this.isEncrypted = keyId !== null;
     };
     const uploadFiles = this.#fileUpload(bucket);
+    const prepare = (this.#prepare = () => checkOwner(true).then(uploadFiles));
     const guarded: Bucket = {
-      put: (key, bytes) => after(checkOwner(true).then(uploadFiles), () => bucket.put(key, bytes)),
+      put: (key, bytes) => after(prepare(), () => bucket.put(key, bytes)),
       get: (key) => after(checkOwner(false), () => bucket.get(key)),
       list: (prefix, range) => after(checkOwner(false), () => bucket.list(prefix, range)),
       remove: (keys) => after(checkOwner(false), () => bucket.remove(keys)),
@@ -118,6 +121,12 @@ class NodeUploads {
       },
     };
     return (this.#bucket = guarded);
+  }
+
+  /** After a failure, the node stores its bundle itself, and that reports the cause. */
+  async prepare(): Promise<boolean> {
+    const [result] = await Promise.allSettled([this.#prepare?.()]);
+    return result.status === 'fulfilled';
   }
 
   /** Uploads a log's audit lines up to a committed position. It never fails, and tries again by itself. */

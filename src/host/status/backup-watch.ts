@@ -6,12 +6,14 @@ import { timeOfMoment } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
 import { shippingNodes } from '../../services/backup/moment-relay.ts';
 import { monthlyWrites } from '../../services/backup/pace.ts';
+import { uploadGroups } from '../../services/backup/shared-uploads.ts';
 import { timelineOf } from '../../services/backup/timeline.ts';
 import { DEFAULT_LOSS_MS } from '../../services/topology/backup-plan.ts';
 import { STORE_NAME, storeCopies } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import type { BackupView, TroubleView } from '../../wire/status/world-view.ts';
+import { revisionHas } from '../../world/core/revision.ts';
 import { formatDuration, formatLongSpan } from '../core/duration.ts';
 import { type Line, piece } from '../core/lines.ts';
 import { listed } from '../../base/listed.ts';
@@ -20,7 +22,7 @@ import { listed } from '../../base/listed.ts';
 const MARGIN_MS = 20_000;
 const LOGS_NAMED_MAX = 5;
 
-type Report = Pick<NodeStatus, 'node' | 'backup' | 'isBackupEncrypted'> & { readonly store?: unknown };
+type Report = Pick<NodeStatus, 'node' | 'backup' | 'isBackupEncrypted' | 'engineRevision'> & { readonly store?: unknown };
 
 export class BackupWatch {
   #timeline: string | undefined;
@@ -61,7 +63,10 @@ export class BackupWatch {
     const { lossMs = DEFAULT_LOSS_MS } = backup;
     const behindMs = lossMs + MARGIN_MS;
     const copies = this.#hasStore ? storeCopies(topology).length : 0;
-    const size = { nodes: shippingNodes(topology).length, logs: groups.length + regions.length, storeCopies: copies };
+    const nodes = shippingNodes(topology).length;
+    const mayShare = statuses.some(({ engineRevision = 0 }) => revisionHas(engineRevision, 'shared-uploads'));
+    const carriers = mayShare ? uploadGroups(topology).length : nodes;
+    const size = { nodes, carriers, logs: groups.length + regions.length, storeCopies: copies };
     const [isEncrypted] = reports.flatMap(({ isBackupEncrypted }) => isBackupEncrypted ?? []);
     return {
       to: backup.to,

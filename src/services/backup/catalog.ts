@@ -6,7 +6,8 @@ import { type NodeId, nodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { STORE } from '../../wire/calls/levels.ts';
-import { isDamage, valueOf } from './backup-error.ts';
+import { ignoreDamage, isDamage, valueOf } from './backup-error.ts';
+import { fetchAhead } from './fetch-ahead.ts';
 import {
   findEither,
   type Horizon,
@@ -18,8 +19,9 @@ import {
   SPARE,
   type Stretch,
 } from './format.ts';
-import { fetchRange, keptOf, loadIndex } from './node-index.ts';
+import { AT_ONCE, keptOf } from './node-index.ts';
 import { type KeptStretch, withoutRemoved } from './removed-bundles.ts';
+import { ridesOf, ShelfLoader } from './shelf-loader.ts';
 import { firstMomentOf } from './timeline.ts';
 
 /** A span includes both of its moments. */
@@ -76,17 +78,7 @@ async function readCatalog(bucket: Bucket, id: string, all: readonly Shelf[]): P
     faults.push(cause.message);
   };
   const kept = await findEither(bucket, horizonKey(id), horizon).catch(noteDamage);
-  const load = async (shelf: Shelf | undefined): Promise<Catalog['shelves']> => {
-    const {
-      index,
-      indexed = 0,
-      fault,
-    } = (shelf && (await loadIndex(shelf, keptOf(kept, shelf).first).catch(noteDamage))) ?? {};
-    if (fault !== undefined) faults.push(fault);
-    return shelf && index ? [{ shelf, index, indexed }] : [];
-  };
-  const shelves: Catalog['shelves'][number][] = [];
-  for await (const loaded of fetchRange(0, all.length, (at) => load(all[at]))) shelves.push(...loaded);
+  const shelves = await loadShelves(all, new ShelfLoader(kept), noteDamage, faults);
   const stretches = shelves.flatMap(({ shelf, index }) => {
     const firstKept = keptOf(kept, shelf).first;
     return index.stretches
@@ -102,6 +94,30 @@ async function readCatalog(bucket: Bucket, id: string, all: readonly Shelf[]): P
     faults.push(`Objects of the timeline ${id} are missing.`);
   const { world = '', keepMs = 0 } = shelves.toSorted((a, b) => b.index.writtenMs - a.index.writtenMs)[0]?.index ?? {};
   return { bucket, id, world, keepMs, horizon: kept, shelves, logs, spans, faults };
+}
+
+async function loadShelves(
+  all: readonly Shelf[],
+  loader: ShelfLoader,
+  noteDamage: (cause: unknown) => undefined,
+  faults: string[],
+): Promise<Catalog['shelves']> {
+  await withEach(all, (shelf) => loader.begin(shelf).catch(ignoreDamage));
+  const loaded = await withEach(all, async (shelf) => {
+    const { index, indexed = 0, fault } = (await loader.load(shelf).catch(noteDamage)) ?? {};
+    if (fault !== undefined) faults.push(fault);
+    return index ? [{ shelf, index, indexed }] : [];
+  }).then((found) => found.flat());
+  return loaded.map(({ shelf, ...rest }) => {
+    const away = loaded.flatMap((carrier) => ridesOf(shelf.node, carrier.shelf.node, carrier.index));
+    return { ...rest, shelf: { ...shelf, away } };
+  });
+}
+
+async function withEach<Value>(all: readonly Shelf[], fetch: (shelf: Shelf) => Promise<Value>): Promise<Value[]> {
+  const values: Value[] = [];
+  for await (const value of fetchAhead(all, { countMax: AT_ONCE }, fetch)) values.push(value);
+  return values;
 }
 
 function byLog(stretches: readonly KeptStretch[]): Catalog['logs'] {

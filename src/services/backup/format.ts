@@ -9,6 +9,9 @@ import { type Infer, integer, list, nullable, object, octets, type Schema, text 
 import { BackupError, ignoreDamage, isDamage, valueOf } from './backup-error.ts';
 
 const FORMAT = 1;
+/** An object has this format only if it uses a field for shared uploads. Readers of 0.3.0 then refuse it. */
+const SHARED_FORMAT = 2;
+const CHUNK_OVERHEAD_BYTES = 512;
 /** The size of an object limits its lists and texts long before this does. */
 const LENGTH_MAX: number = 2 ** 27;
 /** A folder has this many bundles, since a bucket on a disk lists whole folders. */
@@ -48,9 +51,17 @@ const stretchHead = { firstBundle: count, serial: count, log: count, name, base:
 const run = object({ ...stretchHead, chunks: list(chunk, LENGTH_MAX) });
 export type Run = Infer<typeof run>;
 
+/** A parcel is a rider's bundle, with the bytes that it would have on the rider's own shelf. */
+export const parcel = object({ node, number: count, bytes });
+export type Parcel = Infer<typeof parcel>;
+
 /** A bundle has a run for each unfinished stretch of its node. `bytes` counts all that the node has stored before. */
-export const bundle = object({ bytes: count, runs: list(run, LENGTH_MAX) });
-export type Bundle = Infer<typeof bundle>;
+export const bundle = withSharing(
+  object({ bytes: count, runs: list(run, LENGTH_MAX) }),
+  object({ parcels: list(parcel, LENGTH_MAX) }),
+  { parcels: [] },
+);
+export type Bundle = ReturnType<typeof bundle.decode>;
 
 /** A stretch is a part of one log that one node has shipped without a break. */
 const stretch = object({
@@ -64,17 +75,28 @@ const stretch = object({
 });
 export type Stretch = Infer<typeof stretch>;
 
-/** An index sums up a node's bundles before the number `next`. `writer` names the process that has stored it. */
-export const nodeIndex = object({
-  world: name,
-  writer: text(1, 16),
-  keepMs: count,
-  writtenMs: count,
-  next: count,
-  bytes: count,
-  stretches: list(stretch, LENGTH_MAX),
-});
-export type NodeIndex = Infer<typeof nodeIndex>;
+/** The rider's bundles from `first` to just before `end` are in the carrier's bundles from `at` on, one in each. */
+const ride = object({ rider: node, first: count, end: count, at: count });
+export type Ride = Infer<typeof ride>;
+
+/**
+ * An index sums up a node's bundles before the number `next`. `writer` names the process that has stored it.
+ * Only `carrier` may have the node's later bundles as parcels. `rides` lists the parcels on this node's own shelf.
+ */
+export const nodeIndex = withSharing(
+  object({
+    world: name,
+    writer: text(1, 16),
+    keepMs: count,
+    writtenMs: count,
+    next: count,
+    bytes: count,
+    stretches: list(stretch, LENGTH_MAX),
+  }),
+  object({ carrier: nullable(node), rides: list(ride, LENGTH_MAX) }),
+  { carrier: null, rides: [] },
+);
+export type NodeIndex = ReturnType<typeof nodeIndex.decode>;
 
 /** Retention keeps the moments from `from` on, and each node's bundles from `first` on. It has removed `bytes`. */
 export const horizon = object({ from: count, nodes: list(object({ node, first: count, bytes: count }), LENGTH_MAX) });
@@ -85,6 +107,35 @@ export interface Shelf {
   readonly bucket: Bucket;
   readonly timeline: string;
   readonly node: NodeId;
+  /** Other shelves have these of the node's bundles. Only a reader needs to know. */
+  readonly away?: readonly (Ride & { readonly carrier: NodeId })[];
+}
+
+export interface ObjectSchema<Value> extends Pick<Schema<Value>, 'encode' | 'decode'> {
+  isShared?(value: Value): boolean;
+}
+
+/** The further fields follow the first ones, unless all of them are empty. */
+function withSharing<First extends object, Further extends object>(
+  first: Schema<First>,
+  further: Schema<Further>,
+  empty: NoInfer<Further>,
+): ObjectSchema<First & Further> {
+  const isUsed = (field: unknown): boolean => (Array.isArray(field) ? field.length > 0 : field !== null);
+  const isShared = (value: Further): boolean => Object.keys(empty).some((key) => isUsed(Reflect.get(value, key)));
+  return {
+    isShared,
+    encode(writer, value) {
+      first.encode(writer, value);
+      if (isShared(value)) further.encode(writer, value);
+    },
+    decode: (reader) => ({ ...first.decode(reader), ...(reader.remaining > 0 ? further.decode(reader) : empty) }),
+  };
+}
+
+/** Estimates the memory that a chunk takes. */
+export function weightOf({ entries }: Chunk): number {
+  return entries.length + CHUNK_OVERHEAD_BYTES;
 }
 
 export function indexKey({ timeline, node }: Shelf): string {
@@ -123,8 +174,8 @@ export function baseKey(shelf: Shelf, of: Pick<Base, 'bundle' | 'serial'>, part:
   return `${keyStart(shelf, of.bundle)}.base-${of.serial}-${part}`;
 }
 
-export function encodeObject<Value>(key: string, schema: Schema<Value>, value: Value): Uint8Array {
-  const writer = new ByteWriter(4_096).u8(FORMAT).text(key);
+export function encodeObject<Value>(key: string, schema: ObjectSchema<Value>, value: Value): Uint8Array {
+  const writer = new ByteWriter(4_096).u8(schema.isShared?.(value) === true ? SHARED_FORMAT : FORMAT).text(key);
   schema.encode(writer, value);
   return writer.finish();
 }
@@ -133,14 +184,19 @@ export function encodeObject<Value>(key: string, schema: Schema<Value>, value: V
 export async function findObject<Value>(
   bucket: Bucket,
   key: string,
-  schema: Schema<Value>,
+  schema: ObjectSchema<Value>,
 ): Promise<Value | undefined> {
   const found = valueOf(await bucket.get(key));
-  if (found === undefined) return undefined;
+  return found && decodeObject(key, schema, found);
+}
+
+/** Throws `BackupError`. */
+export function decodeObject<Value>(key: string, schema: ObjectSchema<Value>, found: Uint8Array): Value {
   return decoded(key, () => {
     const reader = new ByteReader(found);
     const format = reader.u8();
-    if (format !== FORMAT) throw new InvalidInputError(`it has format ${format}, and this release reads ${FORMAT}`);
+    if (format !== FORMAT && format !== SHARED_FORMAT)
+      throw new InvalidInputError(`it has format ${format}, and this release reads up to ${SHARED_FORMAT}`);
     if (reader.text() !== key) throw new InvalidInputError('it was written under another name');
     const value = schema.decode(reader);
     reader.end();
@@ -152,7 +208,7 @@ export async function findObject<Value>(
 export async function putBoth<Value>(
   bucket: Bucket,
   key: string,
-  schema: Schema<Value>,
+  schema: ObjectSchema<Value>,
   value: Value,
 ): Promise<EngineAnswer<null>> {
   const spare = await bucket.put(key + SPARE, encodeObject(key + SPARE, schema, value));
@@ -163,7 +219,7 @@ export async function putBoth<Value>(
 export async function findEither<Value>(
   bucket: Bucket,
   key: string,
-  schema: Schema<Value>,
+  schema: ObjectSchema<Value>,
 ): Promise<Value | undefined> {
   const findSpare = (): Promise<Value | undefined> => findObject(bucket, key + SPARE, schema);
   return findObject(bucket, key, schema).then(
@@ -177,7 +233,7 @@ export async function findEither<Value>(
 }
 
 /** Throws `BackupError`, also for a missing object. */
-export async function readObject<Value>(bucket: Bucket, key: string, schema: Schema<Value>): Promise<Value> {
+export async function readObject<Value>(bucket: Bucket, key: string, schema: ObjectSchema<Value>): Promise<Value> {
   const found = await findObject(bucket, key, schema);
   if (found === undefined) throw new BackupError('damaged', `The object ${key} is missing.`);
   return found;

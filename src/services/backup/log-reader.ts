@@ -12,7 +12,6 @@ import type { LinkedStretch } from './catalog.ts';
 import {
   type Base,
   baseKey,
-  type Bundle,
   bundleKey,
   bytes,
   type Chunk,
@@ -22,11 +21,9 @@ import {
   type Run,
   type Shelf,
 } from './format.ts';
-import { fetchRange, isSameStretch, readBundle } from './node-index.ts';
+import { fetchRange, isSameStretch } from './node-index.ts';
+import { BundleCache } from './read-bundle.ts';
 
-/** Logs share bundles, so a reader keeps this much of them. It forgets them all when they weigh more. */
-const CACHE_BYTES_MAX: number = 256 * 1024 * 1024;
-const CHUNK_OVERHEAD_BYTES = 512;
 /** A search passes over this many damaged bundles in a row. The wanted state may not need them. */
 const SKIPPED_MAX = 8;
 
@@ -47,8 +44,7 @@ export interface ReadLog {
 
 /** All methods throw `BackupError`. */
 export class LogReader {
-  readonly #bundles = new Map<string, Bundle>();
-  #cachedBytes = 0;
+  readonly #bundles = new BundleCache();
 
   /** Returns the shortest path into `last` from a base that fits, or `undefined` if the bucket has none. */
   async pathTo(last: LinkedStretch, fits: (base: Base) => boolean): Promise<LogPath | undefined> {
@@ -117,27 +113,11 @@ export class LogReader {
   }
 
   async #run(stretch: LinkedStretch, number: number): Promise<Run> {
-    const key = bundleKey(stretch.shelf, number);
-    const bundle = this.#bundles.get(key) ?? this.#cache(key, await readBundle(stretch.shelf, number));
+    const bundle = await this.#bundles.read(stretch.shelf, number);
     const run = bundle.runs.find((each) => isSameStretch(stretch, each));
-    if (run === undefined) throw misfit(key);
+    if (run === undefined) throw misfit(bundleKey(stretch.shelf, number));
     return run;
   }
-
-  #cache(key: string, bundle: Bundle): Bundle {
-    if (this.#cachedBytes > CACHE_BYTES_MAX) {
-      this.#bundles.clear();
-      this.#cachedBytes = 0;
-    }
-    for (const { chunks } of bundle.runs) for (const chunk of chunks) this.#cachedBytes += weightOf(chunk);
-    this.#bundles.set(key, bundle);
-    return bundle;
-  }
-}
-
-/** Estimates the memory that a chunk takes. */
-export function weightOf({ entries }: Chunk): number {
-  return entries.length + CHUNK_OVERHEAD_BYTES;
 }
 
 async function readBase(shelf: Shelf, base: Base): Promise<Snapshot> {

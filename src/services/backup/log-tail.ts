@@ -8,9 +8,8 @@ import { writeEntry } from '../../protocols/raft/entry-codec.ts';
 import type { Entry, SnapshotMark } from '../../protocols/raft/messages.ts';
 import type { StateListener } from '../../runtime/applied-state.ts';
 import type { BackedLog } from '../../runtime/backed-log.ts';
-import type { Chunk, Position } from './format.ts';
+import { type Chunk, type Position, weightOf } from './format.ts';
 import type { Layouts } from './layouts.ts';
-import { weightOf } from './log-reader.ts';
 
 const CHUNK_BYTES: number = 256 * 1024;
 /** A tail keeps the markers of one bundle, and of 28 s before it. The former leader's uploads may have lagged that much. */

@@ -4,7 +4,8 @@
 import { MOMENT_EVERY_MS, timeOfMoment } from '../../base/moment.ts';
 import { ignoreDamage } from './backup-error.ts';
 import type { Catalog } from './catalog.ts';
-import { isSameStretch, readBundle } from './node-index.ts';
+import { isSameStretch } from './node-index.ts';
+import { readBundle } from './read-bundle.ts';
 import { firstMomentOf } from './timeline.ts';
 
 /** With a bundle for each moment, the logs of a healthy backup end within this time of each other. */

@@ -25,6 +25,7 @@ import { paceOf } from './pace.ts';
 import { RestKeeper } from './rest-keeper.ts';
 import { sweep } from './retention.ts';
 import { RivalWatch, type RivalWatchOptions, type WatchedShelf } from './rival-watch.ts';
+import { type Call, SharedUploads } from './shared-uploads.ts';
 import { ShelfGuard } from './shelf-guard.ts';
 import type { ReceiptFile } from '../core/backup-receipt.ts';
 import type { ShelfRequests } from './shelf-vote.ts';
@@ -38,6 +39,8 @@ const FIRST_SWEEP_MS = 15_000;
 const LAST_MARKERS_MS_MAX = 500;
 const LAST_UPLOAD_MS_MAX = 1_500;
 const STOPPING_POLL_MS = 10;
+/** A rider's ticks stay on multiples of this, so they share their wake-ups with other work. */
+const PHASE_STEP_MS = 100;
 
 export interface NodeBackupOptions extends LayoutSource, Pick<RivalWatchOptions, 'peers' | 'playSpans'> {
   readonly self: NodeId;
@@ -51,8 +54,11 @@ export interface NodeBackupOptions extends LayoutSource, Pick<RivalWatchOptions,
   readonly requests: ShelfRequests;
   /** Returns `false` while an older node may lead `world`, since that one ends no rest. */
   mayRest(): boolean;
+  /** Returns `false` while the world may go back to a release that reads no parcels. */
+  mayShare(): boolean;
   openBucket(address: string, superseded: (owner: string) => void): Bucket;
   readonly backupReceipt?: ReceiptFile | undefined;
+  readonly prepareUpload?: (() => Promise<boolean>) | undefined;
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
 }
 
@@ -80,6 +86,9 @@ export class NodeBackup implements LogBackup {
   readonly #opening = new BucketJob();
   readonly #rivals: RivalWatch;
   readonly #relay: MomentRelay;
+  readonly #shared: SharedUploads;
+  /** A rider ticks halfway between its carrier's calls. A call that is a little late then still comes first. */
+  #phaseMs = 0;
   #target: Target | undefined;
   #cancelTick: (() => void) | undefined;
   #shippedBytes = 0;
@@ -98,6 +107,11 @@ export class NodeBackup implements LogBackup {
       ...options,
       leadsWorld: () => this.#target !== undefined && this.#worldLog?.leads() === true,
       hurry: () => void (this.#isStopped || this.#target?.shipment.hurry([...this.#tails.values()])),
+    });
+    this.#shared = new SharedUploads({
+      ...options,
+      called: (call) => this.#answer(call),
+      wished: () => this.#target?.shipment.noteWish(),
     });
   }
 
@@ -209,10 +223,23 @@ export class NodeBackup implements LogBackup {
     this.#cancelTick = this.#o.clock.wakeAt(atMs, () => this.#tick());
   }
 
+  #nextTickMs(): number {
+    // The phase may have moved since the last tick, and a tick must not follow that one at once.
+    const pauseMs = this.#phaseMs === 0 ? 0 : MOMENT_EVERY_MS / 2;
+    return nextTickMs(this.#o.clock.monotonicMs() + pauseMs - this.#phaseMs, MOMENT_EVERY_MS) + this.#phaseMs;
+  }
+
+  #answer(call: Call): void {
+    if (this.#isStopped || this.#target === undefined) return call.end();
+    const halfwayMs = this.#o.clock.monotonicMs() + MOMENT_EVERY_MS / 2;
+    this.#phaseMs = (Math.floor(halfwayMs / PHASE_STEP_MS) * PHASE_STEP_MS) % MOMENT_EVERY_MS;
+    this.#target.shipment.answer(call, [...this.#tails.values()]);
+  }
+
   #tick(): void {
     const { backup } = this.#o.topology();
     if (backup === undefined) return;
-    this.#tickAt(nextTickMs(this.#o.clock.monotonicMs(), MOMENT_EVERY_MS));
+    this.#tickAt(this.#nextTickMs());
     if (this.#target === undefined && this.#logs.size > 0) this.#opening.run(() => this.#open(backup));
     const tails = [...this.#tails.values()];
     this.#target?.shipment.tick(tails);
@@ -227,7 +254,7 @@ export class NodeBackup implements LogBackup {
   }
 
   async #open({ to: address, keepMs }: BackupPlan): Promise<void> {
-    const { self: node, clock, entropy, logger, keepHistory, topology } = this.#o;
+    const { self: node, clock, entropy, logger, keepHistory, prepareUpload, topology } = this.#o;
     const timeline = timelineOf(topology());
     if (timeline === undefined) return this.#nameTimeline();
     const bucket = this.#o.openBucket(address, (owner) => void (target.successor = owner));
@@ -238,6 +265,8 @@ export class NodeBackup implements LogBackup {
       guard,
       clock,
       keepHistory,
+      prepareUpload,
+      shared: this.#shared,
       limits: { ...SHIPPING_LIMITS, ...this.#o.limits },
       moment: () => this.#o.moment.now,
       bundleMs: () => this.#bundleMs,

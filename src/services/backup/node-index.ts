@@ -1,21 +1,17 @@
 // Sums up a node's bundles in its index, so that a reader needn't fetch them all.
 //
 // The node adds each bundle that it has stored. A reader adds those that came after the stored index, in the same way.
-import { isDamage, valueOf } from './backup-error.ts';
+import { valueOf } from './backup-error.ts';
 import { fetchAhead } from './fetch-ahead.ts';
 import {
   type Bundle,
-  bundle,
-  bundleKey,
   type Chunk,
-  findEither,
   type Horizon,
-  indexKey,
   keyStart,
   type NodeIndex,
-  nodeIndex,
   numberIn,
-  readObject,
+  type Parcel,
+  type Ride,
   type Run,
   type Shelf,
   shelfFolder,
@@ -23,36 +19,7 @@ import {
 } from './format.ts';
 
 /** A reader has at most this many requests under way for one node. */
-const AT_ONCE = 16;
-
-export interface LoadedIndex {
-  readonly index: NodeIndex | undefined;
-  /** No stored bundle has this number or a higher one. */
-  readonly end: number;
-  /** The stored index has the bundles before this one. */
-  readonly indexed: number;
-  /** The index ends early, at the damaged bundle that this sentence names. */
-  readonly fault: string | undefined;
-}
-
-/** Reads a node's index, and adds its newer bundles. Throws `BackupError`. */
-export async function loadIndex(shelf: Shelf, firstKept: number): Promise<LoadedIndex> {
-  let index = await findEither(shelf.bucket, indexKey(shelf), nodeIndex);
-  const next = Math.max(index?.next ?? 0, firstKept);
-  const end = await endOfShelf(shelf, next);
-  if (index === undefined) return { index, end, indexed: next, fault: undefined };
-  // Retention passes a stored index only to remove all of a silent node's bundles.
-  if (next > index.next) index = { ...index, next, stretches: [] };
-  try {
-    for await (const each of fetchRange(next, end, (number) => readBundle(shelf, number))) {
-      index = withBundle(index, each);
-    }
-    return { index, end, indexed: next, fault: undefined };
-  } catch (cause) {
-    if (!isDamage(cause)) throw cause;
-    return { index, end, indexed: next, fault: cause.message };
-  }
-}
+export const AT_ONCE = 16;
 
 /** Returns the number after the shelf's last bundle, and at least `next`. */
 export async function endOfShelf(shelf: Shelf, next: number): Promise<number> {
@@ -61,10 +28,6 @@ export async function endOfShelf(shelf: Shelf, next: number): Promise<number> {
     (most, { key }) => (key.endsWith('.bundle') ? Math.max(most, (numberIn(key) ?? 0) + 1) : most),
     next,
   );
-}
-
-export function readBundle(shelf: Shelf, number: number): Promise<Bundle> {
-  return readObject(shelf.bucket, bundleKey(shelf, number), bundle);
 }
 
 /** Yields the values from `first` to just before `end`. It fetches ahead, but a failure counts only in its turn. */
@@ -81,7 +44,7 @@ export async function* fetchRange<Value>(
 }
 
 /** Adds the bundle with the number `index.next`. */
-export function withBundle(index: NodeIndex, { bytes, runs }: Bundle): NodeIndex {
+export function withBundle(index: NodeIndex, { bytes, runs, parcels }: Bundle): NodeIndex {
   const stretches = [...index.stretches];
   for (const run of runs) {
     const at = stretches.findLastIndex((each) => isSameStretch(each, run));
@@ -94,7 +57,23 @@ export function withBundle(index: NodeIndex, { bytes, runs }: Bundle): NodeIndex
       lastBundle: index.next,
     };
   }
-  return { ...index, next: index.next + 1, bytes, stretches };
+  return { ...index, next: index.next + 1, bytes, stretches, rides: withParcels(index, parcels) };
+}
+
+function withParcels({ next, rides: known }: NodeIndex, parcels: readonly Parcel[]): readonly Ride[] {
+  const rides = [...known];
+  for (const { node: rider, number } of parcels) {
+    const at = rides.findLastIndex((each) => each.rider === rider);
+    const last = rides[at];
+    if (last?.end === number && endAtCarrier(last) === next) rides[at] = { ...last, end: number + 1 };
+    else rides.push({ rider, first: number, end: number + 1, at: next });
+  }
+  return rides;
+}
+
+/** Returns the number after the carrier's last bundle of this ride. */
+export function endAtCarrier({ first, end, at }: Ride): number {
+  return at + end - first;
 }
 
 export function isSameStretch(one: Pick<Run, 'firstBundle' | 'serial'>, other: Run): boolean {

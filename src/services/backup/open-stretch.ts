@@ -5,8 +5,7 @@
 import { momentAt, timeOfMoment } from '../../base/moment.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { ShippedLog } from '../../wire/status/backup-status.ts';
-import type { Base, Chunk, Layout, Run } from './format.ts';
-import { weightOf } from './log-reader.ts';
+import { type Base, type Chunk, type Layout, type Run, weightOf } from './format.ts';
 import type { LogTail } from './log-tail.ts';
 
 /** Counts a node's time, and the bytes of all its logs' entries. A restore fetches them all, since they share bundles. */

@@ -10,11 +10,13 @@ const MONTH_MS: number = 720 * HOUR_MS;
 export const REST_MS_MAX = 900_000;
 /** A reader fetches at most this many bundles besides the index. */
 export const INDEX_EVERY_BUNDLES = 30;
+/** A rider's index costs as much as three shared uploads, so it comes more rarely. */
+export const INDEX_EVERY_PARCELS = 150;
 export const BASE_EVERY_MS: number = HOUR_MS;
 const SWEEP_EVERY_MS = 600_000;
 
 export interface Pace {
-  /** In play, each node stores a bundle this often. */
+  /** In play, each node makes a bundle this often. */
   readonly bundleMs: number;
   /** A rest ends after this time. */
   readonly restMs: number;
@@ -37,6 +39,8 @@ export function paceOf({ keepMs, lossMs = DEFAULT_LOSS_MS }: BackupPlan): Pace {
 export interface WorldSize {
   /** Counts the nodes that hold a log. */
   readonly nodes: number;
+  /** Counts those of them that store bundles: one for each machine, once the upgrade is finished. */
+  readonly carriers: number;
   /** Counts the groups, regions and zones. */
   readonly logs: number;
   readonly storeCopies: number;
@@ -45,9 +49,9 @@ export interface WorldSize {
 /** Estimates the PUT and LIST requests of 30 days. It takes each state to fit one object. */
 export function monthlyWrites(plan: BackupPlan, size: WorldSize): { readonly idle: number; readonly inPlay: number } {
   const { bundleMs, restMs, sweepMs, sweepAtRestMs } = paceOf(plan);
-  const { nodes, logs, storeCopies } = size;
+  const { nodes, carriers, logs, storeCopies } = size;
   // An index comes with its spare and a check. A base comes with a listing and a piece of its audit log.
-  const round = nodes * (1 + 3 / INDEX_EVERY_BUNDLES);
+  const round = carriers * (1 + 3 / INDEX_EVERY_BUNDLES) + ((nodes - carriers) * 3) / INDEX_EVERY_PARCELS;
   const bases = (3 * logs + storeCopies) / Math.min(BASE_EVERY_MS, plan.keepMs / 2);
   const sweep = 4 + 3 * nodes;
   const monthly = (perMs: number): number => Number((perMs * MONTH_MS).toPrecision(2));

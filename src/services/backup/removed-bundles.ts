@@ -1,9 +1,11 @@
 // Shortens the stretches whose first objects are gone, although the horizon doesn't say so.
 //
 // `catalog.ts` calls it. A full bucket refuses the horizon, and the sweep still makes room.
+// A rider stores each stretch's first bundle itself. So its own oldest object shows what is gone, too.
 import { ignoreDamage, valueOf } from './backup-error.ts';
 import { type Base, numberIn, type Shelf, shelfFolder, type Stretch } from './format.ts';
-import { isSameStretch, readBundle } from './node-index.ts';
+import { isSameStretch } from './node-index.ts';
+import { readBundle } from './read-bundle.ts';
 
 export interface KeptStretch extends Stretch {
   readonly shelf: Shelf;

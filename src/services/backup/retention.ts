@@ -4,6 +4,7 @@
 // 1. The newest whole moment stays, however old it is. A world without one removes nothing.
 // 2. Another timeline loses only moments that its own retention has given up too, and only once it has fallen silent.
 // 3. Play for half the retention stays, whatever the clock says. So neither a jump nor a long downtime empties a bucket.
+// 4. A carrier's bundle stays while any of its parcels does. Riders are swept first, so they never list a lost parcel.
 import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
@@ -14,6 +15,7 @@ import {
   horizonKey,
   indexKey,
   keyStart,
+  type NodeIndex,
   putBoth,
   type Shelf,
   shelfFolder,
@@ -21,7 +23,8 @@ import {
   timelineFolders,
 } from './format.ts';
 import { LogReader } from './log-reader.ts';
-import { isSameStretch, keptOf, readBundle } from './node-index.ts';
+import { isSameStretch, keptOf } from './node-index.ts';
+import { readBundle } from './read-bundle.ts';
 import { addUptime, type Period, startOfUptime } from './uptime.ts';
 
 /** A folder does one call at a time, so a longer one would hold up this node's bundles. */
@@ -106,8 +109,11 @@ async function trim(catalog: Catalog, wanted: number, retired: readonly number[]
   // A full bucket may refuse the horizon until the removals have made room.
   const announced = await announce();
   const emptied: string[] = [];
-  for (const { shelf, index, indexed } of shelves) {
-    const first = Math.min(keptOf(kept, shelf).first, announced.kind === 'done' ? Infinity : indexed);
+  const firsts = new Map<number, number>();
+  for (const { shelf, index, indexed } of ridersFirst(shelves)) {
+    const unannounced = announced.kind === 'done' ? Infinity : Math.min(indexed, firstCarried(index, firsts));
+    const first = Math.min(keptOf(kept, shelf).first, unannounced);
+    firsts.set(shelf.node, first);
     const isGone = first >= index.next && retired.includes(shelf.node);
     if (isGone) emptied.push(indexKey(shelf), indexKey(shelf) + SPARE);
     await removeAll(bucket, shelfFolder(shelf), isGone ? undefined : keyStart(shelf, first));
@@ -127,10 +133,13 @@ async function horizonAt(catalog: Catalog, from: number): Promise<Horizon> {
     }
   }
   const nodes: Horizon['nodes'][number][] = [];
-  for (const { shelf, index, indexed } of catalog.shelves) {
-    const [before, oldest] = [keptOf(catalog.horizon, shelf), needed.get(shelf)];
+  const firsts = new Map<number, number>();
+  for (const { shelf, index, indexed } of ridersFirst(catalog.shelves)) {
+    const before = keptOf(catalog.horizon, shelf);
+    const oldest = Math.min(needed.get(shelf) ?? Infinity, firstCarried(index, firsts));
     // Readers need the bundles after the stored index, unless nothing of this node is left.
-    const first = oldest === undefined ? index.next : Math.min(oldest, indexed);
+    const first = oldest === Infinity ? index.next : Math.min(oldest, indexed);
+    firsts.set(shelf.node, Math.max(first, before.first));
     if (first <= before.first) {
       nodes.push(before);
       continue;
@@ -139,6 +148,18 @@ async function horizonAt(catalog: Catalog, from: number): Promise<Horizon> {
     nodes.push({ node: shelf.node, first, bytes });
   }
   return { from, nodes };
+}
+
+function ridersFirst(shelves: Catalog['shelves']): Catalog['shelves'] {
+  return shelves.toSorted((a, b) => b.shelf.node - a.shelf.node);
+}
+
+/** Returns a carrier's first bundle with a parcel that stays. `firsts` has each rider's first kept bundle. */
+function firstCarried({ rides }: NodeIndex, firsts: ReadonlyMap<number, number>): number {
+  return rides.reduce((least, { rider, first, end, at }) => {
+    const kept = Math.max(first, firsts.get(rider) ?? Infinity);
+    return kept < end ? Math.min(least, at + kept - first) : least;
+  }, Infinity);
 }
 
 /** The indexes go last, so that the next sweep finds the rest of an interrupted one. */

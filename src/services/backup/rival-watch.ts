@@ -138,7 +138,7 @@ export class RivalWatch {
     const watched = this.#o.watched();
     if (watched?.shelf.timeline !== timeline) return 'unknown';
     if (watched.guard.isOvertaken) return 'overtaken';
-    return watched.guard.isTrusted && watched.shipment.trouble === undefined ? 'own' : 'unknown';
+    return watched.guard.isTrusted && watched.shipment.mayVouch() ? 'own' : 'unknown';
   }
 }
 

@@ -9,6 +9,7 @@ import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
 import { findEither, FOLDER_BUNDLES, INDEX_FOLDER, indexKey, nodeIndex, type Shelf } from './format.ts';
 import { endOfShelf } from './node-index.ts';
 import { ANSWER_MS, ringBell } from './rest-note.ts';
+import { findHorizon, ShelfLoader } from './shelf-loader.ts';
 import type { Receipt, ReceiptFile } from '../core/backup-receipt.ts';
 
 /** A running original stores another bundle within this time, unless it rests. */
@@ -64,10 +65,10 @@ export class ShelfGuard {
     const own = known?.timeline === shelf.timeline ? known : undefined;
     if (known !== undefined && own === undefined) {
       // A copy must not get around the check by an accepted loss, which begins a timeline.
-      const former = await writerOf({ ...shelf, timeline: known.timeline }).catch(ignoreDamage);
+      const former = await writerOf({ ...shelf, timeline: known.timeline }, this.name).catch(ignoreDamage);
       if (former !== undefined && !covers(known, former) && !isOlder(former, known)) this.#refuse();
     }
-    const found = await writerOf(shelf);
+    const found = await writerOf(shelf, this.name);
     if (own !== undefined && found !== undefined && !covers(own, found)) this.#refuse(isOlder(found, own));
     if (this.#receipt === undefined) {
       // Either a world with a later timeline has swept this one away, or the bucket has lost it.
@@ -113,9 +114,13 @@ export class ShelfGuard {
 
 type Writer = Receipt['writers'][number];
 
-async function writerOf(shelf: Shelf): Promise<Writer | undefined> {
+async function writerOf(shelf: Shelf, ownName: string): Promise<Writer | undefined> {
   const index = await findEither(shelf.bucket, indexKey(shelf), nodeIndex);
-  return index && { name: index.writer, next: await endOfShelf(shelf, index.next) };
+  if (index === undefined) return undefined;
+  const name = index.writer;
+  // A rival signs the index before it rides, so this process needn't look for its own parcels.
+  if (index.carrier === null || name === ownName) return { name, next: await endOfShelf(shelf, index.next) };
+  return { name, next: await new ShelfLoader(await findHorizon(shelf)).end(shelf) };
 }
 
 function covers({ writers }: Receipt, found: Writer): boolean {

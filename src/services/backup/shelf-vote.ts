@@ -17,7 +17,7 @@ export type ShelfState = Infer<typeof shelfState>;
 
 /** The node's links carry these requests. */
 export interface ShelfRequests {
-  serve(topic: string, serve: (body: Uint8Array) => Promise<Uint8Array>): void;
+  serve(topic: string, serve: (body: Uint8Array, from: NodeId) => Promise<Uint8Array>): void;
   ask(node: NodeId, topic: string, body: Uint8Array, withinMs: number): Promise<Uint8Array | undefined>;
 }
 

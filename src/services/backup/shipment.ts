@@ -3,7 +3,6 @@
 // `node-backup.ts` ticks it. No log ever waits for it. If the backlog grows too large or too old, it drops everything.
 // It then begins again with new bases, as after a restart, and the backup has a gap.
 import { MOMENT_EVERY_MS } from '../../base/moment.ts';
-import type { Clock } from '../../runtime/ports.ts';
 import type { ShippedLog } from '../../wire/status/backup-status.ts';
 import { BackupError, isDamage } from './backup-error.ts';
 import { BaseUploads, type BaseUploadsOptions } from './base-uploads.ts';
@@ -11,8 +10,9 @@ import { BucketJob } from './bucket-job.ts';
 import type { LogTail } from './log-tail.ts';
 import { OpenStretch, type Progress } from './open-stretch.ts';
 import { BASE_EVERY_MS } from './pace.ts';
+import type { Call } from './shared-uploads.ts';
 import { NEW_TIMELINE_HELP } from './shelf-guard.ts';
-import { ShelfWriter, type ShelfWriterOptions } from './shelf-writer.ts';
+import { ShelfWriter, type ShelfWriterOptions, type Way } from './shelf-writer.ts';
 
 /** The logs of a bundle share this, and each may add one more chunk. */
 const BUNDLE_BYTES: number = 4 * 1024 * 1024;
@@ -36,7 +36,6 @@ export const SHIPPING_LIMITS: ShippingLimits = {
 };
 
 export interface ShipmentOptions extends ShelfWriterOptions, Pick<BaseUploadsOptions, 'keepHistory'> {
-  readonly clock: Clock;
   readonly limits: ShippingLimits;
   /** Returns the node's moment. */
   moment(): number;
@@ -60,7 +59,14 @@ export class Shipment {
   #behindMs: number | undefined;
   /** After a drop, nothing is collected until the bucket works again. */
   #hasDropped = false;
-  #isBundleDue = false;
+  /** It's `undefined` while no bundle is due. */
+  #dueWay: Way | undefined;
+  /** The carrier has called for the last bundle, so the next one waits for a call too. */
+  #lastCall: Call | undefined;
+  /** This rider has asked for a call. If none comes before its next tick, it goes alone. */
+  #hasWished = false;
+  /** A rider has asked this carrier for a call. */
+  #isWished = false;
   /** The last bundle became due at this moment and time. */
   #due = { moment: 0, atMs: -Infinity };
   #hurriedTicks = 0;
@@ -89,6 +95,11 @@ export class Shipment {
     return this.#bundleJob.trouble ?? this.#baseJob.trouble ?? (isSlow ? 'The bucket is too slow.' : undefined);
   }
 
+  /** Says whether this node would have noticed a rival on its shelf. */
+  mayVouch(): boolean {
+    return this.trouble === undefined && this.#writing?.writer.mayVouch() !== false;
+  }
+
   shipped(tail: LogTail): ShippedLog | undefined {
     return this.#open.get(tail)?.shipped(this.#o.clock);
   }
@@ -108,8 +119,10 @@ export class Shipment {
     this.#isSettled = this.#writing !== undefined && this.trouble === undefined && tails.every(isServed);
     const [moment, atMs] = [this.#o.moment(), this.#o.clock.monotonicMs()];
     if (this.#isSettled) for (const stretch of this.#open.values()) stretch.noteRest(moment, atMs);
-    if (isLast) this.#isBundleDue = this.backlogBytes > 0;
-    else if (this.#needsBundle(moment, atMs)) [this.#isBundleDue, this.#due] = [true, { moment, atMs }];
+    if (isLast) this.#endCall(this.backlogBytes > 0 ? 'alone' : undefined);
+    else if (this.#hurriedTicks > 0) this.#makeDue('alone');
+    else if (!this.#isSettled || this.backlogBytes >= BUNDLE_BYTES) this.#makeDue('carrying');
+    else if (this.#needsBundle(moment, atMs)) this.#makeDueOrWish();
     this.#hurriedTicks = Math.max(0, this.#hurriedTicks - 1);
     if (!isLast || this.#behindMs !== undefined) this.#bundleJob.run(() => this.#send(isLast));
     this.#uploadBases();
@@ -119,6 +132,19 @@ export class Shipment {
   hurry(tails: readonly LogTail[]): void {
     this.#hurriedTicks = HURRIED_TICKS;
     this.tick(tails);
+  }
+
+  /** Hands a bundle to the carrier, even an empty one. Its index stays short while no rider misses a call. */
+  answer(call: Call, tails: readonly LogTail[]): void {
+    if (!this.#isSettled || this.isSending || this.#writing?.writer.mayRide !== true) return call.end();
+    for (const tail of tails) this.#collect(tail);
+    this.#makeDue(call);
+    this.#bundleJob.run(() => this.#send(false).finally(() => call.end()));
+  }
+
+  /** The next bundle comes as soon as the pace allows, because a rider needs it. */
+  noteWish(): void {
+    this.#isWished = true;
   }
 
   /** Takes the last entries of a copy that closes. */
@@ -138,16 +164,36 @@ export class Shipment {
 
   /** A new moment gets a bundle, even an empty one. So a copy of this node's folder soon lags behind the shelf. */
   #needsBundle(moment: number, nowMs: number): boolean {
-    const { backlogBytes } = this;
-    if (!this.#isSettled || this.#hurriedTicks > 0 || backlogBytes >= BUNDLE_BYTES) return true;
     const [bundleMs, waitedMs] = [this.#o.bundleMs(), nowMs - this.#due.atMs];
     // A tick may come late, and the next one must still count.
-    const isTime = bundleMs === MOMENT_EVERY_MS || waitedMs > bundleMs - MOMENT_EVERY_MS / 2;
-    return isTime && (backlogBytes > 0 || moment > this.#due.moment);
+    const isOwnTime = bundleMs === MOMENT_EVERY_MS || waitedMs > bundleMs - MOMENT_EVERY_MS / 2;
+    const isTime = this.#lastCall === undefined ? isOwnTime : waitedMs > bundleMs;
+    return isTime && (this.backlogBytes > 0 || moment > this.#due.moment || this.#isWished);
+  }
+
+  /** A carrier may rest, or learn of a moment later. So a rider asks once before it goes alone. */
+  #makeDueOrWish(): void {
+    if (this.#lastCall === undefined || this.#hasWished || this.#writing?.writer.mayRide !== true)
+      return this.#makeDue('carrying');
+    this.#hasWished = true;
+    this.#o.shared.wish();
+  }
+
+  #makeDue(way: Way): void {
+    this.#endCall(way);
+    this.#due = { moment: this.#o.moment(), atMs: this.#o.clock.monotonicMs() };
+    [this.#lastCall, this.#hasWished, this.#isWished] = [typeof way === 'object' ? way : undefined, false, false];
+  }
+
+  /** A bundle that still waits for its carrier goes alone, so the next one needn't wait too. */
+  #endCall(next: Way | undefined): void {
+    this.#lastCall?.end();
+    this.#dueWay = next;
   }
 
   #forget(): void {
     this.#isSettled = false;
+    this.#lastCall?.end();
     for (const tail of this.#open.keys()) this.#close(tail);
     [this.#stretches, this.#writing, this.#behindMs] = [[], undefined, undefined];
   }
@@ -194,9 +240,10 @@ export class Shipment {
       for (const stretch of stretches) stretch.stored();
       const oldestMs = Math.min(...stretches.map((stretch) => stretch.oldestMs));
       [this.#stretches, this.#behindMs] = [stretches, oldestMs === Infinity ? undefined : oldestMs];
-      if (!this.#isBundleDue) return;
-      writer.stage(stretches.map((stretch) => stretch.takeRun(writer.next, BUNDLE_BYTES / stretches.length)));
-      this.#isBundleDue = this.backlogBytes > 0;
+      if (this.#dueWay === undefined) return;
+      const runs = stretches.map((stretch) => stretch.takeRun(writer.next, BUNDLE_BYTES / stretches.length));
+      writer.stage(runs, this.#dueWay);
+      this.#dueWay = this.backlogBytes > 0 ? 'alone' : undefined;
     }
   }
 

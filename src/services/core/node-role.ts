@@ -159,6 +159,8 @@ export interface NodePorts {
   readonly backupReceipt?: ReceiptFile | undefined;
   /** Notes when the world was in play. Without it, a restart can let a mistaken restore close the world. */
   readonly playSpans?: PlaySpansFile | undefined;
+  /** Does all that precedes a `put`, for a bundle that another node stores. Returns whether that has worked. */
+  readonly prepareUpload?: (() => Promise<boolean>) | undefined;
   /** Stores a log's audit lines up to a committed entry in the bucket. A base waits for it. It never fails. */
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
   /** Says why the bucket lacks audit lines, for `status`. */

@@ -148,6 +148,8 @@ export const FIRST_REVISIONS = {
   'paced-backups': 2,
   /** Every node can use an encrypted backup. */
   'encrypted-backups': 2,
+  /** The nodes of one machine share the uploads of their backup. */
+  'shared-uploads': 2,
   /** Every node can run code of API level 4. */
   'api-level-4': 2,
 } as const;

@@ -10,6 +10,7 @@ import { findCut, listBackup, lostPlay } from '../../../src/services/backup/read
 import { ringBell } from '../../../src/services/backup/rest-note.ts';
 import { isFenced } from '../../../src/services/backup/timeline.ts';
 import { backupPlan, withBackup } from '../../../src/services/topology/backup-plan.ts';
+import { REVISION } from '../../../src/world/core/revision.ts';
 import { ECONOMY, ShippingNodes, type ShippingOptions } from './shipping-nodes.ts';
 
 const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
@@ -29,7 +30,12 @@ async function hasLastPlay({ bucket, economy }: ShippingNodes, atMs?: number): P
 }
 
 function viewOf(nodes: ShippingNodes, watch = new BackupWatch()) {
-  const reports = [...nodes.nodes].map(([node, each]) => ({ node: nodeId(node), backup: each.status(), store: {} }));
+  const reports = [...nodes.nodes].map(([node, each]) => ({
+    node: nodeId(node),
+    backup: each.status(),
+    store: {},
+    engineRevision: REVISION,
+  }));
   return watch.see(nodes.topology, reports, nodes.clock.wallMs()) ?? assert.fail();
 }
 

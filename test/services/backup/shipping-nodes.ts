@@ -1,7 +1,7 @@
 // Runs the backup of three nodes over logs that the test appends to, without any protocol.
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
-import { nodeId } from '../../../src/base/id.ts';
+import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { encodeMarker, momentAt, momentOfEntry, timeOfMoment } from '../../../src/base/moment.ts';
 import type { Entry, SnapshotMark } from '../../../src/protocols/raft/messages.ts';
 import type { BackedLog } from '../../../src/runtime/backed-log.ts';
@@ -30,6 +30,8 @@ const NO_TOPOLOGY = encodeReply({ kind: 'rejected', order: 0, reason: 'unknown-c
 export interface ShippingOptions extends Partial<ShippingLimits>, Partial<Omit<BackupPlan, 'to'>> {
   /** Each node then has a real moment, which only requests carry to the others. Use `live` and `play` with it. */
   readonly canRest?: boolean;
+  /** Each node has a machine of its own. */
+  readonly isApart?: boolean;
 }
 
 /** Its state is its last command. */
@@ -87,11 +89,17 @@ export class ShippingNodes {
   ahead = 0;
   /** The wall clock has jumped this far. */
   jumpedMs = 0;
-  readonly #served = new Map<string, (body: Uint8Array) => Promise<Uint8Array>>();
+  readonly #served = new Map<string, (body: Uint8Array, from: NodeId) => Promise<Uint8Array>>();
   readonly #moments = new Map<number, MomentClock>();
   isUpgraded = true;
   /** No request reaches these nodes. */
   readonly deaf = new Set<number>();
+  /** This decides about each request. One that isn't passed on gets no reply until its time is up. */
+  passes = (_from: number, _to: number, _topic: string): boolean => true;
+  /** These nodes stand still, and keep their links. */
+  readonly hung = new Set<number>();
+  /** It's `false` for a node whose code the bucket lacks. */
+  prepare = (_node: number): boolean => true;
   readonly troubles = new Troubles(this.clock);
   readonly economy = new TestLog();
   readonly world = new TestLog();
@@ -111,6 +119,7 @@ export class ShippingNodes {
     const groups = seed.groups.filter(({ number }) => number === ECONOMY || number === WORLD);
     this.topology = {
       ...seed,
+      nodes: seed.nodes.map((node) => (limits.isApart ? { ...node, host: `machine-${node.id}` } : node)),
       groups: groups.map((group) => ({ ...group, members: NODES.map(nodeId) })),
       regions: [],
       store: NODES.map(nodeId),
@@ -154,7 +163,14 @@ export class ShippingNodes {
       monotonicMs: () => clock.monotonicMs(),
       wallMs: () => clock.wallMs() + this.jumpedMs,
       defer: (run) => clock.defer(run),
-      wakeAt: (atMs, wake) => clock.wakeAt(atMs, () => this.nodes.get(node) === backup && wake()),
+      wakeAt: (atMs, wake) => {
+        const due = (): void => {
+          if (this.hung.has(node)) cancel = clock.wakeAt(clock.monotonicMs() + 100, due);
+          else if (this.nodes.get(node) === backup) wake();
+        };
+        let cancel = clock.wakeAt(atMs, due);
+        return () => cancel();
+      },
     };
     const moment = new MomentClock({ clock: own, isTicking: () => true, isChecked: () => true });
     this.#moments.set(node, moment);
@@ -168,10 +184,12 @@ export class ShippingNodes {
       },
       requests: {
         serve: (topic, serve) => void this.#served.set(`${node} ${topic}`, serve),
-        ask: async (to, topic, body) => {
+        ask: async (to, topic, body, withinMs) => {
           if (!this.nodes.has(to) || this.deaf.has(to)) return undefined;
+          if (this.hung.has(to) || !this.passes(node, to, topic))
+            return new Promise((resolve) => own.wakeAt(clock.monotonicMs() + withinMs, () => resolve(undefined)));
           this.#moments.get(to)?.reach(moment.now);
-          return this.#served.get(`${to} ${topic}`)?.(body);
+          return this.#served.get(`${to} ${topic}`)?.(body, nodeId(node));
         },
       },
       peers: { connected: (to) => this.nodes.has(to) },
@@ -192,6 +210,8 @@ export class ShippingNodes {
       limits: this.#limits,
       hasStore: true,
       mayRest: () => this.isUpgraded,
+      prepareUpload: async () => this.prepare(node),
+      mayShare: () => this.isUpgraded,
       topology: () => this.topology,
       topologyLog: {
         change: async (edit) => {

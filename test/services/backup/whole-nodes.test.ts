@@ -3,6 +3,7 @@ import test from 'node:test';
 import { effect, feature, world as gameOf } from 'bluemarble';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
+import { nodeId } from '../../../src/base/id.ts';
 import { timeOfMoment } from '../../../src/base/moment.ts';
 import { routesOf } from '../../../src/host/core/ask-node.ts';
 import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
@@ -73,6 +74,34 @@ test('whole nodes upload nothing while nobody plays, and soon have the first cal
       Buffer.from(data).includes('latecomer'),
     );
   assert.deepEqual([await hasCall(), await hasCall(restingMs + 2_000), world.failures], [true, false, []]);
+});
+
+test('nine whole nodes share one upload, and another node carries it when the first one stops', async () => {
+  const bucket = new MemoryBucket();
+  const world = new SeedWorld({}, [], undefined, () => ({
+    openBucket: () => bucket,
+    openStore: () => openCopyStorage(new VirtualDisk()),
+  }));
+  await world.ready();
+  let players = 0;
+  const uploadersOf = async (seconds: number): Promise<ReadonlySet<string | undefined>> => {
+    const before = new Set(bucket.objects.keys());
+    for (let left = seconds; left > 0; left--)
+      await world.player(`guest${players++}`).then(() => world.clock.live(1_000));
+    const keys = [...bucket.objects.keys()].filter((key) => key.endsWith('.bundle') && !before.has(key));
+    return new Set(keys.map((key) => key.split('/')[2]));
+  };
+  const start = world.node(REGION).changeTopology((now) => withBackup(now, { to: '/b', keepMs: 86_400_000 }));
+  await Promise.all([start, world.clock.live(10_000)]);
+  await uploadersOf(4);
+  assert.deepEqual(await uploadersOf(4), new Set(['1']));
+  await Promise.all([world.stop(nodeId(1)), world.clock.live(4_000)]);
+  await uploadersOf(6);
+  assert.deepEqual(await uploadersOf(4), new Set(['2']));
+  await world.clock.live(4_000);
+  const { entries } = await (await findCut(bucket)).read(1);
+  assert.ok(entries.some(({ data }) => Buffer.from(data).includes(`guest${players - 1}`)));
+  assert.deepEqual([(await listBackup(bucket))[0]?.spans.length, world.failures], [1, []]);
 });
 
 test('a replaced world that starts again serves nobody and runs no effect, until its backup stops', async (t) => {
