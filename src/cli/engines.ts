@@ -102,7 +102,7 @@ export function moveLogCommand(program: Command): void {
       'after',
       `
 Calls wait for about a second, and nothing is lost. The world must know where etcd is: start it once with
---engine log=etcd://HOST:PORT,HOST:PORT.
+--engine log=etcd://HOST:PORT,HOST:PORT. A world from a backup has embedded logs, until you move them.
 
 Examples:
   bluemarble world move-log economy etcd

@@ -18,6 +18,7 @@ import type { GroupAnswer } from '../wire/peers/peer.ts';
 import type { GroupStatus, MemberStatus } from '../wire/status/status.ts';
 import { Admission } from './admission.ts';
 import { AppliedState, type AppliedStateOptions, GROUP_LIMITS, type StateLimits, TIME_ENTRY } from './applied-state.ts';
+import type { BackedLog } from './backed-log.ts';
 import { ConfirmedReads } from './confirmed-reads.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
 import { BUSY, WaitingAnswers, WaitingCalls } from './external-log-calls.ts';
@@ -52,6 +53,8 @@ export interface ExternalLogGroupOptions extends Omit<
   readonly log: CommandLog;
   readonly restored: Snapshot | undefined;
   readonly limits?: StateLimits;
+  /** Whether every member can read markers, which 0.3.0 can't. The default is that they can. */
+  readonly mayMark?: () => boolean;
   readonly connected: (member: NodeId) => boolean;
   readonly send: (to: NodeId, body: Uint8Array) => void;
   readonly onNotices: (notices: readonly Notice[]) => void;
@@ -100,7 +103,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       learners: [],
       retiring: [],
     };
-    this.#entries = new EntryQueue(restored, { membership, provided: (state) => this.#states.provided(state) });
+    this.#entries = new EntryQueue(restored, { membership, provided: (state) => this.#provide(state) });
     const guarded = (work: () => void): void => this.#loop.guarded(work);
     const journal = { compact: (): void => {}, renew: (): void => {} };
     this.#state = new AppliedState(
@@ -142,6 +145,22 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
 
   start(): void {
     this.#loop.begin();
+  }
+
+  backedLog(): BackedLog {
+    return {
+      number: this.number,
+      name: this.name,
+      state: this.#state,
+      machine: this.#o.machine,
+      // A member takes the lead only once it has applied the whole log.
+      leads: () => this.#head.leads > 0,
+      committed: () => this.#state.applied,
+      appendMarker: () => {
+        this.#appends.markIfDue();
+        this.#loop.wake();
+      },
+    };
   }
 
   /** Lets another member lead at once; resolves when that is written down, or could not be in time. */
@@ -302,8 +321,10 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
   }
 
   #openAppends(): ExternalLogAppends {
-    const { clock } = this.#o;
+    const { clock, moment } = this.#o;
     return new ExternalLogAppends({
+      moment,
+      mayMark: () => this.#mayMark,
       answers: this.#answers,
       calls: this.#calls,
       clock,
@@ -347,7 +368,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     this.#state.checkpointIfDue();
     this.#serveReads();
     this.#rulesBarrier.askAgain();
-    if (this.#head.leads > 0 && this.#calls.hasCommands && this.#head.mayChange) void this.#append();
+    if (this.#head.leads > 0 && this.#appends.isDue && this.#head.mayChange) void this.#append();
     this.#looks.lookIfDue();
     return this.#state.applied < this.#entries.commit;
   }
@@ -359,6 +380,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       // An engine that is away is tried by what harms nobody.
       const isDue = this.#state.isWorkDue || this.#answers.isAway('write');
       if (isDue && !this.#calls.hasCommands && this.#head.mayChange) this.#enter(TIME_ENTRY);
+      this.#appends.markIfDue();
     } else {
       this.#head.leadIfDue(this.#state.applied);
     }
@@ -373,6 +395,15 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
   async #append(): Promise<void> {
     await this.#appends.append();
     this.#loop.wake();
+  }
+
+  get #mayMark(): boolean {
+    return this.#o.mayMark?.() ?? true;
+  }
+
+  #provide(state: Snapshot): void {
+    const { moment: _, ...unmarked } = state;
+    this.#states.provided(this.#mayMark ? state : unmarked);
   }
 
   #install({ state, ...mark }: Snapshot): void {

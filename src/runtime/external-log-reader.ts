@@ -5,6 +5,7 @@
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { CorruptionError, InvalidInputError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
+import { readMarkTime, writeMarkTime } from '../base/moment.ts';
 import type { Entry, Membership, Snapshot, SnapshotMark } from '../protocols/raft/messages.ts';
 import { BUSY, type WaitingAnswers, type WaitingCalls } from './external-log-calls.ts';
 import { decodeBatch, type ExternalLogHead } from './external-log.ts';
@@ -143,7 +144,7 @@ export function encodeWord(word: ExternalLogMessage): Uint8Array {
   else if (word.kind === 'wants-state') writer.varint(word.index).varint(word.from);
   else if (word.kind === 'state') {
     const { mark, from, bytes, part } = word;
-    writer.varint(mark.index).varint(mark.term).varint(mark.timeMs).varint(mark.digest);
+    writeMarkTime(writer.varint(mark.index).varint(mark.term), mark).varint(mark.digest);
     writer.varint(from).varint(bytes).bytes(part);
   } else if (word.kind === 'appended') {
     const { epoch, leader, last } = word.head;
@@ -170,7 +171,7 @@ function readWord(reader: ByteReader): ExternalLogMessage {
     case 'wants-state':
       return { kind, index: reader.varint(), from: reader.varint() };
     case 'state': {
-      const mark = { index: reader.varint(), term: reader.varint(), timeMs: reader.varint(), digest: reader.varint() };
+      const mark = { index: reader.varint(), term: reader.varint(), ...readMarkTime(reader), digest: reader.varint() };
       return { kind, mark, from: reader.varint(), bytes: reader.varint(), part: reader.bytes() };
     }
     case 'appended': {

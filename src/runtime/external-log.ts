@@ -8,10 +8,12 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { CorruptionError, InvalidInputError } from '../base/errors.ts';
 import { type NodeId, nodeId } from '../base/id.ts';
+import { encodeMarker, momentOfEntry } from '../base/moment.ts';
 import type { Entry } from '../protocols/state-machine.ts';
 import type { GroupAnswer } from '../wire/peers/peer.ts';
 import type { WaitingAnswers, WaitingCalls } from './external-log-calls.ts';
 import { pauseFor } from './in-pieces.ts';
+import { LogMarkers, type NodeMoment } from './log-markers.ts';
 import type { Clock, CommandLog, EngineAnswer, LogHead } from './ports.ts';
 
 /** Nobody takes the lead from who is only slow; the members try one after the other. */
@@ -163,8 +165,9 @@ const NO_COMMAND: Uint8Array = new Uint8Array(0);
 /**
  * Entries of a log that is kept outside of the world, some together: as bytes, with a sum over them.
  * `external-log-group` writes and reads them. Layout: the place before the first entry and the epoch as varints, how many
- * there are, then for each its time and its command behind its length; last a CRC-32C over all of that. An entry
- * without a command is what another log entered for itself, before it was moved here. A batch is of one epoch.
+ * there are, then for each its time and its command behind its length; then the place and the moment of each marker; last
+ * a CRC-32C over all of that. An entry without a command is a marker, or what another log entered for itself before it
+ * was moved here. A batch is of one epoch. Release 0.3.0 refuses a batch with a marker.
  */
 export function encodeBatch(entries: readonly Entry[]): Uint8Array {
   const [first] = entries;
@@ -173,6 +176,8 @@ export function encodeBatch(entries: readonly Entry[]): Uint8Array {
     .varint(first?.term ?? 0)
     .varint(entries.length);
   for (const { kind, timeMs, data } of entries) writer.varint(timeMs).bytes(kind === 'command' ? data : NO_COMMAND);
+  for (const [place, moment] of entries.map(momentOfEntry).entries())
+    if (moment > 0) writer.varint(place).varint(moment);
   const bytes = writer.finish();
   return new ByteWriter(bytes.length + SUM_BYTES).raw(bytes).u32(crc32c(bytes)).finish();
 }
@@ -189,12 +194,22 @@ export function decodeBatch(bytes: Uint8Array): readonly Entry[] {
       const [timeMs, data] = [reader.varint(), reader.bytes()];
       return { index: before + place + 1, term, kind: data.length === 0 ? 'noop' : 'command', timeMs, data };
     });
-    reader.end();
+    while (reader.remaining > 0) {
+      const place = reader.varint();
+      const entry = entries[place];
+      if (entry?.kind !== 'noop') throw new InvalidInputError('a marker has no entry');
+      entries[place] = { ...entry, data: encodeMarker(reader.varint()) };
+    }
     return entries;
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     throw new CorruptionError(`a batch of a log is damaged where it is kept: ${cause.message}`);
   }
+}
+
+/** Returns the entry as 0.3.0 stores it in a batch. */
+export function withoutMarker(entry: Entry): Entry {
+  return entry.kind === 'noop' ? { ...entry, data: NO_COMMAND } : entry;
 }
 
 const AGAIN_MS = 50;
@@ -207,6 +222,8 @@ interface ExternalLogAppendsOptions {
   readonly clock: Clock;
   readonly head: ExternalLogHead;
   readonly isStopped: () => boolean;
+  readonly moment: NodeMoment | undefined;
+  readonly mayMark: () => boolean;
   /** The log's time, which never runs back. */
   readonly timeMs: () => number;
   /** They are in the log. */
@@ -221,25 +238,49 @@ interface ExternalLogAppendsOptions {
  */
 export class ExternalLogAppends {
   readonly #o: ExternalLogAppendsOptions;
+  readonly #markers: LogMarkers | undefined;
+  /** It begins each batch until one is in the log, because the engine may refuse a batch. */
+  #marker: Uint8Array | undefined;
 
   constructor(options: ExternalLogAppendsOptions) {
     this.#o = options;
+    const { mayMark, moment } = options;
+    const takeMarker = (marker: Uint8Array): boolean => {
+      if (mayMark()) this.#marker = marker;
+      return this.#marker === marker;
+    };
+    this.#markers = moment && new LogMarkers(moment, takeMarker);
   }
 
-  /** One batch of the commands that wait now; this member leads. */
+  /** Whether a command or a marker waits. */
+  get isDue(): boolean {
+    return this.#o.calls.hasCommands || this.#marker !== undefined;
+  }
+
+  /** Gives the next batch a marker, if the moment has risen. This member leads. */
+  markIfDue(): void {
+    this.#markers?.tick(this.#o.head.leads);
+  }
+
+  /** One batch of the marker and the commands that wait now; this member leads. */
   append(): Promise<void> {
     const { calls, head } = this.#o;
     const { epoch, leader, last } = head.known;
-    const timeMs = this.#o.timeMs();
-    const entries = calls.place(last, epoch).map((data, place): Entry => {
-      return { index: last + place + 1, term: epoch, kind: 'command', timeMs, data };
+    if (calls.hasCommands) this.#markers?.appendIfDue(epoch);
+    const [timeMs, marker] = [this.#o.timeMs(), this.#marker];
+    const first = marker === undefined ? [] : [marker];
+    const entries = [...first, ...calls.place(last + first.length, epoch)].map((data, place): Entry => {
+      return { index: last + place + 1, term: epoch, kind: place < first.length ? 'noop' : 'command', timeMs, data };
     });
     const next = { epoch, leader, last: last + entries.length };
     const batch = encodeBatch(entries);
     return head.changing(async () => {
       const stands = await this.#written(next, batch);
       if (stands === undefined) return;
-      if (isSame(stands, next)) this.#o.appended(entries, next, batch);
+      if (isSame(stands, next)) {
+        if (this.#marker === marker) this.#marker = undefined;
+        this.#o.appended(entries, next, batch);
+      }
       head.know(stands);
     });
   }

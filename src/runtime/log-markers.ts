@@ -1,6 +1,6 @@
 // Tells the copy that appends to a log when a marker must come first.
 //
-// `raft-group.ts`, `replica-set.ts` and `store-copy.ts` ask it right before each append, and at each tick.
+// `raft-group.ts`, `external-log.ts`, `replica-set.ts` and `store-copy.ts` ask it right before each append, and at each tick.
 // Invariant: an entry that is appended at a node's moment follows a marker of that moment or a higher one.
 import { encodeMarker, momentOfEntry } from '../base/moment.ts';
 import type { Entry } from '../protocols/state-machine.ts';

@@ -27,9 +27,9 @@ export class Etcd {
     this.#members = members;
   }
 
-  /** Returns a group's log. Its keys start with `bluemarble/WORLD/GROUP/`. */
-  log(world: string, group: string): CommandLog {
-    return new EtcdLog(this.#members, `bluemarble/${world}/${group}/`);
+  /** Returns a group's log. Its keys start with `bluemarble/WORLD/GROUP/`, or with `bluemarble/WORLD.SUFFIX/GROUP/`. */
+  log(world: string, group: string, suffix?: string): CommandLog {
+    return new EtcdLog(this.#members, `bluemarble/${world}${suffix === undefined ? '' : `.${suffix}`}/${group}/`);
   }
 
   /** Closes the connections to etcd. */

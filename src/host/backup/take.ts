@@ -2,7 +2,8 @@
 //
 // The CLI calls it. All nodes of all machines stand still together for a fraction of a second; meanwhile each supervisor
 // sets their files apart (`part.ts`). That is what the disks would hold if the power had failed everywhere at once, and
-// every world starts from that. Then the files are fetched. A machine that does not answer is left out, where every group
+// every world starts from that. Logs in etcd are read meanwhile (`etcd-tails.ts`).
+// Then the files are fetched. A machine that does not answer is left out, where every group
 // and region has a majority without it.
 // Invariants: nothing is copied unless all nodes stood still at the same time; the folder gets its name when all is in it.
 import {
@@ -18,6 +19,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
+import { withEmbeddedLogs } from '../../services/topology/etcd-logs.ts';
 import { invitationClauses } from '../../services/topology/network.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -28,6 +30,7 @@ import type { WorldView } from '../status/view.ts';
 import { pauseUntil, repeat, waitFor } from '../core/waits.ts';
 import { KEY_FILE, publishWorld } from '../core/world-folder.ts';
 import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';
+import { EtcdTails } from './etcd-tails.ts';
 import { type FetchedFile, openParts, type Parts } from './parts.ts';
 import { CODE, isCode, type PartAnswer, SILENT_MS_MAX } from './part.ts';
 import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
@@ -90,21 +93,19 @@ async function writeBackup({ folder, into, isJson, cache }: TakeBackupOptions, p
   const draft = `${into}.partial`;
   removeUnfinished(draft);
   const parts = await openParts(folder, clock);
+  let tails: EtcdTails | undefined;
   try {
     const { world } = parts;
-    const outside = world.topology.groups.find(({ log }) => log === 'etcd');
-    if (outside !== undefined) {
-      throw new StartError(
-        `The log of ${outside.name} is in etcd: stop the world, and back up its folder and etcd together.`,
-      );
-    }
-    const moment = await cutWhenFree(parts, ports);
+    tails = new EtcdTails(withKeptTopologies(world).topology);
+    const moment = await cutWhenFree(parts, tails, ports);
     makeFolder(draft);
     publishJson(draft, UNFINISHED_FILE, {});
     keepFolderOutOfGit(draft);
+    const fetched = await fetchAll(parts, moment, { draft, cache }, ports);
+    const topology = topologyOf(parts, moment, draft);
     const files = [
-      ...(await fetchAll(parts, moment, { draft, cache }, ports)),
-      ...(await describe(parts, moment, draft)),
+      ...(await tails.embed(draft, topology.filled, fetched, clock)),
+      ...(await describe(parts, editedOffline(topology.latest, withEmbeddedLogs(topology.filled)), draft)),
     ];
     const { takenAtMs, heldMs, nodes, away } = moment;
     const contents: BackupContents = {
@@ -123,6 +124,7 @@ async function writeBackup({ folder, into, isJson, cache }: TakeBackupOptions, p
     finishFolder(draft, into);
     notify(into, contents, { isJson, isRunning: parts.isRunning, terminal });
   } finally {
+    tails?.close();
     await parts.askAll('drop');
     await parts.close();
     removeFolder(draft);
@@ -181,9 +183,9 @@ interface Moment {
 class OtherBackup extends StartError {}
 
 /** Waits until a killed backup has expired. It tries only twice, because each try pauses the other machines' nodes. */
-async function cutWhenFree(parts: Parts, ports: StoppablePorts): Promise<Moment> {
+async function cutWhenFree(parts: Parts, tails: EtcdTails, ports: StoppablePorts): Promise<Moment> {
   const { clock, terminal, stopped } = ports;
-  const cut = () => calm(parts, ports).then(() => cutAll(parts, clock));
+  const cut = () => calm(parts, ports).then(() => cutAll(parts, tails, clock));
   try {
     return await cut();
   } catch (cause) {
@@ -194,8 +196,9 @@ async function cutWhenFree(parts: Parts, ports: StoppablePorts): Promise<Moment>
   }
 }
 
-async function cutAll(parts: Parts, clock: Clock): Promise<Moment> {
+async function cutAll(parts: Parts, tails: EtcdTails, clock: Clock): Promise<Moment> {
   const { topology } = parts.world;
+  await tails.follow();
   const held = await parts.askAll('hold');
   const takenAtMs = clock.wallMs();
   let cut: ReadonlyMap<string, PartAnswer | undefined> = new Map();
@@ -205,7 +208,10 @@ async function cutAll(parts: Parts, clock: Clock): Promise<Moment> {
   const lack = whatLacks(topology, nodes);
   try {
     refuse(held);
-    if (lack === undefined) cut = await parts.askAll('cut', hosts);
+    if (lack === undefined) {
+      cut = await parts.askAll('cut', hosts);
+      await tails.settle();
+    }
   } finally {
     released = await parts.askAll('release', hosts);
   }
@@ -275,12 +281,12 @@ function withRenamedCode(draft: string, files: readonly ChecksummedFile[]): read
   return [...files.filter((file) => !isCode(file)), ...code];
 }
 
-/** What the world is, and its keys where it has one machine. */
-async function describe(
-  { world, isApart, isRunning }: Parts,
+/** Returns the latest topology that a copied node has. In `filled`, the nodes without data have new identities. */
+function topologyOf(
+  { world, isRunning }: Parts,
   { nodes }: Moment,
   draft: string,
-): Promise<readonly ChecksummedFile[]> {
+): { readonly latest: Topology; readonly filled: Topology } {
   const { topology: latest } = withKeptTopologies({ folder: draft, topology: world.topology });
   const change = isRunning ? firstChange(unfinishedChanges(latest), latest) : undefined;
   if (change !== undefined || latest.nodes.some(({ id }) => world.topology.nodes.every((node) => node.id !== id)))
@@ -288,7 +294,15 @@ async function describe(
       `No backup was made, because ${change ?? 'a node was added'}. Take it again when that is done.`,
     );
   const blank = latest.nodes.map(({ name }) => name).filter((name) => !nodes.includes(name));
-  const topology = editedOffline(latest, blank.reduce(withAnother, latest));
+  return { latest, filled: blank.reduce(withAnother, latest) };
+}
+
+/** What the world is, and its keys where it has one machine. */
+async function describe(
+  { world, isApart }: Parts,
+  topology: Topology,
+  draft: string,
+): Promise<readonly ChecksummedFile[]> {
   const { own, stock, basePort, inForce, regionHistoryBytes } = world;
   publishWorld({ folder: draft, basePort, topology, own, stock, inForce, regionHistoryBytes });
   const described = ['world.json', 'topology.json'].map((path) => withChecksum(draft, path));

@@ -13,10 +13,12 @@ import type { Bucket, Disk, Entropy } from '../../runtime/ports.ts';
 import type { StoredState } from '../../runtime/stored-log.ts';
 import { randomName } from '../../services/backup/timeline.ts';
 import { type LogPlan, logsOf } from '../../services/changes/unfinished-changes.ts';
+import { LOGS_ARE_EMBEDDED, withMembersNamed } from '../../services/restore/embedded-log.ts';
 import { repeatErasures } from '../../services/restore/later-erasures.ts';
 import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
 import { isOnOneMachine, onOneMachine, restoredTopology } from '../../services/restore/restored-topology.ts';
 import { type DiskLog, writeDisks } from '../../services/restore/write-disks.ts';
+import { groupsInEtcd } from '../../services/topology/etcd-logs.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import { networkOf } from '../../services/topology/network.ts';
@@ -85,6 +87,7 @@ export async function writeMoment(
   const topology = parseTopology(withHistory(placed.topology, features));
   publishWorld({ ...world, basePort: placed.basePort, topology, published: pinned(world) });
   for (const warning of latest.warnings) ports.terminal.note(`${warning}\n`);
+  if (!wanted.isSealed && groupsInEtcd(past.cut.topology).length > 0) ports.terminal.note(`${LOGS_ARE_EMBEDDED}\n`);
   return past.atMs;
 }
 
@@ -132,10 +135,13 @@ async function writeNodes(world: World, restoring: Restoring): Promise<ReadonlyS
     const erasing = eraseAgain(opened, world, restoring);
     return { ...stored, entries: [...stored.entries, ...erasing, ...signOutAgain(opened, erasing, restoring)] };
   };
+  const inEtcd = new Set(groupsInEtcd(past.cut.topology).map(({ number }) => number));
+  const embedded = async (plan: LogPlan): Promise<StoredState> =>
+    'members' in plan && inEtcd.has(plan.number) ? withMembersNamed(await log(plan), plan) : log(plan);
   const stores = await past.cut.readStore();
   await writeDisks(
     topology,
-    { log, store: async (node) => stores.get(node) },
+    { log: embedded, store: async (node) => stores.get(node) },
     { world: topology.world, diskOf: (node, each) => diskOf(folderOf(world, node), each) },
   );
   return running;

@@ -36,6 +36,7 @@ import { missingSpendsRefusal } from '../../world/shards/older/missing-spends.ts
 import type { TopologyName } from '../../wire/topology/topology-names.ts';
 import { wantsHomes } from '../../services/topology/homes.ts';
 import { withFirstRealms } from '../../services/changes/first-realms.ts';
+import { withLogsInEtcd } from '../../services/topology/etcd-logs.ts';
 import { realmsOf } from '../../services/topology/realms.ts';
 
 export const TOPOLOGY_FILE = 'topology.json';
@@ -451,7 +452,7 @@ function withLogsOutside(world: World): World {
   if (topology.engines?.log === undefined) return world;
   return {
     ...world,
-    topology: parseTopology({ ...topology, groups: topology.groups.map((group) => ({ ...group, log: 'etcd' })) }),
+    topology: parseTopology(withLogsInEtcd(topology)),
   };
 }
 

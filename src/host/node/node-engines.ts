@@ -30,7 +30,7 @@ export async function enginesOf(
       events === undefined
         ? undefined
         : await (await import('../../adapters/streams/kafka.ts')).openKafkaStreams(events, prefix, 'awaited'),
-    ...(etcd === undefined ? {} : { openLog: (group) => etcd.log(world, group) }),
+    ...(etcd === undefined ? {} : { openLog: (group, suffix) => etcd.log(world, group, suffix) }),
   };
 }
 

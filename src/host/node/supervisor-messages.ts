@@ -51,7 +51,8 @@ async function changeTopology(
 ): Promise<void> {
   const { wish: change, running, online, mayReturn, renewal, by = 'operator' } = asked;
   const survey = change.kind === 'merge-realm' ? await node.surveyMerge(change) : undefined;
-  const facts = { running, online, survey, code, mayReturn, renewal, isRevised: node.status().isRevised };
+  const { isRevised, engineRevision } = node.status();
+  const facts = { running, online, survey, code, mayReturn, renewal, isRevised, engineRevision };
   const result = await node.changeTopology((now) => withChange(now, change, facts), {
     by: String(by),
     change: change.kind,

@@ -6,17 +6,15 @@ import { majority } from '../../base/quorum.ts';
 import { neededNodes } from '../../services/topology/needed-nodes.ts';
 import { witnessesOf, worldGroupOf } from '../../services/topology/sites.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
-import { revisionHas } from '../../world/core/revision.ts';
 import type { PublishedCode } from '../core/kept-code.ts';
-import type { ChangeableWorld } from '../repair/changeable-world.ts';
+import { type ChangeableWorld, isUpgradedTo } from '../repair/changeable-world.ts';
 import type { WorldView } from '../status/view.ts';
 
 type Nodes = readonly Pick<WorldView['nodes'][number], 'name' | 'condition'>[];
 
 /** Nodes of 0.3.0 have no fence. On one machine, every node starts with the published code anyway. */
 export function mayFence(world: ChangeableWorld): boolean {
-  const statuses = [...(world.latest?.().statuses.values() ?? [])];
-  const isUpgraded = statuses.some(({ engineRevision = 0 }) => revisionHas(engineRevision, 'fenced-publishes'));
+  const isUpgraded = isUpgradedTo(world, 'fenced-publishes');
   return world.home?.world().published?.isFenced === true || (world.machines !== undefined && isUpgraded);
 }
 

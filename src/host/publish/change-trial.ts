@@ -303,7 +303,7 @@ export function changedLogs({
  * answer.
  */
 async function storedOutside(
-  { name }: GroupPlan,
+  { name, logSuffix }: GroupPlan,
   disks: readonly ReadDisk[],
   { engines, world }: Topology,
 ): Promise<StoredState | undefined> {
@@ -312,7 +312,7 @@ async function storedOutside(
   const etcd = new Etcd(engines?.log ?? '');
   try {
     const { entries } = await restOfLog(snapshot?.index ?? 0, async (after) => {
-      const page = await etcd.log(world, name).read(after);
+      const page = await etcd.log(world, name, logSuffix).read(after);
       if (page.kind === 'done') return page.value;
       throw new StartError(
         `the log of ${name} can't be read where it is kept (${page.why}), and so the change not be tried`,

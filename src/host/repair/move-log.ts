@@ -4,12 +4,15 @@
 // result as an event. `services/calls/operation` describes the steps.
 // 1. The destination has the whole log before the topology names it. So an interruption leaves the group where it was.
 // 2. After any earlier failure, the group reopens at the old location. A node that exited does so when it restarts.
+import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
+import { randomName } from '../../services/backup/timeline.ts';
 import type { LogHome, LogStep, LogStepDone } from '../../services/calls/operation.ts';
 import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
+import { suffixFor, withPlacement } from '../../services/topology/etcd-logs.ts';
 import { isInLog } from '../../services/topology/topology-mode.ts';
 import { type GroupPlan, nodePlan } from '../../services/topology/topology.ts';
 import { editedOffline, withKeptTopologies } from '../core/logged-topology.ts';
-import { type ChangeableWorld, leaderOf, type WorldHome } from './changeable-world.ts';
+import { type ChangeableWorld, isUpgradedTo, leaderOf, type WorldHome } from './changeable-world.ts';
 import type { ChangeResult } from '../supervisor/questions.ts';
 import { absenceOf, askUntilClear, busyWith, hinderedBy } from './hindrances.ts';
 import { formatDuration } from '../core/duration.ts';
@@ -18,6 +21,8 @@ import { pauseUntil } from '../core/waits.ts';
 
 /** After this long, the result says that there is no leader yet. The members keep trying. */
 const LED_MS_MAX = 60_000;
+const SUFFIX_BYTES = 6;
+const NOT_UPGRADED = "The upgrade isn't finished";
 
 export async function beginLogMove(world: ChangeableWorld, name: string, to: LogHome): Promise<ChangeResult> {
   const { refusal } = await askUntilClear(world, (view) => {
@@ -30,14 +35,16 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   if (group === undefined) return { done: false, text: `There is no group ${name}.` };
   if (home === undefined) return { done: false, text: "The logs of this world can't be moved." };
   if ((group.log ?? 'embedded') === to) return { done: false, text: `The log of ${name} is ${placeOf(to)} already.` };
-  const [unfinished] = isInLog(topology) ? unfinishedChanges(topology) : ["The upgrade isn't finished"];
+  const [unfinished] = isInLog(topology) ? unfinishedChanges(topology) : [NOT_UPGRADED];
   if (unfinished !== undefined) return hinderedBy({ ...busyWith(unfinished), endsByItself: isInLog(topology) });
   if (topology.zonesByLoad === true)
     return { done: false, text: 'No zone may change while a log moves. Run `bluemarble region zone auto off` first.' };
   if (group.site !== undefined)
     return { done: false, text: `${name} must work while its site is cut off, so its log can't be in etcd.` };
-  if (to === 'etcd' && topology.backup !== undefined)
-    return { done: false, text: "The backup can't read a log in etcd. Run `bluemarble backup --stop` first." };
+  const suffix = to === 'etcd' ? suffixFor(topology, randomName(systemEntropy, SUFFIX_BYTES)) : undefined;
+  // Nodes of 0.3.0 can read neither a suffix nor a backup's markers in etcd.
+  if (to === 'etcd' && (suffix ?? topology.backup) !== undefined && !isUpgradedTo(world, 'equal-etcd-logs'))
+    return hinderedBy({ ...busyWith(NOT_UPGRADED), endsByItself: false });
   if (topology.engines?.log === undefined) {
     return {
       done: false,
@@ -50,7 +57,7 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   if (refusal !== undefined) return hinderedBy(refusal);
   const work = `the log of ${name} moves ${to === 'etcd' ? 'into etcd' : 'to its members'}`;
   if (!world.inHand.take(work, { kind: 'move-log' })) return hinderedBy(busyWith(world.inHand.work));
-  void carry(world, { group, to, home, nodeControls }).then((text) => {
+  void carry(world, { group, to, suffix, home, nodeControls }).then((text) => {
     world.inHand.release();
     world.event(text);
   });
@@ -60,6 +67,7 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
 interface LogMove {
   readonly group: GroupPlan;
   readonly to: LogHome;
+  readonly suffix: string | undefined;
   readonly home: WorldHome;
   readonly nodeControls: readonly NodeProcess[];
 }
@@ -67,9 +75,9 @@ interface LogMove {
 /** Moves the log, and returns a sentence about the result. */
 async function carry(world: ChangeableWorld, way: LogMove): Promise<string> {
   const { clock } = world;
-  const { group, to, home, nodeControls } = way;
+  const { group, to, suffix, home } = way;
   const stays = `the log of ${group.name} stays where it is`;
-  const members = new Members(group, nodeControls);
+  const members = new Members(way);
   try {
     await members.all({ step: 'save' });
     const beganMs = clock.monotonicMs();
@@ -78,7 +86,8 @@ async function carry(world: ChangeableWorld, way: LogMove): Promise<string> {
     if (fault === undefined) {
       // The log can't record this first, because the closed group may be the one that keeps the topology.
       const { topology } = withKeptTopologies(home.world());
-      const groups = topology.groups.map((plan) => (plan.name === group.name ? moved(plan, to) : plan));
+      const moved = (plan: GroupPlan): GroupPlan => withPlacement(plan, { log: to, logSuffix: suffix });
+      const groups = topology.groups.map((plan) => (plan.name === group.name ? moved(plan) : plan));
       home.publish(editedOffline(topology, { ...topology, groups }));
     }
     await members.open(fault === undefined ? to : (group.log ?? 'embedded'));
@@ -102,11 +111,13 @@ type Step = Omit<LogStep, 'kind' | 'group'>;
 
 class Members {
   readonly #group: string;
+  readonly #suffix: string | undefined;
   readonly #nodeControls: readonly NodeProcess[];
   readonly #pids: readonly (number | undefined)[];
 
-  constructor({ name }: GroupPlan, nodeControls: readonly NodeProcess[]) {
-    this.#group = name;
+  constructor({ group, suffix, nodeControls }: LogMove) {
+    this.#group = group.name;
+    this.#suffix = suffix;
     this.#nodeControls = nodeControls;
     this.#pids = nodeControls.map(({ facts }) => facts.pid);
   }
@@ -152,12 +163,8 @@ class Members {
   }
 
   #stepOf(step: Step): LogStep {
-    return { kind: 'log-step', group: this.#group, ...step };
+    return { kind: 'log-step', group: this.#group, suffix: this.#suffix, ...step };
   }
-}
-
-function moved({ log: _, ...plan }: GroupPlan, to: LogHome): GroupPlan {
-  return to === 'etcd' ? { ...plan, log: to } : plan;
 }
 
 function placeOf(log: LogHome): string {

@@ -120,7 +120,7 @@ function movePlayersTo({ from: first, upTo: last, shard }: MoveRequest, { groups
 
 // The steps by which the log of a group moves to another home while its nodes run. `host/repair/move-log` leads all members through
 // them, `moving-logs` does them in each node:
-//   save    the state is on disk as it is now
+//   save    the state is on disk as it is now, and a running backup has a marker after it
 //   close   the group hears, says and answers nothing any more, and all that it wrote is durable
 //   carry   one member, whose log is the longest, writes it into etcd
 //   take    each member fetches out of etcd, into its journal, what its saved state lacks
@@ -136,6 +136,8 @@ export interface LogStep {
   readonly from?: number;
   /** Of `open`. */
   readonly home?: LogHome;
+  /** The suffix of the log's keys in etcd, if it has one there. */
+  readonly suffix?: string | undefined;
 }
 
 export interface LogStepDone {

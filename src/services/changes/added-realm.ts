@@ -106,7 +106,8 @@ function withNewRealm(now: Topology, { name, nodes }: AddRealm, facts: ChangeFac
   if (typeof region === 'string') return region;
   const witnesses = groupOfSite(sited, site);
   const shard = { count: shardsOf(now).length + 1, members: witnesses && goalOf(witnesses), code: facts.code };
-  const next = withShardAdded({ ...sited, regions: [...sited.regions, region] }, shard);
+  // The world's etcd may be an ocean away, and a realm must work while it's cut off.
+  const next = withShardAdded({ ...sited, regions: [...sited.regions, region] }, { ...shard, isEmbedded: true });
   if (typeof next === 'string') return next;
   const realm = newRealm({ name, region: region.number, shard: shardsOf(next).at(-1)?.number ?? null, site });
   return { ...next, realms: [...realmsOf(now), { ...realm, state: 'opening' }] };

@@ -6,14 +6,17 @@ import { shardsForbidden } from '../../world/findings/findings.ts';
 import { missingSpendsRefusal, uncheckedRuleWarnings } from '../../world/shards/older/missing-spends.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { shardsOf, withShardAdded } from '../topology/shards.ts';
-import { goalOf, membersFault, plainName, plainNames } from './log-members.ts';
+import { goalOf, nodesFault, plainName, plainNames } from './log-members.ts';
 import { changeOf, namesOf, noSuchNode } from './unfinished-changes.ts';
-import type { ChangeKind } from './change-kind.ts';
+import { awaitsUpgrade, type ChangeKind } from './change-kind.ts';
 import { featuresAgainstHomes, wantsHomes } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { unguardedAdvice } from '../../world/homes/home-features.ts';
 import { groupOfSite } from '../topology/sites.ts';
+
+const OLDER_NODES =
+  "No shard was added, because some nodes may run an older release, which can't open one in etcd. `bluemarble status` names them.";
 
 export interface AddShard {
   readonly kind: 'add-shard';
@@ -34,7 +37,8 @@ export const addShard: ChangeKind<AddShard> = {
     site: nullable(plainName),
     acceptsMissingSpends: nullable(boolean()),
   }),
-  edit(now, { shard, nodes, site, acceptsMissingSpends }, { code, running, isRevised }) {
+  edit(now, { shard, nodes, site, acceptsMissingSpends }, facts) {
+    const { code, running, isRevised } = facts;
     const unknown = nodes?.find((name) => now.nodes.every((node) => node.name !== name));
     if (unknown !== undefined) return noSuchNode(now, unknown);
     const ofSite = site ? groupOfSite(now, site) : undefined;
@@ -66,11 +70,12 @@ export const addShard: ChangeKind<AddShard> = {
     const added = typeof next === 'string' ? undefined : shardsOf(next).at(-1);
     if (typeof next === 'string' || added === undefined) return next;
     if (added.name !== shard) return `The next shard is called ${added.name}. Use that name.`;
+    if (added.log === 'etcd' && awaitsUpgrade(facts, 'equal-etcd-logs')) return OLDER_NODES;
     // A shard can't be removed, and it only opens with its first members.
     const down = now.nodes.find(({ id, name }) => added.members.includes(id) && !running.includes(name));
     const late = down && `${down.name} doesn't run. Start it first, or name other nodes with --members.`;
     const failing = acceptsMissingSpends === true || wantsHomes(next) ? undefined : missingSpendsRefusal(features);
-    return membersFault(next, added, added.members) ?? late ?? failing ?? next;
+    return nodesFault(next, added, added.members) ?? late ?? failing ?? next;
   },
   warnings: (now, code) => olderShardWarnings(now, featuresNow(code)),
   awaited: (now, { shard }) =>

@@ -3,9 +3,10 @@
 // The nodes begin or end their uploads as soon as they adopt it. The command itself waits for the first moment.
 import { nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { type BackupPlan, backupPlan, isSameBackup, withBackup } from '../topology/backup-plan.ts';
+import { groupsInEtcd } from '../topology/etcd-logs.ts';
 import { isSealed } from '../topology/rewind.ts';
 import type { Topology } from '../topology/topology.ts';
-import type { ChangeFacts, ChangeKind } from './change-kind.ts';
+import { awaitsUpgrade, type ChangeFacts, type ChangeKind } from './change-kind.ts';
 
 export interface SetBackup {
   readonly kind: 'set-backup';
@@ -34,12 +35,9 @@ export const setBackup: ChangeKind<SetBackup> = {
     isSameBackup(now.backup, backup ?? undefined) ? [] : 'A later command has changed the backup again.',
 };
 
-function refusalOf(now: Topology, { isRevised }: ChangeFacts): string | undefined {
+function refusalOf(now: Topology, facts: ChangeFacts): string | undefined {
   if (isSealed(now)) return 'This world is a trial copy, so it writes no backup. Run the command for the real world.';
-  if (now.backup === undefined && isRevised === false)
-    return "Some nodes may run an older release, so the backup wasn't started. `bluemarble status` names them.";
-  const outside = now.groups.find(({ log }) => log === 'etcd')?.name;
-  return (
-    outside && `A backup can't read the log of ${outside} in etcd. Move it with \`bluemarble world move-log\` first.`
-  );
+  const lacksMarkers = groupsInEtcd(now).length > 0 && awaitsUpgrade(facts, 'equal-etcd-logs');
+  if (now.backup !== undefined || (facts.isRevised !== false && !lacksMarkers)) return undefined;
+  return "Some nodes may run an older release, so the backup wasn't started. `bluemarble status` names them.";
 }

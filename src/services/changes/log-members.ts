@@ -91,12 +91,18 @@ export function busySentence(now: Topology, log: LogPlan): string | undefined {
 
 /** Returns why a log can't change to these nodes, or `undefined` if it can. */
 export function membersFault(now: Topology, log: LogPlan, wanted: readonly NodeId[]): string | undefined {
+  return isInEtcd(log)
+    ? `The log of ${log.name} is in etcd, so its members can't change.`
+    : nodesFault(now, log, wanted);
+}
+
+/** Returns why these nodes can't hold the log, or `undefined` if they can. */
+export function nodesFault(now: Topology, log: LogPlan, wanted: readonly NodeId[]): string | undefined {
   const { name } = log;
   const kind = nodeKindOf(log);
   const most = kind === 'global' ? VOTERS_MAX : COPIES_MAX;
   if (wanted.length < COPIES_MIN || wanted.length > most)
     return `${name} needs ${COPIES_MIN} to ${most} nodes, and would have ${wanted.length}.`;
-  if (isInEtcd(log)) return `The log of ${name} is in etcd, so its members can't change.`;
   const lost = now.nodes.find(({ id }) => now.lost?.includes(id) === true && [...wanted, ...goalOf(log)].includes(id));
   if (lost !== undefined) return `${lost.name} was given up. First run \`bluemarble node replace ${lost.name}\`.`;
   for (const node of now.nodes.filter(({ id }) => wanted.includes(id))) {

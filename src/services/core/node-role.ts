@@ -148,8 +148,11 @@ export interface NodePorts {
   keepFailedCall?(place: CallPlace): void;
   /** Keeps the names of failed timers. Without it, `status` misses them after a restart, until they fail again. */
   readonly followUps?: FollowUpStore;
-  /** Opens a group's log in an external service. Global nodes call it if the topology puts the log there. */
-  openLog?(group: string): CommandLog;
+  /**
+   * Opens a group's log in an external service. Global nodes call it if the topology puts the log there.
+   * Logs with different suffixes must share nothing.
+   */
+  openLog?(group: string, suffix?: string): CommandLog;
   /**
    * Opens the bucket of a continuous backup. Without it, the node ships nothing.
    * The bucket calls `superseded` if a restore or the original of this world owns it.

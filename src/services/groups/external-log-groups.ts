@@ -10,6 +10,7 @@ import { ExternalLogGroup } from '../../runtime/external-log-group.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import type { GroupRequestServer } from '../calls/group-request-server.ts';
 import type { NodeSetting } from '../core/node-role.ts';
+import { isWorldRevised } from '../core/releases.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 
 export class ExternalLogGroups {
@@ -17,6 +18,7 @@ export class ExternalLogGroups {
   readonly #checkpoints: Checkpoints;
   readonly #requestServer: () => GroupRequestServer;
   readonly #groups = new Map<number, ExternalLogGroup>();
+  #isStarted = false;
 
   constructor(setting: NodeSetting, checkpoints: Checkpoints, requestServer: () => GroupRequestServer) {
     this.#setting = setting;
@@ -24,15 +26,20 @@ export class ExternalLogGroups {
     this.#requestServer = requestServer;
   }
 
+  /** Whether every node can read markers in etcd. No backup of such logs begins before the upgrade is finished. */
+  get mayMark(): boolean {
+    return this.#setting.topology.backup !== undefined || isWorldRevised(this.#setting, 'equal-etcd-logs');
+  }
+
   add(
-    { name, number, members }: GroupPlan,
+    { name, number, members, logSuffix }: GroupPlan,
     machine: StateMachine,
     auditLog: AppliedStateOptions['auditLog'],
   ): ExternalLogGroup {
     const setting = this.#setting;
-    const { node: self, ports, troubles } = setting;
+    const { node: self, backup, moment, ports, troubles } = setting;
     const { clock, logger, peers, tap } = ports;
-    const log = ports.openLog?.(name);
+    const log = ports.openLog?.(name, logSuffix);
     invariant(log !== undefined, 'a topology says where the logs are that others keep');
     const group = new ExternalLogGroup({
       self,
@@ -44,6 +51,8 @@ export class ExternalLogGroups {
       machine,
       auditLog,
       log,
+      moment,
+      mayMark: () => this.mayMark,
       checkpoints: this.#checkpoints,
       restored: this.#checkpoints.usable(name, { term: 0, index: 0 }),
       clock,
@@ -56,16 +65,20 @@ export class ExternalLogGroups {
       onElected: (group, epoch) => {
         logger.log('info', 'elected', { group: name, term: epoch });
         this.#requestServer().elected(group, epoch);
+        setting.reconciler?.wake();
       },
       fail: (cause) => ports.fail(cause),
       troubles,
       tap,
     });
     this.#groups.set(number, group);
+    backup?.add(group.backedLog());
+    if (this.#isStarted) group.start();
     return group;
   }
 
   start(): void {
+    this.#isStarted = true;
     for (const group of this.#groups.values()) group.start();
   }
 
@@ -79,6 +92,7 @@ export class ExternalLogGroups {
 
   /** It hears, says and answers nothing any more. */
   remove(number: number): void {
+    this.#setting.backup?.remove(number);
     this.#groups.get(number)?.close();
     this.#groups.delete(number);
   }

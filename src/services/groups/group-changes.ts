@@ -5,6 +5,7 @@
 // 2. A leader proves that it still leads before it records anything, and records it only if the group's plan is unchanged.
 // 3. Each step is safe to do twice, so the next leader goes on from wherever the last one stopped.
 import type { NodeId } from '../../base/id.ts';
+import type { OperatedGroup } from '../../runtime/group.ts';
 import type { GroupLoop } from '../../runtime/group-loop.ts';
 import type { RaftGroup } from '../../runtime/raft-group.ts';
 import { encodeQuery } from '../../wire/calls/command.ts';
@@ -17,6 +18,7 @@ import type { Task, TaskSource } from '../core/reconciler.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { shardsOf } from '../topology/shards.ts';
 import type { GroupPlan } from '../topology/topology.ts';
+import type { HeldGroups } from './held-groups.ts';
 import { arrived, type MemberStep, nextMemberStep } from './member-steps.ts';
 import { completeSanctions } from './shard-sanctions.ts';
 
@@ -30,41 +32,44 @@ type Step = MemberStep | { readonly kind: 'open-shard' } | { readonly kind: 'awa
 export class GroupChanges implements TaskSource {
   readonly #setting: NodeSetting;
   readonly #groupLoop: GroupLoop;
+  readonly #held: Pick<HeldGroups, 'groups'>;
   readonly #route: AskingRoute;
 
-  constructor(setting: NodeSetting, groupLoop: GroupLoop, route: AskingRoute) {
+  constructor(setting: NodeSetting, groupLoop: GroupLoop, held: Pick<HeldGroups, 'groups'>, route: AskingRoute) {
     this.#setting = setting;
     this.#groupLoop = groupLoop;
+    this.#held = held;
     this.#route = route;
   }
 
   tasks(): readonly Task[] {
     return this.#setting.topology.groups.flatMap(({ number, name }) => {
-      const group = this.#groupLoop.get(number);
+      const group = this.#held.groups.get(number);
       if (group === undefined) return [];
-      const step = this.#stepOf(group);
+      const step = this.#stepOf(number, group);
       if (step.kind === 'none') return [];
       return {
         about: `change of ${name}`,
-        step: step.kind === 'wait' || step.kind === 'await-shard' ? undefined : () => this.#takeStep(group),
+        step: step.kind === 'wait' || step.kind === 'await-shard' ? undefined : () => this.#takeStep(number, group),
         waiting: this.#stuckSentence(name, step),
-        progress: group.node.membership,
+        progress: this.#groupLoop.get(number)?.node.membership,
       };
     });
   }
 
-  #planOf({ number }: RaftGroup): GroupPlan | undefined {
+  #planOf(number: number): GroupPlan | undefined {
     return this.#setting.topology.groups.find((plan) => plan.number === number);
   }
 
-  #stepOf(group: RaftGroup): Step {
-    const plan = this.#planOf(group);
-    if (plan === undefined || !group.isLeader || this.#groupLoop.get(group.number) !== group) return { kind: 'none' };
+  #stepOf(number: number, group: OperatedGroup): Step {
+    const [plan, embedded] = [this.#planOf(number), this.#groupLoop.get(number)];
+    const isLeader = embedded?.isLeader ?? group.status().role === 'leader';
+    if (plan === undefined || !isLeader || this.#held.groups.get(number) !== group) return { kind: 'none' };
     // Shards open in order, because a shard's place in the list is part of the numbers that it gives.
     const shards = shardsOf(this.#setting.topology);
     const shard = shards.find(({ isOpening }) => isOpening === true);
     if (plan === shard) return { kind: 'open-shard' };
-    const step = this.#memberStepOf(group, plan);
+    const step: MemberStep = embedded === undefined ? { kind: 'none' } : this.#memberStepOf(embedded, plan);
     return step.kind === 'none' && shard !== undefined && plan === shards[0] ? { kind: 'await-shard', shard } : step;
   }
 
@@ -81,13 +86,14 @@ export class GroupChanges implements TaskSource {
     });
   }
 
-  async #takeStep(group: RaftGroup): Promise<void> {
-    const { term } = group.node;
+  async #takeStep(number: number, group: OperatedGroup): Promise<void> {
+    const { term } = group.status();
     const latest = await this.#setting.topologyLog?.change((now) => now);
-    const plan = this.#planOf(group);
-    if (latest?.kind !== 'done' || plan === undefined || !(await isLeading(group)) || group.node.term !== term) return;
-    if (!isSamePlan(plan, this.#planOf(group)) || this.#setting.reconciler?.isStopped === true) return;
-    const step = this.#stepOf(group);
+    const plan = this.#planOf(number);
+    if (latest?.kind !== 'done' || plan === undefined || !(await isLeading(group)) || group.status().term !== term)
+      return;
+    if (!isSamePlan(plan, this.#planOf(number)) || this.#setting.reconciler?.isStopped === true) return;
+    const step = this.#stepOf(number, group);
     if (step.kind === 'reconfigure') group.reconfigure(step.voters);
     else if (step.kind === 'confirm') await this.#record(plan, arrived);
     else if (step.kind === 'admit')
@@ -144,7 +150,7 @@ export async function areHomesOn(route: AskingRoute, group: number): Promise<boo
   return standing.kind === 'done' && standing.value.isOn;
 }
 
-function isLeading(group: RaftGroup): Promise<boolean> {
+function isLeading(group: OperatedGroup): Promise<boolean> {
   return new Promise((resolve) => group.query(PROOF, ({ kind }) => resolve(kind === 'answered')));
 }
 

@@ -59,6 +59,7 @@ export class HeldGroups {
       ...options,
       clock,
       openLog,
+      backedMoment: () => setting.topology.backup && setting.moment,
       open: (plan, home, recovered = this.#stored) => this.#opener.open(plan, home, recovered),
     });
     this.#mayHaveLeftovers = [...this.#stored.keys()].some((number) => !this.#holds(number));

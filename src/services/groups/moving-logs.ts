@@ -7,9 +7,10 @@ import { CorruptionError, invariant } from '../../base/errors.ts';
 import { inBatches } from '../../base/in-batches.ts';
 import type { Entry, Recovered } from '../../protocols/raft/messages.ts';
 import type { OperatedGroup } from '../../runtime/group.ts';
-import { encodeBatch, isSame } from '../../runtime/external-log.ts';
+import { encodeBatch, isSame, withoutMarker } from '../../runtime/external-log.ts';
 import { restOfLog } from '../../runtime/external-log-reader.ts';
 import { pauseFor } from '../../runtime/in-pieces.ts';
+import type { NodeMoment } from '../../runtime/log-markers.ts';
 import type { Clock, CommandLog, EngineAnswer, LogHead } from '../../runtime/ports.ts';
 import type { RaftGroup } from '../../runtime/raft-group.ts';
 import type { GroupLoop } from '../../runtime/group-loop.ts';
@@ -17,6 +18,7 @@ import type { GroupAnswer } from '../../wire/peers/peer.ts';
 import type { LogHome, LogStep, LogStepDone } from '../calls/operation.ts';
 import type { ExternalLogGroups } from './external-log-groups.ts';
 import type { Storage } from '../core/node-role.ts';
+import { withPlacement } from '../topology/etcd-logs.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 
 const POLL_MS = 10;
@@ -24,6 +26,8 @@ const SAVED_MS_MAX = 30_000;
 /** An election of etcd takes two seconds at most, by its own defaults. */
 const ETCD_MS_MAX = 5_000;
 const AGAIN_MS = 50;
+/** A marker comes every two seconds. Without one the log still moves, and the backup has a short gap. */
+const MARKED_MS_MAX = 5_000;
 /** Far below what etcd takes at once. */
 const BATCH_BYTES_MAX: number = 512 * 1024;
 /** Behind it is nothing, and all is before it. */
@@ -36,13 +40,17 @@ export interface MovingLogsOptions {
   readonly storage: Storage;
   readonly groupLoop: GroupLoop;
   readonly logged: ExternalLogGroups;
-  readonly openLog: ((group: string) => CommandLog) | undefined;
+  readonly openLog: ((group: string, suffix?: string) => CommandLog) | undefined;
+  /** Returns the node's moment while the world has a continuous backup. */
+  readonly backedMoment: () => NodeMoment | undefined;
   /** Makes the group anew, out of what is saved and this. */
   readonly open: (plan: GroupPlan, home: LogHome, recovered?: ReadonlyMap<number, Recovered>) => OperatedGroup;
 }
 
 interface Seat {
   readonly plan: GroupPlan;
+  /** The suffix of the keys in etcd at which the log is, or to which it moves. */
+  suffix: string | undefined;
   home: LogHome;
   /** As it was closed, to be put back where nothing came of the move. */
   closed: RaftGroup | undefined;
@@ -66,7 +74,7 @@ export class MovingLogs {
   add(plan: GroupPlan): void {
     const home = plan.log ?? 'embedded';
     this.#groups.set(plan.number, this.#o.open(plan, home));
-    this.#seats.set(plan.name, { plan, home, closed: undefined, taken: undefined });
+    this.#seats.set(plan.name, { plan, suffix: plan.logSuffix, home, closed: undefined, taken: undefined });
   }
 
   /** The node has left the group. */
@@ -81,9 +89,10 @@ export class MovingLogs {
     return group;
   }
 
-  async do({ group, step, from = 0, home }: LogStep): Promise<LogStepDone> {
+  async do({ group, step, from = 0, home, suffix }: LogStep): Promise<LogStepDone> {
     const seat = this.#seats.get(group);
     if (seat === undefined) return { saved: 0, last: 0, lastTerm: 0, fault: `it has no part in ${group}` };
+    if (seat.home === 'embedded') seat.suffix = suffix;
     try {
       if (step === 'save') await this.#save(seat);
       else if (step === 'close') await this.#close(seat);
@@ -108,7 +117,7 @@ export class MovingLogs {
     const { home, plan } = seat;
     const group = this.groupOf(seat.plan);
     // Nobody shall wait for an engine that is away.
-    const log = this.#logOf(plan);
+    const log = this.#logOf(seat);
     await this.#sure(() => log.read(END));
     const { applied } = group.status();
     const untilMs = clock.monotonicMs() + SAVED_MS_MAX;
@@ -118,6 +127,17 @@ export class MovingLogs {
       else groupLoop.get(plan.number)?.save();
       await pauseFor(clock, POLL_MS);
     }
+    await this.#awaitMarker(plan);
+  }
+
+  /** The backup has a closed group up to its last marker, and the reopened one from its checkpoint. They must overlap. */
+  async #awaitMarker({ number }: GroupPlan): Promise<void> {
+    const { backedMoment, clock, groupLoop, logged } = this.#o;
+    const [moment, state] = [backedMoment(), (groupLoop.get(number) ?? logged.get(number))?.backedLog().state];
+    if (moment === undefined || state === undefined) return;
+    const [saved, untilMs] = [state.moment, clock.monotonicMs() + MARKED_MS_MAX];
+    moment.wake?.();
+    while (state.moment === saved && clock.monotonicMs() < untilMs) await pauseFor(clock, POLL_MS);
   }
 
   async #close(seat: Seat): Promise<void> {
@@ -130,8 +150,8 @@ export class MovingLogs {
   }
 
   /** The head says last where the log ends, so that nobody leads before all of it is there. */
-  async #carry({ closed, plan }: Seat, from: number): Promise<void> {
-    const log = this.#logOf(plan);
+  async #carry(seat: Seat, from: number): Promise<void> {
+    const [log, { closed }] = [this.#logOf(seat), seat];
     invariant(closed !== undefined, 'a log is carried when its group is closed');
     const { node } = closed;
     const begin = Math.max(from, node.base);
@@ -139,7 +159,8 @@ export class MovingLogs {
     await this.#sure(() => log.trim(END));
     const epoch = Math.max(node.term, head.epoch) + 1;
     let known = head;
-    for (const entries of [[], ...batchesOf(node.entriesAfter(begin) ?? [])]) {
+    const all = node.entriesAfter(begin) ?? [];
+    for (const entries of [[], ...batchesOf(this.#o.logged.mayMark ? all : all.map(withoutMarker))]) {
       const next: LogHead = { epoch, leader: 0, last: entries.at(-1)?.index ?? begin };
       const batch = entries.length === 0 ? undefined : encodeBatch(entries);
       const before = known;
@@ -152,7 +173,7 @@ export class MovingLogs {
   async #take(seat: Seat): Promise<void> {
     const { checkpoints, journal } = this.#o.storage;
     const { name, number } = seat.plan;
-    const log = this.#logOf(seat.plan);
+    const log = this.#logOf(seat);
     const saved = checkpoints.usable(name, { term: 0, index: 0 });
     if (saved === undefined) throw new NotDone('it has not saved its state');
     const { entries, head } = await restOfLog(saved.index, (after) => this.#sure(() => log.read(after)));
@@ -164,7 +185,7 @@ export class MovingLogs {
   }
 
   #open(seat: Seat, home: LogHome): void {
-    const { closed, plan, taken } = seat;
+    const { closed, plan, suffix, taken } = seat;
     const { journal } = this.#o.storage;
     [seat.home, seat.closed, seat.taken] = [home, undefined, undefined];
     if (home === 'embedded' && closed !== undefined) {
@@ -173,8 +194,8 @@ export class MovingLogs {
       return;
     }
     if (closed !== undefined) journal.release(plan.number);
-    this.#groups.set(plan.number, this.#o.open(plan, home, taken));
-    if (home === 'etcd') this.#o.logged.get(plan.number)?.start();
+    const placed = withPlacement(plan, { log: home, logSuffix: suffix });
+    this.#groups.set(plan.number, this.#o.open(placed, home, taken));
   }
 
   async #sure<Value>(ask: () => Promise<EngineAnswer<Value>>): Promise<Value> {
@@ -187,8 +208,8 @@ export class MovingLogs {
     }
   }
 
-  #logOf({ name }: GroupPlan): CommandLog {
-    const log = this.#o.openLog?.(name);
+  #logOf({ plan, suffix }: Seat): CommandLog {
+    const log = this.#o.openLog?.(plan.name, suffix);
     if (log === undefined) throw new NotDone('it knows no etcd');
     return log;
   }

@@ -3,6 +3,7 @@
 // `host/backup` and the simulator call it. Changes that were under way stay in the topology, and the nodes finish them.
 import { isLoopback } from '../../base/host.ts';
 import { withBackup } from '../topology/backup-plan.ts';
+import { withEmbeddedLogs } from '../topology/etcd-logs.ts';
 import { highestOf } from '../topology/growth.ts';
 import { replaceNode } from '../topology/replacement.ts';
 import { type MomentRestore, rewindToMoment } from '../topology/rewind.ts';
@@ -14,9 +15,13 @@ const PEER_PORTS_ABOVE = 50;
 /** Clients look for a gateway on this machine right after these ports. */
 const GLOBAL_PORTS = 5;
 
-/** Returns the topology of a restored world. Its revision is later than the log's, so the nodes write it into the log. */
+/**
+ * Returns the topology of a restored world. Its revision is later than the log's, so the nodes write it into the log.
+ * All its logs are embedded, because the old world may still use those in etcd.
+ */
 export function restoredTopology(atCut: Topology, restore: MomentRestore): Topology {
-  const whole = lostIn(atCut).reduce((topology, { id }) => replaceNode(topology, id).topology, atCut);
+  const embedded = withEmbeddedLogs(atCut);
+  const whole = lostIn(atCut).reduce((topology, { id }) => replaceNode(topology, id).topology, embedded);
   return parseTopology({
     ...(restore.isSealed ? { ...withBackup(whole, undefined), engines: {} } : whole),
     revision: (atCut.revision ?? 0) + 1,

@@ -89,6 +89,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     isOpening: boolean(),
     homes: oneOf(['switching', 'on']),
     drainedPercent: integer(0, 100),
+    logSuffix: text(1, 32, /^[0-9a-f]+$/, '0-9 and a-f'),
     site,
   },
   regions: {

@@ -10,6 +10,7 @@ import { GOODS_SENDER } from '../../wire/events/mirrors.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { SETUP } from '../../world/core/world-setup.ts';
+import { placementOfShard, withPlacement } from './etcd-logs.ts';
 import { highestOf, nextLogNumber } from './growth.ts';
 import { withFirstRules, type WorldCode } from './log-rules.ts';
 import type { GroupPlan, Topology } from './topology.ts';
@@ -19,8 +20,6 @@ import { RESERVED_LOG_NUMBERS } from '../../wire/topology/topology-calls.ts';
 export { shardsOf };
 
 export const TOO_MANY_OLDER_SHARDS: string = `The older protocol allows ${FIRST_SHARDS_MAX} shards. Run \`bluemarble shard switch\` first.`;
-const NOT_IN_ETCD =
-  "This world can't add a shard while the economy's log is in etcd. Move the log to its members first.";
 
 /**
  * Returns the topology with `count` shards. A world can get more shards, but never fewer. With its second shard it gets
@@ -45,6 +44,8 @@ export interface AddedShards {
   readonly code?: WorldCode | undefined;
   /** A second shard then gets no homes. Later shards always follow the second. */
   readonly isOlder?: boolean;
+  /** The new shards keep their logs themselves, even if the hub's is in etcd. */
+  readonly isEmbedded?: boolean;
 }
 
 /**
@@ -54,7 +55,6 @@ export interface AddedShards {
 export function withShardAdded(topology: Topology, added: AddedShards): Topology | string {
   try {
     const further = furtherShards(topology, added);
-    if (further.some(({ log }) => log === 'etcd')) return NOT_IN_ETCD;
     const begun = further.map((shard) => withFirstRules(shard, added.code));
     return begun.reduce(withOpeningShard, topology);
   } catch (cause) {
@@ -70,7 +70,8 @@ function withOpeningShard(topology: Topology, shard: GroupPlan): Topology {
   return { ...grown, highest: highestOf(grown) };
 }
 
-function furtherShards(topology: Topology, { count, members: given, isOlder }: AddedShards): readonly GroupPlan[] {
+function furtherShards(topology: Topology, added: AddedShards): readonly GroupPlan[] {
+  const { count, members: given, isOlder, isEmbedded } = added;
   const { groups, regions } = topology;
   const shards = shardsOf(topology);
   const [hub, second] = shards;
@@ -98,7 +99,7 @@ function furtherShards(topology: Topology, { count, members: given, isOlder }: A
     const name = `${hub.name}-${place}`;
     if (names.has(name))
       throw new InvalidInputError(`There is a group ${name} that is no shard: give it another name.`);
-    const { reads, leaseDriftPerMille, log } = hub;
+    const { reads, leaseDriftPerMille } = hub;
     const members = given ?? hub.wanted ?? hub.members;
     const number = firstFree(taken);
     taken.add(number);
@@ -111,7 +112,7 @@ function furtherShards(topology: Topology, { count, members: given, isOlder }: A
       ...(hasHomes ? { homes: 'on' } : {}),
       ...(reads === undefined ? {} : { reads }),
       ...(leaseDriftPerMille === undefined ? {} : { leaseDriftPerMille }),
-      ...(log === undefined ? {} : { log }),
+      ...(isEmbedded === true ? {} : placementOfShard(topology, hub, members)),
     });
   }
   return further;
@@ -138,7 +139,9 @@ export function withShardsOf(topology: Topology, other: Topology): Topology {
   // Only the log brings the shards of `shard add`, and no other kind may follow them.
   const added = [...topology.groups, ...further].some(({ isAdded }) => isAdded) ? [] : further.filter(isNew);
   if (hub === undefined || added.length === 0) return topology;
-  return { ...topology, groups: [...topology.groups, ...added.map((shard) => ({ ...shard, members: hub.members }))] };
+  // After a restore, `other` may name the old world's log in etcd.
+  const placed = added.map((shard) => (topology.rewind && shard.log === 'etcd' ? withPlacement(shard, hub) : shard));
+  return { ...topology, groups: [...topology.groups, ...placed.map((shard) => ({ ...shard, members: hub.members }))] };
 }
 
 function firstFree(taken: ReadonlySet<number>): number {

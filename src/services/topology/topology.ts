@@ -117,6 +117,8 @@ export interface GroupPlan {
   readonly leaseDriftPerMille?: number;
   /** Where the log is stored: on the members (`embedded`, the default), or in the `etcd` that `engines.log` names. */
   readonly log?: 'embedded' | 'etcd';
+  /** Keeps a restored world's keys in etcd apart from those of the old world. Only commands write it. */
+  readonly logSuffix?: string;
   /** The members that the group is changing to. Only commands write it. */
   readonly wanted?: readonly NodeId[];
   /** The nodes besides `members` that the group's log may name during a change. Only the group's leader writes it. */

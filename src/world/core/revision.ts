@@ -150,6 +150,8 @@ export const FIRST_REVISIONS = {
   'encrypted-backups': 2,
   /** The nodes of one machine share the uploads of their backup. */
   'shared-uploads': 2,
+  /** A log in etcd carries markers, may have a suffix in its keys, and can be that of an added shard. */
+  'equal-etcd-logs': 2,
   /** Every node can run code of API level 4. */
   'api-level-4': 2,
 } as const;

@@ -73,8 +73,6 @@ test('adding shards twice changes nothing, and what is impossible gets a sentenc
   );
   assert.deepEqual(grown(three, 3), three);
   assert.match(String(withShardAdded(three, { count: 2 })), /never fewer/);
-  const inEtcd = { ...SEED, groups: SEED.groups.map((plan) => ({ ...plan, log: 'etcd' as const })) };
-  assert.match(String(withShardAdded(inEtcd, { count: 2 })), /in etcd/);
 });
 
 test("the hub's rules learn of added shards by an entry, also after a restore", () => {
