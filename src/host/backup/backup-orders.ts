@@ -120,7 +120,8 @@ async function tryBucket({ kind, to, claim, keyId }: BucketOrder, node: OrderedN
 }
 
 async function change(order: Extract<BackupOrder, { kind: 'set' }>, node: OrderedNode): Promise<OrderAnswer> {
-  const facts = { running: [], isRevised: node.status().isRevised };
+  const { isRevised, engineRevision } = node.status();
+  const facts = { running: [], isRevised, engineRevision };
   const edit = (now: Topology): Topology | string => {
     const next = setBackup.edit(now, order.change, facts);
     return next === now || now.revision === order.revision ? next : 'The topology has just changed. Try again.';

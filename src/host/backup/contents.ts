@@ -26,6 +26,7 @@ import { DATE_MS_MAX } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { randomName } from '../../services/backup/timeline.ts';
+import { LOGS_ARE_EMBEDDED } from '../../services/restore/embedded-log.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/peers/incarnation.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
@@ -195,7 +196,7 @@ export async function beginFromBackup({ backup, folder, only, again }: BeginOpti
     finishFolder(`${folder}/${DRAFT}`, `${folder}/${WHOLE}`);
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
-  const hadBackup = findWorld(backup)?.topology.backup !== undefined;
+  const { backup: continuous, engines } = findWorld(backup)?.topology ?? {};
   const { keepsKeys, restoredMs } = findWorld(folder)?.topology.rewind ?? {};
   return [
     SESSIONS_GO_ON,
@@ -204,7 +205,8 @@ export async function beginFromBackup({ backup, folder, only, again }: BeginOpti
     COPY_KNOWS_NO_WORK,
     ...(restoredMs === undefined ? [SAGA_KEYS_REPEAT] : []),
     ...(restore === undefined ? [UNNAMED] : []),
-    ...(hadBackup ? [NO_BACKUP] : []),
+    ...(continuous === undefined ? [] : [NO_BACKUP]),
+    ...(engines?.log === undefined ? [] : [LOGS_ARE_EMBEDDED]),
   ].join('\n');
 }
 
