@@ -15,7 +15,7 @@ import type { Transferred } from '../protocols/raft/transfer.ts';
 import type { Notice } from '../protocols/state-machine.ts';
 import type { ReadBound } from '../wire/calls/levels.ts';
 import type { GroupAnswer } from '../wire/peers/peer.ts';
-import type { GroupStatus, MemberStatus } from '../wire/status/status.ts';
+import type { GroupStatus } from '../wire/status/status.ts';
 import { Admission } from './admission.ts';
 import { AppliedState, type AppliedStateOptions, GROUP_LIMITS, type StateLimits, TIME_ENTRY } from './applied-state.ts';
 import type { BackedLog } from './backed-log.ts';
@@ -23,6 +23,7 @@ import { ConfirmedReads } from './confirmed-reads.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
 import { BUSY, WaitingAnswers, WaitingCalls } from './external-log-calls.ts';
 import { ExternalLogAppends, ExternalLogHead } from './external-log.ts';
+import { MemberProgress } from './external-log-members.ts';
 import {
   decodeWord,
   encodeWord,
@@ -50,6 +51,8 @@ export interface ExternalLogGroupOptions extends Omit<
 > {
   /** As they are at each moment: nodes are replaced. */
   readonly members: readonly NodeId[];
+  /** The members that the group is changing to. They follow the log too, and lead it if no member does. */
+  readonly wanted?: readonly NodeId[] | undefined;
   readonly log: CommandLog;
   readonly restored: Snapshot | undefined;
   readonly limits?: StateLimits;
@@ -218,6 +221,16 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     return this.#o.members;
   }
 
+  /** Returns the nodes that must save the state before `wanted` may become the members. Ask only the leader. */
+  awaitedMembers(): readonly NodeId[] {
+    return this.#standings.awaited(this.#head.leads, this.#state.applied);
+  }
+
+  /** Whether a checkpoint is still being written. */
+  get isSaving(): boolean {
+    return this.#state.isSaving;
+  }
+
   /** Members only read the log: who they are is the topology's business. */
   reconfigure(): Reconfigured {
     return { kind: 'unchanged' };
@@ -265,6 +278,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       if (word.kind === 'news') this.#looks.news();
       else if (word.kind === 'appended') this.#looks.heard(word);
       else if (word.kind === 'stands') this.#standings.heard(from, word);
+      else if (word.kind === 'save') this.#saveFrom(word.index);
       else this.#loop.guarded(() => this.#states.heard(from, word));
       this.#loop.wake();
     } catch (cause) {
@@ -297,12 +311,12 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
   }
 
   #openHead(): ExternalLogHead {
-    const o = this.#o;
-    const { clock, connected, log, self } = o;
+    const standings = this.#standings;
+    const { clock, connected, log, self } = this.#o;
     return new ExternalLogHead({
       self,
       get members() {
-        return o.members;
+        return standings.holders;
       },
       log,
       answers: this.#answers,
@@ -381,6 +395,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       const isDue = this.#state.isWorkDue || this.#answers.isAway('write');
       if (isDue && !this.#calls.hasCommands && this.#head.mayChange) this.#enter(TIME_ENTRY);
       this.#appends.markIfDue();
+      this.#askToSave();
     } else {
       this.#head.leadIfDue(this.#state.applied);
     }
@@ -395,6 +410,19 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
   async #append(): Promise<void> {
     await this.#appends.append();
     this.#loop.wake();
+  }
+
+  #askToSave(): void {
+    const { connected, self } = this.#o;
+    const { nodes, index } = this.#standings.unsaved(this.#head.leads, this.#state.applied);
+    for (const node of nodes) {
+      if (node === self) this.#saveFrom(index);
+      else if (connected(node)) this.#say(node, { kind: 'save', index });
+    }
+  }
+
+  #saveFrom(index: number): void {
+    if (this.#entries.saved < index && this.#state.applied >= index) this.save();
   }
 
   get #mayMark(): boolean {
@@ -426,7 +454,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
 
   #tellStanding(): void {
     const { leader, leads } = this.#head;
-    const standing = { applied: this.#state.applied, saved: this.#entries.saved };
+    const standing = this.#standings.own(this.#state.applied, this.#entries.saved);
     this.#standings.heard(this.#o.self, standing);
     if (leads > 0) void this.#forget();
     else if (leader !== undefined && leader !== this.#o.self) this.#say(leader, { kind: 'stands', ...standing });
@@ -438,51 +466,10 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
   }
 
   #notifyOthers(word: ExternalLogMessage): void {
-    for (const member of this.#o.members) if (member !== this.#o.self) this.#say(member, word);
+    for (const member of this.#standings.holders) if (member !== this.#o.self) this.#say(member, word);
   }
 
   #say(to: NodeId, word: ExternalLogMessage): void {
     this.#o.send(to, encodeWord(word));
-  }
-}
-
-interface MemberPosition {
-  readonly applied: number;
-  readonly saved: number;
-}
-
-/**
- * How far each member of a group is whose log others keep: what it has applied, and what of it is saved.
- * The members tell the leader, who lets the log forget what all have saved.
- */
-class MemberProgress {
-  readonly #of: { readonly self: NodeId; readonly members: readonly NodeId[] };
-  readonly #known = new Map<NodeId, MemberPosition>();
-  #forgotten = 0;
-
-  /** The members are read each time, because nodes can be replaced. */
-  constructor(of: { readonly self: NodeId; readonly members: readonly NodeId[] }) {
-    this.#of = of;
-  }
-
-  heard(member: NodeId, { applied, saved }: MemberPosition): void {
-    this.#known.set(member, { applied, saved });
-  }
-
-  /** Up to where nobody needs the log any more; `undefined` where that is no news. */
-  toForget(): number | undefined {
-    const saved = Math.min(...this.#of.members.map((member) => this.#known.get(member)?.saved ?? 0));
-    return saved > this.#forgotten ? saved : undefined;
-  }
-
-  forgotten(upTo: number): void {
-    this.#forgotten = upTo;
-  }
-
-  status(last: number): readonly MemberStatus[] {
-    return this.#of.members.map((node): MemberStatus => {
-      const match = this.#known.get(node)?.applied ?? 0;
-      return { node, match, lag: Math.max(0, last - match), state: node === this.#of.self ? 'self' : 'replicate' };
-    });
   }
 }

@@ -14,7 +14,7 @@ import type { Clock, CommandLog, LogHead, LogPage } from './ports.ts';
 import type { EntryQueue } from './state-log.ts';
 import type { WakeLoop } from './wake-loop.ts';
 
-const KINDS = ['news', 'stands', 'wants-state', 'state', 'appended'] as const;
+const KINDS = ['news', 'stands', 'wants-state', 'state', 'appended', 'save'] as const;
 const PART_BYTES: number = 256 * 1024;
 /** Without news a member looks so often. */
 const LOOK_MS = 500;
@@ -126,6 +126,8 @@ export type ExternalLogMessage =
   /** The log has another leader, or has grown by more than fits a word. */
   | { readonly kind: 'news' }
   | { readonly kind: 'stands'; readonly applied: number; readonly saved: number }
+  /** The members are changing, so the receiver must save a state of this place or a later one. */
+  | { readonly kind: 'save'; readonly index: number }
   /** From this byte on, of the state of this place; 0: of a new one. */
   | { readonly kind: 'wants-state'; readonly index: number; readonly from: number }
   | {
@@ -141,6 +143,7 @@ export type ExternalLogMessage =
 export function encodeWord(word: ExternalLogMessage): Uint8Array {
   const writer = new ByteWriter().u8(KINDS.indexOf(word.kind));
   if (word.kind === 'stands') writer.varint(word.applied).varint(word.saved);
+  else if (word.kind === 'save') writer.varint(word.index);
   else if (word.kind === 'wants-state') writer.varint(word.index).varint(word.from);
   else if (word.kind === 'state') {
     const { mark, from, bytes, part } = word;
@@ -168,6 +171,8 @@ function readWord(reader: ByteReader): ExternalLogMessage {
       return { kind };
     case 'stands':
       return { kind, applied: reader.varint(), saved: reader.varint() };
+    case 'save':
+      return { kind, index: reader.varint() };
     case 'wants-state':
       return { kind, index: reader.varint(), from: reader.varint() };
     case 'state': {

@@ -132,7 +132,8 @@ export class ExternalLogHead {
     const { leader } = this.#known;
     const nowMs = clock.monotonicMs();
     if (leader === self) return true;
-    if (leader !== 0 && connected(nodeId(leader))) {
+    // A node that has left the group may never have handed it over.
+    if (members.some((member) => member === leader && connected(member))) {
       this.#missedSinceMs = undefined;
       return false;
     }

@@ -136,7 +136,7 @@ function openParts(setting: LinkedSetting, storage: Storage, probe: GlobalProbe)
   });
   const clusterJoin = new ClusterJoin(setting, sender, held);
   const witness = new Witnesses(setting, { groups, sender, route });
-  setting.reconciler?.add(new GroupChanges(setting, groupLoop, held, route));
+  setting.reconciler?.add(new GroupChanges(setting, { groupLoop, logged, held, route }));
   setting.reconciler?.add(new HomeChanges(setting, held, route));
   for (const source of [realmOpenings, realmClosings]) setting.reconciler?.add(source(setting, held, route));
   setting.reconciler?.add(new DoubtHolds(setting, held, route));

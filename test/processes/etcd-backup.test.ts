@@ -6,11 +6,16 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { connect } from 'bluemarble/client';
 import { Etcd } from '../../src/adapters/log/etcd.ts';
+import { lookInto } from '../../src/adapters/node/files/disk.ts';
 import { etcd, startEtcd } from '../../src/adapters/servers/etcd.ts';
+import { findWorld } from '../../src/host/core/world-folder.ts';
+import { newestStates } from '../../src/runtime/stored-log.ts';
 import { groupsInEtcd } from '../../src/services/topology/etcd-logs.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { gatewaysOf, run, untilBackedUp } from '../support/backed-world.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
+import { InvitedWorld, isSound, OUTSIDE, WORLD } from '../support/invited-world.ts';
+import { whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM, runCommand } from '../support/program.ts';
 import { allUp, end, folderOf, order, reportOf, traded, until, up, type Up } from '../support/real-world.ts';
@@ -27,8 +32,7 @@ async function ownEtcd(t: TestContext) {
   t.after(() => server.crash());
   const wipe = async (): Promise<void> => {
     await server.crash();
-    rmSync(join(folder, 'member-1'), { recursive: true });
-    await server.restart();
+    rmSync(folder, { recursive: true, maxRetries: 5 });
   };
   return { server, wipe };
 }
@@ -99,7 +103,6 @@ test('a world in etcd gains shards and backups, and comes back without its disks
   );
   await tradesOn(world);
   const { newestAtMs: earlyMs } = JSON.parse(await run(world.folder, 'backup', '--to', bucket, '--json'));
-  const spans = async () => JSON.parse(await run(world.folder, 'backup', '--list', '--json'));
   await order(world, { kind: 'kill', nodes: ['leader:economy'] });
   await tradesOn(world);
   const { nodes } = await until(world, () => true);
@@ -118,7 +121,8 @@ test('a world in etcd gains shards and backups, and comes back without its disks
   );
   await tradesOn(world);
   await untilBackedUp(world);
-  t.diagnostic(JSON.stringify(await spans()));
+  const { timelines } = JSON.parse(await run(world.folder, 'backup', '--list', '--json'));
+  assert.equal(timelines[0].spans.length, 1);
 
   await t.test('a rehearsal and a look at the past need no etcd', async (each) => {
     assert.equal(JSON.parse(await run(world.folder, 'backup', '--rehearse', '--json')).state, 'proven');
@@ -159,7 +163,8 @@ test('a world in etcd gains shards and backups, and comes back without its disks
   await untilBackedUp(world);
   await destroy(world);
   await wipe();
-  const restored = await started(t, '--backup', bucket, ...players);
+  const { server: next } = await ownEtcd(t);
+  const restored = await started(t, '--backup', bucket, '--engine', `log=${next.address}`, ...players);
   assert.deepEqual(inEtcd(restored), []);
   await tradesOn(restored);
   for (const group of ['economy', 'economy-3']) await moveLog(restored, group, 'etcd');
@@ -172,10 +177,10 @@ test('a world in etcd gains shards and backups, and comes back without its disks
 
   await t.test('a stopped world is copied too, but not while etcd is down', async (each) => {
     const later = folderOf(each);
-    await server.crash();
+    await next.pause();
     const refused = await runCommand(['backup', later, '--data', restored.folder]);
     assert.match(refused.err, /No backup was made, because etcd doesn't answer/);
-    await server.restart();
+    await next.resume();
     await run(restored.folder, 'backup', later);
     const twin = await started(each, '--backup', later, ...players);
     await tradesOn(twin);
@@ -223,3 +228,38 @@ test("added realms keep their own logs beside a world in etcd, and play while it
   await untilHas(await enter(t, restored, 'bao'), 'eu', 101);
   await endsWell(restored);
 });
+
+test(
+  'a world in etcd goes from one machine to three, and is copied there',
+  { skip: skip || whyNoMachines() },
+  async (t) => {
+    const world = new InvitedWorld(t);
+    const { folder, hostOf } = world.machines;
+    const [address, copy] = [`${hostOf(OUTSIDE)}:2379`, join(folder, 'copy')];
+    const urls = ['listen', 'advertise'].map((flag) => `--${flag}-client-urls=http://${address}`);
+    world.machines.serve(OUTSIDE, etcd.find() ?? 'etcd', `--data-dir=${join(folder, 'etcd')}`, ...urls);
+    world.up(1, '--world', WORLD, '--topology', 'small', '--players-port', '7480', '--engine', `log=etcd://${address}`);
+    await world.until(1, isSound);
+    const near = await world.play(1, 'near', 'ws://127.0.0.1:7480');
+    const [second = [], third = []] = await world.invite(1, '--host', hostOf(1), hostOf(2), hostOf(3));
+    world.up(2, ...second);
+    world.up(3, ...third);
+    await world.settledOn(1, 2, 3);
+    await world.finish(near, 'the move', ['grouped']);
+    const { topology } = findWorld(world.folderOf(3)) ?? assert.fail();
+    assert.deepEqual(groupsInEtcd(topology), topology.groups);
+
+    await world.crash(1);
+    await world.until(2, ({ groups, nodes, regions }) => {
+      const led = [...groups.map(({ leader }) => leader), ...regions.map(({ primary }) => primary)];
+      return nodes[0]?.condition === 'away' && led.every((name) => name !== undefined && name !== 'node-1');
+    });
+    assert.deepEqual(JSON.parse(await world.run(2, 'backup', copy, '--json')).away, ['node-1']);
+    await world.run(2, 'backup', copy, '--check');
+    const copied = findWorld(copy)?.topology ?? assert.fail();
+    const disks = ['node-4', 'node-5'].map((name) => lookInto(join(copy, name)));
+    for (const disk of disks)
+      assert.equal(newestStates([disk], copied.groups, copied.world).size, copied.groups.length);
+    assert.deepEqual(groupsInEtcd(copied), []);
+  },
+);

@@ -6,7 +6,7 @@ import { shardsForbidden } from '../../world/findings/findings.ts';
 import { missingSpendsRefusal, uncheckedRuleWarnings } from '../../world/shards/older/missing-spends.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { shardsOf, withShardAdded } from '../topology/shards.ts';
-import { goalOf, nodesFault, plainName, plainNames } from './log-members.ts';
+import { goalOf, membersFault, plainName, plainNames } from './log-members.ts';
 import { changeOf, namesOf, noSuchNode } from './unfinished-changes.ts';
 import { awaitsUpgrade, type ChangeKind } from './change-kind.ts';
 import { featuresAgainstHomes, wantsHomes } from '../topology/homes.ts';
@@ -75,7 +75,7 @@ export const addShard: ChangeKind<AddShard> = {
     const down = now.nodes.find(({ id, name }) => added.members.includes(id) && !running.includes(name));
     const late = down && `${down.name} doesn't run. Start it first, or name other nodes with --members.`;
     const failing = acceptsMissingSpends === true || wantsHomes(next) ? undefined : missingSpendsRefusal(features);
-    return nodesFault(next, added, added.members) ?? late ?? failing ?? next;
+    return membersFault(next, added, added.members) ?? late ?? failing ?? next;
   },
   warnings: (now, code) => olderShardWarnings(now, featuresNow(code)),
   awaited: (now, { shard }) =>

@@ -19,10 +19,11 @@ import {
   trustedMachines,
   unixMs,
 } from '../topology/network.ts';
+import { groupsInEtcd } from '../topology/etcd-logs.ts';
 import { replaceNode } from '../topology/replacement.ts';
 import { withRevoked } from '../topology/revocations.ts';
 import type { Topology } from '../topology/topology.ts';
-import type { ChangeKind } from './change-kind.ts';
+import { awaitsUpgrade, type ChangeFacts, type ChangeKind } from './change-kind.ts';
 import { withShareAt, withSharesMoved } from './machine-shares.ts';
 
 export interface InviteMachines {
@@ -54,8 +55,8 @@ const LOCAL_SERVER = /[/@,](?:localhost|127\.[\d.]+|\[::1\])(?:[:/?,&]|$)/;
 
 export const inviteMachines: ChangeKind<InviteMachines> = {
   schema: object({ kind: oneOf(['invite-machines']), opening: nullable(networkSchema), invitations: invitationList }),
-  edit(before, { opening, invitations: wanted }) {
-    const now = networkOf(before) === undefined ? opened(before, opening) : before;
+  edit(before, { opening, invitations: wanted }, facts) {
+    const now = networkOf(before) === undefined ? opened(before, opening, facts) : before;
     if (typeof now === 'string' || now.network === undefined) return now;
     const waiting = now.network.invitations.filter(({ isAccepted }) => !isAccepted).map(({ host }) => host);
     const isCancelled = ({ host, endsAtMs }: Invitation): boolean => endsAtMs === 0 && waiting.includes(host);
@@ -142,13 +143,12 @@ function isLive(now: Topology, { host, inviter, replaces, endsAtMs, isAccepted }
   return nowMs < endsAtMs && isFree && hasNodesAt(now, inviter) && (replaces === null || hasNodesAt(now, replaces));
 }
 
-function opened(now: Topology, network: Network | null): Topology | string {
+function opened(now: Topology, network: Network | null, facts: ChangeFacts): Topology | string {
   const host = network?.machines[0]?.host;
   if (now.nodes.some((node) => !isLoopback(node.host))) return HAS_OWN_CERTIFICATES;
   if (network === null || host === undefined) return NO_HOST;
-  const outside = now.groups.find(({ log }) => log === 'etcd')?.name;
-  if (outside !== undefined)
-    return `The log of ${outside} is in etcd, so its members can't change. First run \`bluemarble world move-log ${outside} embedded\`.`;
+  if (groupsInEtcd(now).length > 0 && awaitsUpgrade(facts, 'equal-etcd-logs'))
+    return "A log in etcd can't change its members during an upgrade. Finish that first: see `bluemarble status`.";
   const [slot] = Object.entries(now.engines ?? {}).find(([, address]) => LOCAL_SERVER.test(address)) ?? [];
   if (slot !== undefined)
     return `Other machines can't reach this world's ${slot} at a loopback address. First change it with \`bluemarble up --engine ${slot}=ADDRESS\`.`;

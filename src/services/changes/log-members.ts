@@ -91,13 +91,6 @@ export function busySentence(now: Topology, log: LogPlan): string | undefined {
 
 /** Returns why a log can't change to these nodes, or `undefined` if it can. */
 export function membersFault(now: Topology, log: LogPlan, wanted: readonly NodeId[]): string | undefined {
-  return isInEtcd(log)
-    ? `The log of ${log.name} is in etcd, so its members can't change.`
-    : nodesFault(now, log, wanted);
-}
-
-/** Returns why these nodes can't hold the log, or `undefined` if they can. */
-export function nodesFault(now: Topology, log: LogPlan, wanted: readonly NodeId[]): string | undefined {
   const { name } = log;
   const kind = nodeKindOf(log);
   const most = kind === 'global' ? VOTERS_MAX : COPIES_MAX;

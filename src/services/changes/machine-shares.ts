@@ -11,7 +11,7 @@ import { type NodePlan, nodePlan, type Topology } from '../topology/topology.ts'
 import { addNodes } from './added-nodes.ts';
 import type { ChangeFacts } from './change-kind.ts';
 import { drainNodes } from './drained-nodes.ts';
-import { candidatesFor, isInEtcd, goalOf, withMembers } from './log-members.ts';
+import { candidatesFor, goalOf, withMembers } from './log-members.ts';
 import { logsOf, memberChanges } from './unfinished-changes.ts';
 
 /** In this order, the nodes that can hold groups are neighbours, and so are those that can hold regions. */
@@ -52,7 +52,7 @@ export function withSharesMoved(now: Topology, network: Network, facts: ChangeFa
       return successor === undefined || ids.includes(successor.id) ? id : successor.id;
     });
   let next: Topology | string = now;
-  for (const log of logsOf(now).filter((each) => !isInEtcd(each))) {
+  for (const log of logsOf(now)) {
     const among = candidatesFor(now, running, log);
     next = withMembers(next, log, spreadNodes(next, moved(goalOf(log)), among));
     if (typeof next === 'string') return next;

@@ -44,7 +44,7 @@ export const spreadLogs: ChangeKind<SpreadLogs> = {
   },
 };
 
-/** A group whose log is in etcd needs no majority, and can't change its members. */
+/** A group whose log is in etcd needs no majority, so it stays where it is. */
 function crowdedLogs(now: Topology): readonly LogPlan[] {
   return logsOf(now).filter((log) => !isInEtcd(log) && !isSpread(now, goalOf(log)));
 }

@@ -41,10 +41,14 @@ export class ExternalLogGroups {
     const { clock, logger, peers, tap } = ports;
     const log = ports.openLog?.(name, logSuffix);
     invariant(log !== undefined, 'a topology says where the logs are that others keep');
+    const planNow = (): GroupPlan | undefined => setting.topology.groups.find((plan) => plan.number === number);
     const group = new ExternalLogGroup({
       self,
       get members() {
-        return setting.topology.groups.find((group) => group.number === number)?.members ?? members;
+        return planNow()?.members ?? members;
+      },
+      get wanted() {
+        return planNow()?.wanted;
       },
       name,
       number,

@@ -18,6 +18,7 @@ import type { Task, TaskSource } from '../core/reconciler.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { shardsOf } from '../topology/shards.ts';
 import type { GroupPlan } from '../topology/topology.ts';
+import type { ExternalLogGroups } from './external-log-groups.ts';
 import type { HeldGroups } from './held-groups.ts';
 import { arrived, type MemberStep, nextMemberStep } from './member-steps.ts';
 import { completeSanctions } from './shard-sanctions.ts';
@@ -29,15 +30,24 @@ const PROOF = encodeQuery({ player: 0, call: 'leads', args: new Uint8Array(0) })
 /** The hub's leader awaits a new shard only to report it, because a shard that doesn't run has no leader to do so. */
 type Step = MemberStep | { readonly kind: 'open-shard' } | { readonly kind: 'await-shard'; readonly shard: GroupPlan };
 
+export interface GroupChangesOptions {
+  readonly groupLoop: GroupLoop;
+  readonly logged: ExternalLogGroups;
+  readonly held: Pick<HeldGroups, 'groups'>;
+  readonly route: AskingRoute;
+}
+
 export class GroupChanges implements TaskSource {
   readonly #setting: NodeSetting;
   readonly #groupLoop: GroupLoop;
+  readonly #logged: ExternalLogGroups;
   readonly #held: Pick<HeldGroups, 'groups'>;
   readonly #route: AskingRoute;
 
-  constructor(setting: NodeSetting, groupLoop: GroupLoop, held: Pick<HeldGroups, 'groups'>, route: AskingRoute) {
+  constructor(setting: NodeSetting, { groupLoop, logged, held, route }: GroupChangesOptions) {
     this.#setting = setting;
     this.#groupLoop = groupLoop;
+    this.#logged = logged;
     this.#held = held;
     this.#route = route;
   }
@@ -69,8 +79,15 @@ export class GroupChanges implements TaskSource {
     const shards = shardsOf(this.#setting.topology);
     const shard = shards.find(({ isOpening }) => isOpening === true);
     if (plan === shard) return { kind: 'open-shard' };
-    const step: MemberStep = embedded === undefined ? { kind: 'none' } : this.#memberStepOf(embedded, plan);
+    const step = embedded === undefined ? this.#externalStepOf(plan) : this.#memberStepOf(embedded, plan);
     return step.kind === 'none' && shard !== undefined && plan === shards[0] ? { kind: 'await-shard', shard } : step;
+  }
+
+  /** The members of a log in etcd don't vote, so they change in one step. */
+  #externalStepOf({ number, wanted }: GroupPlan): MemberStep {
+    const nodes = wanted && this.#logged.get(number)?.awaitedMembers();
+    if (nodes === undefined) return { kind: 'none' };
+    return nodes.length > 0 ? { kind: 'wait', nodes } : { kind: 'confirm' };
   }
 
   #memberStepOf(group: RaftGroup, plan: GroupPlan): MemberStep {

@@ -13,6 +13,7 @@ import { MovingLogs } from './moving-logs.ts';
 import type { GlobalProbe } from './global-probe.ts';
 import type { NodeSetting, Storage } from '../core/node-role.ts';
 import { Timers } from '../core/timers.ts';
+import { groupsInEtcd } from '../topology/etcd-logs.ts';
 import { holdersOf } from '../topology/growth.ts';
 import { isNewGroup } from '../topology/sites.ts';
 import type { GroupPlan } from '../topology/topology.ts';
@@ -59,10 +60,14 @@ export class HeldGroups {
       ...options,
       clock,
       openLog,
+      membersOf: (plan) => (setting.topology.groups.find(({ number }) => number === plan.number) ?? plan).members,
       backedMoment: () => setting.topology.backup && setting.moment,
       open: (plan, home, recovered = this.#stored) => this.#opener.open(plan, home, recovered),
     });
-    this.#mayHaveLeftovers = [...this.#stored.keys()].some((number) => !this.#holds(number));
+    const isSaved = ({ name }: GroupPlan): boolean => options.storage.checkpoints.oldestMs(name) !== undefined;
+    const saved = groupsInEtcd(setting.topology).filter(isSaved);
+    const found = [...this.#stored.keys(), ...saved.map(({ number }) => number)];
+    this.#mayHaveLeftovers = found.some((number) => !this.#holds(number));
     this.#openNew();
   }
 
@@ -128,7 +133,10 @@ export class HeldGroups {
   /** The groups that this node has left, and still has open or on its disk. */
   get #left(): readonly number[] {
     const stored = [...this.#stored.keys()].filter((number) => !this.groups.has(number) && this.#isStored(number));
-    const open = [...this.groups.keys()].filter((number) => this.#o.groupLoop.get(number) !== undefined);
+    const { groupLoop, logged } = this.#o;
+    const open = [...this.groups.keys()].filter(
+      (number) => (groupLoop.get(number) ?? logged.get(number)) !== undefined,
+    );
     return [...open, ...stored].filter((number) => !this.#holds(number));
   }
 
@@ -157,21 +165,24 @@ export class HeldGroups {
     await new Promise<void>((resolve) => journal.flush(resolve));
     await this.#pause(POLL_MS);
     const isKept = ({ number, log }: GroupPlan): boolean =>
-      log === 'etcd' || this.groups.has(number) || this.#isStored(number);
+      (log === 'etcd' && this.#holds(number)) || this.groups.has(number) || this.#isStored(number);
     checkpoints.removeExcept(this.#setting.topology.groups.filter(isKept).map(({ name }) => name));
     [this.#leaving, this.#mayHaveLeftovers] = [[], false];
     if (this.#openNew()) this.#o.changed();
   }
 
   async #close(number: number): Promise<void> {
-    const { groupLoop } = this.#o;
-    const group = groupLoop.get(number);
+    const { groupLoop, logged } = this.#o;
+    const [embedded, external] = [groupLoop.get(number), logged.get(number)];
+    const group = embedded ?? external;
     if (group === undefined) return;
+    if (external !== undefined) await external.leave();
     this.#uncount.get(number)?.();
     this.#uncount.delete(number);
     this.moving.remove(group);
     this.#o.changed();
-    await groupLoop.remove(group);
+    if (embedded === undefined) logged.remove(number);
+    else await groupLoop.remove(embedded);
     while (group.isSaving) await this.#pause(POLL_MS);
     this.#opener.close(number);
     this.#setting.ports.logger.log('info', 'group-closed', { group: group.name });

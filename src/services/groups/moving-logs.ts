@@ -4,6 +4,7 @@
 // While all are closed nothing can be committed, so what the longest log has is all there is. A member that ends meanwhile
 // comes back as the topology says.
 import { CorruptionError, invariant } from '../../base/errors.ts';
+import type { NodeId } from '../../base/id.ts';
 import { inBatches } from '../../base/in-batches.ts';
 import type { Entry, Recovered } from '../../protocols/raft/messages.ts';
 import type { OperatedGroup } from '../../runtime/group.ts';
@@ -18,6 +19,7 @@ import type { GroupAnswer } from '../../wire/peers/peer.ts';
 import type { LogHome, LogStep, LogStepDone } from '../calls/operation.ts';
 import type { ExternalLogGroups } from './external-log-groups.ts';
 import type { Storage } from '../core/node-role.ts';
+import { withMembersNamed } from '../restore/embedded-log.ts';
 import { withPlacement } from '../topology/etcd-logs.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 
@@ -38,6 +40,8 @@ class NotDone extends Error {}
 export interface MovingLogsOptions {
   readonly clock: Clock;
   readonly storage: Storage;
+  /** Returns a group's members as they are now. */
+  readonly membersOf: (group: GroupPlan) => readonly NodeId[];
   readonly groupLoop: GroupLoop;
   readonly logged: ExternalLogGroups;
   readonly openLog: ((group: string, suffix?: string) => CommandLog) | undefined;
@@ -176,7 +180,8 @@ export class MovingLogs {
     const log = this.#logOf(seat);
     const saved = checkpoints.usable(name, { term: 0, index: 0 });
     if (saved === undefined) throw new NotDone('it has not saved its state');
-    const { entries, head } = await restOfLog(saved.index, (after) => this.#sure(() => log.read(after)));
+    const { head, ...rest } = await restOfLog(saved.index, (after) => this.#sure(() => log.read(after)));
+    const { entries } = withMembersNamed({ ...rest, snapshot: saved }, { members: this.#o.membersOf(seat.plan) });
     const { state: _, ...mark } = saved;
     const hardState = { term: head.epoch + 1, votedFor: undefined };
     journal.stage(number, { hardState, reset: mark, entries });

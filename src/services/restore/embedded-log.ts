@@ -1,6 +1,6 @@
 // Turns a log from etcd into one that its members can keep themselves.
 //
-// A restore from a continuous backup and the one-time copy call it. In etcd, only the topology says who the members
+// A restore, the one-time copy and `world move-log` call it. In etcd, only the topology says who the members
 // are. The embedded Raft goes by its log, whose last word about them may be years old.
 import { CorruptionError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';

@@ -2,6 +2,7 @@
 //
 // `node.ts` checks each change with it until the world's upgrade has finished.
 import { FIRST_SHARDS_MAX } from '../../wire/economy/journeys.ts';
+import { groupsInEtcd } from './etcd-logs.ts';
 import { highestOf } from './growth.ts';
 import { shardsOf } from './homes.ts';
 import { FIRST_MACHINES_MAX } from './network.ts';
@@ -17,5 +18,7 @@ export function formerLimitFaults(topology: Topology): readonly string[] {
   ] as const;
   const allowed = counts.flatMap(([what, count, max]) => (count > max ? `${max} ${what}` : []));
   if (topology.zonesByLoad !== undefined) allowed.push('no zones by load');
+  if (groupsInEtcd(topology).some(({ wanted }) => wanted !== undefined))
+    allowed.push('no other members for a log in etcd');
   return allowed.map((what) => `Release 0.3.0 allows ${what}. Finish the upgrade first: see \`bluemarble status\`.`);
 }

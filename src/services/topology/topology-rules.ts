@@ -218,9 +218,7 @@ function memberFaults(topology: Topology, group: GroupPlan): string[] {
 }
 
 function wantedMemberFaults(topology: Topology, { wanted, ...group }: GroupPlan): string[] {
-  if (wanted === undefined) return [];
-  if (group.log !== 'etcd') return memberFaults(topology, { ...group, members: wanted });
-  return [`Group ${group.name} can't change its members while its log is in etcd. Move the log to its members first.`];
+  return wanted === undefined ? [] : memberFaults(topology, { ...group, members: wanted });
 }
 
 function featureFaults(topology: Topology, features: readonly Feature[]): string[] {

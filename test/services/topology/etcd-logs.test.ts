@@ -7,6 +7,7 @@ import { nodesForRealm, withFirstRealms } from '../../../src/services/changes/fi
 import { type TopologyChange, withChange } from '../../../src/services/changes/changes.ts';
 import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
 import { groupsInEtcd, suffixFor, withLogsInEtcd, withPlacement } from '../../../src/services/topology/etcd-logs.ts';
+import { formerLimitFaults } from '../../../src/services/topology/former-limits.ts';
 import { withShards, withShardsOf } from '../../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
@@ -72,4 +73,11 @@ test('a backup and a shard in etcd wait for the end of an upgrade, and embedded 
     assert.match(String(tried(IN_ETCD, change, 1)), /older release/);
     assert.deepEqual([typeof tried(EMBEDDED, change, 1), typeof tried(IN_ETCD, change, 2)], ['object', 'object']);
   }
+});
+
+test('a group in etcd takes other members, but not during an upgrade', () => {
+  const nodes = nodesForRealm('more');
+  const change = { kind: 'set-members', log: 'economy', nodes: nodes.nodes } as const;
+  assert.deepEqual(formerLimitFaults(changed(EMBEDDED, nodes, change)), []);
+  assert.match(formerLimitFaults(changed(IN_ETCD, nodes, change)).join(), /no other members for a log in etcd/);
 });
