@@ -38,10 +38,10 @@ test('the path has all pages of docs/learn, and no other page names a next one',
   assert.deepEqual(linesWith(/^Next\b.*\]\(/, outside('docs/learn/')), []);
 });
 
-test('the README links to every page', () => {
-  const readme = readPage('README.md');
-  const unlisted = outside('docs/upgrade/').filter((page) => !readme.includes(`(${page})`));
-  assert.deepEqual(unlisted, ['README.md']);
+test('docs/README.md lists every page', () => {
+  const index = readPage('docs/README.md');
+  const unlisted = outside('docs/upgrade/').filter((page) => !index.includes(`(${page.replace('docs/', '')})`));
+  assert.deepEqual(unlisted, ['README.md', 'docs/README.md']);
 });
 
 test('only the upgrade pages speak of releases or fixes', () => {
