@@ -6,6 +6,7 @@ import { copyFileSync, globSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { buildPage } from './build-page.ts';
 import { buildProgram, exported } from './build-program.ts';
+import { unlinkUnpublished } from './published-documents.ts';
 import { publishedManifest } from './published-manifest.ts';
 
 const ROOT: string = join(import.meta.dirname, '..');
@@ -44,6 +45,9 @@ function addDataFileTypes(folder: string): void {
 if (import.meta.main) {
   await buildAll(join(ROOT, 'dist'));
   // Or npm, which packs this tree and removes it, would build a second time.
-  if (process.argv.includes('--as-published'))
-    writeFileSync(join(ROOT, 'package.json'), JSON.stringify(publishedManifest(), null, 2));
+  if (process.argv.includes('--as-published')) {
+    const manifest = publishedManifest();
+    writeFileSync(join(ROOT, 'package.json'), JSON.stringify(manifest, null, 2));
+    unlinkUnpublished(ROOT, manifest);
+  }
 }

@@ -4,7 +4,7 @@
 // installs this package by its name.
 //
 // `npm test` runs it on the whole tree. A path with a placeholder (`*`, `<name>`) is left alone.
-import { posix } from 'node:path';
+import { deadLinks, finderOf } from './links.ts';
 import type { Tree, Violation } from './tree.ts';
 
 /** Events that nodes log, and names under which they measure themselves. */
@@ -22,8 +22,7 @@ const OUR_PATH = /^(?:src|test|tools|bench|docs|bin|examples)\/[\w./-]*$/;
 
 export function checkDocs(tree: Tree): readonly Violation[] {
   const violations: Violation[] = [];
-  const folders = foldersOf(tree);
-  const exists = (path: string): boolean => tree.has(path) || folders.has(path.replace(/\/$/, ''));
+  const exists = finderOf(tree.keys());
   for (const [path, text] of tree) {
     if (!path.endsWith('.md')) continue;
     let inFence = false;
@@ -34,12 +33,6 @@ export function checkDocs(tree: Tree): readonly Violation[] {
         violations.push({ path, line: index + 1, text: what });
       };
       if (BEGINS_WITH_WHO.test(line)) found('has a sentence that begins with "Who": name the person');
-      for (const target of linksOf(line)) {
-        const [file = '', heading] = target.split('#');
-        const place = file === '' ? path : posix.join(posix.dirname(path), file);
-        const isThere = heading === undefined ? exists(place) : headingsOf(tree.get(place)).has(heading);
-        if (!isThere) found(`links to ${target}, which does not exist: mend the link`);
-      }
       for (const named of pathsOf(line)) {
         if (exists(named) || exists(`${named}.ts`)) continue;
         found(`names ${named}, which does not exist: mend the path`);
@@ -47,6 +40,7 @@ export function checkDocs(tree: Tree): readonly Violation[] {
     }
   }
   return [
+    ...deadLinks(tree),
     ...violations,
     ...unreported(tree),
     ...goneFiles(tree, exists),
@@ -123,28 +117,6 @@ function unreported(tree: Tree): readonly Violation[] {
     }
   }
   return violations;
-}
-
-function foldersOf(tree: Tree): ReadonlySet<string> {
-  const folders = new Set<string>(['.']);
-  for (const path of tree.keys()) {
-    for (let up = posix.dirname(path); up !== '.'; up = posix.dirname(up)) folders.add(up);
-  }
-  return folders;
-}
-
-/** The headings of a document, as links name them. */
-function headingsOf(text = ''): ReadonlySet<string> {
-  const headings = [...text.replace(/^```[^]*?^```/gm, '').matchAll(/^#+ (.*)$/gm)];
-  const named = headings.map(([, words = '']) => words.toLowerCase().replace(/[^\w\- ]/g, ''));
-  return new Set(named.map((words) => words.replaceAll(' ', '-')));
-}
-
-/** Relative targets of the links on a line. */
-function linksOf(line: string): readonly string[] {
-  return [...line.replace(/`[^`]*`/g, '').matchAll(/\]\(([^)\s]+)[^)]*\)/g)]
-    .map((match) => match[1] as string)
-    .filter((target) => !/^(?:[a-z]+:|\/)/.test(target));
 }
 
 /** What stands in back-ticks and looks like a path of this tree; a line number after it is dropped. */

@@ -7,7 +7,8 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { buildAll } from './build.ts';
-import { publishedManifest } from './published-manifest.ts';
+import { publishedSources, unlinkUnpublished } from './published-documents.ts';
+import { type Manifest, publishedManifest } from './published-manifest.ts';
 
 const ROOT: string = join(import.meta.dirname, '..');
 const { runNpm } = createRequire(import.meta.url)('../bin/find-node.cjs') as {
@@ -18,12 +19,7 @@ const { runNpm } = createRequire(import.meta.url)('../bin/find-node.cjs') as {
 export async function packInto(folder: string): Promise<string> {
   const stage = mkdtempSync(join(tmpdir(), 'bluemarble-pack-'));
   try {
-    const manifest = publishedManifest();
-    const sources = manifest.files.filter((each) => each !== 'dist' && !each.startsWith('!'));
-    for (const path of ['README.md', 'LICENSE', ...sources]) {
-      cpSync(join(ROOT, path), join(stage, path), { recursive: true });
-    }
-    writeFileSync(join(stage, 'package.json'), JSON.stringify(manifest, undefined, 2));
+    const manifest = stageSources(stage);
     await buildAll(join(stage, 'dist'));
     const hindrance = runNpm(['pack', '--pack-destination', folder], stage);
     if (hindrance !== undefined) throw new Error(`npm pack failed: ${hindrance}`);
@@ -31,6 +27,15 @@ export async function packInto(folder: string): Promise<string> {
   } finally {
     rmSync(stage, { recursive: true, force: true });
   }
+}
+
+/** Fills `stage` with all of the package that needs no build. */
+export function stageSources(stage: string): Manifest {
+  const manifest = publishedManifest();
+  for (const path of publishedSources(manifest)) cpSync(join(ROOT, path), join(stage, path), { recursive: true });
+  writeFileSync(join(stage, 'package.json'), JSON.stringify(manifest, undefined, 2));
+  unlinkUnpublished(stage, manifest);
+  return manifest;
 }
 
 if (import.meta.main) console.log(await packInto(resolve(process.argv[2] ?? ROOT)));

@@ -16,7 +16,19 @@ export interface Violation {
 }
 
 const NOT_OURS: ReadonlySet<string> = new Set(['node_modules', 'dist', '.git', '.bluemarble']);
-const READ: ReadonlySet<string> = new Set(['.ts', '.tsx', '.js', '.cjs', '.mjs', '.md', '.json', '.html', '.yml', '.yaml', '.sh']);
+const READ: ReadonlySet<string> = new Set([
+  '.ts',
+  '.tsx',
+  '.js',
+  '.cjs',
+  '.mjs',
+  '.md',
+  '.json',
+  '.html',
+  '.yml',
+  '.yaml',
+  '.sh',
+]);
 
 /** Reads everything under `root` except what is installed, built or run there. */
 export function readTree(root: string): Tree {
@@ -26,7 +38,7 @@ export function readTree(root: string): Tree {
       if (NOT_OURS.has(entry.name)) continue;
       const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
       if (entry.isDirectory()) visit(path);
-      else tree.set(path, READ.has(extname(path)) ? readFileSync(join(root, path), 'utf8') : '');
+      else tree.set(path, READ.has(extname(path)) || path === 'llms.txt' ? readFileSync(join(root, path), 'utf8') : '');
     }
   };
   visit('');
