@@ -103,6 +103,7 @@ export function partOf(text: string): Part {
   return [part, parts];
 }
 
-export function isInPart(fileIndex: number, [part, parts]: Part): boolean {
-  return fileIndex % parts === part - 1;
+/** A file keeps its part when others come or go. Otherwise a fix could move a failed file into a part that has passed. */
+export function isInPart(path: string, [part, parts]: Part): boolean {
+  return crc32(path) % parts === part - 1;
 }

@@ -73,7 +73,7 @@ async function main(): Promise<number> {
   process.env['TEST_SKIPPED'] = skipped.join();
   const chosen = chooseFiles(wanted).filter((file) => !skipped.includes(file));
   // The files of `UNIT` run in each part, and divide the pure tests themselves.
-  const files = chosen.filter((file, at) => UNIT.includes(file) || isInPart(at, wanted.part));
+  const files = chosen.filter((file) => UNIT.includes(file) || isInPart(file, wanted.part));
   const vain = wanted.patterns.find((pattern) => !chosen.some((file) => file.includes(pattern)));
   if (vain !== undefined) {
     console.error(`npm test: none of these test files has ${vain} in its path\n${USAGE}`);

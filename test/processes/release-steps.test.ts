@@ -1,42 +1,39 @@
 // `npm run release` can be stopped and resumed, and counts a step only if it really passed.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { NEMESES } from '../../src/chaos/schedule.ts';
 import { plantedFaults } from '../../tools/planted/all.ts';
+import { type Check, checkOf } from '../../tools/release/check.ts';
 import { importReport } from '../../tools/release/import-report.ts';
+import { reportOf, textOf } from '../../tools/release/report.ts';
 import { Results } from '../../tools/release/results.ts';
 import { type RunOptions, runSteps } from '../../tools/release/run-steps.ts';
 import { commandLine, SEEDS_IN_RANGE, type Step, stepsFrom } from '../../tools/release/steps.ts';
 import { folderOf } from '../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
 
-const CHECK = { commit: 'c0ffee', seed: SEEDS_IN_RANGE };
+const CHECK: Check = { commit: 'c0ffee', since: 'c0ffee', commits: ['c0ffee'], seed: SEEDS_IN_RANGE };
+const FIXED: Check = { ...CHECK, commit: 'f1fed', commits: ['f1fed', 'c0ffee'] };
 
 /** Each step appends its name to the file `ran`, and then runs its script. */
-function runOf(t: TestContext, scripts: Record<string, string>) {
-  const root = folderOf(t);
+function runOf(t: TestContext, scripts: Record<string, string>, check = CHECK, root = folderOf(t)) {
   const steps = Object.entries(scripts).map(([name, script]): Step => ({
     name,
     command: ['sh', '-c', `printf ${name} >>ran; ${script}`],
   }));
+  const results = new Results(root, check, steps);
   const usual = { root, stop: new AbortController().signal, stepMsMax: PATIENCE_MS, isSameCode: () => true, say() {} };
   return {
     root,
-    results: new Results(root),
-    run: (o: Partial<RunOptions> = {}) => runSteps(steps, { ...usual, results: new Results(root), ...o }),
+    results,
+    run: (o: Partial<RunOptions> = {}) => runSteps(steps, { ...usual, results: new Results(root, check, steps), ...o }),
     read: (name: string) => (existsSync(join(root, name)) ? readFileSync(join(root, name), 'utf8') : ''),
-    report: () => {
-      const rows = steps.map((step) => ({
-        name: step.name,
-        command: commandLine(step),
-        ...new Results(root).of(step.name),
-      }));
-      return JSON.stringify({ ...CHECK, steps: rows });
-    },
-    take: (report: string) => importReport(report, CHECK, steps, new Results(root)),
+    report: () => JSON.stringify(reportOf(check, steps, results)),
+    text: () => textOf(reportOf(check, steps, results)).replace(/ +\d+ s  | +/g, ' '),
+    take: (report: string) => importReport(report, check, steps, results),
     mend: () => writeFileSync(join(root, 'mended'), ''),
   };
 }
@@ -134,9 +131,73 @@ test('a report of another commit, other seeds or other commands changes no resul
   assert.throws(takeWith(CHECK.commit, 'decade'), /for the commit decade/);
   assert.throws(takeWith(`${CHECK.seed}`, '1'), /other seeds/);
   assert.throws(takeWith('printf b', 'true'), /step b runs another command/);
-  assert.throws(takeWith('true', '"no"'), /a\.hasPassed/);
+  assert.throws(takeWith('"hasPassed":true', '"hasPassed":"no"'), /a\.hasPassed/);
   assert.throws(() => here.take('null'), /lists no steps/);
   assert.equal(here.results.of('a'), undefined);
+});
+
+test('after a fix, only failed and forgotten steps run, and the report names the commit of each', async (t) => {
+  const scripts = { a: '', b: 'test -e mended', c: '' };
+  const before = runOf(t, scripts);
+  await before.run();
+  const after = runOf(t, scripts, FIXED, before.root);
+  after.mend();
+  after.results.forget('c');
+  await after.run();
+  assert.equal(after.read('ran'), 'abcbc');
+  assert.match(after.text(), /^a passed at c0ffee\nb passed at f1fed after a failure at c0ffee\nc passed at f1fed$/m);
+  assert.match(after.text(), /3 of 3 steps passed \(2 at f1fed, 1 before it\)/);
+});
+
+test('a step that was flaky before a fix stays flaky in the report', async (t) => {
+  const scripts = { a: 'test -e mended' };
+  const before = runOf(t, scripts);
+  await before.run();
+  before.mend();
+  await before.run();
+  assert.match(runOf(t, scripts, FIXED, before.root).text(), /at c0ffee FLAKY: it passed only at try 2/);
+});
+
+test('a step runs again if a fix changed its command, or if its commit left the history', async (t) => {
+  const before = runOf(t, { a: '', b: '' });
+  await before.run();
+  const scripts = { a: '', b: 'true' };
+  const elsewhere = runOf(t, scripts, FIXED);
+  elsewhere.take(before.report());
+  await Promise.all([elsewhere.run(), runOf(t, scripts, FIXED, before.root).run()]);
+  assert.deepEqual([before.read('ran'), elsewhere.read('ran')], ['abb', 'b']);
+  await runOf(t, scripts, { ...CHECK, commit: 'decade', commits: ['decade', 'c0ffee'] }, before.root).run();
+  assert.equal(before.read('ran'), 'abbb');
+});
+
+test("a success before a fix doesn't hide a failure after it, whichever machine imports", async (t) => {
+  const scripts = { a: 'test -e mended' };
+  const [before, after] = [runOf(t, scripts), runOf(t, scripts, FIXED)];
+  before.mend();
+  await Promise.all([before.run(), after.run()]);
+  const continued = runOf(t, scripts, FIXED, before.root);
+  after.take(before.report());
+  continued.take(after.report());
+  for (const { results } of [after, continued])
+    assert.partialDeepStrictEqual(results.of('a'), { hasPassed: false, commit: 'f1fed' });
+});
+
+test('a check keeps the seeds of its first commit, which must be an ancestor', (t) => {
+  const root = folderOf(t);
+  mkdirSync(root, { recursive: true });
+  const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
+  const git = (...words: string[]) => execFileSync('git', [...identity, ...words], { cwd: root, stdio: 'pipe' });
+  const commit = (message: string): Check => {
+    git('commit', '--allow-empty', '-m', message);
+    return checkOf(root) ?? assert.fail('no commit');
+  };
+  git('init');
+  const [first, dropped] = [commit('first'), commit('dropped')];
+  git('reset', '--hard', first.commit);
+  const [second, third] = [commit('second'), commit('third')];
+  const commits = [third.commit, second.commit, first.commit];
+  assert.deepEqual(checkOf(root, 'HEAD~2'), { commit: third.commit, since: first.commit, commits, seed: first.seed });
+  for (const since of [dropped.commit, 'nothing', '--all']) assert.equal(checkOf(root, since), undefined, since);
 });
 
 const skip = process.platform !== 'linux' && 'only Linux shows what a step has left';

@@ -22,7 +22,7 @@ export async function importTests(isWanted: (path: string) => boolean): Promise<
     .flatMap((folder) => namesIn(folder).map((name) => `${folder}/${name.replaceAll('\\', '/')}`))
     .filter((path) => path.endsWith('.test.ts') && !APART.some((start) => path.startsWith(start)))
     .filter((path) => isChosen(path, SETS) && !SKIPPED.includes(path));
-  const wanted = paths.filter(isWanted).filter((_, at) => isInPart(at, PART));
+  const wanted = paths.filter(isWanted).filter((path) => isInPart(path, PART));
   if (process.env['TEST_TIMES'] === 'yes') for (const path of wanted) await importTimed(path);
   else await importAll(wanted);
 }

@@ -3,26 +3,37 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { join } from 'node:path';
 import { takeLock } from '../../src/adapters/node/files/data-folder.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
+import type { Check } from './check.ts';
+import { commandLine, type Step } from './steps.ts';
 
 export interface Result {
   readonly hasPassed: boolean;
   readonly seconds: number;
-  /** A step that passed after a failure is flaky, so the report keeps this count. */
+  /** The commit at which the step last ran. */
+  readonly commit: string;
   readonly failures: number;
+  /** The commit of the last failure. A step that passed at that same commit is flaky. */
+  readonly failedAt: string | null;
 }
 
 export class Results {
   readonly #folder: string;
+  readonly #check: Check;
+  readonly #commands: ReadonlyMap<string, string>;
 
-  constructor(folder: string) {
+  constructor(folder: string, check: Check, steps: readonly Step[]) {
     this.#folder = folder;
+    this.#check = check;
+    this.#commands = new Map(steps.map((step) => [step.name, commandLine(step)]));
     mkdirSync(folder, { recursive: true });
   }
 
-  /** Returns `undefined` for a step that has never finished. */
+  /** Returns `undefined` unless the step has finished with today's command, at one of the check's commits. */
   of(step: string): Result | undefined {
     const file = this.#fileOf(step);
-    return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+    if (!existsSync(file)) return undefined;
+    const { command, ...result }: Result & { readonly command: string } = JSON.parse(readFileSync(file, 'utf8'));
+    return command === this.#commands.get(step) && this.#check.commits.includes(result.commit) ? result : undefined;
   }
 
   /** Each failure keeps its own log. */
@@ -31,14 +42,25 @@ export class Results {
   }
 
   record(step: string, hasPassed: boolean, seconds: number): void {
-    this.#write(step, { hasPassed, seconds, failures: this.#failuresOf(step) + (hasPassed ? 0 : 1) });
+    const { commit } = this.#check;
+    const failures = this.#failuresOf(step) + (hasPassed ? 0 : 1);
+    this.#write(step, {
+      hasPassed,
+      seconds,
+      commit,
+      failures,
+      failedAt: hasPassed ? (this.of(step)?.failedAt ?? null) : commit,
+    });
   }
 
-  /** Adds another machine's result. A step that passed on one machine and failed on the other is flaky. */
+  /** Adds another machine's result. The later commit's counts. At one commit, a pass beside a failure is flaky. */
   merge(step: string, other: Result): void {
-    const own = this.of(step);
-    const failures = Math.max(own?.failures ?? 0, other.failures);
-    this.#write(step, { ...(own?.hasPassed ? own : other), failures });
+    const own = this.of(step) ?? other;
+    const { commits } = this.#check;
+    const lead = commits.indexOf(other.commit) - commits.indexOf(own.commit);
+    const isOwnBetter = lead === 0 ? own.hasPassed : lead > 0;
+    const failedAt = commits.find((commit) => commit === own.failedAt || commit === other.failedAt) ?? null;
+    this.#write(step, { ...(isOwnBetter ? own : other), failures: Math.max(own.failures, other.failures), failedAt });
   }
 
   /** Reserves the step, and returns a function that releases it. Returns `undefined` if another live run has it. */
@@ -64,7 +86,7 @@ export class Results {
 
   #write(step: string, result: Result): void {
     const file = this.#fileOf(step);
-    writeFileSync(`${file}.new`, JSON.stringify(result), { flush: true });
+    writeFileSync(`${file}.new`, JSON.stringify({ ...result, command: this.#commands.get(step) }), { flush: true });
     renameSync(`${file}.new`, file);
   }
 

@@ -25,7 +25,7 @@ export function stepsFrom(seed: number, scale: number): readonly Step[] {
   const names = plantedFaults.map(({ name }) => name);
   return [
     npm('tests-checks', 'test -- --nightly --checks'),
-    // New seeds fail most often, and each fix starts the run anew. So they come early.
+    // New seeds fail most often, and a fix makes other steps run again. So they come early.
     ...seedSteps(seed, scale),
     ...numbered(PURE_PARTS, (at) => ({
       ...npm('tests-pure', `test -- --nightly --unit --part ${at + 1}/${PURE_PARTS}`),
