@@ -1,0 +1,11 @@
+name: Prepare
+description: Gives the Debian container what .ci/run expects.
+runs:
+  using: composite
+  steps:
+    # The runner's user owns the checkout, and the tests run as root.
+    - run: git config --system --add safe.directory '*'
+      shell: bash
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
