@@ -4,9 +4,8 @@
 import { posix } from 'node:path';
 import type { Tree, Violation } from './tree.ts';
 
-/** Code comes first, so that nothing inside it counts as a link. */
-const CODE_OR_LINK =
-  /^[ \t]*```[^]*?^[ \t]*```|`[^`\n]*`|!?\[(?<words>(?:`[^`\n]*`|[^[\]`])*)\]\((?<target>[^)\s]+)[^)\n]*\)/gm;
+/** Code comes first, so that nothing inside it counts as a link. The groups are a link's words and its target. */
+const CODE_OR_LINK = /^[ \t]*```[^]*?^[ \t]*```|`[^`\n]*`|!?\[((?:`[^`\n]*`|[^[\]`])*)\]\(([^)\s]+)[^)\n]*\)/gm;
 const NOT_RELATIVE = /^(?:[a-z]+:|\/)/;
 
 export interface Link {
@@ -25,7 +24,7 @@ export const isPage = (path: string): boolean => path.endsWith('.md') || path ==
 
 /** Returns the relative links of a page, in order. `page` is its path from the tree's root. */
 export function linksOf(page: string, text: string): readonly Link[] {
-  return [...text.matchAll(CODE_OR_LINK)].flatMap(({ 0: source, index, groups: { words = '', target } = {} }) => {
+  return [...text.matchAll(CODE_OR_LINK)].flatMap(({ 0: source, 1: words = '', 2: target, index }) => {
     if (target === undefined || NOT_RELATIVE.test(target)) return [];
     const [file = '', heading] = target.split('#');
     const path = file === '' ? page : posix.join(posix.dirname(page), file).replace(/\/$/, '');
