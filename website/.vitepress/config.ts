@@ -2,12 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DefaultTheme, defineConfig } from 'vitepress';
+import { anchorOf, linksOf } from '../../tools/links.ts';
 import { miniSearch } from './search.ts';
 
-// Node.js loads this file itself, because VitePress's bundler would warn of the root's tsconfig.json.
-const { anchorOf, linksOf }: typeof import('../../tools/links.ts') = await import(
-  new URL('../../tools/links.ts', import.meta.url).href
-);
 const PAGES = join(import.meta.dirname, '../dist/pages');
 const INDEX = 'docs/index.md';
 /** Decisions explain the past, and the index would answer every question with a link. */
