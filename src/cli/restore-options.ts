@@ -8,7 +8,10 @@ import { beginFromBackup } from '../host/backup/contents.ts';
 import { beginFromBucket, isContinuous, RESTORED_START_MS } from '../host/backup/from-bucket.ts';
 import { type PastOptions, pastSource } from '../host/backup/past-world.ts';
 import { restoreUnattended } from '../host/backup/service-refusals.ts';
+import { confirmPart } from '../host/backup/restored-parts.ts';
 import { serviceStart } from '../host/backup/service-start.ts';
+import { startTogether } from '../host/backup/start-together.ts';
+import { startFirstBackup } from '../host/growth/first-backup.ts';
 import type { PastTime } from '../host/core/past-time.ts';
 import type { RunPorts } from '../host/run.ts';
 import { runUp, type UpOptions } from '../host/up.ts';
@@ -22,27 +25,61 @@ export interface BackupOptions extends Pick<UpOptions, 'folder' | 'only' | 'topo
   readonly isSealed: boolean;
   readonly isExisting: boolean;
   readonly isDryRun: boolean;
+  readonly isTogether: boolean;
 }
 
-/**
- * Restores the world's folder if the options ask for that. Returns how long the start may take, if that differs from
- * the default.
- */
-export async function fillFolder(options: BackupOptions, ports: RunPorts): Promise<number | undefined> {
-  const { address, at, again, join, isService, isDryRun } = options;
-  if (isService !== true) return address === undefined || isDryRun ? undefined : beginFrom(address, options, ports);
+/** Says how the start goes on. */
+export interface FilledFolder {
+  /** How long the start may take, if that differs from the default. */
+  readonly startMs?: number | undefined;
+  /** These options replace those of the line. */
+  readonly instead?: Partial<Pick<UpOptions, 'join' | 'only' | 'topologyFile'>>;
+  /** The world gets its first backup at this address. */
+  readonly firstBackup?: string;
+}
+
+/** Restores the world's folder if the options ask for that. */
+export async function fillFolder(options: BackupOptions, ports: RunPorts): Promise<FilledFolder> {
+  const { address, at, again, join, isService, isDryRun, isTogether } = options;
+  if (isService !== true)
+    return address === undefined || isDryRun ? {} : { startMs: await beginFrom(address, options, ports) };
   const start = serviceStart({ ...options, goesBack: (at?.atMs ?? again) !== undefined, joins: join !== undefined });
+  if (start.kind === 'continue') for (const warning of start.warnings) ports.terminal.note(`${warning}\n`);
+  if (isTogether && address !== undefined) return fillTogether(address, start.kind === 'continue', options, ports);
   if (start.kind === 'restore') {
     if (isDryRun) throw new StartError("The next start restores the world, and --dry-run doesn't read a backup.");
     // The line may still have the topology file that created the world.
     const restore = (): Promise<number | undefined> =>
       beginFrom(start.address, { ...options, topologyFile: undefined }, ports);
-    return options.isSealed ? restore() : restoreUnattended(options.folder, restore);
+    return { startMs: await (options.isSealed ? restore() : restoreUnattended(options.folder, restore)) };
   }
-  if (start.kind !== 'continue') return undefined;
-  for (const warning of start.warnings) ports.terminal.note(`${warning}\n`);
   // A reboot may have interrupted the long first start of a restored world.
-  return start.wasRestored ? RESTORED_START_MS : undefined;
+  return start.kind === 'continue' && start.wasRestored ? { startMs: RESTORED_START_MS } : {};
+}
+
+async function fillTogether(
+  address: string,
+  hasWorld: boolean,
+  { folder, only: [name = ''] = [], topologyFile = '' }: BackupOptions,
+  ports: RunPorts,
+): Promise<FilledFolder> {
+  const start = hasWorld ? undefined : await startTogether({ address, folder, name, topologyFile }, ports);
+  await confirmPart(folder, ports);
+  if (start?.kind === 'found') return { firstBackup: address };
+  // Without the file, a machine that loses sight of the others can't found a second world.
+  const joining = start?.kind === 'join' && { join: start.machines, only: undefined };
+  return { firstBackup: address, instead: { topologyFile: undefined, ...joining } };
+}
+
+/** Runs the world, and returns the exit code. */
+export async function runFilled(options: UpOptions, filled: FilledFolder, ports: RunPorts): Promise<number> {
+  const { instead, firstBackup } = filled;
+  const backup = firstBackup === undefined ? undefined : startFirstBackup(options.folder, firstBackup, ports);
+  try {
+    return await runUp({ ...options, ...instead, startMs: options.startMs ?? filled.startMs }, ports);
+  } finally {
+    await backup?.stop();
+  }
 }
 
 async function beginFrom(address: string, options: BackupOptions, ports: RunPorts): Promise<number | undefined> {

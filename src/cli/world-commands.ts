@@ -72,6 +72,7 @@ interface UpOptions extends AskOptions, PageOptions {
   readonly engine: readonly string[];
   readonly service: boolean;
   readonly existing: boolean;
+  readonly together: boolean;
   readonly trialLimit?: number;
   readonly startLimit?: number;
   readonly regionHistory?: number;
@@ -158,7 +159,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   const { proxiesAt } = await import('../adapters/node/http/http-calls.ts');
   const { systemEntropy: entropy } = await import('../adapters/node/keys/secrets.ts');
-  const { dryRun, runUp } = await import('../host/up.ts');
+  const { dryRun } = await import('../host/up.ts');
   const { backup, bots, data, only, players, playersPort, seed, trustProxy } = options;
   const { dryRun: isDryRun, for: forMs, json: isJson, wan: isWan } = options;
   const settings = {
@@ -185,9 +186,10 @@ async function start(options: UpOptions, script: string): Promise<void> {
   if (bots !== undefined && !existsSync(bots)) throw new StartError(`There is no file ${bots}. Correct --bots.`);
   if (options.killButton && options.page === undefined) throw new StartError('--kill-button needs a page. Add --page.');
   checkBackupOptions(options);
-  const { at, again, trial: isSealed, existing: isExisting } = options;
-  const from = { ...settings, address: backup, at, again, isSealed, isExisting, isDryRun };
-  const restoredMs = await (await import('./restore-options.ts')).fillFolder(from, ports);
+  const { at, again, trial: isSealed, existing: isExisting, together: isTogether } = options;
+  const from = { ...settings, address: backup, at, again, isSealed, isExisting, isDryRun, isTogether };
+  const { fillFolder, runFilled } = await import('./restore-options.ts');
+  const filled = await fillFolder(from, ports);
   if (isDryRun) {
     process.exitCode = await dryRun(settings, ports);
     return;
@@ -198,7 +200,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     players,
     seed,
     forMs,
-    startMs: options.startLimit ?? restoredMs,
+    startMs: options.startLimit,
     isWan,
     letsOpenLinks: options.openLinks || options.allowPlaintext,
     playersPort,
@@ -206,7 +208,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     acceptsLossOf: options.acceptLoss,
     keepsPublished: options.keepPublished,
   };
-  process.exitCode = await besidePage(options, (servePage) => runUp({ ...run, servePage }, ports));
+  process.exitCode = await besidePage(options, (servePage) => runFilled({ ...run, servePage }, filled, ports));
 }
 
 async function checkNewFile(read: WorldFile): Promise<void> {
@@ -233,11 +235,21 @@ function withBackupOptions(up: Command): Command {
     .option('--again <name>', 'with --backup: repeat an earlier restore, and give up the play since')
     .option('--trial', 'with --backup: make only a copy, which calls nothing outside and has no backup', false)
     .option('--service', 'run only published code, and use --world or --backup only if the folder has no world', false)
-    .option('--existing', 'with --service: never create an empty world', false);
+    .option('--existing', 'with --service: never create an empty world', false)
+    .option(
+      '--together',
+      'with --service, --backup and --only: restore the world together with its other machines',
+      false,
+    );
 }
 
 /** Throws `StartError` for options that don't go together. */
-function checkBackupOptions({ backup, at, trial, dryRun, service, existing }: UpOptions): void {
+function checkBackupOptions(options: UpOptions): void {
+  const { backup, at, trial, dryRun, service, existing, together, only } = options;
+  if (together && !(service && backup && only?.length === 1 && topologyOf(options.topology).topologyFile))
+    throw new StartError('--together needs --service, --backup ADDRESS, --topology FILE, and --only with one node.');
+  if (together && (trial || dryRun || existing))
+    throw new StartError("--together doesn't go with --trial, --dry-run or --existing. Leave them out.");
   if (existing && !service) throw new StartError('--existing is an option of a service. Add --service.');
   if (at === undefined && !trial) return;
   if (backup === undefined) throw new StartError('--at and --trial need a backup. Add --backup ADDRESS.');

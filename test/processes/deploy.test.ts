@@ -144,3 +144,22 @@ test('behind nginx, players play, log-ins return there, and a key needs TLS', { 
   me.session.close();
   await end(world, 'SIGINT');
 });
+
+test('deploy refuses a realm or a bucket that pods could not use, and writes nothing', (t) => {
+  const project = linkedProject(t);
+  const refusal = (...words: readonly string[]): string => {
+    const { status, stderr } = deploy(project, 'kubernetes', ...words);
+    assert.equal(status, 2, stderr);
+    return stderr;
+  };
+  const image = ['--image', 'registry.example/my-game:1'];
+  assert.match(refusal(...image, '--backup', '/mnt/backup'), /need a bucket in S3/);
+  assert.match(refusal('--realm', 'asia'), /realms: true/);
+  writeFileSync(join(project, 'world.ts'), readFileSync(join(import.meta.dirname, '../support/door-world.ts')));
+  assert.equal(deploy(project, 'kubernetes', ...image).status, 0);
+  assert.match(refusal('--realm', 'asia'), /Put that folder at deploy\/keys/);
+  mkdirSync(join(project, 'deploy/keys'));
+  writeFileSync(join(project, 'deploy/keys/authority.key'), '');
+  assert.match(refusal('--realm', 'asia,gateway', '--domain', 'play.example.com'), /already uses the name gateway/);
+  assert.equal(existsSync(join(project, 'deploy/realm-asia.yaml')), false);
+});

@@ -46,6 +46,10 @@ export interface Machines {
   play(machine: number, program: string, ...words: string[]): Promise<Playing>;
   /** Runs a program of the system there until the test ends. */
   serve(machine: number, program: string, ...words: string[]): void;
+  /** Starts a shell script there. It's ended with the test. */
+  shell(machine: number, script: string): ChildProcessByStdio<null, Readable, Readable>;
+  /** Kills every process of the machine at once, as a power cut does. */
+  crash(machine: number): void;
   /** The kernel drops all that comes to the machine or leaves it. */
   cut(machine: number): void;
   join(machine: number): void;
@@ -148,6 +152,11 @@ export function openMachines(
       };
     },
     serve: (machine, command, ...words) => void launch(machine, words, command).stderr.resume(),
+    shell: (machine, script) => launch(machine, ['-ec', script], 'sh'),
+    crash(machine) {
+      const { stdout } = spawnSync('ip', ['netns', 'pids', spaceOf(machine)], { encoding: 'utf8' });
+      spawnSync('sh', ['-c', `kill -KILL ${stdout.replaceAll('\n', ' ')}`]);
+    },
     cut: (machine) => rule(spaceOf(machine), RULES),
     join: (machine) => rule(spaceOf(machine), 'delete table ip cut'),
   };

@@ -43,6 +43,9 @@ export interface BucketStart extends WantedMoment, Pick<ResumedRestore, 'stopped
   readonly hasLayout?: boolean;
 }
 
+/** Fetches a world, and leaves it in the folder with `finishDraft`. */
+export type FetchWorld = (bucket: Bucket, start: BucketStart, ports: RestorePorts) => Promise<void>;
+
 /** Tells a continuous backup from a one-time backup, and from a folder that is neither. */
 export function isContinuous(address: string, folder: string): boolean {
   if (s3Address(address) !== undefined) return true;
@@ -52,7 +55,11 @@ export function isContinuous(address: string, folder: string): boolean {
 }
 
 /** Throws `StartError` for a folder with another world, and for a backup that can't give the moment. */
-export async function beginFromBucket(start: BucketStart, ports: RestorePorts): Promise<void> {
+export async function beginFromBucket(
+  start: BucketStart,
+  ports: RestorePorts,
+  fetch: FetchWorld = fetchWorld,
+): Promise<void> {
   const { folder } = start;
   const isNew = !hasFile(folder);
   if (!hasFile(`${folder}/${WHOLE}`) && findWorld(folder) !== undefined) return continueRestored(start, ports);
@@ -65,7 +72,7 @@ export async function beginFromBucket(start: BucketStart, ports: RestorePorts): 
   const lock = await serveControl({ folder: makeFolder(folder), inUse }, busy);
   try {
     const isFetched = hasFile(`${folder}/${WHOLE}`) || findWorld(folder) !== undefined;
-    if (!isFetched) await withResumedRestore(start, ports, (bucket) => fetchWorld(bucket, start, ports));
+    if (!isFetched) await withResumedRestore(start, ports, (bucket) => fetch(bucket, start, ports));
     removeDownloads(folder);
     if (hasFile(`${folder}/${WHOLE}`)) moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
     if (isFetched) continueRestored(start, ports);
@@ -88,7 +95,13 @@ function continueRestored(start: BucketStart, { terminal }: RestorePorts): void 
   );
 }
 
-async function fetchWorld(bucket: Bucket, start: BucketStart, ports: RestorePorts): Promise<void> {
+/** `lastStep` runs when the draft is whole, and nothing else can refuse the restore. */
+export async function fetchWorld(
+  bucket: Bucket,
+  start: BucketStart,
+  ports: RestorePorts,
+  lastStep?: (draft: string) => Promise<void>,
+): Promise<void> {
   const { address, folder, isSealed } = start;
   const { clock, terminal } = ports;
   const atMs = start.at?.atMs;
@@ -99,16 +112,30 @@ async function fetchWorld(bucket: Bucket, start: BucketStart, ports: RestorePort
   }
   const refuseReturned = isSealed ? undefined : await refuseRunning(bucket, ports);
   const beganMs = clock.monotonicMs();
-  const draft = `${folder}/${DRAFT}`;
-  removeFolder(draft);
-  keepFolderOutOfGit(makeFolder(draft));
+  const draft = newDraft(folder);
   const to = timeText(await writeMoment(bucket, start, draft, ports));
   const lostWork = isSealed ? '' : await keepLostWork(bucket, draft, ports);
   await refuseReturned?.();
-  publishJson(draft, RESTORED_FILE, { address, at: writtenTime(start), isSealed, to });
-  if (hasFile(`${folder}/.gitignore`)) removeFile(draft, '.gitignore');
-  finishFolder(draft, `${folder}/${WHOLE}`);
+  await lastStep?.(draft);
+  finishDraft(start, to);
   const next = isSealed ? 'This copy calls nothing outside, and has no backup' : `Its backup continues in ${address}`;
   terminal.note(`Restored the world of ${to} in ${formatDuration(clock.monotonicMs() - beganMs)}. ${next}.\n`);
   if (!isSealed) terminal.note(`${REPLACES}\n${NUMBERS_REPEAT}\n${lostWork}`);
+}
+
+/** Returns an empty folder for the restore's files. */
+export function newDraft(folder: string): string {
+  const draft = `${folder}/${DRAFT}`;
+  removeFolder(draft);
+  keepFolderOutOfGit(makeFolder(draft));
+  return draft;
+}
+
+/** From here on, an interrupted restore only moves files. `to` is the restored time. */
+export function finishDraft(start: BucketStart, to: string): void {
+  const { address, folder, isSealed } = start;
+  const draft = `${folder}/${DRAFT}`;
+  publishJson(draft, RESTORED_FILE, { address, at: writtenTime(start), isSealed, to });
+  if (hasFile(`${folder}/.gitignore`)) removeFile(draft, '.gitignore');
+  finishFolder(draft, `${folder}/${WHOLE}`);
 }

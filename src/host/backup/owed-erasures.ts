@@ -17,6 +17,12 @@ export function noteOwedErasures(worldFolder: string, count: number): void {
   publishJson(worldFolder, FILE, count);
 }
 
+/** Returns 0 if the folder has no note. */
+export function owedErasures(worldFolder: string): number {
+  const note = readJson(worldFolder, FILE);
+  return note.kind === 'json' ? Number(note.value) : 0;
+}
+
 interface WaitingNode {
   readonly node: Pick<WorldNode, 'unerasedLogs'>;
   readonly clock: Clock;

@@ -24,6 +24,8 @@ export interface ServiceLine {
   readonly joins: boolean;
   /** The line has `--trial`. */
   readonly isSealed?: boolean;
+  /** `--together` says that the world's machines create or restore it together. */
+  readonly isTogether?: boolean | undefined;
   readonly only?: readonly string[] | undefined;
 }
 
@@ -54,7 +56,7 @@ export function serviceStart(line: ServiceLine): ServiceStart {
 }
 
 function continuing({ folder, topology, here }: World, line: ServiceLine): ServiceStart {
-  const { address, isExisting, goesBack } = line;
+  const { address, isExisting, goesBack, isTogether } = line;
   if (line.isSealed === true && !isSealed(topology)) {
     throw new StartError(
       `${folder} has a world that calls your real services, so nothing was started. ` +
@@ -71,7 +73,8 @@ function continuing({ folder, topology, here }: World, line: ServiceLine): Servi
   }
   const warnings = [];
   if (goesBack) warnings.push('Warning: a service never goes back in time. Take --at and --again out of its line.');
-  if (address !== undefined && address !== topology.backup?.to && !isSealed(topology)) {
+  const startsBackup = isTogether === true && topology.backupId === undefined;
+  if (address !== undefined && address !== topology.backup?.to && !isSealed(topology) && !startsBackup) {
     warnings.push(
       `Warning: this world doesn't back up to ${address}, so an empty disk would lose its play. ` +
         `Correct --backup, or run ${toType('backup --to ADDRESS', folder)}.`,
@@ -80,7 +83,7 @@ function continuing({ folder, topology, here }: World, line: ServiceLine): Servi
   return { kind: 'continue', wasRestored: topology.rewind !== undefined, warnings };
 }
 
-function restoring(address: string, { folder, goesBack }: ServiceLine): ServiceStart {
+function restoring(address: string, { folder, goesBack, isTogether }: ServiceLine): ServiceStart {
   // A forgotten --at would give up all play since. Ignoring it would surprise an operator who has just added it.
   if (goesBack) {
     throw new StartError(
@@ -88,7 +91,7 @@ function restoring(address: string, { folder, goesBack }: ServiceLine): ServiceS
         'To go back in time, first run the command without --service.',
     );
   }
-  if (isContinuous(address, folder)) return { kind: 'restore', address };
+  if (isTogether === true || isContinuous(address, folder)) return { kind: 'restore', address };
   throw new StartError(
     `${folder} has no world, and ${address} has no continuous backup, so nothing was started. ` +
       'Mount the disk or the backup. To create an empty world, leave --backup out.',

@@ -10,13 +10,18 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { NodeId } from '../../base/id.ts';
 import { COPIES_FOLDER } from '../../runtime/copy-journal.ts';
 import type { Bucket, Disk, Entropy } from '../../runtime/ports.ts';
-import type { StoredState } from '../../runtime/stored-log.ts';
+import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import { randomName } from '../../services/backup/timeline.ts';
 import { type LogPlan, logsOf } from '../../services/changes/unfinished-changes.ts';
 import { LOGS_ARE_EMBEDDED, withMembersNamed } from '../../services/restore/embedded-log.ts';
 import { repeatErasures } from '../../services/restore/later-erasures.ts';
 import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
-import { isOnOneMachine, onOneMachine, restoredTopology } from '../../services/restore/restored-topology.ts';
+import {
+  isOnOneMachine,
+  onOneMachine,
+  restoredTopology,
+  withoutGateways,
+} from '../../services/restore/restored-topology.ts';
 import { type DiskLog, writeDisks } from '../../services/restore/write-disks.ts';
 import { groupsInEtcd } from '../../services/topology/etcd-logs.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
@@ -30,7 +35,7 @@ import { codeFolder, FORMER_MAX, type PublishedCode } from '../core/kept-code.ts
 import { freeBasePort } from '../core/free-base-port.ts';
 import { count } from '../core/lines.ts';
 import { type PastTime, timeText } from '../core/past-time.ts';
-import { BASE_PORT, KEY_FILE, publishWorld, type World } from '../core/world-folder.ts';
+import { BASE_PORT, isHere, KEY_FILE, publishWorld, type World } from '../core/world-folder.ts';
 import { successorId } from './bucket-claim.ts';
 import { noteOwedErasures } from './owed-erasures.ts';
 import { fetchAuditLog, fetchKey } from './fetch-files.ts';
@@ -48,6 +53,10 @@ export interface WantedMoment extends Omit<PastSource, 'atMs'> {
   readonly again?: string | undefined;
   /** A sealed world is only a copy. It gets its own key and free ports, and calls nothing outside. */
   readonly isSealed: boolean;
+  /** All nodes stay on their machines, and the folder gets only these. */
+  readonly here?: readonly string[] | undefined;
+  /** Gets the entries that the restore adds to a log. Other machines must add the same ones. */
+  added?(log: number, entries: StoredState['entries']): void;
 }
 
 export interface RestorePorts extends CommandPorts {
@@ -81,11 +90,11 @@ export async function writeMoment(
   else await fetchKey(bucket, folder);
   const restoring = { bucket, past, latest, ports };
   const placed = await placedWorld(wanted, restoring);
-  const running = await writeNodes(placed, restoring);
+  const running = await replayNodes({ ...placed, here: wanted.here }, wanted, restoring);
   const { world } = await atCut(versionAt(past.versions, past.atMs, running), past.cut);
   const { rewind: _, ...features } = world.topology;
   const topology = parseTopology(withHistory(placed.topology, features));
-  publishWorld({ ...world, basePort: placed.basePort, topology, published: pinned(world) });
+  publishWorld({ ...world, basePort: placed.basePort, topology, here: wanted.here, published: pinned(world) });
   for (const warning of latest.warnings) ports.terminal.note(`${warning}\n`);
   if (!wanted.isSealed && groupsInEtcd(past.cut.topology).length > 0) ports.terminal.note(`${LOGS_ARE_EMBEDDED}\n`);
   return past.atMs;
@@ -107,6 +116,7 @@ async function placedWorld(wanted: WantedMoment, { bucket, past, latest, ports }
   const backupId = isSealed ? undefined : await successorId(bucket, today.backupId, id, ports.clock.wallMs());
   const owning = { ...today, ...(backupId && { backupId }) };
   const topology = restoredTopology(owning, { id, isSealed, at, toMs: past.atMs, nowMs: ports.clock.wallMs() });
+  if (wanted.here !== undefined) return { ...world, topology: withoutGateways(topology) };
   if (!isSealed && isOnOneMachine(topology)) return { ...world, topology };
   // A world that grew by invitations began at its base port, and its proxy may still point there.
   const realPort = networkOf(topology) === undefined ? BASE_PORT : world.basePort;
@@ -115,25 +125,41 @@ async function placedWorld(wanted: WantedMoment, { bucket, past, latest, ports }
 }
 
 /** Returns the digests of the code by which the logs decide. */
-async function writeNodes(world: World, restoring: Restoring): Promise<ReadonlySet<string>> {
-  const { bucket, past, ports } = restoring;
-  const { topology } = world;
-  for (const { id: node } of topology.nodes)
-    claimDataFolder({ folder: folderOf(world, node), world: topology.world, node }).release();
+async function replayNodes(world: World, wanted: WantedMoment, restoring: Restoring): Promise<ReadonlySet<string>> {
+  const [{ topology }, { past }] = [world, restoring];
   const running = new Set<string>();
+  await writeNodes(world, restoring, ({ number }, stored) => {
+    const opened = openPastLog({ topology, code: past.code }, number, stored);
+    for (const { code, isAsleep } of opened.machine.featureVersions()) if (code !== '' && !isAsleep) running.add(code);
+    if (number !== homeIn(topology, erasures.name)) return [];
+    const erasing = eraseAgain(opened, world, restoring);
+    const entries = [...erasing, ...signOutAgain(opened, erasing, restoring)];
+    wanted.added?.(number, entries);
+    return entries;
+  });
+  return running;
+}
+
+/** Writes the folders of the nodes in `world.here`. `further` sees each log, and returns the entries to add to it. */
+export async function writeNodes(
+  world: World,
+  { bucket, past, ports }: Omit<Restoring, 'latest'>,
+  further: (plan: LogPlan, stored: StoredState) => StoredState['entries'],
+): Promise<void> {
+  const { topology } = world;
+  const only = topology.nodes.filter(({ name }) => isHere(world, name)).map(({ id }) => id);
+  for (const node of only) claimDataFolder({ folder: folderOf(world, node), world: topology.world, node }).release();
   const logs = logsOf(topology);
   const log = async (plan: LogPlan): Promise<StoredState> => {
     const { name, number } = plan;
     ports.terminal.note(`  ${name} (${logs.indexOf(plan) + 1} of ${logs.length})\n`);
     const stored = await past.cut.read(number);
-    const opened = openPastLog({ topology, code: past.code }, number, stored);
-    for (const { code, isAsleep } of opened.machine.featureVersions()) if (code !== '' && !isAsleep) running.add(code);
-    const folders = holdersOf(plan).map((node) => folderOf(world, node));
-    const progress = auditProgress(name, ports);
-    await fetchAuditLog(bucket, { timeline: past.cut.timeline, log: name, upTo: opened.end.index, folders, progress });
-    if (number !== homeIn(topology, erasures.name)) return stored;
-    const erasing = eraseAgain(opened, world, restoring);
-    return { ...stored, entries: [...stored.entries, ...erasing, ...signOutAgain(opened, erasing, restoring)] };
+    const entries = [...stored.entries, ...further(plan, stored)];
+    const folders = holdersOf(plan).flatMap((node) => (only.includes(node) ? folderOf(world, node) : []));
+    const [upTo, progress] = [endOfState(stored).index, auditProgress(name, ports)];
+    if (folders.length > 0)
+      await fetchAuditLog(bucket, { timeline: past.cut.timeline, log: name, upTo, folders, progress });
+    return { ...stored, entries };
   };
   const inEtcd = new Set(groupsInEtcd(past.cut.topology).map(({ number }) => number));
   const embedded = async (plan: LogPlan): Promise<StoredState> =>
@@ -142,9 +168,8 @@ async function writeNodes(world: World, restoring: Restoring): Promise<ReadonlyS
   await writeDisks(
     topology,
     { log: embedded, store: async (node) => stores.get(node) },
-    { world: topology.world, diskOf: (node, each) => diskOf(folderOf(world, node), each) },
+    { world: topology.world, only, diskOf: (node, each) => diskOf(folderOf(world, node), each) },
   );
-  return running;
 }
 
 /** A short history prints nothing. */

@@ -9,6 +9,8 @@ import { CADDY_SITE, caddySite } from './caddy.ts';
 import { dockerfile, dockerignore } from './dockerfile.ts';
 import { INSTALLER, installerScript } from './installer.ts';
 import { kubernetesManifest, podTopology } from './kubernetes.ts';
+import { realmFile, type RealmFacts, realmManifest, realmSteps } from './realm-manifest.ts';
+import { clusterBackup, planRealms, writeRealmKeys } from './cluster-files.ts';
 import { nginxRedirect, nginxSite } from './nginx.ts';
 import { OUT, type Project, type ProjectPlaces, readProject } from './project.ts';
 import { pageOf, SERVER_PLAN, serverBackup } from './server-plan.ts';
@@ -24,6 +26,8 @@ export interface DeployOptions extends ProjectPlaces {
   /** The path begins at `folder`, and has slashes. A game without a page has `false`. */
   readonly page: string | false | undefined;
   readonly image: string | undefined;
+  /** Only the manifests of these realms are written. */
+  readonly realms: readonly string[] | undefined;
   readonly isForced: boolean;
   readonly isJson: boolean;
 }
@@ -34,7 +38,11 @@ type Texts = Readonly<Record<string, string>>;
 export async function writeDeployment(options: DeployOptions, terminal: Terminal): Promise<void> {
   const { folder, targets, isForced, isJson } = options;
   const project = await readProject(options);
-  const texts = new Map(targets.flatMap((target) => Object.entries(textsOf(target, project, options))));
+  const realms = options.realms && planRealms(options.realms, project, options);
+  const texts = new Map(
+    realms?.map((realm) => [realmFile(realm.name), realmManifest(realm)]) ??
+      targets.flatMap((target) => Object.entries(textsOf(target, project, options))),
+  );
   const files = [...texts].map(([name, text]) => {
     const file = `${OUT}/${name}`;
     const found = readTextFile(`${folder}/${file}`)?.replaceAll('\r\n', '\n');
@@ -47,15 +55,22 @@ export async function writeDeployment(options: DeployOptions, terminal: Terminal
     );
   }
   for (const { file, text, state } of files) if (state !== 'unchanged') writeProjectFile(`${folder}/${file}`, text);
+  const written = files.map(({ file, state }) => ({ file, state }));
+  for (const realm of realms ?? []) written.push(await writeRealmKeys(folder, realm, terminal));
   const { secrets } = project;
-  printResult(terminal, isJson, { name: project.name, files: files.map(({ file, state }) => ({ file, state })) }, [
-    ...files.map(({ file, state }) => `${state.padEnd(9)} ${file}`),
-    targets.includes('server')
-      ? 'Next, run `npx bluemarble world ship --new`. Leave --new out if the world exists.'
-      : 'The files begin with the commands that use them.',
+  printResult(terminal, isJson, { name: project.name, files: written }, [
+    ...written.map(({ file, state }) => `${state.padEnd(9)} ${file}`),
+    ...nextSteps(options, realms),
     ...(secrets.length === 0 ? [] : [`Your game needs ${secrets.join(', ')} in each server's environment.`]),
     ...(project.hasS3 ? [] : ['To back up to S3, first add @aws-sdk/client-s3 to your dependencies.']),
   ]);
+}
+
+function nextSteps({ targets }: DeployOptions, realms: readonly RealmFacts[] | undefined): readonly string[] {
+  if (realms !== undefined) return realms.flatMap(realmSteps);
+  return targets.includes('server')
+    ? ['Next, run `npx bluemarble world ship --new`. Leave --new out if the world exists.']
+    : ['The files begin with the commands that use them.'];
 }
 
 function textsOf(target: DeployTarget, project: Project, options: DeployOptions): Texts {
@@ -78,9 +93,10 @@ function textsOf(target: DeployTarget, project: Project, options: DeployOptions)
     case 'kubernetes': {
       if (image === undefined) throw new StartError('Kubernetes needs an image: add --image REGISTRY/NAME:TAG.');
       const topology = podTopology(project.topology);
+      const backup = clusterBackup(project, options.backup);
       return {
         ...textsOf('docker', project, options),
-        'kubernetes.yaml': kubernetesManifest({ topology, image, worldFile: project.worldFile }),
+        'kubernetes.yaml': kubernetesManifest({ topology, image, worldFile: project.worldFile, backup }),
         'topology.json': printTopology(topology, project.features),
       };
     }

@@ -1,5 +1,6 @@
 // Writes the Kubernetes manifest of a game, and the topology that fits it. Each node is a pod, and a machine of its own.
 import { type NodePlan, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
+import { FOUND_FILE } from '../backup/empty-machine.ts';
 import { HTTP_PORT, PEER_PORT, type PodSet, statefulSet } from './pods.ts';
 
 /** The manifest's `world certs` command makes certificates for so many gateways. */
@@ -10,7 +11,9 @@ export interface ManifestFacts {
   readonly topology: Topology;
   readonly image: string;
   /** It is absent for a world with only stock features. */
-  readonly worldFile?: string;
+  readonly worldFile?: string | undefined;
+  /** The world backs up to this address, and an empty cluster restores from it. */
+  readonly backup?: string | undefined;
 }
 
 /** Gives each node the name, the address and the ports of its pod. */
@@ -24,23 +27,56 @@ export function podTopology(topology: Topology): Topology {
 }
 
 export function kubernetesManifest(facts: ManifestFacts): string {
-  const { topology, image, worldFile } = facts;
-  const code = worldFile === undefined ? [] : ['--world', worldFile];
+  const { topology, image } = facts;
   const sets = [...Map.groupBy(topology.nodes, setOf)].map(([name, { length }]): PodSet => {
-    return { name, replicas: length, words: [...code, '--topology', '/topology/topology.json', '--only', '$(POD)'] };
+    return { name, replicas: length, words: nodeWords(facts) };
   });
-  const asked = topology.nodes.slice(0, 3).map(({ host }) => host);
-  const words = ['--join', asked.join(), '--gateway', '$(POD)@$(POD).bluemarble'];
+  const words = [...joinWords(topology), '--gateway', '$(POD)@$(POD).bluemarble'];
   const all = [...sets, { name: 'gateway', replicas: 0, words }];
   const machines = Math.max(...sets.map(({ replicas }) => replicas));
   return [head(facts, machines), ...all.map((set) => statefulSet(set, image))].join('---\n');
+}
+
+/** Returns the options of `up` for a pod that stores data. */
+export function nodeWords({ worldFile, backup }: ManifestFacts): readonly string[] {
+  const code = worldFile === undefined ? [] : ['--world', worldFile];
+  const restores = backup === undefined ? [] : ['--service', '--together', '--backup', backup];
+  return [...code, '--topology', '/topology/topology.json', '--only', '$(POD)', ...restores];
+}
+
+export function joinWords({ nodes }: Topology): readonly string[] {
+  const asked = nodes.slice(0, 3).map(({ host }) => host);
+  return ['--join', asked.join()];
+}
+
+/** Returns a load balancer for the pods with these labels. */
+export function playersService(name: string, labels: string): string {
+  return `apiVersion: v1
+kind: Service
+metadata: { name: ${name} }
+spec:
+  type: LoadBalancer
+  # Nodes see the addresses of players, not those of other machines of the cluster.
+  externalTrafficPolicy: Local
+  selector: { app: bluemarble, ${labels} }
+  ports: [{ name: players, port: 443, targetPort: players }]
+`;
 }
 
 function setOf({ kind, isCombined }: NodePlan): string {
   return isCombined === true ? 'node' : kind;
 }
 
-function head({ topology, image }: ManifestFacts, machines: number): string {
+function head({ topology, image, backup }: ManifestFacts, machines: number): string {
+  const first = topology.nodes[0]?.name;
+  const bucketKey = `#   kubectl create secret generic bluemarble-env --from-env-file=secrets.env\n`;
+  const founding = `# - secrets.env has AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and your other secrets. Keep it out of Git.
+# - Pods with empty volumes restore the world from its backup. They never found a world by themselves.
+#   To found one, run this once while they wait:
+#
+#   kubectl exec ${first} -c node -- touch /data/${FOUND_FILE}
+#
+`;
   return `# Runs ${topology.world} on Kubernetes 1.25 or later, with ${machines} machines or more. Give it a namespace of its own.
 # In this folder:
 #
@@ -53,10 +89,10 @@ function head({ topology, image }: ManifestFacts, machines: number): string {
 #     --dry-run=client -o yaml | kubectl apply -f -
 #   kubectl create secret tls bluemarble-players --cert fullchain.pem --key privkey.pem
 #   kubectl create configmap bluemarble-topology --from-file=topology.json
-#   kubectl apply -f kubernetes.yaml
-#   kubectl exec ${topology.nodes[0]?.name} -c node -- bluemarble status --data /data
+${backup === undefined ? '' : bucketKey}#   kubectl apply -f kubernetes.yaml
+#   kubectl exec ${first} -c node -- bluemarble status --data /data
 #
-# - bluemarble-players has the certificate for the name that players call: wss://NAME/v1/ws.
+${backup === undefined ? '' : founding}# - bluemarble-players has the certificate for the name that players call: wss://NAME/v1/ws.
 # - To renew the nodes' certificates, repeat \`world certs\` and the command after it. Running pods follow both secrets.
 # - Put your own secrets, such as AWS_SECRET_ACCESS_KEY, into the secret bluemarble-env.
 # - Give each build its own tag, so that a pod that restarts keeps its version.
@@ -71,14 +107,5 @@ spec:
   selector: { app: bluemarble }
   ports: [{ name: nodes, port: ${PEER_PORT} }, { name: operators, port: ${OPERATOR_PORT} }]
 ---
-apiVersion: v1
-kind: Service
-metadata: { name: players }
-spec:
-  type: LoadBalancer
-  # Nodes see the addresses of players, not those of other machines of the cluster.
-  externalTrafficPolicy: Local
-  selector: { app: bluemarble, serves: players }
-  ports: [{ name: players, port: 443, targetPort: players }]
-`;
+${playersService('players', 'serves: players')}`;
 }

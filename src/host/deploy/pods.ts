@@ -10,22 +10,40 @@ export const HTTP_PORT = 7_400;
 export const PEER_PORT = 7_450;
 const RENEW_EVERY_S = 5;
 
+/** With these lines, a pod meets the Pod Security level `restricted`. */
+export const POD_RIGHTS: string = `automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: ${IMAGE_USER}
+        runAsGroup: ${IMAGE_USER}
+        fsGroup: ${IMAGE_USER}
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }`;
+export const CONTAINER_RIGHTS = 'securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }';
+
 export interface PodSet {
-  /** It is `node`, `global`, `region` or `gateway`. */
+  /** It is `node`, `global`, `region`, `gateway`, or the name of a realm. */
   readonly name: string;
   readonly replicas: number;
   /** These options of `up` say which node the pod runs. */
   readonly words: readonly string[];
+  /** A realm has its own load balancer, and a further secret with its certificates. */
+  readonly isRealm?: boolean;
 }
 
-export function statefulSet({ name, replicas, words }: PodSet, image: string): string {
+/** Returns the name of the secret with the certificates of a realm's pods. */
+export function realmSecret(realm: string): string {
+  return `bluemarble-keys-${realm}`;
+}
+
+export function statefulSet({ name, replicas, words, isRealm = false }: PodSet, image: string): string {
   const [isGateway, servesPlayers] = [name === 'gateway', name !== 'global'];
-  const labels = `app: bluemarble, kind: ${name}`;
+  const labels = `app: bluemarble, kind: ${isRealm ? `realm-${name}` : name}`;
   const args = ['up', '--data', '/data', ...words, ...(servesPlayers ? ['--players-port', `${PLAYERS_PORT}`] : [])];
   const { shared, atStart, whileRunning } = containerParts(image, isGateway, servesPlayers);
   const text = `apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: ${name} }
+metadata: { name: ${isRealm ? JSON.stringify(name) : name} }
 spec:
   serviceName: bluemarble
   # ${isGateway ? 'Each gateway adds itself when it starts, and drains itself on SIGTERM.' : 'The topology has this number, too.'}
@@ -35,17 +53,10 @@ spec:
   minReadySeconds: ${isGateway ? 5 : 15}
   selector: { matchLabels: { ${labels} } }
   template:
-    metadata: { labels: { ${labels}${servesPlayers ? ', serves: players' : ''} } }
+    metadata: { labels: { ${labels}${servesPlayers && !isRealm ? ', serves: players' : ''} } }
     spec:
       terminationGracePeriodSeconds: 30
-      automountServiceAccountToken: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: ${IMAGE_USER}
-        runAsGroup: ${IMAGE_USER}
-        fsGroup: ${IMAGE_USER}
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
+      ${POD_RIGHTS}
       ${isGateway ? '' : oneForEachMachine(labels)}
       initContainers:
         - name: keys
@@ -63,18 +74,18 @@ spec:
           readinessProbe: { httpGet: { path: /readyz, port: http }, periodSeconds: 2 }
           # The supervisor restarts its node by itself, so these two watch only the supervisor.
           startupProbe: { tcpSocket: { port: operators }, periodSeconds: 2, failureThreshold: 300 }
-          livenessProbe: { tcpSocket: { port: operators }, periodSeconds: 10, failureThreshold: 3 }
+          livenessProbe: { tcpSocket: { port: operators }, periodSeconds: 10, failureThreshold: ${words.includes('--together') ? 12 : 3} }
           resources: { requests: { cpu: 500m, memory: 512Mi } }
           volumeMounts: ${mounts('data', ...(isGateway ? [] : ['topology']))}
         - name: renewals
           ${whileRunning}
       volumes:
         - ${isGateway ? '{ name: data, emptyDir: {} }' : '{ name: topology, configMap: { name: bluemarble-topology } }'}
-        - { name: keys, secret: { secretName: bluemarble-keys } }
+        - { name: keys, ${isRealm ? realmKeys(name) : 'secret: { secretName: bluemarble-keys }'} }
         ${servesPlayers ? '- { name: players, secret: { secretName: bluemarble-players } }' : ''}
   ${isGateway ? '' : VOLUME_CLAIM}
 ---
-${disruptionBudget(name, labels)}`;
+${disruptionBudget(isRealm ? `realm-${name}` : name, labels)}`;
   return text.replaceAll(/^ +\n/gm, '');
 }
 
@@ -85,7 +96,7 @@ function containerParts(
   servesPlayers: boolean,
 ): Readonly<Record<'shared' | 'atStart' | 'whileRunning', string>> {
   const shared = `image: ${JSON.stringify(image)}
-          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+          ${CONTAINER_RIGHTS}
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]`;
   const copier = (...lines: readonly string[]): string => `${shared}
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -110,6 +121,10 @@ function containerParts(
     'done',
   );
   return { shared, atStart, whileRunning };
+}
+
+function realmKeys(realm: string): string {
+  return `projected: { sources: [{ secret: { name: bluemarble-keys } }, { secret: { name: ${realmSecret(realm)} } }] }`;
 }
 
 function disruptionBudget(name: string, labels: string): string {

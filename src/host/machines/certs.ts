@@ -41,7 +41,7 @@ import { AUTHORITY_DAYS, type Certified, certify } from './own-certificates.ts';
 import { readMachineAuthority } from '../../adapters/node/keys/machine-authority.ts';
 import { storingHosts, trustedMachines } from '../../services/topology/network.ts';
 
-const AUTHORITY_KEY_FILE = 'authority.key';
+export const AUTHORITY_KEY_FILE = 'authority.key';
 export const GATEWAY_KEY_FILE = 'gateway.key';
 const OLD_KEY =
   "This world's key is from before 0.3.0, so a gateway's folder can still make staff keys with it. " +

@@ -34,12 +34,18 @@ export function isOnOneMachine({ nodes }: Pick<Topology, 'nodes'>): boolean {
   return nodes.every(({ host }) => isLoopback(host));
 }
 
+/** Leaves out the added gateways, which store nothing. */
+export function withoutGateways(topology: Topology): Topology {
+  const nodes = topology.nodes.filter(({ isGateway }) => isGateway !== true);
+  return { ...topology, nodes, highest: highestOf(topology) };
+}
+
 /**
  * Puts all nodes on this machine, at ports above `basePort`. Added gateways store nothing, so they're left out. No node
  * keeps its `url`, which would send players to another world.
  */
 export function onOneMachine({ network: _network, ...topology }: Topology, basePort: number): Topology {
-  const staying = topology.nodes.filter(({ isGateway }) => isGateway !== true);
+  const staying = withoutGateways(topology).nodes;
   const globals = staying.filter(({ kind }) => kind === 'global').length;
   const last = { global: 0, region: Math.max(GLOBAL_PORTS, globals) };
   const above = Math.max(PEER_PORTS_ABOVE, GLOBAL_PORTS + staying.length);

@@ -35,12 +35,15 @@ export interface EmptyDisks {
   readonly world: string;
   /** Opens the disk of a log. All groups of a node share one. */
   diskOf(node: NodeId, log: DiskLog): Disk;
+  /** Only these nodes get their logs. By default, all do. */
+  readonly only?: readonly NodeId[];
 }
 
 /** It holds one log in memory at a time. Everything is durable when it resolves. */
 export async function writeDisks(topology: Topology, cut: CutLogs, disks: EmptyDisks): Promise<void> {
   const ofGroups = new Map<NodeId, FirstJournal>();
   const write = (node: NodeId, log: DiskLog, stored: StoredState): void => {
+    if (disks.only?.includes(node) === false) return;
     const disk = disks.diskOf(node, log);
     const journal = (log.kind === 'group' && ofGroups.get(node)) || new FirstJournal(disk);
     if (log.kind === 'group') ofGroups.set(node, journal);

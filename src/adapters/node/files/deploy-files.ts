@@ -8,10 +8,10 @@ import { publishFile } from './publish.ts';
 const SECRET_NAMES: ReadonlySet<string> = new Set(['world.key', 'authority.key', 'backup.json', '.drafts']);
 
 /** Throws `StartError` if the disk refuses. */
-export function writeProjectFile(file: string, text: string): void {
+export function writeProjectFile(file: string, text: string, mode?: number): void {
   try {
     mkdirSync(dirname(file), { recursive: true });
-    publishFile(file, [text]);
+    publishFile(file, [text], mode);
   } catch (cause) {
     throw new StartError(`${file} can't be written. Make room, and let this user write there.`, { cause });
   }
