@@ -47,7 +47,13 @@ export function backupPorts(
   options: NodeUploadsOptions,
 ): Pick<
   NodePorts,
-  'openBucket' | 'backupReceipt' | 'playSpans' | 'prepareUpload' | 'keepHistory' | 'historyTrouble' | 'isBackupEncrypted'
+  | 'openBucket'
+  | 'backupReceipt'
+  | 'playSpans'
+  | 'prepareUpload'
+  | 'keepHistory'
+  | 'historyTrouble'
+  | 'isBackupEncrypted'
 > {
   const uploads = new NodeUploads(options);
   return {

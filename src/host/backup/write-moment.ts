@@ -13,7 +13,8 @@ import type { Bucket, Disk, Entropy } from '../../runtime/ports.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import { randomName } from '../../services/backup/timeline.ts';
 import { type LogPlan, logsOf } from '../../services/changes/unfinished-changes.ts';
-import { LOGS_ARE_EMBEDDED, withMembersNamed } from '../../services/restore/embedded-log.ts';
+import { withMembersNamed } from '../../services/groups/named-members.ts';
+import { LOGS_ARE_EMBEDDED } from '../../services/restore/embedded-log.ts';
 import { repeatErasures } from '../../services/restore/later-erasures.ts';
 import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
 import {

@@ -22,7 +22,9 @@ import { listed } from '../../base/listed.ts';
 const MARGIN_MS = 20_000;
 const LOGS_NAMED_MAX = 5;
 
-type Report = Pick<NodeStatus, 'node' | 'backup' | 'isBackupEncrypted' | 'engineRevision'> & { readonly store?: unknown };
+type Report = Pick<NodeStatus, 'node' | 'backup' | 'isBackupEncrypted' | 'engineRevision'> & {
+  readonly store?: unknown;
+};
 
 export class BackupWatch {
   #timeline: string | undefined;

@@ -19,7 +19,7 @@ import type { GroupAnswer } from '../../wire/peers/peer.ts';
 import type { LogHome, LogStep, LogStepDone } from '../calls/operation.ts';
 import type { ExternalLogGroups } from './external-log-groups.ts';
 import type { Storage } from '../core/node-role.ts';
-import { withMembersNamed } from '../restore/embedded-log.ts';
+import { withMembersNamed } from './named-members.ts';
 import { withPlacement } from '../topology/etcd-logs.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 

@@ -1,10 +1,8 @@
 // Turns a log from etcd into one that its members can keep themselves.
 //
-// A restore, the one-time copy and `world move-log` call it. In etcd, only the topology says who the members
-// are. The embedded Raft goes by its log, whose last word about them may be years old.
+// The one-time copy calls it with the entries that it has read from etcd.
 import { CorruptionError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import { encodeMembership } from '../../protocols/raft/entry-codec.ts';
 import type { Entry, Snapshot } from '../../protocols/raft/messages.ts';
 import { Checkpoints } from '../../runtime/checkpoints.ts';
 import { decodeBatch } from '../../runtime/external-log.ts';
@@ -13,6 +11,7 @@ import { Journal } from '../../runtime/journal.ts';
 import { MARK_NONE } from '../../runtime/journal-group.ts';
 import type { Clock, Disk, LogPage } from '../../runtime/ports.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
+import { withMembersNamed } from '../groups/named-members.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 
 /** One write needs no prepared room, and a copy should stay small. */
@@ -23,14 +22,6 @@ const POLL_MS = 10;
 export const LOGS_ARE_EMBEDDED: string =
   "All logs of this world are embedded, so it doesn't touch the old world's keys in etcd. " +
   'To move one there, run `bluemarble world move-log GROUP etcd`.';
-
-/** Appends an entry that names the members. An empty log stays empty, and begins with its founders. */
-export function withMembersNamed(stored: StoredState, { members }: Pick<GroupPlan, 'members'>): StoredState {
-  const { index, term, timeMs } = endOfState(stored);
-  if (index === 0) return stored;
-  const data = encodeMembership({ incoming: members, outgoing: [], learners: [], retiring: [] });
-  return { ...stored, entries: [...stored.entries, { index: index + 1, term, kind: 'configuration', timeMs, data }] };
-}
 
 /** Holds the entries that an external log still has. The service's quota limits their size. */
 export class ExternalTail {

@@ -1,0 +1,15 @@
+// Names a group's members in a log that leaves etcd.
+//
+// A restore, the one-time copy and `world move-log` call it. In etcd, only the topology says who the members are. The
+// embedded Raft goes by its log, whose last word about them may be years old.
+import { encodeMembership } from '../../protocols/raft/entry-codec.ts';
+import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
+import type { GroupPlan } from '../topology/topology.ts';
+
+/** Appends an entry that names the members. An empty log stays empty, and begins with its founders. */
+export function withMembersNamed(stored: StoredState, { members }: Pick<GroupPlan, 'members'>): StoredState {
+  const { index, term, timeMs } = endOfState(stored);
+  if (index === 0) return stored;
+  const data = encodeMembership({ incoming: members, outgoing: [], learners: [], retiring: [] });
+  return { ...stored, entries: [...stored.entries, { index: index + 1, term, kind: 'configuration', timeMs, data }] };
+}
