@@ -60,6 +60,22 @@ test("deploy refuses a project whose servers wouldn't find a package", (t) => {
   assert.match(deploy(linkedProject(t, { bluemarble: 'file:../a.tgz' }), 'docker').stderr, /outside the project/);
 });
 
+test('deploy refuses a backup or a page that its files would not use', (t) => {
+  const project = linkedProject(t);
+  assert.match(deploy(project, 'systemd', 'docker', '--backup', 's3://bucket/game').stderr, /take --backup/);
+  assert.match(deploy(project, 'caddy', '--domain', 'localhost', '--page', 'page').stderr, /takes --page/);
+  assert.ok(!existsSync(join(project, 'deploy')));
+});
+
+test("Git ignores the secrets that a cluster's commands read, but not its manifest", (t) => {
+  const project = linkedProject(t);
+  assert.equal(deploy(project, 'kubernetes', '--image', 'registry.example/my-game:1').status, 0);
+  const git = (...words: string[]) => spawnSync('git', words, { cwd: project, encoding: 'utf8' }).stdout;
+  git('init');
+  const secrets = ['deploy/secrets.env', 'deploy/privkey.pem'];
+  assert.deepEqual(git('check-ignore', 'deploy/kubernetes.yaml', ...secrets).match(/.+/g), secrets);
+});
+
 test('behind nginx, players play, log-ins return there, and a key needs TLS', { skip: withoutNginx }, async (t) => {
   const project = linkedProject(t, { jose: '*', 'openid-client': '*' });
   addLogIn(project, (await TestIssuer.open(t)).address);

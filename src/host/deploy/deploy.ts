@@ -1,5 +1,6 @@
 // `bluemarble world deploy` writes the files that run a studio's game on its servers. It starts and sends nothing.
 import { secretFolders, writeProjectFile } from '../../adapters/node/files/deploy-files.ts';
+import { keepOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
 import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
@@ -32,11 +33,15 @@ export interface DeployOptions extends ProjectPlaces {
   readonly isJson: boolean;
 }
 
+/** The commands at the top of `kubernetes.yaml` read these files beside it. */
+const CLUSTER_SECRETS = ['secrets.env', 'privkey.pem'];
+
 type Texts = Readonly<Record<string, string>>;
 
 /** Throws `StartError` before it writes anything, if the project needs a change or a file would lose its edits. */
 export async function writeDeployment(options: DeployOptions, terminal: Terminal): Promise<void> {
   const { folder, targets, isForced, isJson } = options;
+  refuseUnused(options);
   const project = await readProject(options);
   const realms = options.realms && planRealms(options.realms, project, options);
   const texts = new Map(
@@ -55,6 +60,7 @@ export async function writeDeployment(options: DeployOptions, terminal: Terminal
     );
   }
   for (const { file, text, state } of files) if (state !== 'unchanged') writeProjectFile(`${folder}/${file}`, text);
+  if (targets.includes('kubernetes')) keepOutOfGit(`${folder}/${OUT}`, CLUSTER_SECRETS);
   const written = files.map(({ file, state }) => ({ file, state }));
   for (const realm of realms ?? []) written.push(await writeRealmKeys(folder, realm, terminal));
   const { secrets } = project;
@@ -64,6 +70,21 @@ export async function writeDeployment(options: DeployOptions, terminal: Terminal
     ...(secrets.length === 0 ? [] : [`Your game needs ${secrets.join(', ')} in each server's environment.`]),
     ...(project.hasS3 ? [] : ['To back up to S3, first add @aws-sdk/client-s3 to your dependencies.']),
   ]);
+}
+
+/** A studio would otherwise believe that its world has a backup, or that its page is served. */
+function refuseUnused({ targets, backup, page }: DeployOptions): void {
+  if (targets.includes('server')) return;
+  if (backup !== undefined && !targets.includes('kubernetes')) {
+    throw new StartError(
+      'Only `server` and `kubernetes` take --backup, so nothing was written. Leave it out. ' +
+        "Once the world runs, start its backup with `bluemarble backup --to`. Then add --backup to the service's `up`.",
+    );
+  }
+  if (typeof page === 'string')
+    throw new StartError(
+      'Only `server` takes --page, so nothing was written. Leave it out, and copy the page yourself.',
+    );
 }
 
 function nextSteps({ targets }: DeployOptions, realms: readonly RealmFacts[] | undefined): readonly string[] {
