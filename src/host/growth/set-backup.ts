@@ -1,7 +1,6 @@
 // `bluemarble backup --to`, `--keep`, `--max-loss` and `--stop`: starts, changes or stops the continuous backup of a running world.
 //
 // The nodes try the bucket before anything changes, so this process needs no key for it. Each step is safe to repeat.
-import { s3Address } from '../../adapters/buckets/address.ts';
 import { backupKeys } from '../../adapters/buckets/backup-key.ts';
 import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
@@ -19,6 +18,7 @@ import { readJsonOf } from '../core/ask-node.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../core/commands.ts';
 import { formatLongSpan } from '../core/duration.ts';
 import { makeChange } from './change-command.ts';
+import { isInside, movedBackupNotes } from './moved-backup.ts';
 import { printResult } from '../core/lines.ts';
 import { isOperatorsFolder } from '../machines/operators-folder.ts';
 import { BackupWatch, costOf } from '../status/backup-watch.ts';
@@ -100,9 +100,7 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   const setting = { isChanged, to, keepMs, ...(lossMs && monthlyWrites && { lossMs, monthlyWrites }) };
   const on = `The world backs up to ${to}, and keeps ${formatLongSpan(keepMs)}.`;
   const cost = view === undefined ? '' : `\nThe backup ${costOf(view)}, depending on play.`;
-  const former = world.topology.backup?.to ?? to;
-  if (former !== to)
-    ports.terminal.note(`Earlier times stay in ${former}, until you delete it. Later erasures don't reach it.\n`);
+  for (const note of movedBackupNotes(world.topology.backup?.to ?? to, to)) ports.terminal.note(`${note}\n`);
   if (isChanged && request.waitMs > 0) ports.terminal.note('Waiting until the bucket can restore the world …\n');
   const { newestAtMs, isEncrypted } = (await awaitMoment(world, to, request.waitMs, ports)) ?? {};
   if (newestAtMs === undefined) {
@@ -134,8 +132,7 @@ function changeFor(request: BackupRequest, { backup, backupId = newId() }: Topol
   if (request.stops) return { kind: 'set-backup', backup: null };
   const { to = backup?.to, keepMs = backup?.keepMs ?? DEFAULT_KEEP_MS, lossMs = backup?.lossMs ?? null } = request;
   if (to === undefined) throw new StartError('This world has no continuous backup yet. Name its address with --to.');
-  const [inner = '', outer = ''] = [to, request.folder].map((path) => `${path.replaceAll('\\', '/')}/`);
-  if (s3Address(to) === undefined && inner.startsWith(outer))
+  if (isInside(to, request.folder))
     throw new StartError(`${to} is inside the world's folder, and would be lost with it. Name another disk, or S3.`);
   return { kind: 'set-backup', backup: planOf({ to, keepMs, lossMs }), id: backupId };
 }
