@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { lacksBackup } from '../../src/host/status/missing-backup.ts';
+import { sealedCopy } from '../../src/host/status/sealed-copy.ts';
 import { rewindToMoment } from '../../src/services/topology/rewind.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 
@@ -18,4 +19,10 @@ test('a private world, a trial copy and a world with a backup get no warning', (
   assert.equal(lacksBackup(topology, [{}]), false);
   assert.equal(lacksBackup({ ...topology, rewind }, publicPort), false);
   assert.equal(lacksBackup({ ...topology, backup: { to: '/bucket', keepMs: 60_000 } }, publicPort), false);
+});
+
+test("a trial copy never advises a restore that would take the real world's bucket", () => {
+  const rewind = rewindToMoment({ id: 'abc', isSealed: true, at: undefined, toMs: 1_000, nowMs: 5_000 }, undefined);
+  const [trouble = assert.fail()] = sealedCopy({ ...topology, rewind });
+  assert.doesNotMatch(trouble.text, /--backup|--trial/);
 });

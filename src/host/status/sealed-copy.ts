@@ -3,8 +3,8 @@ import { isSealed } from '../../services/topology/rewind.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { TroubleView } from '../../wire/status/world-view.ts';
 
-const TEXT =
-  'it calls nothing outside, and has no backup. For real players, run `bluemarble up --backup FOLDER` without --trial';
+/** It names no command. Staging worlds and rehearsals show it too, and a real restore would take their world's bucket. */
+const TEXT = 'it calls nothing outside, and has no backup. That is right for tests, but keep real players out';
 
 export function sealedCopy(topology: Topology): readonly TroubleView[] {
   return isSealed(topology) ? [{ node: 'copy of the past', about: 'copy', text: TEXT, times: 1, lastsMs: 0 }] : [];
