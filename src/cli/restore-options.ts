@@ -51,10 +51,20 @@ export async function fillFolder(options: BackupOptions, ports: RunPorts): Promi
     // The line may still have the topology file that created the world.
     const restore = (): Promise<number | undefined> =>
       beginFrom(start.address, { ...options, topologyFile: undefined }, ports);
-    return { startMs: await (options.isSealed ? restore() : restoreUnattended(options.folder, restore)) };
+    const restored = options.isSealed ? restore() : restoreUnattended(options.folder, restore);
+    return { startMs: await restored.catch((cause: unknown) => Promise.reject(forService(cause, options))) };
   }
   // A reboot may have interrupted the long first start of a restored world.
   return start.kind === 'continue' && start.wasRestored ? { startMs: RESTORED_START_MS } : {};
+}
+
+/** Adds the next step to a failed restore's message, because a service can't follow the usual one. */
+function forService(cause: unknown, { isSealed: isTrial, isExisting }: BackupOptions): unknown {
+  if (!(cause instanceof StartError)) return cause;
+  const advised = (advice: string): StartError => new StartError(`${cause.message} ${advice}`, { cause });
+  if (cause.message.includes('--at')) return advised('A service refuses --at, so restore once without --service.');
+  if (isTrial || isExisting || !cause.message.includes('has no moment')) return cause;
+  return advised('If this world is new, start it without --backup, and then run `bluemarble backup --to ADDRESS`.');
 }
 
 async function fillTogether(

@@ -1,6 +1,6 @@
 // A world of real processes encrypts its backup, runs without the key, changes the key, and is restored.
 import assert from 'node:assert/strict';
-import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { BACKUP_KEY, newBackupKey } from '../../src/adapters/buckets/backup-key.ts';
@@ -73,8 +73,14 @@ test('an encrypted backup shows nothing, and restores only with its key and with
   const [name, bytes] = [...files].find(([each]) => each.includes('/world/')) ?? assert.fail();
   writeFileSync(join(bucket, name), bytes.subarray(0, -1));
   await assertRefused(key, /The object files\/timelines\/\S+ is damaged/, '--trial');
+  await assertRefused(key, /--at may work\. A service refuses --at/, '--trial', '--service');
   writeFileSync(join(bucket, name), bytes);
   await assertRestores(t, key, bucket);
+
+  rmSync(join(bucket, 'index'), { recursive: true });
+  rmSync(join(bucket, 'logs'), { recursive: true });
+  await assertRefused(key, /no moment.*If this world is new, start it without --backup/, '--service');
+  await assertRefused(key, /no moment.*Check its address\.$/m, '--service', '--existing');
 });
 
 test('a world encrypts its plain backup, plays on without the key, and changes it', { skip: untilNight }, async (t) => {
