@@ -8,7 +8,7 @@ import type { ShippedLog } from '../../wire/status/backup-status.ts';
 import { type Base, type Chunk, type Layout, type Run, weightOf } from './format.ts';
 import type { LogTail } from './log-tail.ts';
 
-/** Counts a node's time, and the bytes of all its logs' entries. A restore fetches them all, since they share bundles. */
+/** Counts a node's time, and the bytes of all entries that share an upload with its own. A restore fetches them all. */
 export interface Progress {
   readonly ms: number;
   readonly bytes: number;

@@ -24,14 +24,25 @@ const NOTHING = new Uint8Array();
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 /** Names a timeline and its bucket. Two nodes may be at different topologies. */
 const destination = text(1, 8_192);
-const storedParcel = object({ destination, number: count, bytes: count });
+const offer = object({ parcel, entryBytes: count });
+const storedParcel = object({ destination, number: count, entryBytes: count });
 
 /** A carrier waits for this node's next bundle. */
 export interface Call {
-  /** Returns the size of the object that has the bundle, or `undefined` if the node must store it by itself. */
-  answer(number: number, bytes: Uint8Array): Promise<number | undefined>;
+  readonly carrier: NodeId;
+  /** Returns the bytes of all entries in the upload, or `undefined` if the node must store its bundle by itself. */
+  answer(number: number, bytes: Uint8Array, entryBytes: number): Promise<number | undefined>;
   /** Lets the carrier go on without an answer, and stops waiting for it. */
   end(): void;
+}
+
+/** The riders have answered a call. */
+export interface Answers {
+  readonly parcels: readonly Parcel[];
+  /** The entries in the parcels weigh this much. */
+  readonly entryBytes: number;
+  /** Call it once the bucket has the parcels, with the bytes of the carrier's own entries. */
+  confirm(ownBytes: number): void;
 }
 
 export interface SharedUploadsOptions {
@@ -51,17 +62,17 @@ export interface SharedUploadsOptions {
 export class SharedUploads {
   readonly #o: SharedUploadsOptions;
   #known: { readonly topology: Topology; readonly group: readonly NodeId[] } | undefined;
-  #riding: { readonly destination: string; readonly number: number; end(bytes?: number): void } | undefined;
+  #riding: { readonly destination: string; readonly number: number; end(entryBytes?: number): void } | undefined;
 
   constructor(options: SharedUploadsOptions) {
     this.#o = options;
     const { requests, wished } = options;
     requests.serve(CALL_TOPIC, async (body, from) =>
-      from === this.carrier && decodeWith(destination, body) === this.#destination ? this.#answer() : NOTHING,
+      from === this.carrier && decodeWith(destination, body) === this.#destination ? this.#answer(from) : NOTHING,
     );
     requests.serve(STORED_TOPIC, async (body) => {
       const [stored, riding] = [decodeWith(storedParcel, body), this.#riding];
-      if (riding?.destination === stored.destination && riding.number === stored.number) riding.end(stored.bytes);
+      if (riding?.destination === stored.destination && riding.number === stored.number) riding.end(stored.entryBytes);
       return NOTHING;
     });
     requests.serve(WISH_TOPIC, async () => {
@@ -81,24 +92,24 @@ export class SharedUploads {
     return this.carrier === null ? this.#group.filter((node) => node > self && peers.connected(node)) : [];
   }
 
-  /** Returns the parcels that come in time. Call `confirm` once the bucket has them. */
-  async call(): Promise<{ readonly parcels: readonly Parcel[]; confirm(bytes: number): void }> {
-    const [{ requests }, to] = [this.#o, this.#destination];
-    const answers = this.riders.map(async (node) => {
+  /** Returns the parcels that come in time. */
+  async call(timeline: string): Promise<Answers> {
+    const [{ requests, topology }, to] = [this.#o, this.#destination];
+    // An upload may have hung until the riders have begun another timeline.
+    const answers = (timeline === timelineOf(topology()) ? this.riders : []).map(async (node) => {
       const reply = await requests.ask(node, CALL_TOPIC, encodeWith(destination, to), CALL_MS_MAX);
-      return reply === undefined || reply.length === 0 ? [] : [{ ...decodeWith(parcel, reply), node }];
+      return reply === undefined || reply.length === 0 ? [] : [{ ...decodeWith(offer, reply), node }];
     });
-    const parcels = (await Promise.all(answers)).flat();
-    const confirm = (bytes: number): void => {
-      for (const { node, number } of parcels)
-        void requests.ask(
-          node,
-          STORED_TOPIC,
-          encodeWith(storedParcel, { destination: to, number, bytes }),
-          CALL_MS_MAX,
-        );
+    const offers = (await Promise.all(answers)).flat();
+    const parcels = offers.map((each) => ({ ...each.parcel, node: each.node }));
+    const entryBytes = offers.reduce((sum, each) => sum + each.entryBytes, 0);
+    const confirm = (ownBytes: number): void => {
+      for (const { node, number } of parcels) {
+        const stored = { destination: to, number, entryBytes: entryBytes + ownBytes };
+        void requests.ask(node, STORED_TOPIC, encodeWith(storedParcel, stored), CALL_MS_MAX);
+      }
     };
-    return { parcels, confirm };
+    return { parcels, entryBytes, confirm };
   }
 
   /** Asks the carrier for a call at its next tick. */
@@ -120,21 +131,21 @@ export class SharedUploads {
     return this.#known.group;
   }
 
-  #answer(): Promise<Uint8Array> {
+  #answer(carrier: NodeId): Promise<Uint8Array> {
     const [{ self: node, clock, called }, to] = [this.#o, this.#destination];
     const [reply, ride] = [Promise.withResolvers<Uint8Array>(), Promise.withResolvers<number | undefined>()];
-    const end = (bytes?: number): void => {
+    const end = (entryBytes?: number): void => {
       cancel();
       reply.resolve(NOTHING);
-      ride.resolve(bytes);
+      ride.resolve(entryBytes);
     };
     const cancel = clock.wakeAt(clock.monotonicMs() + RIDE_MS_MAX, () => end());
-    const answer: Call['answer'] = (number, bytes) => {
+    const answer: Call['answer'] = (number, bytes, entryBytes) => {
       this.#riding = { destination: to, number, end };
-      reply.resolve(encodeWith(parcel, { node, number, bytes }));
+      reply.resolve(encodeWith(offer, { parcel: { node, number, bytes }, entryBytes }));
       return ride.promise;
     };
-    called({ answer, end: () => end() });
+    called({ carrier, answer, end: () => end() });
     return reply.promise;
   }
 }

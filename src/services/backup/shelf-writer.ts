@@ -25,7 +25,7 @@ import {
 } from './format.ts';
 import { endAtCarrier, keptOf, withBundle } from './node-index.ts';
 import { INDEX_EVERY_BUNDLES, INDEX_EVERY_PARCELS } from './pace.ts';
-import type { Call, SharedUploads } from './shared-uploads.ts';
+import type { Answers, Call, SharedUploads } from './shared-uploads.ts';
 import type { ShelfGuard } from './shelf-guard.ts';
 import { findHorizon, ShelfLoader } from './shelf-loader.ts';
 
@@ -48,6 +48,8 @@ export interface ShelfWriterOptions {
   readonly prepareUpload: (() => Promise<boolean>) | undefined;
   facts(): Pick<NodeIndex, 'world' | 'keepMs' | 'writtenMs'>;
   stored(bytes: number): void;
+  /** A bundle has shared its upload with so many bytes of other nodes' entries. */
+  accompanied(entryBytes: number): void;
 }
 
 /** A bundle goes alone, takes its riders' bundles along, or answers a carrier's call. */
@@ -56,7 +58,7 @@ export type Way = 'alone' | 'carrying' | Call;
 interface Staged {
   readonly bundle: Bundle;
   readonly way: Way;
-  readonly confirm?: (bytes: number) => void;
+  readonly answers?: Answers;
 }
 
 export class ShelfWriter {
@@ -64,7 +66,7 @@ export class ShelfWriter {
   #index: NodeIndex;
   /** The stored index has the bundles before this one. */
   #indexed = -Infinity;
-  /** The carrier's bundles with this node's parcels weigh this much since then. It's infinite after a bundle of its own. */
+  /** The uploads with this node's parcels have so many bytes of entries since then. It's infinite after its own upload. */
   #carriedBytes = 0;
   /** The next index names this carrier. */
   #carrier: NodeIndex['carrier'];
@@ -165,32 +167,41 @@ export class ShelfWriter {
     const { next, carrier, rides } = this.#index;
     let staged: Staged = (this.#staged = { ...given, way: 'alone' });
     if (way === 'carrying' && carrier === null && rides.length < RIDES_MAX && shared.riders.length > 0) {
-      const { parcels, confirm } = await shared.call();
-      staged = this.#staged = { ...staged, bundle: { ...staged.bundle, parcels }, confirm };
+      const answers = await shared.call(shelf.timeline);
+      staged = this.#staged = { ...staged, bundle: { ...staged.bundle, parcels: answers.parcels }, answers };
     }
     const key = bundleKey(shelf, next);
     const object = encodeObject(key, bundle, staged.bundle);
+    const ownBytes = staged.bundle.runs
+      .flatMap(({ chunks }) => chunks)
+      .reduce((sum, { entries }) => sum + entries.length, 0);
     if (typeof way === 'object') {
       // `removed-bundles.ts` looks for a stretch's first bundle on the node's own shelf.
       const isFit =
         object.length <= PARCEL_BYTES_MAX && staged.bundle.runs.every(({ firstBundle }) => firstBundle < next);
-      if (mayRide && isFit && (await this.#ride(way, object))) return staged.bundle;
+      if (mayRide && way.carrier === carrier && isFit && (await this.#ride(way, object, ownBytes)))
+        return staged.bundle;
       way.end();
     }
     this.#carriedBytes = Infinity;
     await this.#put(key, object);
-    staged.confirm?.(object.length);
+    staged.answers?.confirm(ownBytes);
+    this.#o.accompanied(staged.answers?.entryBytes ?? 0);
     return staged.bundle;
   }
 
   /** Returns whether the bucket has the parcel. */
-  async #ride(call: Call, object: Uint8Array): Promise<boolean> {
+  async #ride(call: Call, object: Uint8Array, ownBytes: number): Promise<boolean> {
     if ((await this.#o.prepareUpload?.()) === false) return false;
-    const carriedBytes = await call.answer(this.#index.next, object);
-    // This counts as a failed upload, during which a copy may have taken the shelf.
-    if (carriedBytes === undefined) await this.#check();
-    else this.#carriedBytes += carriedBytes;
-    return carriedBytes !== undefined;
+    const carriedBytes = await call.answer(this.#index.next, object, ownBytes);
+    if (carriedBytes === undefined) {
+      // This counts as a failed upload, during which a copy may have taken the shelf.
+      await this.#check();
+      return false;
+    }
+    this.#carriedBytes += carriedBytes;
+    this.#o.accompanied(carriedBytes - ownBytes);
+    return true;
   }
 
   /** This writer has the whole index, and replaces a damaged one in its turn. */

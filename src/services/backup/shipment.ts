@@ -24,7 +24,7 @@ const HURRIED_TICKS = 2;
 export interface ShippingLimits {
   /** A log gets a new base after this time, or after half of the retention. Erased data leaves with the old one. */
   readonly baseEveryMs: number;
-  /** It also gets one once the node's entries weigh twice as much as its state, and at least this. */
+  /** It also gets one once the entries in the node's uploads weigh twice as much as its state, and at least this. */
   readonly baseAfterBytes: number;
   readonly backlogBytesMax: number;
 }
@@ -35,7 +35,8 @@ export const SHIPPING_LIMITS: ShippingLimits = {
   backlogBytesMax: 64 * 1024 * 1024,
 };
 
-export interface ShipmentOptions extends ShelfWriterOptions, Pick<BaseUploadsOptions, 'keepHistory'> {
+export interface ShipmentOptions
+  extends Omit<ShelfWriterOptions, 'accompanied'>, Pick<BaseUploadsOptions, 'keepHistory'> {
   readonly limits: ShippingLimits;
   /** Returns the node's moment. */
   moment(): number;
@@ -136,6 +137,8 @@ export class Shipment {
 
   /** Hands a bundle to the carrier, even an empty one. Its index stays short while no rider misses a call. */
   answer(call: Call, tails: readonly LogTail[]): void {
+    // A slow upload from this node's last tick would overlap each call. So the next bundle skips one tick.
+    if (this.isSending && this.#lastCall === undefined) [this.#lastCall, this.#hasWished] = [call, true];
     if (!this.#isSettled || this.isSending || this.#writing?.writer.mayRide !== true) return call.end();
     for (const tail of tails) this.#collect(tail);
     this.#makeDue(call);
@@ -248,7 +251,7 @@ export class Shipment {
   }
 
   async #openWriter(): Promise<ShelfWriter> {
-    const writer = await ShelfWriter.open(this.#o);
+    const writer = await ShelfWriter.open({ ...this.#o, accompanied: (bytes) => void (this.#entryBytes += bytes) });
     if (this.#isStopped) return writer;
     const { clock, keepHistory } = this.#o;
     const progress = (): Progress => ({ ms: clock.monotonicMs(), bytes: this.#entryBytes });

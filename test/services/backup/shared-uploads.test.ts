@@ -5,6 +5,7 @@ import { nodeId } from '../../../src/base/id.ts';
 import { timeOfMoment } from '../../../src/base/moment.ts';
 import { Random } from '../../../src/base/random.ts';
 import { BackupWatch } from '../../../src/host/status/backup-watch.ts';
+import { pauseFor } from '../../../src/runtime/in-pieces.ts';
 import { readCatalogs } from '../../../src/services/backup/catalog.ts';
 import { findCut } from '../../../src/services/backup/reader.ts';
 import { lossOfBucket } from '../../../src/services/backup/timeline.ts';
@@ -104,6 +105,48 @@ for (const [fault, strike] of Object.entries(FAULTS)) {
     }
   });
 }
+
+test("quiet logs get new bases once their machine's entries weigh much, since a restore fetches those too", async () => {
+  const nodes = await riding({ baseAfterBytes: 100_000 });
+  for (let left = 60; left > 0; left--) {
+    nodes.play('x'.repeat(10_000));
+    await nodes.live(1_000);
+  }
+  // The carrier and both riders each have a copy of the store, which has a marker for each upload.
+  const uploads = [...(await (await findCut(nodes.bucket)).readStore()).values()].map(({ entries }) => entries.length);
+  assert.ok(uploads.length === 3 && Math.max(...uploads) < 10, uploads.join());
+});
+
+test('riders return to their carrier although each upload outlasts half a moment', async () => {
+  const nodes = await riding();
+  const { put, passes, clock } = nodes;
+  nodes.put = async (key, bytes) => {
+    if (key.split('/')[2] !== '1') await pauseFor(clock, 2_000);
+    return put(key, bytes);
+  };
+  nodes.passes = () => false;
+  await playFor(nodes, 10_000);
+  nodes.passes = passes;
+  await playFor(nodes, 20_000);
+  assert.deepEqual([await uploadsIn(nodes, 10_000), await nodes.checkSpans()], [[5, 0, 0], 1]);
+});
+
+test('a carrier whose upload has hung takes no parcel of a new timeline into the former one', async () => {
+  const nodes = await riding();
+  const [hang, { receipts }] = [Promise.withResolvers<void>(), nodes];
+  nodes.writeReceipt = async (node, receipt) => (node === 1 ? hang.promise : void receipts.set(node, receipt));
+  await playFor(nodes, 2_000);
+  nodes.writeReceipt = async (node, receipt) => void receipts.set(node, receipt);
+  const { timeline: _, ...untimed } = nodes.topology;
+  nodes.adopt(untimed);
+  await playFor(nodes, 20_000);
+  hang.resolve();
+  await playFor(nodes, 10_000);
+  assert.deepEqual(
+    [(await readCatalogs(nodes.bucket)).flatMap(({ faults }) => faults), await nodes.checkSpans()],
+    [[], 1],
+  );
+});
 
 test('the next node carries while the first one is down', async () => {
   const nodes = await riding();

@@ -84,6 +84,7 @@ export class ShippingNodes {
   readonly clock = new VirtualClock();
   bucket = new MemoryBucket();
   receipts = new Map<number, Receipt>();
+  writeReceipt = async (node: number, receipt: Receipt): Promise<void> => void this.receipts.set(node, receipt);
   readonly #playSpans = new Map<number, readonly PlaySpan[]>();
   /** The markers are this many seconds ahead of the clock. */
   ahead = 0;
@@ -180,7 +181,7 @@ export class ShippingNodes {
       entropy: { bytes: () => new Uint8Array(Uint32Array.of(this.#drawn.count++).buffer) },
       backupReceipt: {
         read: async () => this.receipts.get(node),
-        write: async (receipt) => void this.receipts.set(node, receipt),
+        write: (receipt) => this.writeReceipt(node, receipt),
       },
       requests: {
         serve: (topic, serve) => void this.#served.set(`${node} ${topic}`, serve),
