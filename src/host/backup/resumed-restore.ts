@@ -9,7 +9,7 @@ import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts
 import { makeFolder, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Bucket } from '../../runtime/ports.ts';
-import { valueOf } from '../../services/backup/backup-error.ts';
+import { BackupError, valueOf } from '../../services/backup/backup-error.ts';
 import type { CommandPorts } from '../core/commands.ts';
 import { byteCount, count } from '../core/lines.ts';
 import { repeat } from '../core/waits.ts';
@@ -55,13 +55,18 @@ export async function withResumedRestore(
       failed: () => void (progress.hasFailed = true),
     });
   } catch (cause) {
-    if (cause instanceof StartError && progress.hasFailed && hasDownloads())
+    if (isOutage(cause) && progress.hasFailed && hasDownloads())
       throw new StartError(`${cause.message} The same command resumes the restore.`, { cause });
     removeDownloads(folder);
     throw cause;
   } finally {
     await lines.stop();
   }
+}
+
+/** A restore goes on after some failed requests, such as its knock. So a later refusal may have another cause. */
+function isOutage(error: unknown): error is StartError {
+  return error instanceof StartError && error.cause instanceof BackupError && error.cause.kind === 'away';
 }
 
 /** The downloads have players' data, which no later erasure would reach. So they go before the world starts. */

@@ -25,9 +25,7 @@ export async function restoreUnattended<Result>(folder: string, restore: () => P
     removeFile(folder, FILE);
     return result;
   } catch (cause) {
-    // After a failed request, the refusal comes inside another error.
-    const isRunning = [cause, Object(cause).cause].some((each) => each instanceof StillRunning);
-    if (isRunning) publishJson(makeFolder(folder), FILE, refusals + 1);
+    if (cause instanceof StillRunning) publishJson(makeFolder(folder), FILE, refusals + 1);
     throw cause;
   }
 }
