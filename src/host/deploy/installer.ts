@@ -250,9 +250,14 @@ keep_backup() {
     fail "The world doesn't answer. Look at it with: journalctl -u $name. Then ship again."
   [ -z "$used" ] || [ "$used" = "$backup" ] ||
     refuse "The world backs up to $used, but your project names $backup. Move it with \"$name backup --to\". Or give its address to \"world deploy server\" in your project."
+  if [ -z "$used" ]; then
+    # The bucket may have another world, or an old state of this one.
+    set_up_options --existing
+    put 600 "$next/env" "/etc/$name.env"
+    run backup --to "$backup" || fail "The world has no backup yet. Follow the lines above, and ship again."
+  fi
   set_up_options "--backup $backup"
   put 600 "$next/env" "/etc/$name.env"
-  [ -n "$used" ] || run backup --to "$backup" || fail "The world has no backup yet. Follow the lines above, and ship again."
 }`;
 
 /** A reload can end players' connections, so an unchanged site gets none. */
