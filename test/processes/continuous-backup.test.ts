@@ -74,19 +74,25 @@ test('a world returns from S3 with its published code, its new key and its audit
   assert.equal(await end(world, 'SIGTERM'), 0);
 });
 
-test('a restore to an earlier moment repeats a later sign-out', { skip: untilNight }, async (t) => {
-  const [to, port] = [folderOf(t), String(await freeBasePort())];
-  const world = up(t, folderOf(t), '--topology', 'small', '--world', worldFile(t), '--port', port);
-  await speaker(t, await gatewaysOf(world));
-  const { newestAtMs } = JSON.parse(await run(world.folder, 'backup', '--to', to, '--json'));
-  await run(world.folder, 'call', 'proofs.signOut', '{"player":1}', '--why', 'stolen');
-  await untilBackedUp(world);
-  await end(world, 'SIGTERM');
-  const restored = up(t, folderOf(t), '--backup', to, '--at', new Date(newestAtMs).toISOString());
-  await gatewaysOf(restored);
-  assert.match(await run(restored.folder, 'call', 'moderation.list', '{"player":1}'), /signed-out.*"restore"/);
-  assert.equal(await end(restored, 'SIGTERM'), 0);
-});
+test(
+  "a restore to an earlier moment repeats a later sign-out, and keeps today's settings",
+  { skip: untilNight },
+  async (t) => {
+    const [to, port] = [folderOf(t), String(await freeBasePort())];
+    const world = up(t, folderOf(t), '--topology', 'small', '--world', worldFile(t), '--port', port);
+    await speaker(t, await gatewaysOf(world));
+    const { newestAtMs } = JSON.parse(await run(world.folder, 'backup', '--to', to, '--json'));
+    await run(world.folder, 'call', 'proofs.signOut', '{"player":1}', '--why', 'stolen');
+    await run(world.folder, 'backup', '--keep', '2d', '--max-loss', '12s');
+    await untilBackedUp(world);
+    await end(world, 'SIGTERM');
+    const restored = up(t, folderOf(t), '--backup', to, '--at', new Date(newestAtMs).toISOString());
+    await gatewaysOf(restored);
+    assert.match(await run(restored.folder, 'call', 'moderation.list', '{"player":1}'), /signed-out.*"restore"/);
+    assert.match(await run(restored.folder, 'status'), /keeps 2d.*\n.*may lose 12s/);
+    assert.equal(await end(restored, 'SIGTERM'), 0);
+  },
+);
 
 test('nodes without a supervisor take only signed orders, and back up the code of their world file', async (t) => {
   const [file, folder, to, port] = [worldFile(t), folderOf(t), folderOf(t), await freeBasePort()];

@@ -1,4 +1,4 @@
-// Reads the facts that must never go back in time: erasures, sign-outs, salts, external services and the retention.
+// Reads the facts that must never go back in time: erasures, sign-outs, salts, external services and the backup's settings.
 //
 // A restore takes them from the ends of all timelines, whichever moment it restores. Damage at an end must not block
 // earlier moments. So it reads as far as it can, and says what may be missing.

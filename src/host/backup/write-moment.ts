@@ -110,7 +110,7 @@ async function placedWorld(wanted: WantedMoment, { bucket, past, latest, ports }
   const [{ address, isSealed }, { world }, at] = [wanted, past, writtenTime(wanted)];
   // A machine that has left since must stay locked out. The bucket may be a copy of the one that the world wrote to.
   const { salts = world.topology.salts } = latest.topology;
-  const backup = { ...world.topology.backup, to: address, keepMs: latest.keepMs };
+  const backup = { ...(latest.topology.backup ?? world.topology.backup), to: address, keepMs: latest.keepMs };
   const today = withEnginesOf(latest.topology, { ...world.topology, backup, ...(salts && { salts }) });
   const id = randomName(ports.entropy, BRANCH_ID_BYTES);
   // The nodes take the bucket over with this ID, which keeps the old world out.
