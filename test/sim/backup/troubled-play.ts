@@ -1,5 +1,7 @@
 // Plays the world that a seed backs up: with skewed clocks, faults, a publish and growth.
+import assert from 'node:assert/strict';
 import { Random } from '../../../src/base/random.ts';
+import { readCatalogs } from '../../../src/services/backup/catalog.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
 import { ChangeError } from '../../../src/sim/simulate/change-error.ts';
@@ -18,6 +20,8 @@ export const SKEW_MS_MAX = 450;
 const PLAY_MS = 7_000;
 /** The moment stands still for about half of this. */
 const REST_MS = 16_000;
+/** Nodes begin to share their uploads within this time of play. */
+const SHARING_MS_MAX = 12_000;
 const THINK_MS_MAX = 300;
 const FAULT_MS_MAX = 2_000;
 const HOUR_MS = 3_600_000;
@@ -30,6 +34,8 @@ export class TroubledPlay {
   readonly hasShortLogs: boolean;
   /** The world idles this long just before the players call. */
   readonly restMs: number;
+  /** The faults begin only once the nodes share their uploads. In other worlds, they strike the backup's start. */
+  readonly #awaitsSharing: boolean;
   /** Players call between these virtual times. */
   fromMs = 0;
   untilMs = 0;
@@ -39,6 +45,7 @@ export class TroubledPlay {
     const random = new Random(`backup ${seed}`);
     this.hasShortLogs = seed % 2 === 0;
     this.restMs = seed % 4 === 3 ? REST_MS : 0;
+    this.#awaitsSharing = seed % 4 < 2;
     const topology = drawTopology(random, FIRST_CODE, 2);
     const copy = { topology, wallMs: BEGAN_MS, digest: FIRST_CODE.digest, earlier: new Map() };
     this.game = new SimulatedGame(FIRST_CODE.features, {
@@ -64,6 +71,7 @@ export class TroubledPlay {
     await game.start();
     await Promise.all([game.split('eu', { at: FIRST_ZONE_AT, km: 1 }), players.enter(NAMES)]);
     await untilShipped(game, this.bucket, 0);
+    if (this.#awaitsSharing) await this.#playUntilShared();
     if (this.restMs > 0) await game.wait(this.restMs);
     [this.fromMs, this.untilMs] = [this.nowMs, this.nowMs + PLAY_MS];
     await Promise.all([
@@ -75,6 +83,15 @@ export class TroubledPlay {
     ]);
     await game.heal();
     game.check();
+  }
+
+  async #playUntilShared(): Promise<void> {
+    for (const endMs = this.nowMs + SHARING_MS_MAX; ; await this.game.wait(500)) {
+      const { shelves = [] } = (await readCatalogs(this.bucket))[0] ?? {};
+      if (shelves.filter(({ shelf }) => shelf.away?.length === 0).length === 1) return;
+      assert.ok(this.nowMs < endMs, "the nodes don't share their uploads");
+      await this.players.act(this.players.all[0] ?? assert.fail());
+    }
   }
 
   async #act(player: NotedPlayer): Promise<void> {
