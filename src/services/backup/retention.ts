@@ -5,17 +5,20 @@
 // 2. Another timeline loses only moments that its own retention has given up too, and only once it has fallen silent.
 // 3. Play for half the retention stays, whatever the clock says. So neither a jump nor a long downtime empties a bucket.
 // 4. A carrier's bundle stays while any of its parcels does. Riders are swept first, so they never list a lost parcel.
+import type { NodeId } from '../../base/id.ts';
 import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
 import { type Catalog, readCatalogs } from './catalog.ts';
 import {
+  findEither,
   type Horizon,
   horizon,
   horizonKey,
   indexKey,
   keyStart,
   type NodeIndex,
+  nodeIndex,
   putBoth,
   type Shelf,
   shelfFolder,
@@ -133,7 +136,7 @@ async function horizonAt(catalog: Catalog, from: number): Promise<Horizon> {
     }
   }
   const nodes: Horizon['nodes'][number][] = [];
-  const firsts = new Map<number, number>();
+  const firsts = new Map<number, number>((await unlistedRiders(catalog)).map((node) => [node, 0]));
   for (const { shelf, index, indexed } of ridersFirst(catalog.shelves)) {
     const before = keptOf(catalog.horizon, shelf);
     const oldest = Math.min(needed.get(shelf) ?? Infinity, firstCarried(index, firsts));
@@ -148,6 +151,15 @@ async function horizonAt(catalog: Catalog, from: number): Promise<Horizon> {
     nodes.push({ node: shelf.node, first, bytes });
   }
   return { from, nodes };
+}
+
+/** A new node may have begun to ride while the catalog was read. A node that has left has no index. */
+async function unlistedRiders({ bucket, id: timeline, shelves }: Catalog): Promise<readonly NodeId[]> {
+  const riders = new Set(shelves.flatMap(({ index }) => index.rides.map(({ rider }) => rider)));
+  const found: NodeId[] = [];
+  for (const node of riders.difference(new Set(shelves.map(({ shelf }) => shelf.node))))
+    if (await findEither(bucket, indexKey({ bucket, timeline, node }), nodeIndex)) found.push(node);
+  return found;
 }
 
 function ridersFirst(shelves: Catalog['shelves']): Catalog['shelves'] {

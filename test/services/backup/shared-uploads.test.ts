@@ -6,6 +6,7 @@ import { timeOfMoment } from '../../../src/base/moment.ts';
 import { Random } from '../../../src/base/random.ts';
 import { BackupWatch } from '../../../src/host/status/backup-watch.ts';
 import { pauseFor } from '../../../src/runtime/in-pieces.ts';
+import { valueOf } from '../../../src/services/backup/backup-error.ts';
 import { readCatalogs } from '../../../src/services/backup/catalog.ts';
 import { findCut } from '../../../src/services/backup/reader.ts';
 import { lossOfBucket } from '../../../src/services/backup/timeline.ts';
@@ -204,6 +205,22 @@ test("retention keeps a carrier's bundles for its riders, and removes them after
   await playFor(nodes, 7 * MINUTE_MS);
   const left = [...nodes.bucket.objects.keys()].filter((key) => /\/1(\/|$)/.test(key));
   assert.deepEqual([nodes.has('a secret'), left, await nodes.checkSpans(17)], [false, [], 1]);
+});
+
+test("a sweep keeps the parcels of a rider whose index came after the sweep's list", async () => {
+  const nodes = await riding({ keepMs: 4 * MINUTE_MS, baseEveryMs: 4_000 });
+  const { bucket, put } = nodes;
+  // Node 3 then needs older uploads than the others.
+  nodes.world.elect(2);
+  nodes.put = (key, bytes) => (/\/3\/.*base/.test(key) ? new Promise(() => {}) : put(key, bytes));
+  const list = bucket.list.bind(bucket);
+  bucket.list = async (prefix, range) => {
+    const value = valueOf(await list(prefix, range)).filter(({ key }) => !/^index\/.*\/3/.test(key));
+    return { kind: 'done', value };
+  };
+  await playFor(nodes, 6 * MINUTE_MS);
+  bucket.list = list;
+  assert.equal((await (await findCut(bucket)).readStore()).size, 3);
 });
 
 test('a restore refuses a damaged upload that a rider needs, and never takes an older moment by itself', async () => {
