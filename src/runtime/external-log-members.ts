@@ -37,9 +37,10 @@ export class MemberProgress {
     return wanted === undefined ? members : [...new Set([...members, ...wanted])];
   }
 
-  /** A member that leaves reports nothing as saved. So a leader that doesn't know of the change forgets nothing. */
+  /** A member that leaves or has left reports nothing as saved. So a leader that doesn't know of the change forgets nothing. */
   own(applied: number, saved: number): MemberPosition {
-    return { applied, saved: this.#of.wanted?.includes(this.#of.self) === false ? 0 : saved };
+    const { members, self, wanted = members } = this.#of;
+    return { applied, saved: wanted.includes(self) ? saved : 0 };
   }
 
   heard(member: NodeId, { applied, saved }: MemberPosition): void {

@@ -181,9 +181,10 @@ export class MovingLogs {
     const saved = checkpoints.usable(name, { term: 0, index: 0 });
     if (saved === undefined) throw new NotDone('it has not saved its state');
     const { head, ...rest } = await restOfLog(saved.index, (after) => this.#sure(() => log.read(after)));
-    const { entries } = withMembersNamed({ ...rest, snapshot: saved }, { members: this.#o.membersOf(seat.plan) });
-    const { state: _, ...mark } = saved;
     const hardState = { term: head.epoch + 1, votedFor: undefined };
+    const members = this.#o.membersOf(seat.plan);
+    const { entries } = withMembersNamed({ ...rest, snapshot: saved }, { members }, hardState.term);
+    const { state: _, ...mark } = saved;
     journal.stage(number, { hardState, reset: mark, entries });
     await new Promise<void>((resolve) => journal.flush(resolve));
     seat.taken = new Map([[number, { hardState, snapshot: mark, entries }]]);

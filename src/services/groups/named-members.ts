@@ -6,9 +6,16 @@ import { encodeMembership } from '../../protocols/raft/entry-codec.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 
-/** Appends an entry that names the members. An empty log stays empty, and begins with its founders. */
-export function withMembersNamed(stored: StoredState, { members }: Pick<GroupPlan, 'members'>): StoredState {
-  const { index, term, timeMs } = endOfState(stored);
+/**
+ * Appends an entry that names the members. An empty log stays empty, and begins with its founders. If the members' logs
+ * may end at different entries, pass a `term` that no entry has. Raft takes entries of one index and term for the same.
+ */
+export function withMembersNamed(
+  stored: StoredState,
+  { members }: Pick<GroupPlan, 'members'>,
+  term: number = endOfState(stored).term,
+): StoredState {
+  const { index, timeMs } = endOfState(stored);
   if (index === 0) return stored;
   const data = encodeMembership({ incoming: members, outgoing: [], learners: [], retiring: [] });
   return { ...stored, entries: [...stored.entries, { index: index + 1, term, kind: 'configuration', timeMs, data }] };

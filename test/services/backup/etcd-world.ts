@@ -26,6 +26,8 @@ export class Servers {
   /** Every entry that etcd has ever taken, by group and index. */
   readonly taken = new Map<string, Map<number, Entry>>();
   fault: MemoryLog['fault'] = 'none';
+  /** A write that begins now reaches etcd only once this has resolved. */
+  delay: Promise<void> | undefined;
   readonly #random: Random;
   /** A killed process reaches no server any more. */
   readonly #lives = new Map<NodeId, object>();
@@ -64,8 +66,10 @@ export class Servers {
         const seen = log.seen(() => (isAlive() ? this.fault : 'away'));
         return {
           read: (after) => slowly(() => seen.read(after)),
-          advance: (from, to, batch) =>
-            slowly(() => seen.advance(from, to, batch).finally(() => this.#note(group, log))),
+          advance: async (from, to, batch) => {
+            if (this.delay !== undefined) await this.delay;
+            return slowly(() => seen.advance(from, to, batch).finally(() => this.#note(group, log)));
+          },
           trim: (upTo) => slowly(() => seen.trim(upTo)),
         };
       },

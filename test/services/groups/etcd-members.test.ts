@@ -4,6 +4,7 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { MemberProgress } from '../../../src/runtime/external-log-members.ts';
 import { withLogsInEtcd } from '../../../src/services/topology/etcd-logs.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -54,6 +55,43 @@ test('a change waits until each newcomer has saved the state, and those that lea
   await world.trade();
   await world.assertGold();
   assert.deepEqual(world.namedBy('economy'), added);
+});
+
+test('a member reports nothing as saved while it leaves, and after it has left', () => {
+  const [self, other] = [nodeId(1), nodeId(2)];
+  const savedBy = (members: NodeId[], wanted?: NodeId[]) =>
+    new MemberProgress({ self, members, wanted }).own(9, 7).saved;
+  assert.deepEqual(
+    [savedBy([self]), savedBy([other], [self]), savedBy([self], [other]), savedBy([other])],
+    [7, 7, 0, 0],
+  );
+});
+
+test('members agree after a log has left etcd, although only some took its last append', async () => {
+  const world = new EtcdWorld(SEED, new Servers(new Random(1)));
+  await world.until('all nodes are ready', () => [...world.nodes.values()].every((node) => node.isReady()));
+  for (let count = 0; count < 2; count++) await world.addTrader();
+  const [[early = nodeId(1), ...others], log] = [world.groupPlan('economy').members, world.servers.logOf('economy')];
+  await world.step('economy', { step: 'save' });
+  await world.trade(async () => {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    world.servers.delay = promise;
+    await world.clock.live(100);
+    world.servers.delay = undefined;
+    await world.step('economy', { step: 'close' });
+    await world.step('economy', { step: 'take' }, early);
+    const { last } = log.head;
+    resolve();
+    await world.until('the append arrives', () => log.head.last > last);
+    for (const id of others) await world.step('economy', { step: 'take' }, id);
+    await world.step('economy', { step: 'open', home: 'embedded' });
+  });
+  const all = () => [...world.membersOf('economy').values()];
+  await world.until('all have applied the log', () => new Set(all().map(({ applied }) => applied)).size === 1);
+  await world.step('economy', { step: 'save' });
+  const states = all().map(({ hashedIndex, stateHash }) => `${hashedIndex} ${stateHash}`);
+  assert.equal(new Set(states).size, 1, states.join());
+  await world.assertGold();
 });
 
 const range = process.env['ETCD_SEEDS'];
