@@ -39,7 +39,7 @@ jobs:
           PART: ${{ matrix.part }}/${{ strategy.job-total }}
           REQUIRE_ENGINES: '1'
         run: |
-          export PATH="$PATH:$HOME/.cache/bluemarble/seaweedfs/bin:$HOME/.cache/bluemarble/prometheus/bin"
+          for server in seaweedfs prometheus kubernetes; do PATH="$PATH:$HOME/.cache/bluemarble/$server/bin"; done
           npm run nightly -- --part "$PART"
       - if: failure()
         uses: actions/upload-artifact@v4

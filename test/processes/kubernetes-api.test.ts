@@ -13,12 +13,14 @@ import { startEtcd } from '../../src/adapters/servers/etcd.ts';
 import { findProgram, freePorts, makeServerFolder, startServer } from '../../src/adapters/servers/server-process.ts';
 import { deploy, linkedProject } from '../support/deployed-project.ts';
 import { openMachines, whyNoMachines } from '../support/machines.ts';
-import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';
 import { folderOf } from '../support/real-world.ts';
 
 const missing = ['kube-apiserver', 'kubectl', 'etcd'].find((name) => findProgram(name) === undefined);
-const absent = missing && `${missing} is not installed: conda-forge has kubernetes-server and kubernetes-client`;
+const absent =
+  process.env['REQUIRE_ENGINES'] === undefined &&
+  missing &&
+  `${missing} is not installed: conda-forge has kubernetes-server and kubernetes-client`;
 
 /** Returns `kubectl` for a new API server on loopback. */
 async function startApiServer(t: test.TestContext) {
@@ -73,7 +75,7 @@ async function manifestsOf(t: test.TestContext, studio: ReturnType<typeof openMa
 
 test(
   'an API server takes all manifests twice, and admits their pods',
-  { skip: absent || whyNoMachines() || untilNight },
+  { skip: absent || whyNoMachines() },
   async (t) => {
     const [kubectl, studio] = [await startApiServer(t), openMachines(t, 1)];
     const sets = {
