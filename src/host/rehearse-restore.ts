@@ -4,7 +4,7 @@
 // Invariant: it only reads the bucket, so it may run beside the real world.
 import { removeFolder } from '../adapters/node/files/process-files.ts';
 import { makeProcessFolder } from '../adapters/node/files/process-folders.ts';
-import { StartError } from '../adapters/node/start-error.ts';
+import { isDiskFull, StartError } from '../adapters/node/start-error.ts';
 import type { Bucket } from '../runtime/ports.ts';
 import { BackupError, valueOf } from '../services/backup/backup-error.ts';
 import { listBackup, lostPlay } from '../services/backup/reader.ts';
@@ -27,6 +27,7 @@ import { runUp } from './up.ts';
 
 /** The copy runs this long before its goods are counted. */
 const RUN_MS = 1_000;
+const NO_ROOM = 'The temporary folder is full, so nothing was proven. Make room, or name another folder in TMPDIR.';
 const EXIT_CODES = { proven: 0, failed: EXIT_NOT_DONE, unreadable: EXIT_USAGE, stopped: EXIT_STOPPED } as const;
 const CONCLUSIONS = {
   proven: 'The backup restores, and all checks passed. The copy is deleted.',
@@ -49,7 +50,7 @@ interface Rehearsal {
 
 type Findings = Pick<Rehearsal, 'atMs' | 'tookMs' | 'isVersioned' | 'checks'>;
 
-/** Returns the exit code. Throws `StartError` if there is no temporary folder. */
+/** Returns the exit code. Throws `StartError` if the temporary folder is missing or full. */
 export async function rehearseRestore(address: string, isJson: boolean, ports: RunPorts): Promise<number> {
   const { terminal, clock } = ports;
   const stops = new Stops(terminal, clock);
@@ -82,6 +83,7 @@ async function rehearse(address: string, stops: Stops, ports: RunPorts): Promise
 
 function failedCheck(name: string): (cause: unknown) => Findings {
   return (cause) => {
+    if (isDiskFull(cause)) throw new StartError(NO_ROOM, { cause });
     if (!(cause instanceof StartError)) throw cause;
     return { checks: [{ name, held: false, detail: cause.message }] };
   };

@@ -5,11 +5,14 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, open, readdir, readFile, rename, rm, rmdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join, posix, resolve } from 'node:path';
 import type { BucketObject } from '../../runtime/ports.ts';
+import { keepOutOfRepository } from '../node/files/keep-out-of-git.ts';
 import { isBucketKey } from './address.ts';
 import { checkSize, type KeyRange, type ObjectStore } from './object-store.ts';
 
 /** Files are written here, and renamed when they are whole. */
 const DRAFTS = '.drafts';
+/** They have the world's key and players' data. */
+const OWN_NAMES = [DRAFTS, 'files', 'index', 'logs'];
 /** An older draft belongs to a process that has crashed. */
 const DRAFT_MS_MAX = 3_600_000;
 const TROUBLES: Readonly<Record<string, string>> = {
@@ -107,6 +110,8 @@ export class FolderStore implements ObjectStore {
       if (found !== undefined && found.mtimeMs < oldMs) await rm(join(drafts, name), { force: true });
     }
     this.#sweptMs = Date.now();
+    // A `.gitignore` of another user must not stop the backup.
+    await Promise.try(() => keepOutOfRepository(this.#root, OWN_NAMES)).catch(() => {});
   }
 
   /** `folder` is empty, or ends with a slash. With that slash, a folder sorts among files as its keys do. */

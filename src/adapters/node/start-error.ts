@@ -16,7 +16,13 @@ export class StartError extends Error {
 }
 
 /** What a machine lacks for some seconds after it has booted: its addresses, DNS, the right time. */
-const ARRIVING: ReadonlySet<unknown> = new Set(['EADDRNOTAVAIL', 'ENETUNREACH', 'ENOTFOUND', 'EAI_AGAIN', 'CERT_NOT_YET_VALID']);
+const ARRIVING: ReadonlySet<unknown> = new Set([
+  'EADDRNOTAVAIL',
+  'ENETUNREACH',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+  'CERT_NOT_YET_VALID',
+]);
 /** What a machine lacks at one moment and has at another: room, memory, a free port, an installed package. */
 const PASSING: ReadonlySet<unknown> = new Set([
   ...ARRIVING,
@@ -29,6 +35,12 @@ export function mayPass(cause: unknown): boolean {
   if (!(cause instanceof Error)) return false;
   if (cause instanceof StartError && cause.mayPass) return true;
   return ('code' in cause && PASSING.has(cause.code)) || mayPass(cause.cause);
+}
+
+/** Whether an error, or one of its causes, comes from a full disk. */
+export function isDiskFull(cause: unknown): boolean {
+  if (!(cause instanceof Error)) return false;
+  return ('code' in cause && (cause.code === 'ENOSPC' || cause.code === 'EDQUOT')) || isDiskFull(cause.cause);
 }
 
 /** Whether a machine that has just booted gets by itself what is missing. */

@@ -4,6 +4,7 @@
 // that port has no TLS. So its token signs the whole order, and a change counts only at one revision.
 import { backupKeys } from '../../adapters/buckets/backup-key.ts';
 import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
+import type { OpenedBucket } from '../../adapters/buckets/open.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';
 import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
 import { staffHalfOf, supervisorToken } from '../../adapters/node/keys/world-key.ts';
@@ -17,6 +18,7 @@ import { revisionHas } from '../../world/core/revision.ts';
 import { askNode } from '../core/ask-node.ts';
 import { type BucketOwner, whyOf } from './bucket-files.ts';
 import { checkEncryption, claimBucket, probeBucket } from './bucket-probe.ts';
+import { markLeft } from './left-backup.ts';
 
 const PATH = '/v1/backup';
 /** A node closes a connection that is silent for longer. */
@@ -34,9 +36,19 @@ interface BucketOrder {
   readonly keyId?: string | undefined;
 }
 
+/** The world is leaving the bucket `to`. A node of 0.3.0 takes this for a probe, and refuses it. */
+interface LeaveOrder {
+  readonly kind: 'leave';
+  readonly to: string;
+  readonly claim: BucketOwner;
+  readonly next: string | null;
+  readonly nowMs: number;
+}
+
 export type BackupOrder =
   | { readonly kind: 'look' }
   | BucketOrder
+  | LeaveOrder
   | { readonly kind: 'set'; readonly change: SetBackup; readonly revision: number | undefined; readonly by: string };
 
 export type OrderAnswer =
@@ -95,28 +107,29 @@ async function carryOut(order: BackupOrder, node: OrderedNode, isSupervised: boo
   // The answer travels in the clear, so it has neither passwords nor salts.
   const { engines: _engines, salts: _salts, ...topology } = node.topology();
   if (order.kind === 'look') return { kind: 'seen', topology, isSupervised };
-  return order.kind === 'set' ? change(order, node) : tryBucket(order, node);
-}
-
-async function tryBucket({ kind, to, claim, keyId }: BucketOrder, node: OrderedNode): Promise<OrderAnswer> {
-  const isInUse = node.topology().backup?.to === to;
-  const isUpgraded = revisionHas(node.status().engineRevision ?? 0, 'encrypted-backups');
-  const bucket = openBucketInThread(to);
+  if (order.kind === 'set') return change(order, node);
+  const bucket = openBucketInThread(order.to);
   try {
-    if (!isInUse && kind === 'claim') valueOf(await bucket.clearUnused());
-    if (!isInUse) await checkEncryption(bucket, { keyId: () => keyId ?? backupKeys()[0]?.id, isUpgraded });
-    await (kind === 'claim' ? claimBucket(bucket, claim, isInUse) : probeBucket(bucket, claim));
-    const [isVersioned, isEncrypted] = [
-      valueOf(await bucket.hasShownVersions()),
-      valueOf(await bucket.keyId()) !== null,
-    ];
-    return { kind: 'done', isChanged: false, isVersioned, isEncrypted };
+    if (order.kind !== 'leave') return await tryBucket(bucket, order, node);
+    await markLeft(bucket, order.next, order.nowMs);
+    return { kind: 'done', isChanged: false };
   } catch (cause) {
     if (!(cause instanceof BackupError || cause instanceof StartError)) throw cause;
     return { kind: 'refused', why: whyOf(cause) };
   } finally {
     await bucket.close();
   }
+}
+
+async function tryBucket(bucket: OpenedBucket, order: BucketOrder, node: OrderedNode): Promise<OrderAnswer> {
+  const { kind, to, claim, keyId } = order;
+  const isInUse = node.topology().backup?.to === to;
+  const isUpgraded = revisionHas(node.status().engineRevision ?? 0, 'encrypted-backups');
+  if (!isInUse && kind === 'claim') valueOf(await bucket.clearUnused());
+  if (!isInUse) await checkEncryption(bucket, { keyId: () => keyId ?? backupKeys()[0]?.id, isUpgraded });
+  await (kind === 'claim' ? claimBucket(bucket, claim, isInUse) : probeBucket(bucket, claim));
+  const [isVersioned, isEncrypted] = [valueOf(await bucket.hasShownVersions()), valueOf(await bucket.keyId()) !== null];
+  return { kind: 'done', isChanged: false, isVersioned, isEncrypted };
 }
 
 async function change(order: Extract<BackupOrder, { kind: 'set' }>, node: OrderedNode): Promise<OrderAnswer> {

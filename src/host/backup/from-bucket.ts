@@ -24,6 +24,7 @@ import { timeText } from '../core/past-time.ts';
 import { findWorld, WORLD_FILE } from '../core/world-folder.ts';
 import { OWNER } from './bucket-files.ts';
 import { CONTENTS_FILE, DRAFT, hasWorldAlready, NUMBERS_REPEAT, WHOLE } from './contents.ts';
+import { checkLeft } from './left-backup.ts';
 import { keepLostWork } from './lost-work-file.ts';
 import { removeDownloads, type ResumedRestore, withResumedRestore } from './resumed-restore.ts';
 import { refuseRunning } from './running-world.ts';
@@ -41,6 +42,8 @@ export interface BucketStart extends WantedMoment, Pick<ResumedRestore, 'stopped
   readonly folder: string;
   /** Says whether the operator has named nodes or a topology file. */
   readonly hasLayout?: boolean;
+  /** Nobody watches the restore of a service. */
+  readonly isService?: boolean | undefined;
 }
 
 /** Fetches a world, and leaves it in the folder with `finishDraft`. */
@@ -110,6 +113,8 @@ export async function fetchWorld(
     // Players are waiting, so a wrong time is refused before the slower check.
     if (!isSealed) await findCut(bucket, { atMs });
   }
+  const left = atMs === undefined ? await checkLeft(bucket, start.isService === true && !isSealed) : undefined;
+  if (left !== undefined) terminal.note(`${left}\n`);
   const refuseReturned = isSealed ? undefined : await refuseRunning(bucket, ports);
   const beganMs = clock.monotonicMs();
   const draft = newDraft(folder);

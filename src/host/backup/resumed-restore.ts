@@ -7,7 +7,7 @@ import type { OpenedBucket } from '../../adapters/buckets/open.ts';
 import { filesBelow } from '../../adapters/node/files/backup-files.ts';
 import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
 import { makeFolder, removeFolder } from '../../adapters/node/files/process-files.ts';
-import { StartError } from '../../adapters/node/start-error.ts';
+import { isDiskFull, StartError } from '../../adapters/node/start-error.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError, valueOf } from '../../services/backup/backup-error.ts';
 import type { CommandPorts } from '../core/commands.ts';
@@ -58,7 +58,10 @@ export async function withResumedRestore(
     if (isOutage(cause) && progress.hasFailed && hasDownloads())
       throw new StartError(`${cause.message} The same command resumes the restore.`, { cause });
     removeDownloads(folder);
-    throw cause;
+    if (!isDiskFull(cause)) throw cause;
+    throw new StartError(`The disk of ${folder} is full, so nothing was restored. Make room, and try again.`, {
+      cause,
+    });
   } finally {
     await lines.stop();
   }

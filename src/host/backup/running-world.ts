@@ -21,8 +21,8 @@ const ANSWER_MS_MAX = KNOCK_CHECK_MS + 2 * MOMENT_EVERY_MS;
 /** A world that nobody can ask for a sign of life still stores a moment within this time. */
 const SILENT_MS_MAX = REST_MS_MAX + LOSS_MS_MAX + ANSWER_MS_MAX;
 const STILL_RUNS =
-  'A world still writes to this backup, so nothing was restored. Stop it with `bluemarble down` on each of its machines. ' +
-  'To try a restore beside it, add --trial.';
+  'A world still writes to this backup, so nothing was restored. For a copy beside it, add --trial. ' +
+  'To replace that world, first stop it with `bluemarble down` on each of its machines.';
 
 /** The old world has given a sign of life. */
 export class StillRunning extends StartError {}
@@ -61,6 +61,7 @@ function refuseUnasked(why: string, silentUntilMs: number, nowMs: number): void 
   );
 }
 
-async function newestMoment(bucket: Bucket): Promise<number> {
+/** Returns 0 for a bucket without a moment. */
+export async function newestMoment(bucket: Bucket): Promise<number> {
   return Math.max(0, ...(await listBackup(bucket)).map(({ spans }) => spans.at(-1)?.to ?? 0));
 }

@@ -61,7 +61,7 @@ export async function startTogether(line: TogetherLine, ports: RestorePorts): Pr
   const { folder, address, name } = line;
   const { clock, terminal } = ports;
   const restore = async (fetch?: FetchWorld): Promise<TogetherStart> => {
-    const start = { address, folder, at: undefined, isSealed: false };
+    const start = { address, folder, at: undefined, isSealed: false, isService: true };
     await restoreUnattended(folder, () => beginFromBucket(start, ports, fetch));
     return { kind: 'restored' };
   };

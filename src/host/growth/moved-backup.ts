@@ -1,6 +1,6 @@
 // Says what an operator must still do after `backup --to` has named another address.
 //
-// `set-backup.ts` prints it. A restore from the former address succeeds, but lacks all play since the move.
+// `set-backup.ts` prints it. The former address lacks all play since the move.
 import { s3Address } from '../../adapters/buckets/address.ts';
 
 const NESTED =
@@ -12,8 +12,13 @@ export function movedBackupNotes(former: string, to: string): readonly string[] 
   return [
     `Earlier times stay in ${former}, until you delete it. Later erasures don't reach it.`,
     ...(isInside(to, former) ? [NESTED] : []),
-    "Put the new address into your service's --backup. Otherwise an empty disk restores the former one, without later play.",
+    "Put the new address into your service's --backup. Otherwise it can't restore the world on an empty disk.",
   ];
+}
+
+/** Returns a warning for a former bucket that didn't take the mark of `left-backup.ts`. */
+export function unmarkedNote(former: string): string {
+  return `Warning: ${former} couldn't be marked as outdated. Take it out of your service's --backup, or an empty disk restores it.`;
 }
 
 /** Returns whether deleting `outer` would also delete `inner`. */

@@ -18,7 +18,7 @@ import { readJsonOf } from '../core/ask-node.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../core/commands.ts';
 import { formatLongSpan } from '../core/duration.ts';
 import { makeChange } from './change-command.ts';
-import { isInside, movedBackupNotes } from './moved-backup.ts';
+import { isInside, movedBackupNotes, unmarkedNote } from './moved-backup.ts';
 import { printResult } from '../core/lines.ts';
 import { isOperatorsFolder } from '../machines/operators-folder.ts';
 import { BackupWatch, costOf } from '../status/backup-watch.ts';
@@ -87,8 +87,11 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   const fault =
     typeof tried === 'string' ? tried : request.to && (await probe(world, request.to, change.id ?? '', ports));
   if (fault !== undefined) return refused(fault);
+  // The first mark outlasts an interrupted command, and the second has the right time after a slow change.
+  const isMarked = await markFormer(world, change, ports);
   const isChanged = await send(change, world, request, ports);
   if (typeof isChanged !== 'boolean') return isChanged;
+  if (isMarked) await markFormer(world, change, ports);
   if (change.backup === null) {
     const left = world.topology.backup && ` ${world.topology.backup.to} keeps what it has, until you delete it.`;
     return { state: 'off', isChanged, text: `The continuous backup is off.${left ?? ''}` };
@@ -166,6 +169,16 @@ async function probe(
     terminal.note(`${node.name} doesn't answer, so it hasn't tried the bucket. Check \`bluemarble status\` later.\n`);
   }
   return undefined;
+}
+
+/** Tells the bucket that the change leaves. Returns whether it has a mark now. A broken bucket stops no change. */
+async function markFormer(world: SeenWorld, { backup }: SetBackup, ports: CommandPorts): Promise<boolean> {
+  const [{ node, topology, key }, to, next] = [world, world.topology.backup?.to, backup?.to ?? null];
+  if (to === undefined || to === next) return false;
+  const claim = { id: topology.backupId ?? '', world: topology.world, probe: newId() };
+  const answer = await sendOrder(node, { kind: 'leave', to, claim, next, nowMs: ports.clock.wallMs() }, key);
+  if (answer?.kind !== 'done') ports.terminal.note(`${unmarkedNote(to)}\n`);
+  return answer?.kind === 'done';
 }
 
 /** Returns whether the topology has changed, or the report of a failure. Supervisors know of publishes and repairs. */

@@ -111,7 +111,7 @@ export class NodeBackup implements LogBackup {
     this.#shared = new SharedUploads({
       ...options,
       called: (call) => this.#answer(call),
-      wished: () => this.#target?.shipment.noteWish(),
+      callRequested: () => this.#target?.shipment.noteCallRequest(),
     });
   }
 

@@ -12,7 +12,7 @@ import { shippingNodes } from './moment-relay.ts';
 import type { ShelfRequests } from './shelf-vote.ts';
 import { timelineOf } from './timeline.ts';
 
-const [CALL_TOPIC, STORED_TOPIC, WISH_TOPIC] = ['backup-call', 'backup-stored', 'backup-wish'];
+const [CALL_TOPIC, STORED_TOPIC, REQUEST_TOPIC] = ['backup-call', 'backup-stored', 'backup-call-request'];
 /** A rider that hangs delays its carrier's bundle this long. */
 const CALL_MS_MAX = 1_000;
 /** A carrier that hangs delays a rider's bundle this long. */
@@ -56,7 +56,7 @@ export interface SharedUploadsOptions {
   /** It must end the call sooner or later. */
   called(call: Call): void;
   /** A rider has something to ship. */
-  wished(): void;
+  callRequested(): void;
 }
 
 export class SharedUploads {
@@ -66,7 +66,7 @@ export class SharedUploads {
 
   constructor(options: SharedUploadsOptions) {
     this.#o = options;
-    const { requests, wished } = options;
+    const { requests, callRequested } = options;
     requests.serve(CALL_TOPIC, async (body, from) =>
       from === this.carrier && decodeWith(destination, body) === this.#destination ? this.#answer(from) : NOTHING,
     );
@@ -75,8 +75,8 @@ export class SharedUploads {
       if (riding?.destination === stored.destination && riding.number === stored.number) riding.end(stored.entryBytes);
       return NOTHING;
     });
-    requests.serve(WISH_TOPIC, async () => {
-      wished();
+    requests.serve(REQUEST_TOPIC, async () => {
+      callRequested();
       return NOTHING;
     });
   }
@@ -113,9 +113,9 @@ export class SharedUploads {
   }
 
   /** Asks the carrier for a call at its next tick. */
-  wish(): void {
+  requestCall(): void {
     const { carrier } = this;
-    if (carrier !== null) void this.#o.requests.ask(carrier, WISH_TOPIC, NOTHING, CALL_MS_MAX);
+    if (carrier !== null) void this.#o.requests.ask(carrier, REQUEST_TOPIC, NOTHING, CALL_MS_MAX);
   }
 
   get #destination(): string {

@@ -44,7 +44,7 @@ export interface ShelfWriterOptions {
   readonly shelf: Shelf;
   readonly clock: Clock;
   readonly guard: ShelfGuard;
-  readonly shared: Pick<SharedUploads, 'carrier' | 'riders' | 'call' | 'wish'>;
+  readonly shared: Pick<SharedUploads, 'carrier' | 'riders' | 'call' | 'requestCall'>;
   readonly prepareUpload: (() => Promise<boolean>) | undefined;
   facts(): Pick<NodeIndex, 'world' | 'keepMs' | 'writtenMs'>;
   stored(bytes: number): void;

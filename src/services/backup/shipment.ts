@@ -65,9 +65,9 @@ export class Shipment {
   /** The carrier has called for the last bundle, so the next one waits for a call too. */
   #lastCall: Call | undefined;
   /** This rider has asked for a call. If none comes before its next tick, it goes alone. */
-  #hasWished = false;
+  #hasRequestedCall = false;
   /** A rider has asked this carrier for a call. */
-  #isWished = false;
+  #isCallRequested = false;
   /** The last bundle became due at this moment and time. */
   #due = { moment: 0, atMs: -Infinity };
   #hurriedTicks = 0;
@@ -123,7 +123,7 @@ export class Shipment {
     if (isLast) this.#endCall(this.backlogBytes > 0 ? 'alone' : undefined);
     else if (this.#hurriedTicks > 0) this.#makeDue('alone');
     else if (!this.#isSettled || this.backlogBytes >= BUNDLE_BYTES) this.#makeDue('carrying');
-    else if (this.#needsBundle(moment, atMs)) this.#makeDueOrWish();
+    else if (this.#needsBundle(moment, atMs)) this.#makeDueOrRequestCall();
     this.#hurriedTicks = Math.max(0, this.#hurriedTicks - 1);
     if (!isLast || this.#behindMs !== undefined) this.#bundleJob.run(() => this.#send(isLast));
     this.#uploadBases();
@@ -138,7 +138,7 @@ export class Shipment {
   /** Hands a bundle to the carrier, even an empty one. Its index stays short while no rider misses a call. */
   answer(call: Call, tails: readonly LogTail[]): void {
     // A slow upload from this node's last tick would overlap each call. So the next bundle skips one tick.
-    if (this.isSending && this.#lastCall === undefined) [this.#lastCall, this.#hasWished] = [call, true];
+    if (this.isSending && this.#lastCall === undefined) [this.#lastCall, this.#hasRequestedCall] = [call, true];
     if (!this.#isSettled || this.isSending || this.#writing?.writer.mayRide !== true) return call.end();
     for (const tail of tails) this.#collect(tail);
     this.#makeDue(call);
@@ -146,8 +146,8 @@ export class Shipment {
   }
 
   /** The next bundle comes as soon as the pace allows, because a rider needs it. */
-  noteWish(): void {
-    this.#isWished = true;
+  noteCallRequest(): void {
+    this.#isCallRequested = true;
   }
 
   /** Takes the last entries of a copy that closes. */
@@ -171,21 +171,25 @@ export class Shipment {
     // A tick may come late, and the next one must still count.
     const isOwnTime = bundleMs === MOMENT_EVERY_MS || waitedMs > bundleMs - MOMENT_EVERY_MS / 2;
     const isTime = this.#lastCall === undefined ? isOwnTime : waitedMs > bundleMs;
-    return isTime && (this.backlogBytes > 0 || moment > this.#due.moment || this.#isWished);
+    return isTime && (this.backlogBytes > 0 || moment > this.#due.moment || this.#isCallRequested);
   }
 
   /** A carrier may rest, or learn of a moment later. So a rider asks once before it goes alone. */
-  #makeDueOrWish(): void {
-    if (this.#lastCall === undefined || this.#hasWished || this.#writing?.writer.mayRide !== true)
+  #makeDueOrRequestCall(): void {
+    if (this.#lastCall === undefined || this.#hasRequestedCall || this.#writing?.writer.mayRide !== true)
       return this.#makeDue('carrying');
-    this.#hasWished = true;
-    this.#o.shared.wish();
+    this.#hasRequestedCall = true;
+    this.#o.shared.requestCall();
   }
 
   #makeDue(way: Way): void {
     this.#endCall(way);
     this.#due = { moment: this.#o.moment(), atMs: this.#o.clock.monotonicMs() };
-    [this.#lastCall, this.#hasWished, this.#isWished] = [typeof way === 'object' ? way : undefined, false, false];
+    [this.#lastCall, this.#hasRequestedCall, this.#isCallRequested] = [
+      typeof way === 'object' ? way : undefined,
+      false,
+      false,
+    ];
   }
 
   /** A bundle that still waits for its carrier goes alone, so the next one needn't wait too. */

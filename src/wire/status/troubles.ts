@@ -35,6 +35,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   [/^sagas$/, 'A saga is stuck'],
   [/^effects$/, 'An effect is stuck'],
   [/^(undo$|gifts$|erasures)/, "Work on players isn't finished"],
+  [/^copy$/, 'This world is a copy'],
   [/^keys$/, 'Keys are paused'],
   [/^replacement$/, 'A machine is gone'],
   [/^lost$/, 'A group lost most of its members'],

@@ -40,3 +40,10 @@ test('a refused restore removes its downloads, even if some request has failed b
   for (const refusal of refusals)
     assert.deepEqual(await failedRestore(t, refusal), { resumes: false, hasDownloads: false }, refusal.message);
 });
+
+test('a restore onto a full disk is refused in words, and gives its room back', async (t) => {
+  for (const code of ['ENOSPC', 'EDQUOT']) {
+    const result = await failedRestore(t, Object.assign(new Error('no room'), { code }));
+    assert.deepEqual(result, { resumes: false, hasDownloads: false });
+  }
+});

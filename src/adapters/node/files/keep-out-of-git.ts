@@ -31,8 +31,13 @@ export function keepOutOfGit(folder: string, patterns: readonly string[]): void 
 
 /** Ignores a database and its side files. Outside a repository, it leaves the folder alone. */
 export function keepDatabaseOutOfGit(file: string): void {
-  const [folder, name] = [dirname(resolve(file)), basename(file)];
-  if (isInRepository(folder)) keepOutOfGit(folder, [name, `${name}-shm`, `${name}-wal`]);
+  const name = basename(file);
+  keepOutOfRepository(dirname(resolve(file)), [name, `${name}-shm`, `${name}-wal`]);
+}
+
+/** Works like `keepOutOfGit`, but leaves a folder outside a repository alone. */
+export function keepOutOfRepository(folder: string, patterns: readonly string[]): void {
+  if (isInRepository(folder)) keepOutOfGit(folder, patterns);
 }
 
 function isInRepository(folder: string): boolean {
