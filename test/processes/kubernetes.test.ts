@@ -1,9 +1,10 @@
 // Runs the commands of generated manifests as real processes, with a real S3 server: realms, lost volumes and restores.
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
+import { BACKUP_KEY, newBackupKey } from '../../src/adapters/buckets/backup-key.ts';
 import type { WorldView } from '../../src/wire/status/world-view.ts';
 import { deploy, linkedProject } from '../support/deployed-project.ts';
 import { whyNoMachines } from '../support/machines.ts';
@@ -16,20 +17,27 @@ import { waitUntil } from '../support/wait-until.ts';
 
 const FIRST = ['node-0', 'node-1', 'node-2'];
 const ASIA = ['asia-0', 'asia-1', 'asia-2'];
+const SECOND = ['second-0', 'second-1', 'second-2'];
 const NEEDS = { skip: whyNoMachines() || withS3.skip || untilNight };
 
+const IMAGE = ['--image', 'registry.example/my-game:1'];
+
 // The secret bluemarble-env has these.
-Object.assign(process.env, S3_ENV);
+Object.assign(process.env, S3_ENV, { [BACKUP_KEY]: newBackupKey().key });
 
 /** Does what the top of the manifest says, up to `kubectl apply`. */
-async function cluster(t: Ending) {
+async function cluster(t: Ending, { hasBackup = true } = {}) {
   const project = linkedProject(t, { '@aws-sdk/client-s3': '3' });
   cpSync(join(import.meta.dirname, '../support/door-world.ts'), join(project, 'world.ts'));
-  const pods = new Pods(t, [...FIRST, ...ASIA, 'gateway-0', 'add-asia', 'studio', 's3'], join(project, 'deploy'));
+  const pods = new Pods(
+    t,
+    [...FIRST, ...ASIA, ...SECOND, 'gateway-0', 'add-asia', 'studio', 's3'],
+    join(project, 'deploy'),
+  );
   const [{ machines }, s3] = [pods, pods.machineOf('s3')];
   const bucket = await machines.play(s3, 's3-program.ts', machines.hostOf(s3));
   t.after(() => machines.crash(s3));
-  const written = deploy(project, 'kubernetes', '--image', 'registry.example/my-game:1', '--backup', bucket.first);
+  const written = deploy(project, 'kubernetes', ...IMAGE, ...(hasBackup ? ['--backup', bucket.first] : []));
   assert.equal(written.status, 0, written.stderr);
   await pods.makeSecrets();
   symlinkSync(join(machines.folder, 'keys'), join(project, 'deploy/keys'));
@@ -79,7 +87,7 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
     await found();
     await until(world, isSettled(3));
     assert.deepEqual(await play('node-1', 'ann', 'eu', 3), { realm: 'eu', gold: 3, flags: 3 });
-    await untilBackedUp(world);
+    assert.equal((await untilBackedUp(world)).backup?.isEncrypted, true);
   });
 
   await step('the realm opens although its job and a pod are killed', async () => {
@@ -121,19 +129,26 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
     await until(world, ({ backup }) => backup?.isBehind === true);
     await exec('node-0', 'bluemarble down --all --data /data || true');
     for (const pod of [...FIRST, 'gateway-0']) pods.kill(pod, { wipes: true });
-    pods.start('asia-2');
     for (const pod of FIRST) pods.start(pod);
+    await pods.untilLogged('node-0', /waits for asia-0, asia-1, asia-2,/);
+    pods.start('asia-2');
     for (const pod of FIRST) await pods.untilLogged(pod, /still on asia-2/);
     assert.deepEqual(FIRST.filter(hasWorld), []);
     for (const pod of [...FIRST, ...ASIA]) pods.kill(pod, { wipes: true });
   });
 
-  await step('a mistyped or unreachable bucket founds nothing', async () => {
+  await step('a mistyped or unreachable bucket founds nothing, nor does a wrong backup key', async () => {
     pods.start('node-0', (word) => word.replace('backups/world', 'backups/wrold'));
     await pods.untilLogged('node-0', /Check that address/);
     await exec('node-1', 'mkdir /data; touch /data/.found');
     pods.start('node-1', (word) => word.replace(/(?<=endpoint=.*):\d+$/, ':9'));
     await pods.untilLogged('node-1', /keeps asking/);
+    await exec('node-2', 'mkdir /data; touch /data/.found');
+    const key = process.env[BACKUP_KEY];
+    process.env[BACKUP_KEY] = newBackupKey().key;
+    pods.start('node-2');
+    process.env[BACKUP_KEY] = key;
+    await pods.untilLogged('node-2', /BLUEMARBLE_BACKUP_KEY.*keeps asking/);
     assert.deepEqual(FIRST.filter(hasWorld), []);
     for (const pod of FIRST) pods.kill(pod);
   });
@@ -142,6 +157,8 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
     for (const pod of ['asia-0', 'node-1', 'node-0']) pods.start(pod);
     await pods.untilLogged('node-0', /waits for node-2/);
     pods.start('node-2');
+    await pods.untilLogged('node-0', /waits for asia-1, asia-2,/);
+    await exec('node-0', 'touch /data/.restore');
     await pods.untilLogged('node-0', /\(2 of \d+\)/);
     pods.kill('node-0');
     const killedLog = pods.logOf('node-0');
@@ -175,6 +192,52 @@ test('a realm is one more manifest, and an empty cluster restores the grown worl
     );
     assert.doesNotMatch(pods.logOf('asia-1'), /Fetching/);
   });
+
+  await step('a realm without its volumes never opens empty', async () => {
+    for (const pod of ASIA) pods.kill(pod, { wipes: true });
+    for (const pod of ASIA) pods.start(pod);
+    for (const pod of ASIA) await pods.untilLogged(pod, /can't be filled without asia/);
+    assert.deepEqual(ASIA.filter(hasWorld), []);
+  });
   for (const pod of [...FIRST, ...ASIA, 'gateway-0']) pods.kill(pod);
+  await bucket.finish();
+});
+
+test('a world gains its backup later, outlives a second cluster, and goes on with one survivor', NEEDS, async (t) => {
+  const { project, pods, bucket, exec, play, hasWorld } = await cluster(t, { hasBackup: false });
+  let world = pods.start('node-0');
+  for (const pod of FIRST.slice(1)) pods.start(pod);
+  await until(world, isSettled(3));
+  assert.deepEqual(await play('node-1', 'ann', 'eu', 2), { realm: 'eu', gold: 2, flags: 2 });
+
+  await exec(
+    'studio',
+    `cd ${project}; bluemarble world deploy kubernetes ${IMAGE.join(' ')} --force --backup '${bucket.first}'`,
+  );
+  for (const pod of FIRST.toReversed()) {
+    pods.kill(pod);
+    await until((world = pods.start(pod)), isSettled(3));
+  }
+  assert.equal((await untilBackedUp(world)).backup?.isEncrypted, true);
+
+  pods.addCluster(Object.fromEntries(SECOND.map((pod) => [pod, pod.replace('second', 'node')])));
+  for (const pod of SECOND) pods.start(pod);
+  await pods.untilLogged('second-0', /A world still writes[^]*no longer replaces it/);
+
+  for (const pod of FIRST.slice(1)) pods.kill(pod, { wipes: true });
+  for (const pod of FIRST.slice(1)) pods.start(pod);
+  for (const pod of FIRST.slice(1)) await pods.untilLogged(pod, /still on node-0/);
+  const steps = [
+    'promote world node-0 --accept-loss',
+    'promote eu node-0 --accept-loss',
+    'replace node-1',
+    'replace node-2',
+  ];
+  for (const step of steps) await exec('node-0', `bluemarble node ${step} --data /data`);
+  await until(world, isSettled(3));
+  assert.deepEqual(await play('node-2', 'ann', 'eu', 1), { realm: 'eu', gold: 3, flags: 3 });
+  await untilBackedUp(world);
+  assert.deepEqual(SECOND.filter(hasWorld), []);
+  for (const pod of [...FIRST, ...SECOND]) pods.kill(pod);
   await bucket.finish();
 });

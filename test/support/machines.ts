@@ -48,6 +48,8 @@ export interface Machines {
   serve(machine: number, program: string, ...words: string[]): void;
   /** Starts a shell script there. It's ended with the test. */
   shell(machine: number, script: string): ChildProcessByStdio<null, Readable, Readable>;
+  /** From its next process on, the machine knows the others by these names, in their order. */
+  rename(machine: number, names: readonly string[]): void;
   /** Kills every process of the machine at once, as a power cut does. */
   crash(machine: number): void;
   /** The kernel drops all that comes to the machine or leaves it. */
@@ -80,6 +82,11 @@ export function openMachines(
   const spaceOf = (machine: number): string => `bm-${process.pid}-${machine}`;
   const hostOf = (machine: number): string => `${NETWORK}.${machine}`;
   const hub = spaceOf(0);
+  const writeHosts = (space: string, hosts: readonly string[]): void =>
+    writeFileSync(
+      `/etc/netns/${space}/hosts`,
+      hosts.map((name, place) => `${hostOf(place + 1)} ${name}\n`).join('') + '127.0.0.1 localhost\n',
+    );
   const add = (space: string): void => {
     ip('netns', 'add', space);
     t.after(() => void spawnSync('ip', ['netns', 'del', space]));
@@ -89,10 +96,7 @@ export function openMachines(
     const etc = `/etc/netns/${space}`;
     mkdirSync(etc, { recursive: true });
     t.after(() => rmSync(etc, { recursive: true }));
-    writeFileSync(
-      `${etc}/hosts`,
-      names.map((name, place) => `${hostOf(place + 1)} ${name}\n`).join('') + '127.0.0.1 localhost\n',
-    );
+    writeHosts(space, names);
   };
   add(hub);
   ip('-n', hub, 'link', 'add', 'bridge', 'type', 'bridge');
@@ -153,6 +157,7 @@ export function openMachines(
     },
     serve: (machine, command, ...words) => void launch(machine, words, command).stderr.resume(),
     shell: (machine, script) => launch(machine, ['-ec', script], 'sh'),
+    rename: (machine, hosts) => writeHosts(spaceOf(machine), hosts),
     crash(machine) {
       const { stdout } = spawnSync('ip', ['netns', 'pids', spaceOf(machine)], { encoding: 'utf8' });
       spawnSync('sh', ['-c', `kill -KILL ${stdout.replaceAll('\n', ' ')}`]);

@@ -63,6 +63,7 @@ export class Pods {
   readonly #names: readonly string[];
   readonly #renewals = new Map<string, ChildProcess>();
   readonly #logs = new Map<string, string>();
+  #roles: Readonly<Record<string, string>> = {};
 
   /** Each of these pods gets a machine, under its name in the headless service. */
   constructor(t: Ending, names: readonly string[], deploy = DEPLOY) {
@@ -99,6 +100,13 @@ export class Pods {
       mkdirSync(volume, { recursive: true });
       for (const [name, value] of Object.entries(data)) writeFileSync(join(volume, name), atob(String(value)));
     }
+  }
+
+  /** Makes a second cluster with the same manifests and secrets. `roles` has each machine's name in that cluster. */
+  addCluster(roles: Readonly<Record<string, string>>): void {
+    this.#roles = roles;
+    const hosts = this.#names.map((name) => `${roles[name] ?? `other-${name}`}.bluemarble`);
+    for (const pod of Object.keys(roles)) this.machines.rename(this.machineOf(pod), hosts);
   }
 
   machineOf(pod: string): number {
@@ -146,8 +154,9 @@ export class Pods {
 
   /** `edit` changes each argument of the node's container. */
   start(pod: string, edit = (word: string) => word): Up {
-    const spec = specOf(pod, this.#deploy);
-    const [{ initContainers, containers }, filled] = [spec, this.#filler(pod, spec, this.volumeOf(pod))];
+    const role = this.#roles[pod] ?? pod;
+    const spec = specOf(role, this.#deploy);
+    const [{ initContainers, containers }, filled] = [spec, this.#filler(role, spec, this.volumeOf(pod))];
     mkdirSync(this.volumeOf(pod), { recursive: true });
     const [program = '', ...script] = [...initContainers[0].command, ...initContainers[0].args].map(filled);
     execFileSync(program, script);
@@ -159,14 +168,6 @@ export class Pods {
     assert.deepEqual([up, flag], ['up', '--data']);
     const started = this.machines.start(this.machineOf(pod), data, ...words);
     this.#logs.set(pod, '');
-    for (const s of [started.process.stderr, started.process.stdout])
-      s?.on('data', (b) =>
-        writeFileSync(
-          '/tmp/w/c-pods.log',
-          String(b).replaceAll(/^(?=.)/gm, new Date().toISOString().slice(14, 19) + ' ' + pod + ': '),
-          { flag: 'a' },
-        ),
-      ); // DEBUG
     started.process.stderr?.on('data', (bytes) => this.#logs.set(pod, this.logOf(pod) + bytes));
     started.process.once('exit', () => renewals.kill('SIGKILL'));
     return started;

@@ -1,17 +1,20 @@
 // Decides what a machine with an empty folder does, in a world whose machines start with `--together`.
 //
 // `start-together.ts` gathers the facts, and asks again while the answer is `wait`. Silence never counts as a proof.
-// 1. Only the first member of `world` begins a restore, and only after all its members have said that they're empty.
-// 2. A machine joins with an empty folder only while such machines can't form a majority of `world`.
+// 1. Only the first member of `world` begins a restore, and only after all other machines have said that they're empty.
+// 2. A machine joins with an empty folder only while such machines can't begin a group's log again.
 // 3. Only an operator founds a world, and only beside an empty bucket.
 import { listed } from '../../base/listed.ts';
 import { majority } from '../../base/quorum.ts';
-import { isOnOneMachine } from '../../services/restore/restored-topology.ts';
+import { isOnOneMachine, withoutGateways } from '../../services/restore/restored-topology.ts';
 import { worldGroupOf } from '../../services/topology/sites.ts';
-import { nodeName, type Topology } from '../../services/topology/topology.ts';
+import { type GroupPlan, nodeName, type Topology } from '../../services/topology/topology.ts';
+import { REFUSALS_FILE } from './service-refusals.ts';
 
 /** An operator creates this file in the folder to found the world. A lost disk takes that permission along. */
 export const FOUND_FILE = '.found';
+/** With this file, an operator vouches that the silent machines have lost their data. */
+export const RESTORE_FILE = '.restore';
 const GUIDE = 'docs/operate/kubernetes.md';
 
 /** The answers of the other machines that store data, by their nodes' names. */
@@ -35,36 +38,53 @@ export interface EmptyMachine {
   readonly folder: string;
   readonly address: string;
   readonly mayFound: boolean;
+  readonly ignoresSilent: boolean;
+  /** The bucket's world has refused so many restores that it's meant to stay. */
+  readonly isOutlived: boolean;
 }
 
 export type Waiting = { readonly kind: 'wait'; readonly sentence: string };
 
 /** Returns the node that begins a restore, and that starts the first backup. */
 export function firstMember(topology: Topology): string | undefined {
-  return membersOf(topology)[0];
+  const first = worldGroupOf(topology)?.members.find((id) => topology.lost?.includes(id) !== true);
+  return first && nodeName(topology, first);
 }
 
 /** Decides for a machine that has no part of a restore to fetch. `topology` is the latest one in `worlds`. */
-export function besideWorld(name: string, topology: Topology, { worlds }: Neighbours): Waiting | { kind: 'join' } {
+export function besideWorld(
+  { name, address }: Pick<EmptyMachine, 'name' | 'address'>,
+  topology: Topology,
+  { worlds }: Neighbours,
+): Waiting | { kind: 'join' } {
   if (topology.nodes.every((node) => node.name !== name))
     return wait(`The world has no node ${name} yet. A realm's job adds it, or \`bluemarble node add\`.`);
   // A new world's machines come one by one. Without a backup, it has nothing that a restore could bring back.
   if (topology.backupId === undefined) return { kind: 'join' };
-  const { members = [], founders = members } = worldGroupOf(topology) ?? {};
-  const lacking = members.filter((id) => !worlds.has(nodeName(topology, id)));
-  // A replacement has a new ID, and starts no log by itself.
-  const lackingFounders = lacking.filter((id) => founders.includes(id));
-  if (lacking.length < members.length && lackingFounders.length < majority(founders.length)) return { kind: 'join' };
+  const lackingIn = ({ members }: GroupPlan) => members.filter((id) => !worlds.has(nodeName(topology, id)));
+  const isEmptied = (group: GroupPlan): boolean => {
+    const [{ members, founders = members }, lacking] = [group, lackingIn(group)];
+    // A replacement has a new ID, and starts no log by itself.
+    const mayBegin = lacking.filter((id) => founders.includes(id)).length >= majority(founders.length);
+    if (group === worldGroupOf(topology)) return mayBegin || lacking.length === members.length;
+    // The other nodes refuse an emptied one that they have met. A restored world may never have met it.
+    return mayBegin && topology.rewind !== undefined && members.some((id) => nodeName(topology, id) === name);
+  };
+  const emptied = topology.groups.find(isEmptied);
+  if (emptied === undefined) return { kind: 'join' };
+  const others = lackingIn(emptied).map((id) => nodeName(topology, id));
+  const { to = address } = topology.backup ?? {};
   return wait(
     `The world's data is still on ${listed([...worlds.keys()])}, so nothing is restored. ` +
-      `This folder can't be filled without ${listed(lacking.map((id) => nodeName(topology, id)).filter((each) => each !== name))}. ` +
+      (to === address ? '' : `That world backs up to ${to}, so correct this machine's --backup. `) +
+      `This folder can't be filled without ${listed(others.filter((each) => each !== name))}. ` +
       `If their data is gone too, see "Some volumes are lost" in ${GUIDE}.`,
   );
 }
 
 /** Decides while no other machine has answered with a world. */
 export function withoutWorld(
-  { name, world, folder, address, mayFound }: EmptyMachine,
+  { name, world, folder, address, mayFound, ignoresSilent, isOutlived }: EmptyMachine,
   bucket: BucketState,
   { empty }: Neighbours,
 ): Waiting | { readonly kind: 'found' | 'restore' } {
@@ -81,21 +101,26 @@ export function withoutWorld(
     return wait(
       `${address} has the backup of ${topology.world}, which ran on other machines than these. Name another address.`,
     );
-  const [first, ...others] = membersOf(topology);
+  const first = firstMember(topology);
   if (first !== name) return wait(`${address} has the world, and ${first} begins its restore. Read the log there.`);
-  const unknown = others.filter((each) => !empty.has(each));
-  if (unknown.length === 0) return { kind: 'restore' };
-  return wait(`${address} has the world. Its restore waits for ${listed(unknown)}, which may still have newer data.`);
+  if (isOutlived)
+    return wait(
+      `Another world kept writing to ${address}, so this machine no longer replaces it by itself. ` +
+        `For a second world, name another address. To replace that world, stop it, and run \`rm ${folder}/${REFUSALS_FILE}\`.`,
+    );
+  // A realm plays on while it's cut off, and the backup gains no moment meanwhile.
+  const storing = withoutGateways(topology).nodes.filter(({ id }) => topology.lost?.includes(id) !== true);
+  const silent = storing.map((node) => node.name).filter((each) => each !== name && !empty.has(each));
+  if (silent.length === 0 || ignoresSilent) return { kind: 'restore' };
+  return wait(
+    `${address} has the world. Its restore waits for ${listed(silent)}, which may still have newer data. ` +
+      `If that data is gone for good, run \`touch ${folder}/${RESTORE_FILE}\`.`,
+  );
 }
 
 /** Whether a backup's topology can describe the machines of this world. */
 export function isOfMachines(topology: Topology, world: string): boolean {
   return topology.world === world && !isOnOneMachine(topology);
-}
-
-function membersOf(topology: Topology): readonly string[] {
-  const members = worldGroupOf(topology)?.members ?? [];
-  return members.filter((id) => topology.lost?.includes(id) !== true).map((id) => nodeName(topology, id));
 }
 
 function wait(sentence: string): Waiting {

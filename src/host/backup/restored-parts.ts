@@ -11,6 +11,7 @@ import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { endOfState } from '../../runtime/stored-log.ts';
 import { unusable, valueOf } from '../../services/backup/backup-error.ts';
+import type { Topology } from '../../services/topology/topology.ts';
 import { integer, list, object, oneOf, text } from '../../wire/schema.ts';
 import type { CommandPorts } from '../core/commands.ts';
 import { timeText } from '../core/past-time.ts';
@@ -21,7 +22,6 @@ import { noteOwedErasures, owedErasures } from './owed-erasures.ts';
 import { openPastWorld, withBackupAt } from './past-world.ts';
 import { writeNodes } from './write-moment.ts';
 
-/** Each plan has the name `BRANCH-NODE`. */
 const PLANS = 'files/restores/';
 /** This file names the plan that the folder was made from, until the bucket has lost that plan. */
 const TAKEN_FILE = '.from-backup.plan';
@@ -81,19 +81,25 @@ async function storePlans(bucket: Bucket, draft: string, added: Plan['added']): 
   planSchema.parse(plan, 'plan');
   const stale = await listNames(bucket, PLANS);
   if (stale.length > 0) valueOf(await bucket.remove(stale.map((name) => PLANS + name)));
-  for (const { name } of nodes.filter((node) => !here.includes(node.name)))
-    await putJson(bucket, planKey(rewind?.branch?.id ?? '', name), plan);
+  for (const key of nodes.flatMap(({ name }) => (here.includes(name) ? [] : (planOf(topology, name) ?? []))))
+    await putJson(bucket, key, plan);
 }
 
-/** Whether the restore that made this branch still has a part for the node. Throws `BackupError`. */
-export async function hasPart(bucket: Bucket, branch: string, name: string): Promise<boolean> {
-  return valueOf(await bucket.get(planKey(branch, name))) !== undefined;
+/** Returns where a restored world would have this node's plan. A node that was drained or replaced since has none. */
+export function planOf({ nodes, rewind }: Topology, name: string): string | undefined {
+  const node = nodes.find((each) => each.name === name);
+  return node && rewind?.branch && `${PLANS}${rewind.branch.id}-${node.id}`;
+}
+
+/** Whether the bucket still has this plan. Throws `BackupError`. */
+export async function hasPart(bucket: Bucket, key: string): Promise<boolean> {
+  return valueOf(await bucket.get(key)) !== undefined;
 }
 
 /** Returns the restore of any other machine. */
-export function laterPart(branch: string, name: string): FetchWorld {
+export function laterPart(key: string, name: string): FetchWorld {
   return async (bucket, start, ports) => {
-    const [{ address }, key] = [start, planKey(branch, name)];
+    const { address } = start;
     const plan = (await getJson(bucket, key, planSchema)) ?? missing(key);
     const { timeline, atMs } = plan;
     ports.terminal.note(`Fetching the part of ${name} as it was at ${timeText(atMs)} …\n`);
@@ -109,7 +115,7 @@ export function laterPart(branch: string, name: string): FetchWorld {
     });
     if (plan.owedErasures > 0) noteOwedErasures(draft, plan.owedErasures);
     publishWorld(world);
-    if (!(await hasPart(bucket, branch, name))) throw unusable('a later restore has replaced this one');
+    if (!(await hasPart(bucket, key))) throw unusable('a later restore has replaced this one');
     publishJson(draft, TAKEN_FILE, { address, key });
     finishDraft(start, timeText(atMs));
     ports.terminal.note(`Restored the part of ${name}.\n`);
@@ -126,8 +132,4 @@ export async function confirmPart(folder: string, { terminal }: CommandPorts): P
   await withBackupAt(address, async (bucket) => valueOf(await bucket.remove([key])));
   removeFile(folder, TAKEN_FILE);
   terminal.note('This machine has its part of the restore, and starts its node.\n');
-}
-
-function planKey(branch: string, name: string): string {
-  return `${PLANS}${branch}-${name}`;
 }

@@ -6,26 +6,31 @@ import { makeFolder, publishJson, readJson, removeFile } from '../../adapters/no
 import { StartError } from '../../adapters/node/start-error.ts';
 import { StillRunning } from './running-world.ts';
 
-const FILE = '.refused-restores.json';
+export const REFUSALS_FILE = '.refused-restores.json';
 /** So many starts take about two minutes. An old world that is just stopping ends sooner. */
 export const REFUSALS_MAX = 10;
 
 /** Runs `restore`, unless the old world has refused it too often. Throws `StartError`. */
 export async function restoreUnattended<Result>(folder: string, restore: () => Promise<Result>): Promise<Result> {
-  const file = readJson(folder, FILE);
-  const refusals = file.kind === 'json' ? Number(file.value) || 0 : 0;
+  const refusals = refusalsIn(folder);
   if (refusals >= REFUSALS_MAX) {
     throw new StartError(
       `The old world was running at ${refusals} starts, so this service no longer replaces it by itself. ` +
-        `For a copy, add --trial. To replace that world, stop it, and delete ${folder}/${FILE}.`,
+        `For a copy, add --trial. To replace that world, stop it, and delete ${folder}/${REFUSALS_FILE}.`,
     );
   }
   try {
     const result = await restore();
-    removeFile(folder, FILE);
+    removeFile(folder, REFUSALS_FILE);
     return result;
   } catch (cause) {
-    if (cause instanceof StillRunning) publishJson(makeFolder(folder), FILE, refusals + 1);
+    if (cause instanceof StillRunning) publishJson(makeFolder(folder), REFUSALS_FILE, refusals + 1);
     throw cause;
   }
+}
+
+/** Returns how many restores into this folder the old world has refused. */
+export function refusalsIn(folder: string): number {
+  const file = readJson(folder, REFUSALS_FILE);
+  return file.kind === 'json' ? Number(file.value) || 0 : 0;
 }

@@ -24,14 +24,16 @@ import {
   FOUND_FILE,
   isOfMachines,
   type Neighbours,
+  RESTORE_FILE,
   type Waiting,
   withoutWorld,
 } from './empty-machine.ts';
 import { beginFromBucket, type FetchWorld } from './from-bucket.ts';
 import { withBackupAt } from './past-world.ts';
-import { firstPart, hasPart, laterPart } from './restored-parts.ts';
+import { firstPart, hasPart, laterPart, planOf } from './restored-parts.ts';
 import { removeDownloads } from './resumed-restore.ts';
-import { restoreUnattended } from './service-refusals.ts';
+import { StillRunning } from './running-world.ts';
+import { REFUSALS_MAX, refusalsIn, restoreUnattended } from './service-refusals.ts';
 import type { RestorePorts } from './write-moment.ts';
 
 const AGAIN_MS = 2_000;
@@ -39,6 +41,11 @@ const AGAIN_MS = 2_000;
 const ANSWER_MS_MAX = 5_000;
 /** Reading the newest topology takes many requests, and each costs money. */
 const READ_AGAIN_MS = 30_000;
+const STILL_RUNS: Waiting = {
+  kind: 'wait',
+  sentence:
+    'A world still writes to this backup, so nothing was restored. Stop that world, or give this one another address.',
+};
 
 export interface TogetherLine {
   readonly folder: string;
@@ -58,14 +65,9 @@ type Step = TogetherStart | Waiting | { readonly kind: 'fetch'; readonly fetch: 
 
 /** Waits for as long as it takes. Throws `StartError` if a restore fails. The next start then resumes it. */
 export async function startTogether(line: TogetherLine, ports: RestorePorts): Promise<TogetherStart> {
-  const { folder, address, name } = line;
+  const { folder, name } = line;
   const { clock, terminal } = ports;
-  const restore = async (fetch?: FetchWorld): Promise<TogetherStart> => {
-    const start = { address, folder, at: undefined, isSealed: false, isService: true };
-    await restoreUnattended(folder, () => beginFromBucket(start, ports, fetch));
-    return { kind: 'restored' };
-  };
-  if (hasFile(`${folder}/${WHOLE}`)) return restore();
+  if (hasFile(`${folder}/${WHOLE}`)) return restore(line, ports);
   const file = readPlaces(line.topologyFile);
   const certificates = new Certificates({ folder, name, world: file.world });
   const survey = new Survey(line, file, new MachineCaller(certificates), ports);
@@ -76,14 +78,15 @@ export async function startTogether(line: TogetherLine, ports: RestorePorts): Pr
   const server = await onceBooted(() => openMachineServer(plan, async () => answer), { clock, note: terminal.note });
   try {
     for (let noted = ''; ; await waitFor(clock, AGAIN_MS).over) {
-      const step = await survey.nextStep();
+      const next = await survey.nextStep();
+      answer.isEmpty = next.kind === 'wait';
+      const step = next.kind === 'fetch' ? await restore(line, ports, next.fetch).catch(waitIfRunning) : next;
       if (step.kind === 'wait') {
+        answer.isEmpty = true;
         if (step.sentence !== noted) terminal.note(`${step.sentence} This machine keeps asking.\n`);
         noted = step.sentence;
         continue;
       }
-      answer.isEmpty = false;
-      if (step.kind === 'fetch') return await restore(step.fetch);
       // An interrupted restore has left players' data, which no erasure would reach.
       removeDownloads(folder);
       removeFolder(`${folder}/${DRAFT}`);
@@ -93,6 +96,18 @@ export async function startTogether(line: TogetherLine, ports: RestorePorts): Pr
     survey.close();
     await server.close();
   }
+}
+
+async function restore(line: TogetherLine, ports: RestorePorts, fetch?: FetchWorld): Promise<TogetherStart> {
+  const start = { address: line.address, folder: line.folder, at: undefined, isSealed: false, isService: true };
+  await restoreUnattended(line.folder, () => beginFromBucket(start, ports, fetch));
+  return { kind: 'restored' };
+}
+
+/** Kubernetes restarts a failed pod ever more slowly. So its refusals would take half an hour to add up. */
+function waitIfRunning(cause: unknown): Waiting {
+  if (cause instanceof StillRunning) return STILL_RUNS;
+  throw cause;
 }
 
 /** Throws `StartError` unless the file's hosts are named after their nodes, as those of pods are. */
@@ -125,7 +140,8 @@ class Survey {
     const neighbours = bucket.kind === 'world' ? await this.#ask() : first;
     if (neighbours.worlds.size > 0) return this.#besideWorld(neighbours);
     const mayFound = hasFile(`${folder}/${FOUND_FILE}`) && this.#file.nodes.some((node) => node.name === name);
-    const machine = { ...this.#line, world: this.#file.world, mayFound };
+    const [ignoresSilent, isOutlived] = [hasFile(`${folder}/${RESTORE_FILE}`), refusalsIn(folder) >= REFUSALS_MAX];
+    const machine = { ...this.#line, world: this.#file.world, mayFound, ignoresSilent, isOutlived };
     const step = withoutWorld(machine, bucket, neighbours);
     if (step.kind === 'wait') return step;
     if (step.kind === 'found') return { kind: 'found' };
@@ -143,15 +159,17 @@ class Survey {
   async #besideWorld(neighbours: Neighbours): Promise<Step> {
     const { name } = this.#line;
     const all = [...neighbours.worlds.values()].toSorted((a, b) => (b.revision ?? 0) - (a.revision ?? 0));
-    for (const branch of new Set(all.flatMap(({ rewind }) => rewind?.branch?.id ?? []))) {
-      const isOwed = await this.#read((bucket) => hasPart(bucket, branch, name));
+    for (const [latest] of Map.groupBy(all, ({ rewind }) => rewind?.branch?.id).values()) {
+      const key = latest && planOf(latest, name);
+      if (key === undefined) continue;
+      const isOwed = await this.#read((bucket) => hasPart(bucket, key));
       if (typeof isOwed === 'string') return { kind: 'wait', sentence: isOwed };
-      if (isOwed) return { kind: 'fetch', fetch: laterPart(branch, name) };
+      if (isOwed) return { kind: 'fetch', fetch: laterPart(key, name) };
     }
     const [topology = this.#file] = all;
     // The file and the bucket may lack members that the world has by now.
     const { worlds, empty } = await this.#ask([topology]);
-    const step = besideWorld(name, topology, { worlds: new Map([...neighbours.worlds, ...worlds]), empty });
+    const step = besideWorld(this.#line, topology, { worlds: new Map([...neighbours.worlds, ...worlds]), empty });
     if (step.kind === 'wait') return step;
     const machines = addressesOf(withoutGateways(topology)).filter(({ names }) => !names.includes(name));
     return { kind: 'join', machines: machines.map(({ host, port }) => atHost(host, port)) };

@@ -1,4 +1,5 @@
 // Writes the Kubernetes manifest of a game, and the topology that fits it. Each node is a pod, and a machine of its own.
+import { BACKUP_KEY } from '../../adapters/buckets/backup-key.ts';
 import { type NodePlan, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { FOUND_FILE } from '../backup/empty-machine.ts';
 import { HTTP_PORT, PEER_PORT, type PodSet, statefulSet } from './pods.ts';
@@ -69,8 +70,10 @@ function setOf({ kind, isCombined }: NodePlan): string {
 
 function head({ topology, image, backup }: ManifestFacts, machines: number): string {
   const first = topology.nodes[0]?.name;
-  const bucketKey = `#   kubectl create secret generic bluemarble-env --from-env-file=secrets.env\n`;
-  const founding = `# - secrets.env has AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and your other secrets. Keep it out of Git.
+  const bucketKey = `#   kubectl create secret generic bluemarble-env --from-env-file=keys/secrets.env\n`;
+  const founding = `# - Write AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and your other variables into keys/secrets.env. Git ignores that folder.
+# - To encrypt the backup, add ${BACKUP_KEY} before you found the world. \`npx bluemarble backup --new-key\`
+#   makes a key. Save it in your password manager, because nobody can restore without it.
 # - Pods with empty volumes restore the world from its backup. They never found a world by themselves.
 #   To found one, run this once while they wait:
 #
