@@ -278,6 +278,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       if (word.kind === 'news') this.#looks.news();
       else if (word.kind === 'appended') this.#looks.heard(word);
       else if (word.kind === 'stands') this.#standings.heard(from, word);
+      else if (word.kind === 'left') this.#head.leftBy(from);
       else if (word.kind === 'save') this.#saveFrom(word.index);
       else this.#loop.guarded(() => this.#states.heard(from, word));
       this.#loop.wake();

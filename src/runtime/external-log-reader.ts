@@ -14,7 +14,7 @@ import type { Clock, CommandLog, LogHead, LogPage } from './ports.ts';
 import type { EntryQueue } from './state-log.ts';
 import type { WakeLoop } from './wake-loop.ts';
 
-const KINDS = ['news', 'stands', 'wants-state', 'state', 'appended', 'save'] as const;
+const KINDS = ['news', 'stands', 'wants-state', 'state', 'appended', 'save', 'left'] as const;
 const PART_BYTES: number = 256 * 1024;
 /** Without news a member looks so often. */
 const LOOK_MS = 500;
@@ -128,6 +128,8 @@ export type ExternalLogMessage =
   | { readonly kind: 'stands'; readonly applied: number; readonly saved: number }
   /** The members are changing, so the receiver must save a state of this place or a later one. */
   | { readonly kind: 'save'; readonly index: number }
+  /** The sender has left the group, although the head may still name it. */
+  | { readonly kind: 'left' }
   /** From this byte on, of the state of this place; 0: of a new one. */
   | { readonly kind: 'wants-state'; readonly index: number; readonly from: number }
   | {
@@ -164,10 +166,16 @@ export function decodeWord(body: Uint8Array): ExternalLogMessage {
   return word;
 }
 
+/** Returns the answer of a node that has left the group. Members send `stands` only to the leader in the head. */
+export function answerAfterLeaving([kind]: Uint8Array): Uint8Array | undefined {
+  return kind === KINDS.indexOf('stands') ? encodeWord({ kind: 'left' }) : undefined;
+}
+
 function readWord(reader: ByteReader): ExternalLogMessage {
   const kind = KINDS[reader.u8()];
   switch (kind) {
     case 'news':
+    case 'left':
       return { kind };
     case 'stands':
       return { kind, applied: reader.varint(), saved: reader.varint() };

@@ -48,6 +48,8 @@ export class ExternalLogHead {
   #isHandedOver = false;
   #missedSinceMs: number | undefined;
   #calmUntilMs = 0;
+  /** The leader of this epoch has left the group. */
+  #leftEpoch: number | undefined;
 
   constructor(options: ExternalLogHeadOptions) {
     this.#o = options;
@@ -93,6 +95,11 @@ export class ExternalLogHead {
     this.#o.deposed();
   }
 
+  /** A topology here may still have that node. If this group keeps the topology, only a new leader can correct it. */
+  leftBy(node: NodeId): void {
+    if (node === this.#known.leader) this.#leftEpoch = this.#known.epoch;
+  }
+
   /** For as long as the work lasts, nobody else changes the head. */
   async changing(work: () => Promise<void>): Promise<void> {
     this.#isChanging = true;
@@ -129,11 +136,11 @@ export class ExternalLogHead {
 
   #isTurn(): boolean {
     const { clock, connected, members, self } = this.#o;
-    const { leader } = this.#known;
+    const { epoch, leader } = this.#known;
     const nowMs = clock.monotonicMs();
     if (leader === self) return true;
     // A node that has left the group may never have handed it over.
-    if (members.some((member) => member === leader && connected(member))) {
+    if (epoch !== this.#leftEpoch && members.some((member) => member === leader && connected(member))) {
       this.#missedSinceMs = undefined;
       return false;
     }

@@ -1,6 +1,6 @@
 // Runs the commands of generated manifests as real processes, with a real S3 server: realms, lost volumes and restores.
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 

@@ -7,10 +7,13 @@ import type { StateMachine } from '../../protocols/state-machine.ts';
 import type { AppliedStateOptions } from '../../runtime/applied-state.ts';
 import type { Checkpoints } from '../../runtime/checkpoints.ts';
 import { ExternalLogGroup } from '../../runtime/external-log-group.ts';
+import { answerAfterLeaving } from '../../runtime/external-log-reader.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import type { GroupRequestServer } from '../calls/group-request-server.ts';
 import type { NodeSetting } from '../core/node-role.ts';
 import { isWorldRevised } from '../core/releases.ts';
+import { groupsInEtcd } from '../topology/etcd-logs.ts';
+import { holdersOf } from '../topology/growth.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 
 export class ExternalLogGroups {
@@ -61,10 +64,7 @@ export class ExternalLogGroups {
       restored: this.#checkpoints.usable(name, { term: 0, index: 0 }),
       clock,
       connected: (member) => peers.connected(member),
-      send(to, body) {
-        peers.send(to, encodePeerMessage({ kind: 'raft', group: number, body }));
-        peers.flush();
-      },
+      send: (to, body) => this.#send(number, to, body),
       onNotices: (notices) => this.#requestServer().notify(notices),
       onElected: (group, epoch) => {
         logger.log('info', 'elected', { group: name, term: epoch });
@@ -91,7 +91,12 @@ export class ExternalLogGroups {
   }
 
   receive(number: number, from: NodeId, body: Uint8Array): void {
-    this.#groups.get(number)?.receive(from, body);
+    const group = this.#groups.get(number);
+    if (group !== undefined) return group.receive(from, body);
+    const { node, topology } = this.#setting;
+    const hasLeft = groupsInEtcd(topology).some((plan) => plan.number === number && !holdersOf(plan).includes(node));
+    const answer = hasLeft ? answerAfterLeaving(body) : undefined;
+    if (answer !== undefined) this.#send(number, from, answer);
   }
 
   /** It hears, says and answers nothing any more. */
@@ -103,5 +108,11 @@ export class ExternalLogGroups {
 
   async leave(): Promise<void> {
     await Promise.all(Array.from(this.#groups.values(), (group) => group.leave()));
+  }
+
+  #send(group: number, to: NodeId, body: Uint8Array): void {
+    const { peers } = this.#setting.ports;
+    peers.send(to, encodePeerMessage({ kind: 'raft', group, body }));
+    peers.flush();
   }
 }

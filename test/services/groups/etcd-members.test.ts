@@ -2,9 +2,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
+import { momentAt } from '../../../src/base/moment.ts';
 import { Random } from '../../../src/base/random.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { MemberProgress } from '../../../src/runtime/external-log-members.ts';
+import { listBackup } from '../../../src/services/backup/reader.ts';
+import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { withLogsInEtcd } from '../../../src/services/topology/etcd-logs.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -91,6 +94,37 @@ test('members agree after a log has left etcd, although only some took its last 
   await world.step('economy', { step: 'save' });
   const states = all().map(({ hashedIndex, stateHash }) => `${hashedIndex} ${stateHash}`);
   assert.equal(new Set(states).size, 1, states.join());
+  await world.assertGold();
+});
+
+test('the backup goes on after a group has got other members', { skip: untilNight }, async () => {
+  const { world, added } = await trimmed(new Random(2), 'economy');
+  const spans = async () => (await listBackup(world.servers.bucket)).flatMap((timeline) => timeline.spans);
+  await world.change((now) => withBackup(now, { to: '/b', keepMs: 86_400_000 }));
+  await world.clock.live(7_000);
+  await world.trade(() => world.wantMembers('economy', added));
+  await world.arrives('economy', added);
+  await world.trade();
+  const moment = momentAt(world.clock.wallMs());
+  await world.clock.live(9_000);
+  assert.ok((await spans()).some(({ to }) => to > moment));
+});
+
+test('members that missed the end of a change take the lead from a leader that has left', async () => {
+  const { world, added } = await trimmed(new Random(3), 'world');
+  const leader = world.leaderOf('world') ?? assert.fail();
+  const hasLeft = () =>
+    world
+      .node(leader)
+      .topology()
+      .groups.some(({ members }) => members.join() === added.join());
+  await world.wantMembers('world', added);
+  await world.until('the leader has ended the change', hasLeft, 1);
+  world.servers.fault = 'away';
+  await world.restart(leader);
+  world.servers.fault = 'none';
+  await world.arrives('world', added);
+  await world.trade();
   await world.assertGold();
 });
 
