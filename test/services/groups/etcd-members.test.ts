@@ -123,6 +123,8 @@ test('members that missed the end of a change take the lead from a leader that h
   world.servers.fault = 'away';
   await world.restart(leader);
   world.servers.fault = 'none';
+  await world.clock.live(1_500);
+  assert.notEqual(world.leaderOf('world'), undefined);
   await world.arrives('world', added);
   await world.trade();
   await world.assertGold();
