@@ -72,7 +72,7 @@ test("Git ignores the secrets that a cluster's commands read, but not its manife
   assert.equal(deploy(project, 'kubernetes', '--image', 'registry.example/my-game:1').status, 0);
   const git = (...words: string[]) => spawnSync('git', words, { cwd: project, encoding: 'utf8' }).stdout;
   git('init');
-  const secrets = ['deploy/secrets.env', 'deploy/privkey.pem'];
+  const secrets = ['deploy/privkey.pem'];
   assert.deepEqual(git('check-ignore', 'deploy/kubernetes.yaml', ...secrets).match(/.+/g), secrets);
 });
 
@@ -178,4 +178,16 @@ test('deploy refuses a realm or a bucket that pods could not use, and writes not
   writeFileSync(join(project, 'deploy/keys/authority.key'), '');
   assert.match(refusal('--realm', 'asia,gateway', '--domain', 'play.example.com'), /already uses the name gateway/);
   assert.equal(existsSync(join(project, 'deploy/realm-asia.yaml')), false);
+});
+
+test("a new image keeps the manifest's bucket", (t) => {
+  const project = linkedProject(t, { '@aws-sdk/client-s3': '3' });
+  const manifestAfter = (...words: readonly string[]): string => {
+    const { status, stderr } = deploy(project, 'kubernetes', '--force', ...words);
+    assert.equal(status, 0, stderr);
+    return readFileSync(join(project, 'deploy/kubernetes.yaml'), 'utf8');
+  };
+  const bucket = 's3://bucket/game?endpoint=https://s3.invalid&region=eu';
+  const first = manifestAfter('--image', 'registry.example/game:1', '--backup', bucket);
+  assert.equal(manifestAfter('--image', 'registry.example/game:2'), first.replaceAll('game:1', 'game:2'));
 });

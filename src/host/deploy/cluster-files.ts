@@ -38,8 +38,12 @@ interface RealmOptions {
   readonly image: string | undefined;
 }
 
-/** Returns the bucket's address as a world stores it. Throws `StartError` if pods couldn't back up there. */
-export function clusterBackup(project: Project, backup: string | undefined): string | undefined {
+/**
+ * Returns the bucket's address as a world stores it. The default is the present manifest's, so that a new image can't
+ * drop the restore. Throws `StartError` if pods couldn't back up there.
+ */
+export function clusterBackup(project: Project, options: Pick<RealmOptions, 'folder' | 'backup'>): string | undefined {
+  const { folder, backup = backupIn(readTextFile(`${folder}/${MANIFEST}`) ?? '', undefined) } = options;
   if (backup === undefined) return undefined;
   if (s3Address(backup) !== undefined) return serverBackup(project, backup);
   throw new StartError('Pods share no folder, so they need a bucket in S3. Write --backup s3://my-bucket/my-game.');

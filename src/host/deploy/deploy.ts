@@ -33,8 +33,8 @@ export interface DeployOptions extends ProjectPlaces {
   readonly isJson: boolean;
 }
 
-/** The commands at the top of `kubernetes.yaml` read these files beside it. */
-const CLUSTER_SECRETS = ['secrets.env', 'privkey.pem'];
+/** The commands at the top of `kubernetes.yaml` read this file beside it. */
+const CLUSTER_SECRETS = ['privkey.pem'];
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -114,7 +114,7 @@ function textsOf(target: DeployTarget, project: Project, options: DeployOptions)
     case 'kubernetes': {
       if (image === undefined) throw new StartError('Kubernetes needs an image: add --image REGISTRY/NAME:TAG.');
       const topology = podTopology(project.topology);
-      const backup = clusterBackup(project, options.backup);
+      const backup = clusterBackup(project, options);
       return {
         ...textsOf('docker', project, options),
         'kubernetes.yaml': kubernetesManifest({ topology, image, worldFile: project.worldFile, backup }),
