@@ -40,7 +40,7 @@ export function backupKeys(text: string = process.env[BACKUP_KEY] ?? ''): readon
 
 /** Derives bytes for one purpose, by HKDF with SHA-256. */
 export function derive(secret: Uint8Array, purpose: string, salt: Uint8Array | string, length: number): Buffer {
-  return Buffer.from(hkdfSync('sha256', secret, salt, `bluemarble backup 1 ${purpose}`, length));
+  return Buffer.from(hkdfSync('sha256', secret, salt, `bluemarble/backup/1/${purpose}`, length));
 }
 
 function keyOf(secret: Uint8Array): BackupKey {

@@ -37,7 +37,7 @@ const NO_NODE =
 const OLDER_NODES =
   'Nothing was changed, because some nodes may run an older release, which lacks --max-loss. `bluemarble status` names them.';
 const ENCRYPTED = "It's encrypted. Nobody can restore it without its key, so keep a copy away from your servers.";
-const PLAIN = "It isn't encrypted. `bluemarble backup --help` says how to change that.";
+const PLAIN = `It isn't encrypted. To change that, follow "Encrypt it" in docs/operate/backup.md.`;
 
 export interface BackupRequest extends AskOptions {
   /** The bucket's checked address. By default, the backup keeps its address. */
