@@ -111,7 +111,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     backup: {
       measures: 'what a continuous backup costs the whole game, and the time of a restore',
       rounds: 3,
-      words: 'game or restore; players=100 seconds=14 accounts=100000',
+      words: 'game, restore or year; players=100 seconds=14 accounts=100000',
       run: benchBackup,
     },
     ban: {

@@ -2,9 +2,6 @@
 //
 // A proxy counts what reaches S3. The turns see only the steady uploads. States and audit lines go up seldom, so one
 // more start of the backup measures them at the end.
-import { once } from 'node:events';
-import { createServer, request as forward } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock as clock } from '../../src/adapters/node/clock.ts';
 import { freeBasePort } from '../../src/host/core/free-base-port.ts';
@@ -14,6 +11,7 @@ import { runCommand } from '../../test/support/program.ts';
 import { prove } from '../proof.ts';
 import { spread, table } from '../spread.ts';
 import { programOf, ROOT, sideNamed } from '../whole-game/sides.ts';
+import { countingProxy, type Sent } from './counting-proxy.ts';
 
 const DAY_MS = 86_400_000;
 const WARM_UP_MS = 2_000;
@@ -21,12 +19,6 @@ const WARM_UP_MS = 2_000;
 const STARTING_MS = 25_000;
 /** The compiler keeps the nodes busy for the first two minutes. */
 const WARM_UP_TURNS = 4;
-
-interface Sent {
-  readonly atMs: number;
-  readonly path: string;
-  readonly bytes: number;
-}
 
 export async function benchGame(
   address: string,
@@ -60,6 +52,7 @@ export async function benchGame(
     'calls done': spread(own.map(({ done }) => done)),
     'MB of entries a day': spread(own.map(({ sent, perDay }) => megabytesOf(sent) * perDay)),
     'requests a day': spread(own.map(({ sent, perDay }) => sent.length * perDay)),
+    'PUT and LIST among them': spread(own.map(({ sent, perDay }) => sent.filter(isWrite).length * perDay)),
   }));
   const [without = 0, withIt = 0] = [off, on].map((own) => own.reduce((sum, { cores }) => sum + cores, 0));
   const endMs = timesMs.at(-1) ?? 0;
@@ -99,20 +92,9 @@ function switched(world: TemporaryWorld, to: string, turns: readonly boolean[], 
   };
 }
 
-async function countingProxy(address: string): Promise<{ address: string; sent: readonly Sent[]; close(): void }> {
-  const [bucket, endpoint = ''] = address.split('?endpoint=');
-  const sent: Sent[] = [];
-  const server = createServer((request, response) => {
-    const { url: path = '', method, headers } = request;
-    sent.push({ atMs: clock.monotonicMs(), path, bytes: Number(headers['content-length'] ?? 0) });
-    const onward = forward(endpoint, { path, method, headers }, (answer) =>
-      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
-    );
-    request.pipe(onward.on('error', () => response.destroy()));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
-  return { address: `${bucket}?endpoint=http://127.0.0.1:${port}`, sent, close: () => void server.close() };
+/** Amazon bills a LIST like a PUT. */
+function isWrite({ method, path }: Sent): boolean {
+  return method === 'PUT' || path.includes('list-type=');
 }
 
 function megabytesOf(sent: readonly Sent[]): number {
