@@ -57,5 +57,7 @@ export function writeMarkTime(writer: ByteWriter, { timeMs, moment = 0 }: MarkTi
 
 export function readMarkTime(reader: ByteReader): MarkTime {
   const timeMs = reader.varint();
-  return timeMs === WITH_MOMENT ? { moment: reader.varint(), timeMs: reader.varint() } : { timeMs };
+  if (timeMs !== WITH_MOMENT) return { timeMs };
+  const moment = reader.varint();
+  return markTime(reader.varint(), moment);
 }

@@ -18,13 +18,17 @@ export const TARGETS: Readonly<Record<string, { readonly cases: number; readonly
   players: { cases: 100_000, about: 'frames between players and gateways, with the arguments of calls' },
   links: { cases: 50_000, about: 'handshakes and streams of frames between nodes' },
   peers: { cases: 200_000, about: 'messages between nodes, and all that they carry' },
+  messages: { cases: 100_000, about: 'messages about realms, poses and publishes, and batches in etcd' },
   replication: { cases: 10_000, about: 'false messages to running members of groups and regions' },
   journals: { cases: 30_000, about: 'write-ahead logs' },
   checkpoints: { cases: 50_000, about: 'checkpoints, checksums of outcomes, and audit logs' },
   states: { cases: 5_000, about: 'saved states of groups, regions and the CRDT store' },
-  maps: { cases: 15_000, about: 'Tiled files, kept maps and chunks' },
+  maps: { cases: 15_000, about: 'Tiled and LDtk files, kept maps and chunks' },
   texts: { cases: 10_000, about: 'encodings, CSV, JSON and topologies' },
+  addresses: { cases: 50_000, about: 'e-mail addresses and codes' },
   backups: { cases: 10_000, about: 'objects of a continuous backup, and the list of a backup folder' },
+  ciphers: { cases: 20_000, about: 'encrypted objects, their names, and backup keys' },
+  plans: { cases: 5_000, about: 'plans of servers' },
 };
 
 export function moduleOf(target: string): string {

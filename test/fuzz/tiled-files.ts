@@ -5,6 +5,13 @@ import { anyOf } from '../support/odd-values.ts';
 
 const PACKERS = { '': (bytes: Buffer) => bytes, zlib: deflateSync, gzip: gzipSync, zstd: zstdCompressSync };
 const SIZE = { width: 4, height: 4 };
+const DRAWINGS = [
+  ...Array.from({ length: 3 }, () => ({ orientation: 'orthogonal' })),
+  { orientation: 'isometric' },
+  { orientation: 'oblique', skewx: 4, skewy: 0 },
+  { orientation: 'staggered', staggeraxis: 'x', staggerindex: 'even' },
+  { orientation: 'staggered', staggeraxis: 'y', staggerindex: 'odd' },
+];
 
 /** Returns the texts of `map`, `tileset` and `template`. */
 export function drawTiledFiles(random: Random): Record<string, string> {
@@ -34,11 +41,14 @@ export function drawTiledFiles(random: Random): Record<string, string> {
     { type: 'objectgroup', name: anyOf(random, ['things', 'collision']), offsety: 0, objects },
   ];
   const tileset = { firstgid: 1, source: 'tileset' };
-  const sides = { tilewidth: 16, tileheight: 16 };
+  const sides = { tilewidth: anyOf(random, [16, 16, 32]), tileheight: 16 };
   const tiles = [{ id: 1, type: 'chest', properties, objectgroup: { objects: [{ id: 1, ...object }] } }];
+  // Phaser reads only maps that have their tilesets inside.
+  const art = { name: 'art', objectalignment: 'center', ...sides, tiles };
+  const tilesets = [random.chance(1, 3) ? { firstgid: 1, ...art } : tileset];
   const files = {
-    map: { orientation: 'orthogonal', infinite, ...SIZE, ...sides, tilesets: [tileset], layers },
-    tileset: { name: 'art', objectalignment: 'center', ...sides, tiles },
+    map: { ...anyOf(random, DRAWINGS), infinite, ...SIZE, ...sides, tilesets, layers },
+    tileset: art,
     template: { tileset, object: { name: 'chest', gid: 2, properties } },
   };
   const write = random.chance(1, 3) ? xmlOf : (type: string, fields: object) => JSON.stringify({ type, ...fields });

@@ -2,8 +2,7 @@
 //
 // After damage, a restore gives exactly the logs of its moment, or refuses. With a repaired checksum, it gives no gap.
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openBucket } from '../../../src/adapters/buckets/open.ts';
 import { digestOf } from '../../../src/adapters/node/files/backup-files.ts';
@@ -15,11 +14,13 @@ import { checkBackup, CONTENTS_FILE } from '../../../src/host/backup/contents.ts
 import { readEntry, readMark } from '../../../src/protocols/raft/entry-codec.ts';
 import { BackupError } from '../../../src/services/backup/backup-error.ts';
 import * as format from '../../../src/services/backup/format.ts';
-import { findCut } from '../../../src/services/backup/reader.ts';
+import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
+import { noteKey, restNote } from '../../../src/services/backup/rest-note.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { ECONOMY, ShippingNodes, WORLD } from '../../services/backup/shipping-nodes.ts';
 import { anyOf } from '../../support/odd-values.ts';
 import { ByteSample, damaged } from '../byte-sample.ts';
+import { inFolder } from '../in-folder.ts';
 import { mutatedText } from '../mutated-text.ts';
 import { type Draw, judge, type Verdict } from '../target.ts';
 
@@ -29,6 +30,8 @@ nodes.economy.elect(2);
 await nodes.pass(8);
 const [span = assert.fail('the backup has no moment')] = await nodes.spans();
 const { objects } = nodes.bucket;
+const NOTE = noteKey((await listBackup(nodes.bucket))[0]?.id ?? '');
+objects.set(NOTE, format.encodeObject(NOTE, restNote, { from: span.to, restMs: 60_000, bundleMs: 2_000 }));
 const samples = new Map(
   Array.from(objects, ([key, bytes]) => [key, new ByteSample(bytes, (valid) => readFields(key, valid))]),
 );
@@ -50,7 +53,8 @@ async function restore(random: Random): Promise<Verdict> {
     else if (isForged) bucket.objects.set(key, sample.mutated(random));
     else if (random.chance(1, 2)) bucket.objects.set(key, anyOf(random, [...objects.values()]));
   }
-  const atMs = random.chance(1, 4) ? undefined : timeOfMoment(random.integer(span.from - 1, span.to + 1));
+  const atMs = random.chance(1, 4) ? undefined : timeOfMoment(random.integer(span.from - 1, span.to + 3));
+  await listBackup(bucket);
   const cut = await findCut(bucket, { atMs });
   const logs = [
     [nodes.economy, await cut.read(ECONOMY)],
@@ -70,12 +74,14 @@ async function restore(random: Random): Promise<Verdict> {
 function readFields(key: string, bytes: Uint8Array): unknown {
   const reader = new ByteReader(bytes, 1);
   assert.equal(reader.text(), key);
+  if (key === NOTE) return restNote.decode(reader);
   if (key.startsWith(format.INDEX_FOLDER))
     return (key.includes('horizon') ? format.horizon : format.nodeIndex).decode(reader);
   if (!key.endsWith('.bundle')) return key.endsWith('-0') ? readMark(new ByteReader(reader.view())) : reader.view();
-  for (const { entries } of format.bundle.decode(reader).runs.flatMap(({ chunks }) => chunks))
+  const { runs, parcels } = format.bundle.decode(reader);
+  for (const { entries } of runs.flatMap(({ chunks }) => chunks))
     for (const inner = new ByteReader(entries); inner.remaining > 0;) readEntry(inner);
-  return undefined;
+  return parcels.map((parcel) => readFields(new ByteReader(parcel.bytes, 1).text(), parcel.bytes));
 }
 
 async function readPacked(folder: string, random: Random): Promise<Verdict> {
@@ -101,9 +107,4 @@ async function readList(folder: string, random: Random): Promise<Verdict> {
     (code) => assert.equal(code, Math.min(1, JSON.parse(printed).faults.length)),
     [StartError],
   );
-}
-
-async function inFolder(work: (folder: string) => Promise<Verdict>): Promise<Verdict> {
-  const folder = mkdtempSync(join(tmpdir(), 'bm-fuzz-'));
-  return work(folder).finally(() => rmSync(folder, { recursive: true }));
 }

@@ -1,5 +1,6 @@
-// Mutates Tiled files, the maps that a world keeps of them, and the chunks of layers.
+// Mutates Tiled and LDtk files, the maps that a world keeps of them, and the chunks of layers.
 import assert from 'node:assert/strict';
+import { levelNames, openLevel } from '../../../src/adapters/ldtk/ldtk-project.ts';
 import { parseTiled } from '../../../src/adapters/tiled/linked-files.ts';
 import { obstaclesOn } from '../../../src/adapters/tiled/map-obstacles.ts';
 import { usualRows } from '../../../src/adapters/tiled/map-walls.ts';
@@ -13,6 +14,7 @@ import { CHUNK_TILES } from '../../../src/base/tile-layers.ts';
 import { readChunkNews } from '../../../src/client/chunk-news.ts';
 import { packPlane, visitPlane } from '../../../src/wire/space/chunks.ts';
 import { anyOf } from '../../support/odd-values.ts';
+import { drawLdtkFiles, PROJECT } from '../ldtk-files.ts';
 import { mutatedJson, mutatedText } from '../mutated-text.ts';
 import { type Draw, judge, type Verdict } from '../target.ts';
 import { drawTiledFiles } from '../tiled-files.ts';
@@ -28,6 +30,13 @@ const USE = { name: 'fuzzed', isStart: false, isInstanced: false, metresPerTile:
 const drawTiled: Draw = (random) => {
   const files = drawTiledFiles(random);
   const name = anyOf(random, ['map', 'map', 'map', 'tileset', 'template']);
+  files[name] = mutatedText(files[name] ?? '', random);
+  return () => judgeMap(() => imported(files, anyOf(random, [undefined, EVERYTHING, PICKS, EDGES])));
+};
+
+const drawLdtk: Draw = (random) => {
+  const files = drawLdtkFiles(random);
+  const name = anyOf(random, [PROJECT, PROJECT, 'level']);
   files[name] = mutatedText(files[name] ?? '', random);
   return () => judgeMap(() => imported(files, anyOf(random, [undefined, EVERYTHING, PICKS, EDGES])));
 };
@@ -50,12 +59,12 @@ const drawChunk: Draw = (random) => {
 };
 
 export const draw: Draw = (random, seed) =>
-  (random.chance(4, 5) ? drawTiled : anyOf(random, [drawKept, drawChunk]))(random, seed);
+  anyOf(random, random.chance(4, 5) ? [drawTiled, drawTiled, drawLdtk] : [drawKept, drawChunk])(random, seed);
 
 function imported(files: Readonly<Record<string, string>>, blocks: Blocks | undefined): MapData {
-  const map = openTiledMap('map', (file) =>
-    Object.hasOwn(files, file) ? parseTiled(files[file] ?? '', file) : undefined,
-  );
+  const read = (file: string) => (Object.hasOwn(files, file) ? parseTiled(files[file] ?? '', file) : undefined);
+  const map =
+    PROJECT in files ? openLevel(PROJECT, levelNames(PROJECT, read)[0] ?? '', read) : openTiledMap('map', read);
   return {
     kind: 'map',
     file: 'map',

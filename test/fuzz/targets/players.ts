@@ -2,9 +2,13 @@
 //
 // If a gateway takes a call's arguments, the log must be able to read them.
 import assert from 'node:assert/strict';
+import { pose, poseSchemaOf } from '../../../src/authoring/places/pose.ts';
 import { ByteWriter, joined } from '../../../src/base/bytes.ts';
 import type { Random } from '../../../src/base/random.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
+import { t } from '../../../src/index.ts';
+import { emailCalls } from '../../../src/wire/accounts/email.ts';
+import { travelCall } from '../../../src/wire/accounts/travel.ts';
 import { accountCalls } from '../../../src/wire/calls/calls.ts';
 import * as frames from '../../../src/wire/clients/player.ts';
 import { isObject } from '../../../src/wire/json-checks.ts';
@@ -22,12 +26,18 @@ const CALLS = [
   ...namedCalls(stockFeatures).filter(isForClients),
   ...Object.values(accountCalls.account),
   ...Object.values(positionCalls.position),
+  ...Object.values(emailCalls),
+  travelCall,
+  {
+    args:
+      poseSchemaOf({ pose: pose({ aim: t.decimal(1), isLow: t.flag, gait: t.word('walk', 'run') }) }) ?? assert.fail(),
+  },
 ];
 const PLACE = { lat: 485_000_000, lon: 115_000_000 };
 const STEP = { ...PLACE, sequence: 7, timeMs: 1_000, north: 100, east: -100 };
 const ANSWERS = [
   frames.formatOutcome(1, { kind: 'done', value: [1], order: 9, epoch: 2 }, { region: 'eu', epoch: 2, order: 9 }),
-  frames.formatOutcome(2, { kind: 'rejected', reason: 'too-poor', detail: 'by 5' }),
+  frames.formatOutcome(2, { kind: 'rejected', reason: 'too-poor', detail: 'by 5', field: 'gold' }),
   frames.formatOutcome(3, { kind: 'unavailable', retryAfterMs: 50, place: 3, slip: 'slip' }),
   frames.formatPush('chat.said', '{"text":"hello"}'),
   frames.formatError('no frame'),
@@ -52,7 +62,15 @@ export const draw: Draw = (random) => () =>
 function readCalls(random: Random): Verdict {
   const bound = anyOf(random, [{ msOld: 100 }, { epoch: 1, order: 5 }]);
   const call = { id: 1, call: 'chat.say', args: {}, commandId: '4.2', answeredBelow: 1, slip: 'slip', calls: '' };
-  const frame = frames.formatPlayerFrame({ ...call, region: 'eu', ack: 'one', bound, gateways: true });
+  const frame = frames.formatPlayerFrame({
+    ...call,
+    region: 'eu',
+    ack: 'one',
+    bound,
+    gateways: true,
+    step: 7,
+    realm: 'asia',
+  });
   const text = mutatedText(anyOf(random, [frame, `[${frame},${frame}]`]), random);
   const check = ({ id, commandId = '' }: frames.PlayerFrame): void => {
     assert.ok(Number.isSafeInteger(id) && id > 0);
