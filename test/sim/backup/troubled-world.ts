@@ -31,14 +31,14 @@ export interface Code {
 }
 
 /** Most seeds take three combined nodes, which cost less. Only links between global nodes lose and reorder frames. */
-export function drawTopology(random: Random, { digest, features }: Code, shards: number): Topology {
+export function drawTopology(random: Random, { digest, features }: Code, shards: number, grown = (topology: Topology) => topology): Topology {
   const first = firstTopology({ world: 'backed-up' }, features, random.chance(1, 4) ? 'standard' : 'small');
   const regions = first.regions.flatMap((plan) =>
     plan.name === 'eu' ? { ...plan, westLon: -1_800_000_000, eastLon: 1_800_000_000 } : [],
   );
   const whole = withAllFeatures({ ...first, regions }, features);
   const sharded = shards === 1 ? whole : withShards(whole, shards, worldFeatures(features));
-  const topology = { ...withFewCopies(sharded), backup: { to: '/simulated', keepMs: DAY_MS } };
+  const topology = { ...withFewCopies(grown(sharded)), backup: { to: '/simulated', keepMs: DAY_MS } };
   return beganAs({ digest, world: { topology, features: worldFeatures(features) } }, topology);
 }
 

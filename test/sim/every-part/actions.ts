@@ -17,7 +17,7 @@ export interface Action {
 export const REFUSED_STEPS = 'asked refused';
 
 /** These calls concern no other log, so a region's restore may take them back. */
-export const LOCAL_CALLS = ['field.sign', 'booths.sign', 'roads.travel', 'arena.strike', 'mine.dig', 'keep.descend'];
+export const LOCAL_CALLS = ['field.sign', 'booths.sign', 'roads.travel', 'arena.strike', 'mine.dig', 'keep.descend', 'square.gather'];
 
 /** Each part's first call is seldom refused, except for that of parties. */
 export const ACTIONS: readonly Action[] = [
@@ -33,7 +33,7 @@ export const ACTIONS: readonly Action[] = [
   { call: 'armory.forge', part: 'catalogue', takes: ['note', 'to'], steps: /^adorned forged$/ },
   { call: 'bank.deposit', part: 'containers', takes: ['note'], steps: /^banked$/ },
   { call: 'camp.chop', part: 'containers', takes: ['note'], steps: /^asked chopped$/ },
-  { call: 'camp.build', part: 'containers', takes: ['note'], steps: /^paid$/ },
+  { call: 'camp.build', part: 'containers', takes: ['note'], steps: /^(built )?paid$/ },
   { call: 'camp.shift', part: 'containers', takes: ['note', 'chest', 'wood'], steps: /^asked (stored|fetched)$/ },
   { call: 'stalls.buy', part: 'requests', takes: ['note'], steps: /^asked bought paid$/ },
   { call: 'arena.strike', part: 'mirrors', takes: ['note'], steps: /^struck$/ },
@@ -45,4 +45,12 @@ export const ACTIONS: readonly Action[] = [
   { call: 'parties.invite', part: 'parties', takes: ['player'] },
   { call: 'parties.accept', part: 'parties', takes: ['from'] },
   { call: 'parties.leave', part: 'parties', takes: [] },
+  { call: 'fame.clap', part: 'guesses', takes: ['note'], steps: /^cheered$/ },
+  { call: 'crowd.cheer', part: 'guesses', takes: ['note'], steps: /^cheered$/ },
+  { call: 'smithy.supply', part: 'orders', takes: ['note', 'to'], steps: /^asked chopped gifted paid$/ },
+  { call: 'smithy.barter', part: 'orders', takes: ['note', 'to'], steps: /^asked bartered gifted paid$/ },
+  { call: 'square.gather', part: 'channels', takes: ['note'], steps: /^moved$/ },
+  { call: 'email.signUp', part: 'email', takes: [] },
+  { call: 'email.resetPassword', part: 'email', takes: [] },
+  { call: 'session.travel', part: 'realms', takes: [] },
 ];

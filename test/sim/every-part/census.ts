@@ -2,12 +2,17 @@
 import assert from 'node:assert/strict';
 import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { openPastLog } from '../../../src/services/restore/past-log.ts';
+import { realmOfLog, realmsOf } from '../../../src/services/topology/realms.ts';
 import { type Bag, bagNumber } from '../../../src/wire/economy/bags.ts';
 import { ItemLedger } from '../../../src/world/ledger/item-ledger.ts';
 import { Ledger } from '../../../src/world/ledger/ledger.ts';
-import { MAPS, PIT } from './drawn-world.ts';
+import { FIRST_REALM, MAPS, PIT } from './drawn-world.ts';
 import type { Life } from './life.ts';
-import { ask, type Hero } from './players.ts';
+import type { LogIns } from './mailboxes.ts';
+import { ask, type Hero, type Players, type Sighting } from './players.ts';
+
+/** `realm` is empty for a row that isn't regional. */
+export type InRealm<Row> = Row & { readonly realm: string };
 
 export interface Census {
   /** Has the rows of all logs, by table. */
@@ -22,10 +27,30 @@ export interface Census {
   readonly views: Map<number, Record<string, unknown>>;
   /** Has the wood that a player sees in each chest, by its bag. */
   readonly chests: Map<number, unknown>;
+  /** Has the realm that each hero's client names. */
+  readonly realms: Map<number, string>;
+  readonly mergedRealms: readonly string[];
+  /** Has the ID of each hero's map, in a world with channels. */
+  readonly channels: Map<number, unknown>;
+  /** Has all that the watches with guesses have shown in this life. */
+  readonly sightings: Sighting[];
+  /** Says who gets in at each address. */
+  readonly logIns: Map<string, LogIns>;
+  /** Has the player whom each erased account's password lets in, or 0. */
+  readonly erasedLogIns: number[];
 }
 
-export async function takeCensus(life: Life, heroes: readonly Hero[]): Promise<Census> {
-  const census: Census = { tables: {}, goods: {}, weapons: {}, states: {}, views: new Map(), chests: new Map() };
+export async function takeCensus(life: Life, players: Players, erasedNames: ReadonlySet<string>): Promise<Census> {
+  const [{ topology }, { all: heroes, mailboxes }] = [life.rules, players];
+  const hasEmail = life.setting.parts.includes('email');
+  const census: Census = {
+    ...{ tables: {}, goods: {}, weapons: {}, states: {}, views: new Map(), chests: new Map(), channels: new Map() },
+    logIns: hasEmail ? await mailboxes.tryAll() : new Map(),
+    erasedLogIns: hasEmail ? await Promise.all(Array.from(erasedNames, (name) => mailboxes.tryHero(name))) : [],
+    realms: new Map(heroes.map(({ player, face }) => [player, face.session.realm ?? FIRST_REALM])),
+    mergedRealms: realmsOf(topology).flatMap(({ name, into }) => (into === null ? [] : name)),
+    sightings: [...players.sightings],
+  };
   const { cluster } = life.game.judged;
   for (const { number, name } of logsOf(life.rules.topology)) {
     const host =
@@ -34,20 +59,27 @@ export async function takeCensus(life: Life, heroes: readonly Hero[]): Promise<C
     const { machine, parts } = openPastLog(life.rules, number).machine;
     machine.restore(saved);
     census.states[name] = Buffer.from(saved).toString('latin1');
+    const isRegion = topology.regions.some((region) => region.number === number);
+    const realm = isRegion ? (realmOfLog(topology, number)?.name ?? FIRST_REALM) : '';
     for (const { feature, state } of parts()) {
-      for (const table of feature.tables?.(state) ?? []) (census.tables[table.name] ??= []).push(...table);
+      for (const table of feature.tables?.(state) ?? [])
+        (census.tables[table.name] ??= []).push(...Array.from(table, (row) => ({ ...row, realm })));
       if (feature.name === 'holdings' && state instanceof Ledger) countGoods(state, census);
     }
   }
   await Promise.all(heroes.map(async (hero) => census.views.set(hero.player, await viewOf(life, hero))));
-  for (const { id, bag } of rowsOf<{ id: number; bag: Bag }>(census, 'camp.chests'))
-    census.chests.set(bagNumber(bag), await read(heroes[0] ?? assert.fail(), 'camp.wood', { chest: id }));
+  if (life.setting.parts.includes('channels'))
+    for (const hero of heroes) census.channels.set(hero.player, await read(hero, 'square.channel'));
+  for (const { id, bag, realm } of rowsOf<{ id: number; bag: Bag }>(census, 'camp.chests')) {
+    const hero = heroes.find(({ player }) => census.realms.get(player) === realm);
+    if (hero) census.chests.set(bagNumber(bag), await read(hero, 'camp.wood', { chest: id }));
+  }
   return census;
 }
 
 /** Returns the rows of all tables whose names end like this. */
-export function rowsOf<Row>({ tables }: Census, end: string): readonly Row[] {
-  return Object.entries(tables).flatMap(([name, rows]) => (name.endsWith(end) ? (rows as Row[]) : []));
+export function rowsOf<Row>({ tables }: Census, end: string): readonly InRealm<Row>[] {
+  return Object.entries(tables).flatMap(([name, rows]) => (name.endsWith(end) ? (rows as InRealm<Row>[]) : []));
 }
 
 export function addGoods(goods: Census['goods'], owner: number, what: string, amount: number): void {
@@ -78,6 +110,7 @@ async function viewOf({ game, setting }: Life, hero: Hero): Promise<Record<strin
   view['gold'] = ((await read(hero, 'holdings.mine')) as { readonly gold?: number }).gold;
   for (const call of ['arena.levels', 'parade.weapon', 'raids.party', 'roads.map'])
     if (game.judged.workload.calls.has(call)) view[call] = await read(hero, call);
+  if (setting.parts.includes('guesses')) view['watchedCheers'] = hero.watchedCheers;
   if (setting.parts.includes('maps')) {
     view['drawnMap'] = position.map?.name;
     view['others'] = [...position.others.keys()].toSorted((a, b) => a - b);

@@ -1,30 +1,21 @@
 // Judges the census of a world at rest. The answers that players got explain its marks, and the marks explain the rest.
 import assert from 'node:assert/strict';
 import type { LossRow } from '../../../src/system/undo.ts';
-import { FIRST_BAG, isBagNumber } from '../../../src/wire/economy/bags.ts';
-import { LOCAL_CALLS, REFUSED_STEPS } from './actions.ts';
-import { addGoods, type Census, rowsOf } from './census.ts';
-import { FAIR, FIRST_GOLD, LOOT_GOLD, MAPS, type Mark } from './drawn-world.ts';
-import { mottoOf, type NotedCall } from './players.ts';
+import { type Bag, bagNumber, FIRST_BAG, isBagNumber } from '../../../src/wire/economy/bags.ts';
+import { REFUSED_STEPS } from './actions.ts';
+import { addGoods, type Census, type InRealm, rowsOf } from './census.ts';
+import { FAIR, FIRST_GOLD, LOOT_GOLD, MAPS } from './drawn-world.ts';
+import { fateOf, type Known, mayBeUndone } from './fates.ts';
+import { LATER_CHECKS } from './later-checks.ts';
+import { GIFT_GOLD, PLAZA } from './later-features.ts';
+import type { Mark } from './marks.ts';
+import { mottoOf } from './players.ts';
 
-/** A call this close to a restore's moment may lie on either side of it. */
-const MARGIN_MS = 750;
 /** Honest players get no other refusals, except from the rules of parties. */
-const REFUSALS = /^(no-deal|not-enough-items|not-here|player-banned|not-logged-in|shard-away)$/;
-const PARTY_REFUSALS = /^(not-leader|party-|in-party|already-|no-invitation|not-in-party|offline)/;
+const REFUSALS = /^(no-deal|not-enough-items|not-here|player-banned|not-logged-in|shard-away|realm-away|realm-closed|travel-refused)$/;
+const PARTY_REFUSALS = /^(not-leader|party-|in-party|already-|no-invitation|not-in-party|offline|other-realm)/;
 
-/** The test knows this without asking the world. */
-export interface Known {
-  readonly calls: readonly NotedCall[];
-  readonly erased: ReadonlySet<number>;
-  readonly posts: ReadonlyMap<number, ReadonlySet<string>>;
-  /** A restore has dropped the play between these times. */
-  readonly dropped: { readonly fromMs: number; readonly untilMs: number } | undefined;
-  /** A region's restore has gone back over this time. */
-  readonly undone: Known['dropped'];
-}
-
-export const CHECKS = { calls, goods, rows, erasures, effects, views };
+export const CHECKS = { calls, goods, rows, erasures, effects, views, ...LATER_CHECKS };
 
 /** Each call has had all its effects once, or none, as its answer says. */
 function calls(census: Census, { calls, dropped, undone, erased }: Known): void {
@@ -55,18 +46,8 @@ function calls(census: Census, { calls, dropped, undone, erased }: Known): void 
   }
 }
 
-export function mayBeUndone({ action, beganMs, endedMs }: NotedCall, undone: Known['undone']): boolean {
-  const isWithin = undone !== undefined && endedMs >= undone.fromMs - MARGIN_MS && beganMs <= undone.untilMs;
-  return isWithin && LOCAL_CALLS.includes(action.call);
-}
-
-export function fateOf({ beganMs, endedMs, outcome }: NotedCall, dropped: Known['dropped']) {
-  if (dropped === undefined || beganMs > dropped.untilMs || endedMs < dropped.fromMs - MARGIN_MS) return outcome.kind;
-  return beganMs > dropped.fromMs + MARGIN_MS ? 'dropped' : 'uncertain';
-}
-
 /** Each player and each bag holds exactly what the rules gave it, less what undo has taken. */
-function goods(census: Census): void {
+function goods(census: Census, { erased }: Known): void {
   const [marks, expected]: [readonly Mark[], Census['goods']] = [marksOf(census), {}];
   const add = addGoods.bind(undefined, expected);
   const owners = [
@@ -80,6 +61,8 @@ function goods(census: Census): void {
     add(player, 'wood', step === 'chopped' ? value : -wood);
     if (wood !== 0)
       add(FIRST_BAG + (marks.find((each) => each.note === note && each.step === 'asked')?.value ?? 0), 'wood', wood);
+    if (step === 'bartered') add(player, 'wood', -value);
+    if (step === 'gifted') add(value, 'gold', GIFT_GOLD);
     if (step === 'banked') add(FIRST_BAG + value, 'gold', 1);
     if (step === 'adorned') add(player, 'gems', 1);
     if (step === 'forged') add(player, `sword ${value} of call ${note}`, 1);
@@ -95,7 +78,16 @@ function goods(census: Census): void {
         -1,
       );
   }
-  assert.deepEqual(census.goods, expected);
+  const standing = new Set(rowsOf<{ bag: Bag }>(census, 'camp.chests').map(({ bag }) => bagNumber(bag)));
+  const found = { ...census.goods };
+  for (const { player, value } of marks.filter(({ step, value }) => step === 'built' && !standing.has(FIRST_BAG + value)))
+    // An erased heir has the goods only if the chest ended first.
+    for (const all of erased.has(player) ? [expected, found] : [expected]) {
+      const wood = all[`${FIRST_BAG + value} has wood`] ?? 0;
+      addGoods(all, FIRST_BAG + value, 'wood', -wood);
+      addGoods(all, player, 'wood', wood);
+    }
+  assert.deepEqual(found, expected);
   const taken = losses.reduce((sum, { goldTaken }) => sum + goldTaken, 0);
   assert.ok(taken <= LOOT_GOLD * count(census, { step: 'looted' }), 'undo has taken more than the exploit made');
 }
@@ -104,7 +96,7 @@ function goods(census: Census): void {
 function rows(census: Census): void {
   assert.deepEqual([...rowsOf(census, 'field.fuses'), ...rowsOf(census, 'keep.wardens')], []);
   const marks = marksOf(census);
-  const runs = marks.filter(({ step }) => step === 'descended').map(({ value }) => value);
+  const runs = marks.filter(({ step }) => step === 'descended').map(({ realm, value }) => `${realm} ${value}`);
   assert.equal(new Set(runs).size, runs.length, 'two instances have one ID');
   for (const player of new Set(marks.map((mark) => mark.player))) {
     const times = (step: string) => count(census, { player, step });
@@ -135,15 +127,13 @@ function erasures(census: Census, { erased }: Known): void {
     for (const player of erased)
       assert.ok(!state.includes(mottoOf(player)), `${log} has a text of erased player ${player}`);
   for (const feature of ['heroes', 'field', ...FAIR]) {
-    const signers = rowsOf<Mark>(census, `${feature}.marks`).flatMap(({ player, step }) =>
-      step === 'signed' ? player : [],
-    );
+    const signed = rowsOf<Mark>(census, `${feature}.marks`)
+      .filter(({ step }) => step === 'signed')
+      .map(({ realm, player }) => `${feature} ${realm} ${player}: ${erased.has(player) ? '' : mottoOf(player)}`);
     const mottos = rowsOf<{ player: number; text: string }>(census, `${feature}.mottos`);
     assert.deepEqual(
-      mottos.map(({ player, text }) => `${feature} ${player}: ${text}`).toSorted(),
-      [...new Set(signers)]
-        .map((player) => `${feature} ${player}: ${erased.has(player) ? '' : mottoOf(player)}`)
-        .toSorted(),
+      mottos.map(({ realm, player, text }) => `${feature} ${realm} ${player}: ${text}`).toSorted(),
+      [...new Set(signed)].toSorted(),
     );
   }
 }
@@ -165,24 +155,27 @@ function effects(census: Census, { calls, posts, dropped }: Known): void {
 
 /** Queries, watches, mirrors and the clients' maps show what the logs hold. */
 function views(census: Census): void {
-  const depths = MAPS.map((_, value) => count(census, { step: 'dug', value }));
+  const placeOf = (player: number) =>
+    [census.realms.get(player), census.views.get(player)?.['roads.map'], census.channels.get(player)].join();
   for (const [player, view] of census.views) {
+    const realm = census.realms.get(player) ?? '';
+    const depths = MAPS.map((_, value) => count(census, { step: 'dug', value, realm }));
     const level = count(census, { player, step: 'looted' });
     const area = MAPS.findIndex((name) => name === view['roads.map']);
-    const others = [...census.views].flatMap(([other, seen]) =>
-      other !== player && seen['roads.map'] === MAPS[area] ? other : [],
-    );
+    const map = view['roads.map'] === PLAZA ? PLAZA : MAPS[area];
+    const others = [...census.views.keys()].filter((other) => other !== player && placeOf(other) === placeOf(player));
     const expected: Record<string, unknown> = {
       watchedLevel: level,
       gold: census.goods[`${player} has gold`],
       'arena.levels': [level, level],
       'parade.weapon': census.weapons[player] ?? 0,
       'raids.party': partyOf(census, player),
-      'roads.map': MAPS[area],
-      drawnMap: MAPS[area],
+      'roads.map': map,
+      drawnMap: map,
+      watchedCheers: count(census, { player, step: 'cheered' }),
       others: others.toSorted((a, b) => a - b),
       depths,
-      drawnPit: { depth: depths[area] },
+      drawnPit: map === PLAZA ? {} : { depth: depths[area] },
     };
     for (const [name, seen] of Object.entries(view))
       assert.deepEqual({ player, [name]: seen }, { player, [name]: expected[name] });
@@ -191,12 +184,12 @@ function views(census: Census): void {
     assert.deepEqual({ bag, wood }, { bag, wood: census.goods[`${bag} has wood`] ?? 0 });
 }
 
-function marksOf(census: Census): readonly Mark[] {
+function marksOf(census: Census): readonly InRealm<Mark>[] {
   return rowsOf(census, '.marks');
 }
 
-function count(census: Census, like: Partial<Mark>): number {
-  const fields = Object.keys(like) as (keyof Mark)[];
+function count(census: Census, like: Partial<InRealm<Mark>>): number {
+  const fields = Object.keys(like) as (keyof InRealm<Mark>)[];
   return marksOf(census).reduce(
     (sum, mark) => sum + (fields.every((name) => mark[name] === like[name]) ? mark.times : 0),
     0,

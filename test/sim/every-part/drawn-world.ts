@@ -1,9 +1,11 @@
-// A studio's game with a feature for each part. Each rule leaves a mark with its call's number, so a test can count.
+// A studio's game with a feature for each part.
 import { effect, event, feature, holdings, layer, mirror, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { parties } from 'bluemarble/stock';
 import { bagNumber, FIRST_BAG } from '../../../src/wire/economy/bags.ts';
 import type { Feature } from '../../../src/world/core/feature.ts';
 import { PLACES } from '../backup/noted-players.ts';
+import { CHANNEL_SIZE, fame, ferry, PLAZA, smithy, square } from './later-features.ts';
+import { catalogue, mark, markColumns, markOwn, note, noted, ownedMarks, zonedMarks } from './marks.ts';
 
 export const PARTS = [
   'catalogue',
@@ -16,11 +18,19 @@ export const PARTS = [
   'instances',
   'parties',
   'effects',
+  'guesses',
+  'orders',
+  'channels',
+  'email',
+  'realms',
 ] as const;
 export type Part = (typeof PARTS)[number];
 
-export const NEEDS: Partial<Record<Part, Part>> = { containers: 'catalogue', layers: 'maps', instances: 'maps' };
+export const NEEDS: Partial<Record<Part, Part>> = { containers: 'catalogue', layers: 'maps', instances: 'maps', orders: 'catalogue', channels: 'maps', realms: 'maps' };
+/** A world without these has API level 3. */
+export const OF_LEVEL_4: readonly Part[] = ['orders', 'channels', 'email', 'realms'];
 export const MAPS = ['town', 'woods', 'shore'] as const;
+export const FIRST_REALM = 'eu';
 export const FIRST_GOLD = 500;
 export const LOOT_GOLD = 100;
 /** Only these rules use the tables that a publish gives another column. */
@@ -28,35 +38,7 @@ export const RESHAPED = ['heroes.sign', 'heroes.mottos', 'field.sign', 'field.mo
 /** Players dig at this tile of each map. */
 export const PIT = { x: 2, y: 1 };
 
-export interface Mark {
-  readonly player: number;
-  readonly note: number;
-  readonly step: string;
-  readonly times: number;
-  /** The step's amount, bag, level or map. Bags count from `FIRST_BAG`. */
-  readonly value: number;
-}
-
-interface Marking {
-  readonly marks: { add(key: Omit<Mark, 'times' | 'value'>, more: Pick<Mark, 'times' | 'value'>): unknown };
-}
-
-const note = { note: t.int };
-const noted = { player: t.player, ...note };
-const markColumns = { player: t.player.key, note: t.int.key, step: t.text(16).key, times: t.counter, value: t.counter };
-const ownedMarks = () => table(markColumns).ownedBy('player');
-const zonedMarks = () => table(markColumns).zonedBy('player');
-const catalogue = holdings.with({
-  kinds: [
-    { kind: 'sword', slot: 'weapon' },
-    { kind: 'wood', stack: 500 },
-  ],
-  props: note,
-  currencies: ['gems'],
-  bag: 200,
-});
 const room = { rows: ['######', '#....#', '#....#', '######'], objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] };
-const maps = tilemaps({ town: room, woods: room, shore: room, vault: room }, { start: 'town', instanced: ['vault'] });
 
 export interface Edition {
   /** The later edition pays another bounty, and has another column in an owned and a zoned table. */
@@ -73,34 +55,46 @@ export function worldOf(parts: readonly Part[], { isLater, hasFair }: Edition): 
   const goods = has('catalogue') ? catalogue : (holdings as never);
   const party = parties({ max: 3, queues: { raid: { size: 2 } } });
   const core = coreOf(goods, isLater);
+  const maps = mapsOf(parts);
+  const isLevelFour = OF_LEVEL_4.some(has);
   const features = {
     ...core,
-    ...(has('maps') ? roadsOnMaps() : roadsOnEarth()),
+    ...(has('maps') ? roadsOnMaps(maps) : roadsOnEarth()),
     ...(has('catalogue') && armory()),
-    ...(has('containers') && containers()),
+    ...(has('containers') && containers(isLevelFour)),
     ...(has('requests') && requests(goods)),
     ...(has('mirrors') && mirrors(core.heroes)),
     ...(has('mirrors') && has('catalogue') && mirroredGear()),
-    ...(has('layers') && layers()),
-    ...(has('instances') && instances()),
-    ...(has('parties') && matches(party, has('instances'))),
+    ...(has('layers') && layers(maps, has('channels'))),
+    ...(has('instances') && instances(maps)),
+    ...(has('parties') && matches(party, maps, has('instances'))),
     ...(has('effects') && effects()),
+    ...(has('guesses') && fame()),
+    ...(has('orders') && smithy()),
+    ...(has('channels') && square(maps)),
+    ...(has('realms') && ferry(goods)),
     ...(hasFair && fair()),
   };
   return world(features as typeof core, {
-    apiLevel: 3,
+    apiLevel: isLevelFour ? 4 : 3,
     stock: has('parties') ? [party] : [],
     newPlayers: { gold: FIRST_GOLD, items: [] },
     ...(has('characters') && { characters: 3 }),
+    ...(has('email') && { email: { send: () => Promise.reject(new Error('the game keeps the mails')) } }),
   });
 }
 
-function mark({ marks }: Marking, { player, note }: Pick<Mark, 'player' | 'note'>, step: string, value = 0): void {
-  marks.add({ player, note, step }, { times: 1, value });
-}
+type Maps = ReturnType<typeof mapsOf>;
 
-function markOwn(it: Marking & Pick<Mark, 'player'>, note: number, step: string, value = 0): void {
-  mark(it, { player: it.player, note }, step, value);
+function mapsOf(parts: readonly Part[]) {
+  const hasChannels = parts.includes('channels');
+  const rooms: Record<string, typeof room> = { town: room, woods: room, shore: room, vault: room, ...(hasChannels && { [PLAZA]: room }) };
+  return tilemaps(rooms, {
+    start: 'town',
+    instanced: ['vault'],
+    ...(hasChannels && { channels: { [PLAZA]: CHANNEL_SIZE } }),
+    ...(parts.includes('realms') && { realms: true }),
+  });
 }
 
 function coreOf(goods: typeof catalogue, isLater: boolean) {
@@ -177,7 +171,7 @@ function roadsOnEarth() {
   return { roads };
 }
 
-function roadsOnMaps() {
+function roadsOnMaps(maps: Maps) {
   const roads = feature('regional', { maps, marks: zonedMarks() })
     .commands({
       travel: takes({ ...note, area: t.int }, (it, { note, area }) => {
@@ -202,7 +196,8 @@ function armory() {
   return { armory };
 }
 
-function containers() {
+/** From API level 4, the builder of a chest is its heir. */
+function containers(hasHeirs: boolean) {
   const goods = catalogue;
   const bank = feature('linearizable', {
     goods,
@@ -216,10 +211,11 @@ function containers() {
         : markOwn(it, note, 'banked', bagNumber(bag) - FIRST_BAG);
     }),
   });
+  const inherited = hasHeirs && { heir: t.player, bag: goods.bag(4, { heir: 'heir' }) };
   const camp = feature('regional', {
     goods,
     marks: zonedMarks(),
-    chests: table({ id: t.id, place: t.place.seen, bag: goods.bag(4) }),
+    chests: table({ id: t.id, place: t.place.seen, ...(hasHeirs ? (inherited as never) : { bag: goods.bag(4) }) }),
   })
     .commands({
       chop: takes(note, (it, { note }) => {
@@ -232,7 +228,9 @@ function containers() {
         (it, { note }) => {
           if (!it.standsAt) return reject('no-deal');
           markOwn(it, note, 'paid', 2);
-          return it.chests.insert({ place: it.standsAt }).id;
+          const { id, bag } = it.chests.insert({ place: it.standsAt, ...(hasHeirs && { heir: it.player }) });
+          if (hasHeirs) markOwn(it, note, 'built', bagNumber(bag) - FIRST_BAG);
+          return id;
         },
         { costs: () => ({ gold: 2 }) },
       ),
@@ -306,9 +304,11 @@ function mirroredGear() {
   return { parade };
 }
 
-function layers() {
+function layers(maps: Maps, hasChannels: boolean) {
   const pitIn = (area: number) => ({ ...PIT, map: MAPS[area] ?? 'town' });
-  const mine = feature('regional', { maps, marks: zonedMarks(), land: layer({ depth: t.int(0, 999).default(0).seen }) })
+  // A map with channels can't have layers.
+  const land = layer({ depth: t.int(0, 999).default(0).seen }, hasChannels ? { on: [...MAPS, 'vault'] } : {});
+  const mine = feature('regional', { maps, marks: zonedMarks(), land })
     .commands({
       dig: takes({ ...note, area: t.int }, (it, { note, area }) => {
         it.land.set(pitIn(area), { depth: (it.land.get(pitIn(area))?.depth ?? 0) + 1 });
@@ -319,7 +319,7 @@ function layers() {
   return { mine };
 }
 
-function instances() {
+function instances(maps: Maps) {
   const keep = feature('regional', { maps, marks: zonedMarks(), wardens: table({ id: t.id, place: t.place.seen }) })
     .opened(({ wardens }, map) => void (map.isInstance && wardens.insert({ place: map.spawn })))
     .commands({
@@ -333,7 +333,7 @@ function instances() {
   return { keep };
 }
 
-function matches(party: ReturnType<typeof parties>, hasInstances: boolean) {
+function matches(party: ReturnType<typeof parties>, maps: Maps, hasInstances: boolean) {
   const roster = feature('linearizable', { marks: ownedMarks() }).on(party, 'matched', (it, { players }) => {
     for (const player of players) mark(it, { player, note: 0 }, 'matched');
   });

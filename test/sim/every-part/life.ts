@@ -10,6 +10,7 @@ import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { erasuresIn, repeatErasures } from '../../../src/services/restore/later-erasures.ts';
 import { openPastLog, type PastRules } from '../../../src/services/restore/past-log.ts';
 import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
+import { realmsOf } from '../../../src/services/topology/realms.ts';
 import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { homeIn } from '../../../src/services/topology/surroundings.ts';
 import { type Topology, withLogFeatures } from '../../../src/services/topology/topology.ts';
@@ -18,6 +19,7 @@ import type { Plan } from '../../../src/sim/plan/plan.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { planPublish } from '../../../src/sim/simulate/published-code.ts';
 import { type Moment, PlayRecord, type RecordedEntry } from '../../../src/sim/twin/play-record.ts';
+import type { RealmPlan } from '../../../src/wire/topology/realms.ts';
 import type { Fault } from '../../../src/world/core/entry-work.ts';
 import { type Code, writeCut } from '../backup/troubled-world.ts';
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
@@ -99,6 +101,17 @@ export class Life {
     return this.#editionAt(Infinity);
   }
 
+  /** These realms take players. */
+  get openRealms(): readonly RealmPlan[] {
+    return realmsOf(this.rules.topology).filter(({ state }) => state === 'open');
+  }
+
+  /** Draws nothing in a world without realms, so that its seed keeps its run. */
+  pickRealm(): RealmPlan {
+    const { parts, random } = this.setting;
+    return (parts.includes('realms') ? random.pick(this.openRealms) : this.openRealms[0]) ?? assert.fail();
+  }
+
   get rules(): PastRules {
     const { world } = this.game.judged.cluster;
     return { topology: world.topology, code: world };
@@ -176,7 +189,8 @@ export class Life {
   async withRegionAt(ms: number): Promise<{ readonly next: Life; readonly reachedMs: number }> {
     const cut = await findCut(this.bucket, {});
     const { topology } = cut;
-    const plan = topology.regions[0] ?? assert.fail();
+    const { region } = this.pickRealm();
+    const plan = topology.regions.find(({ number }) => number === region) ?? assert.fail();
     const next = new Life(this.setting, { topology, edition: this.edition, wallMs: this.nowMs + DOWN_MS });
     const played = {
       plan,

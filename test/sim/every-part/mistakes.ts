@@ -1,8 +1,9 @@
 // Plants mistakes in the results of a seed that has passed, and demands that the checks notice each.
 import assert from 'node:assert/strict';
 import { addGoods, type Census, rowsOf } from './census.ts';
-import { CHECKS, fateOf, type Known } from './checks.ts';
-import type { Mark } from './drawn-world.ts';
+import { CHECKS } from './checks.ts';
+import { fateOf, type Known } from './fates.ts';
+import type { Mark } from './marks.ts';
 import { mottoOf } from './players.ts';
 import { checkAudit, checkTwin } from './replays.ts';
 import type { SeedPlay } from './seed-play.ts';
@@ -47,13 +48,14 @@ export function assertMistakesNoticed({
   census,
   calls,
   erased,
+  erasedNames,
   posts,
   dropped,
   undone,
   replayable: life,
 }: SeedPlay): void {
   for (const [check, what, plant] of MISTAKES) {
-    const copies = structuredClone([census ?? assert.fail(), { calls, erased, posts, dropped, undone }] as const);
+    const copies = structuredClone([census ?? assert.fail(), { calls, erased, erasedNames, posts, dropped, undone }] as const);
     plant(...copies);
     assert.throws(() => CHECKS[check](...copies), assert.AssertionError, `${check} misses that ${what}`);
   }

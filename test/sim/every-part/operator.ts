@@ -1,11 +1,16 @@
 // The operator of a drawn world. Each operation first makes what it needs, so that any order works.
 import assert from 'node:assert/strict';
+import { findRealm, nodesOfRealm, realmOfNode, realmsOf } from '../../../src/services/topology/realms.ts';
 import { shardsOf } from '../../../src/services/topology/shards.ts';
+import { waysAroundRealm } from '../../../src/sim/nemesis/cuts.ts';
 import { ChangeError } from '../../../src/sim/simulate/change-error.ts';
 import type { Group } from '../../../src/sim/simulate/places.ts';
 import { PLACES } from '../backup/noted-players.ts';
+import { ACTIONS } from './actions.ts';
 import { MAPS } from './drawn-world.ts';
+import { PLAZA } from './later-features.ts';
 import type { Life } from './life.ts';
+import type { Players } from './players.ts';
 
 export const CHANGES = [
   'publish',
@@ -18,15 +23,27 @@ export const CHANGES = [
   'merge',
   'drain a node',
   'drain a shard',
+  'add a realm',
+  'merge a realm',
+  'cut a realm off',
 ] as const;
 export type Change = (typeof CHANGES)[number];
+export const SHARD_CHANGES: readonly string[] = ['add a shard', 'drain a shard'];
+export const REALM_CHANGES: readonly string[] = ['add a realm', 'merge a realm', 'cut a realm off'];
+
+/** A realm learns of a cut within ten seconds, so some cuts last longer. */
+const CUT_MS_MAX = 14_000;
+const BREAKS_MS_MAX = 2_000;
 
 export class Operator {
   readonly #life: Life;
   /** No split has taken these areas yet. */
   readonly #areas: number[];
 
-  constructor(life: Life, areas: number[]) {
+  readonly #players: Players;
+
+  constructor(life: Life, areas: number[], players: Players) {
+    this.#players = players;
     this.#life = life;
     this.#areas = areas;
   }
@@ -41,8 +58,9 @@ export class Operator {
     if (change === 'go back' && !isLater) return 'publish';
     if (change === 'merge' && game.topology.zones.length === 0) return 'split';
     if (change === 'drain a shard' && this.#homes.length === 0) return 'add a shard';
-    const hasSpare = game.topology.nodes.some(isAdded);
-    return change === 'drain a node' && !hasSpare ? 'add a node' : undefined;
+    // Players need two realms to travel.
+    if (change === 'merge a realm' && this.#life.openRealms.length < 3) return 'add a realm';
+    return change === 'drain a node' && this.#drainable.length === 0 ? 'add a node' : undefined;
   }
 
   async mergeAll(): Promise<void> {
@@ -78,27 +96,67 @@ export class Operator {
         return () => life.publish({ hasFair: change === 'add a feature' });
       case 'add a node': {
         const join = (['economy', 'eu'] as const).filter(() => random.chance(1, 2));
-        return () => game.addNode(`added-${rules.topology.revision ?? 0}`, { kind: 'combined', join });
+        const { site } = life.pickRealm();
+        const place = site === null ? { join } : { site };
+        return () => game.addNode(`added-${rules.topology.revision ?? 0}`, { kind: 'combined', ...place });
       }
       case 'add a shard':
         return () => game.addShard({ name: `economy-${Math.max(1, shardsOf(rules.topology).length) + 1}` });
       case 'split': {
         const area = this.#areas.pop() ?? 0;
-        const map = parts.includes('instances') && random.chance(1, 3) ? 'vault' : (MAPS[area] ?? '');
-        return () => game.split('eu', parts.includes('maps') ? { map } : { at: PLACES[area] ?? assert.fail(), km: 1 });
+        const copied = [parts.includes('instances') && 'vault', parts.includes('channels') && PLAZA];
+        const map = copied.find((name) => name && random.chance(1, 3)) || (MAPS[area] ?? '');
+        const { name } = life.pickRealm();
+        return () => game.split(name, parts.includes('maps') ? { map } : { at: PLACES[area] ?? assert.fail(), km: 1 });
       }
       case 'merge':
         return () => game.merge(pick(game.topology.zones));
       case 'drain a node':
-        return () => game.drainNode(pick(game.topology.nodes.filter((name) => !isAdded(name))));
+        return () => game.drainNode(pick(this.#drainable));
       case 'drain a shard':
         return () => game.drainShard(pick(this.#homes));
+      case 'add a realm':
+        return () => game.addRealm(`land${realmsOf(rules.topology).length}`);
+      case 'merge a realm': {
+        const from = pick(life.openRealms.slice(1));
+        const into = pick(life.openRealms.filter(({ name }) => name !== from.name));
+        return () => game.mergeRealm(from.name, into.name, { acceptLoss: true });
+      }
+      case 'cut a realm off':
+        return () => this.#cutOff();
     }
+  }
+
+  /** The cut lasts until the realm has answered a hero of its own. */
+  async #cutOff(): Promise<void> {
+    const [life, players] = [this.#life, this.#players];
+    const { game, setting } = life;
+    const hero = await life.until('a hero stays', async () => setting.random.pick(players.all.filter(({ isHeld }) => !isHeld)));
+    const sign = ACTIONS.find(({ call }) => call === 'field.sign');
+    const isAnswered = async () => !players.all.includes(hero) || ['done', 'rejected'].includes((await players.act(sign, hero)).kind);
+    hero.isHeld = true;
+    await life.until(`player ${hero.player} plays`, isAnswered);
+    const { topology } = life.rules;
+    const realm = findRealm(topology, hero.face.session.realm ?? null) ?? life.pickRealm();
+    const end = game.judged.nemesis.block(waysAroundRealm(topology, realm), BREAKS_MS_MAX);
+    await game.wait(setting.random.integer(500, CUT_MS_MAX));
+    await life.until(`player ${hero.player} plays in ${realm.name}, which is cut off`, isAnswered);
+    end();
+    hero.isHeld = false;
+  }
+
+  /** An added node of the same realm can take the logs of these nodes. */
+  get #drainable(): readonly string[] {
+    const { topology } = this.#life.rules;
+    const spares = topology.nodes.filter(({ name }) => isAdded(name));
+    const nodes = new Set(spares.flatMap(({ id }) => nodesOfRealm(topology, realmOfNode(topology, id))));
+    return [...nodes].flatMap(({ name }) => (isAdded(name) ? [] : name));
   }
 
   /** The shards beside the hub that take players. */
   get #homes(): readonly Group[] {
-    const homes = shardsOf(this.#life.rules.topology).slice(1);
+    const { topology } = this.#life.rules;
+    const homes = shardsOf(topology).slice(1).filter(({ number }) => realmsOf(topology).every(({ shard }) => shard !== number));
     return homes.filter(({ drainedPercent }) => drainedPercent === undefined).map(({ name }) => name as Group);
   }
 }

@@ -8,6 +8,7 @@ import { PLACES } from '../backup/noted-players.ts';
 import { type Action, ACTIONS } from './actions.ts';
 import type { Part } from './drawn-world.ts';
 import type { Life } from './life.ts';
+import { Mailboxes } from './mailboxes.ts';
 
 const THINK_MS_MAX = 900;
 
@@ -23,7 +24,22 @@ export interface Hero {
   readonly isLaterCharacter: boolean;
   /** The last result of the hero's live query. */
   watchedLevel?: unknown;
+  /** The last result of the live query that has guesses. */
+  watchedCheers?: unknown;
+  /** The hero begins no travel, because one is under way or the test needs them where they are. */
+  isHeld?: boolean;
 }
+
+/** A watch with guesses has shown this. */
+export interface Sighting {
+  readonly player: number;
+  readonly atMs: number;
+  readonly shown: unknown;
+  /** `synced()` of this call has just returned true. */
+  readonly syncedCall?: number;
+}
+
+type Watched = { watch(...listeners: ((seen: unknown) => void)[]): void };
 
 export interface NotedCall {
   readonly note: number;
@@ -33,11 +49,17 @@ export interface NotedCall {
   readonly beganMs: number;
   endedMs: number;
   outcome: Outcome<unknown>;
+  /** A travel leads to another realm than the client's own. */
+  way?: { readonly to: string };
+  /** A sign-up or a reset uses this code. */
+  mailed?: { readonly email: string; readonly code: string };
 }
 
 export class Players {
   /** These heroes play now. */
   all: readonly Hero[] = [];
+  readonly sightings: Sighting[] = [];
+  readonly mailboxes: Mailboxes;
   readonly #life: Life;
   readonly #calls: NotedCall[];
   readonly #invitedBy = new Map<number, number>();
@@ -45,6 +67,7 @@ export class Players {
   constructor(life: Life, calls: NotedCall[]) {
     this.#life = life;
     this.#calls = calls;
+    this.mailboxes = new Mailboxes(life, calls);
   }
 
   get #actions(): readonly Action[] {
@@ -55,7 +78,10 @@ export class Players {
   /** Logs an account in. In a world with characters, it plays two at once. */
   async enter(name: string): Promise<void> {
     const life = this.#life;
-    const face = (await life.until(`${name} logs in`, () => life.game.player(name).catch(unlessDown))) as Face;
+    const isByEmail = life.setting.parts.includes('email') && name !== 'ann';
+    const face = (await life.until(`${name} logs in`, () =>
+      isByEmail ? this.mailboxes.enter(name) : life.game.player(name, life.pickRealm().name).catch(unlessDown),
+    )) as Face;
     await this.#join(name, face, false);
     if (!life.setting.parts.includes('characters')) return;
     const { characters } = face.account;
@@ -116,7 +142,7 @@ export class Players {
     const [note, beganMs] = [this.#calls.length + 1, this.#life.nowMs];
     const call: NotedCall = { note, action, player, parts, beganMs, endedMs: Infinity, outcome: { kind: 'uncertain' } };
     this.#calls.push(call);
-    call.outcome = await ask(hero, action.call, this.#argsOf(call)).catch(unlessRemoved);
+    call.outcome = await this.#make(call, hero).catch(unlessRemoved);
     call.endedMs = this.#life.nowMs;
     return call.outcome;
   }
@@ -131,6 +157,35 @@ export class Players {
     return value;
   }
 
+  #make(call: NotedCall, hero: Hero): Promise<Outcome<unknown>> {
+    const { action } = call;
+    if (action.call === 'email.signUp') return this.mailboxes.signUp(call);
+    if (action.call === 'email.resetPassword') return this.mailboxes.resetPassword(call);
+    if (action.part === 'realms') return this.#travel(call, hero);
+    return action.part === 'guesses' ? this.#guess(call, hero) : ask(hero, action.call, this.#argsOf(call));
+  }
+
+  async #travel(call: NotedCall, hero: Hero): Promise<Outcome<unknown>> {
+    const { session } = hero.face;
+    const { random } = this.#life.setting;
+    const to = random.pick(this.#life.openRealms.filter(({ name }) => name !== session.realm))?.name;
+    if (hero.isHeld || to === undefined) return { kind: 'unavailable', retryAfterMs: 0 };
+    [call.way, hero.isHeld] = [{ to }, true];
+    return session.travel(to).finally(() => (hero.isHeld = false));
+  }
+
+  async #guess({ action, note, player }: NotedCall, hero: Hero): Promise<Outcome<unknown>> {
+    const [feature = '', name = ''] = action.call.split('.');
+    const face = hero.face as unknown as AnyCalls;
+    const pending = face[feature]?.[name]?.({ note }) ?? assert.fail(action.call);
+    pending.optimistic(face['fame']?.['cheers'] as never, (cheers: never) => (Number(cheers) + 1) as never);
+    const sight = (isSynced: boolean) =>
+      isSynced && this.sightings.push({ player, atMs: this.#life.nowMs, shown: hero.watchedCheers, syncedCall: note });
+    // It's rejected if the game ends first.
+    if (note % 2 === 0) pending.synced().then(sight, () => {});
+    return pending;
+  }
+
   async #join(name: string, face: Face, isLaterCharacter: boolean): Promise<void> {
     const { parts, random } = this.#life.setting;
     const hero: Hero = { name, face, player: face.session.player, isLaterCharacter };
@@ -139,11 +194,14 @@ export class Players {
       ['done', 'rejected'].includes((await ask(hero, 'holdings.open')).kind),
     );
     await this.insist(`${name} enters`, () => (place ? face.position.enter(place) : face.position.enter()));
-    const { heroes } = face as unknown as {
-      heroes: { level: { watch(...listeners: ((seen: unknown) => void)[]): void } };
-    };
+    const { heroes, fame } = face as unknown as { heroes: { level: Watched }; fame: { cheers: Watched } };
     const show = (seen: unknown) => void (hero.watchedLevel = seen);
     heroes.level.watch(show, show);
+    const sight = (shown: unknown): void => {
+      hero.watchedCheers = shown;
+      this.sightings.push({ player: hero.player, atMs: this.#life.nowMs, shown });
+    };
+    if (parts.includes('guesses')) fame.cheers.watch(sight, sight);
     this.all = [...this.all, hero];
   }
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { NEEDS, PARTS } from './drawn-world.ts';
-import { ALL_PAIRS, COVERING_SEEDS, pairsOf, planOf } from './seed-plan.ts';
+import { ALL_PAIRS, COVERING_SEEDS, drawnPlanOf, pairsOf } from './seed-plan.ts';
 
-const plans = Array.from({ length: 400 }, (_, seed) => planOf(seed));
+const plans = Array.from({ length: 400 }, (_, seed) => drawnPlanOf(seed));
 
 test(`any ${COVERING_SEEDS} consecutive seeds plan every part with every operation`, () => {
   const pairs = plans.map(pairsOf);

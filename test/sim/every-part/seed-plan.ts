@@ -1,16 +1,16 @@
 // Draws a seed's parts and operations, so that a few neighbouring seeds have every pair of them.
 //
-// Four seeds make a round of two worlds, and no part is missing from both. Each world has two seeds, which share the
-// operations between them.
+// Eight seeds make a round of four worlds, and two of those have realms. No part is missing from both worlds of a kind.
+// Each world has two seeds, which share the operations between them.
 import { Random } from '../../../src/base/random.ts';
 import { shuffled } from '../../../src/chaos/schedule.ts';
-import { NEEDS, type Part, PARTS } from './drawn-world.ts';
-import { CHANGES } from './operator.ts';
+import { NEEDS, OF_LEVEL_4, type Part, PARTS } from './drawn-world.ts';
+import { CHANGES, REALM_CHANGES, SHARD_CHANGES } from './operator.ts';
 
 export const OPERATIONS = [...CHANGES, 'ban', 'erase', 'undo', 'restore', 'restore a region'] as const;
 export type Operation = (typeof OPERATIONS)[number];
 
-const ROUND = 4;
+const ROUND = 8;
 /** So many consecutive seeds always include a whole round. */
 export const COVERING_SEEDS = 2 * ROUND - 1;
 
@@ -20,19 +20,50 @@ export interface SeedPlan {
   readonly operations: readonly Operation[];
 }
 
+/** These seeds keep their runs when the list of parts grows. CI plays the first, and the second has found a fault. */
+const KEPT_PLANS: ReadonlyMap<number, SeedPlan> = new Map<number, SeedPlan>([
+  [10, {"parts":["catalogue","containers","characters","requests","mirrors","maps","layers","instances","parties","effects"],"operations":["remove a feature","drain a shard","restore","restore a region","drain a node","erase","add a shard","undo"]}],
+  [683_930_040, {"parts":["catalogue","containers","characters","requests","mirrors","maps","layers","instances","parties","effects"],"operations":["publish","ban","restore","drain a node","add a node","erase","restore a region","remove a feature","merge"]}],
+]);
+
 export function planOf(seed: number): SeedPlan {
+  return KEPT_PLANS.get(seed) ?? drawnPlanOf(seed);
+}
+
+export function drawnPlanOf(seed: number): SeedPlan {
   const world = Math.floor(seed / 2);
-  const [ofRound, ofWorld] = [new Random(`round ${Math.floor(seed / ROUND)}`), new Random(`world ${world}`)];
-  // Only 0 and 1 name a world, so most parts are in both.
+  const missingIn = missingParts(Math.floor(world / 2));
+  const parts = PARTS.filter((part) => ![world % 2, BOTH].includes(missingIn.get(part) ?? NONE));
+  const possible = shuffled(OPERATIONS, new Random(`world ${world}`)).filter((each) => isPossible(each, parts));
+  return { parts, operations: possible.filter((each, at) => each === 'restore' || at % 2 === seed % 2) };
+}
+
+/** 0 and 1 name one world of a couple. */
+const [NONE, BOTH] = [2, -1];
+
+function missingParts(couple: number): ReadonlyMap<Part, number> {
+  const random = new Random(`couple ${couple}`);
+  const hasRealms = couple % 2 === 0;
+  const fixed = new Map<Part, number>(
+    hasRealms
+      ? [['maps', NONE], ['realms', NONE], ['parties', random.integer(0, 1)]]
+      : [['realms', BOTH]],
+  );
+  // A world without all of these parts has API level 3.
+  const atLevelThree = hasRealms ? NONE : random.integer(0, NONE);
   const missingIn = new Map<Part, number>();
   for (const part of PARTS) {
-    const needed = missingIn.get(NEEDS[part] ?? part) ?? Infinity;
-    missingIn.set(part, needed < 2 ? needed : ofRound.integer(0, 4));
+    const needed = missingIn.get(NEEDS[part] ?? part) ?? NONE;
+    const drawn = OF_LEVEL_4.includes(part) && atLevelThree < NONE ? atLevelThree : Math.min(NONE, random.integer(0, 4));
+    missingIn.set(part, fixed.get(part) ?? (needed < NONE ? needed : drawn));
   }
-  return {
-    parts: PARTS.filter((part) => missingIn.get(part) !== world % 2),
-    operations: shuffled(OPERATIONS, ofWorld).filter((each, at) => each === 'restore' || at % 2 === seed % 2),
-  };
+  return missingIn;
+}
+
+/** A realm with parties has only one shard. */
+function isPossible(operation: Operation, parts: readonly Part[]): boolean {
+  if (REALM_CHANGES.includes(operation)) return parts.includes('realms');
+  return !(SHARD_CHANGES.includes(operation) && parts.includes('realms') && parts.includes('parties'));
 }
 
 export function pairsOf({ parts, operations }: SeedPlan): readonly string[] {

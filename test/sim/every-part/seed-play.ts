@@ -6,14 +6,18 @@ import assert from 'node:assert/strict';
 import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../../src/base/moment.ts';
 import { Random } from '../../../src/base/random.ts';
 import { shuffled } from '../../../src/chaos/schedule.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
 import { listBackup } from '../../../src/services/backup/reader.ts';
+import type { Topology } from '../../../src/services/topology/topology.ts';
 import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
 import { drawPlan, drawTopology, SHORT_LOGS, strike, untilShipped } from '../backup/troubled-world.ts';
 import { type Census, takeCensus } from './census.ts';
-import { CHECKS, fateOf, type Known } from './checks.ts';
-import { worldOf } from './drawn-world.ts';
+import { CHECKS } from './checks.ts';
+import { FIRST_REALM, worldOf } from './drawn-world.ts';
+import { fateOf, type Known } from './fates.ts';
 import { codeOf, digestOf, Life } from './life.ts';
-import { type Change, CHANGES, Operator } from './operator.ts';
+import { type Change, CHANGES, Operator, SHARD_CHANGES } from './operator.ts';
 import { type NotedCall, Players } from './players.ts';
 import { checkAudit, checkTwin } from './replays.ts';
 import { type Operation, planOf } from './seed-plan.ts';
@@ -37,6 +41,7 @@ export class SeedPlay implements Known {
   replayable: Life;
   readonly calls: NotedCall[] = [];
   readonly erased = new Set<number>();
+  readonly erasedNames = new Set<string>();
   readonly posts = new Map<number, Set<string>>();
   dropped: Known['dropped'];
   undone: Known['undone'];
@@ -58,11 +63,14 @@ export class SeedPlay implements Known {
     const codes = editions.map((each) => ({ digest: digestOf(each), features: worldOf(parts, each) }));
     const edition = { isLater: false, hasFair: random.chance(1, 2) };
     const plan = { ...drawPlan(random), ...(random.chance(1, 2) && SHORT_LOGS) };
-    const beginning = {
-      topology: drawTopology(random, codeOf({ codes }, edition), random.integer(1, 2)),
-      edition,
-      wallMs: WALL_START_MS,
-    };
+    const code = codeOf({ codes }, edition);
+    const hasRealms = parts.includes('realms');
+    const shards = random.integer(1, hasRealms ? 1 : 2);
+    // A world that is founded with realms takes no further shards. The others begin as one realm.
+    const isFounded = hasRealms && !operations.some((each) => SHARD_CHANGES.includes(each)) && random.chance(1, 2);
+    const founded = (topology: Topology) =>
+      isFounded ? withFirstRealms(topology, [FIRST_REALM, 'asia'], worldFeatures(code.features)) : topology;
+    const beginning = { topology: drawTopology(random, code, shards, founded), edition, wallMs: WALL_START_MS };
     this.life = new Life({ seed, random, parts, codes, plan, posts: this.posts }, beginning);
     this.replayable = this.life;
     this.#random = random;
@@ -105,11 +113,12 @@ export class SeedPlay implements Known {
   async #live(operations: readonly Operation[]): Promise<void> {
     const { life } = this;
     const players = new Players(life, this.calls);
-    const [operator, staff] = [new Operator(life, this.#areas), new Staff(life, players)];
+    const [operator, staff] = [new Operator(life, this.#areas, players), new Staff(life, players)];
     // The restore may have gone back to the time of a ban.
     for (const player of new Set(this.calls.map((call) => call.player)))
       await staff.ask('moderation.unban', { player });
     await Promise.all([...this.#names].map((name) => players.enter(name)));
+    if (life.setting.parts.includes('realms') && life.openRealms.length < 2) await operator.make('add a realm');
     // Half of all worlds have a zone from the start, so that more operations meet one.
     if (this.dropped === undefined && this.#random.chance(1, 2)) await operator.make('split');
     let isOver = false;
@@ -150,6 +159,7 @@ export class SeedPlay implements Known {
         await this.#perform(operation, players, () => staff[operation](hero));
       else if (operation === 'erase') {
         for (const { player } of players.of(hero.name)) this.erased.add(player);
+        this.erasedNames.add(hero.name);
         await this.#perform(operation, players, () => staff.erase(hero, this.erased.size));
         this.#names.add('dee').delete(hero.name);
         await players.enter('dee');
@@ -225,7 +235,7 @@ export class SeedPlay implements Known {
     for (let waitMs = 1_500; ; waitMs *= 2) {
       await life.game.wait(waitMs);
       try {
-        this.census = await takeCensus(life, players.all);
+        this.census = await takeCensus(life, players, this.erasedNames);
         for (const check of Object.values(CHECKS)) check(this.census, this);
         break;
       } catch (cause) {
