@@ -31,7 +31,12 @@ export interface Code {
 }
 
 /** Most seeds take three combined nodes, which cost less. Only links between global nodes lose and reorder frames. */
-export function drawTopology(random: Random, { digest, features }: Code, shards: number, grown = (topology: Topology) => topology): Topology {
+export function drawTopology(
+  random: Random,
+  { digest, features }: Code,
+  shards: number,
+  grown = (topology: Topology) => topology,
+): Topology {
   const first = firstTopology({ world: 'backed-up' }, features, random.chance(1, 4) ? 'standard' : 'small');
   const regions = first.regions.flatMap((plan) =>
     plan.name === 'eu' ? { ...plan, westLon: -1_800_000_000, eastLon: 1_800_000_000 } : [],

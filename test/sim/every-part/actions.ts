@@ -17,7 +17,15 @@ export interface Action {
 export const REFUSED_STEPS = 'asked refused';
 
 /** These calls concern no other log, so a region's restore may take them back. */
-export const LOCAL_CALLS = ['field.sign', 'booths.sign', 'roads.travel', 'arena.strike', 'mine.dig', 'keep.descend', 'square.gather'];
+export const LOCAL_CALLS = [
+  'field.sign',
+  'booths.sign',
+  'roads.travel',
+  'arena.strike',
+  'mine.dig',
+  'keep.descend',
+  'square.gather',
+];
 
 /** Each part's first call is seldom refused, except for that of parties. */
 export const ACTIONS: readonly Action[] = [

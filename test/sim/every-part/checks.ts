@@ -12,7 +12,8 @@ import type { Mark } from './marks.ts';
 import { mottoOf } from './players.ts';
 
 /** Honest players get no other refusals, except from the rules of parties. */
-const REFUSALS = /^(no-deal|not-enough-items|not-here|player-banned|not-logged-in|shard-away|realm-away|realm-closed|travel-refused)$/;
+const REFUSALS =
+  /^(no-deal|not-enough-items|not-here|player-banned|not-logged-in|shard-away|realm-away|realm-closed|travel-refused)$/;
 const PARTY_REFUSALS = /^(not-leader|party-|in-party|already-|no-invitation|not-in-party|offline|other-realm)/;
 
 export const CHECKS = { calls, goods, rows, erasures, effects, views, ...LATER_CHECKS };
@@ -80,7 +81,9 @@ function goods(census: Census, { erased }: Known): void {
   }
   const standing = new Set(rowsOf<{ bag: Bag }>(census, 'camp.chests').map(({ bag }) => bagNumber(bag)));
   const found = { ...census.goods };
-  for (const { player, value } of marks.filter(({ step, value }) => step === 'built' && !standing.has(FIRST_BAG + value)))
+  for (const { player, value } of marks.filter(
+    ({ step, value }) => step === 'built' && !standing.has(FIRST_BAG + value),
+  ))
     // An erased heir has the goods only if the chest ended first.
     for (const all of erased.has(player) ? [expected, found] : [expected]) {
       const wood = all[`${FIRST_BAG + value} has wood`] ?? 0;

@@ -26,7 +26,14 @@ export const PARTS = [
 ] as const;
 export type Part = (typeof PARTS)[number];
 
-export const NEEDS: Partial<Record<Part, Part>> = { containers: 'catalogue', layers: 'maps', instances: 'maps', orders: 'catalogue', channels: 'maps', realms: 'maps' };
+export const NEEDS: Partial<Record<Part, Part>> = {
+  containers: 'catalogue',
+  layers: 'maps',
+  instances: 'maps',
+  orders: 'catalogue',
+  channels: 'maps',
+  realms: 'maps',
+};
 /** A world without these has API level 3. */
 export const OF_LEVEL_4: readonly Part[] = ['orders', 'channels', 'email', 'realms'];
 export const MAPS = ['town', 'woods', 'shore'] as const;
@@ -88,7 +95,13 @@ type Maps = ReturnType<typeof mapsOf>;
 
 function mapsOf(parts: readonly Part[]) {
   const hasChannels = parts.includes('channels');
-  const rooms: Record<string, typeof room> = { town: room, woods: room, shore: room, vault: room, ...(hasChannels && { [PLAZA]: room }) };
+  const rooms: Record<string, typeof room> = {
+    town: room,
+    woods: room,
+    shore: room,
+    vault: room,
+    ...(hasChannels && { [PLAZA]: room }),
+  };
   return tilemaps(rooms, {
     start: 'town',
     instanced: ['vault'],

@@ -26,4 +26,3 @@ export function fateOf({ beganMs, endedMs, outcome }: NotedCall, dropped: Known[
   if (dropped === undefined || beganMs > dropped.untilMs || endedMs < dropped.fromMs - MARGIN_MS) return outcome.kind;
   return beganMs > dropped.fromMs + MARGIN_MS ? 'dropped' : 'uncertain';
 }
-

@@ -32,7 +32,10 @@ function travels(census: Census, { calls, dropped }: Known): void {
       const fates = asked.filter(({ way }) => way?.to === goal).map((call) => fateOf(call, dropped));
       const [done, uncertain] = ['done', 'uncertain'].map((kind) => fates.filter((fate) => fate === kind).length);
       const [paid, moved] = [fares, moves].map((all) => all.filter(({ to }) => to === goal).length);
-      assert.ok(Number(paid) <= Number(done) + Number(uncertain) && Number(done) <= Number(moved), `${story}, after ${fates} to ${goal}`);
+      assert.ok(
+        Number(paid) <= Number(done) + Number(uncertain) && Number(done) <= Number(moved),
+        `${story}, after ${fates} to ${goal}`,
+      );
     }
   }
   for (const [player, realm] of census.realms)
@@ -41,7 +44,9 @@ function travels(census: Census, { calls, dropped }: Known): void {
 
 /** Each channel has opened once, and is at most a quarter above its size. */
 function channels(census: Census): void {
-  const lamps = rowsOf<{ realm: string; channel: number }>(census, 'square.lamps').map(({ realm, channel }) => `${realm} ${channel}`);
+  const lamps = rowsOf<{ realm: string; channel: number }>(census, 'square.lamps').map(
+    ({ realm, channel }) => `${realm} ${channel}`,
+  );
   assert.deepEqual(lamps, [...new Set(lamps)], 'a channel has opened twice');
   const visitors = [...census.views].filter(([, view]) => view['roads.map'] === PLAZA);
   const seated = Map.groupBy(visitors, ([player]) => `${census.realms.get(player)} ${census.channels.get(player)}`);
@@ -61,7 +66,13 @@ function guesses(census: Census, { calls }: Known): void {
     if (typeof shown !== 'number') continue;
     assert.ok(shown <= most.length, `${story}, after ${most.length} calls`);
     const synced = own.find(({ note }) => note === syncedCall);
-    const least = own.filter((call) => synced && counted.has(call.note) && (call === synced || (call.action.call === 'fame.clap' && call.outcome.kind === 'done' && call.endedMs < synced.beganMs)));
+    const least = own.filter(
+      (call) =>
+        synced &&
+        counted.has(call.note) &&
+        (call === synced ||
+          (call.action.call === 'fame.clap' && call.outcome.kind === 'done' && call.endedMs < synced.beganMs)),
+    );
     assert.ok(shown >= least.length, `${story}, although call ${syncedCall} was synced`);
   }
 }
@@ -69,7 +80,11 @@ function guesses(census: Census, { calls }: Known): void {
 /** Each address has the account and the password that its answers say. No other proof lets anybody in. */
 function accounts(census: Census, { calls, dropped, erasedNames }: Known): void {
   const owners = [...census.logIns.values()].flatMap(({ byFirst, bySecond }) => byFirst || bySecond || []);
-  assert.equal(new Set([...owners, ...census.views.keys()]).size, owners.length + census.views.size, 'two addresses share a player');
+  assert.equal(
+    new Set([...owners, ...census.views.keys()]).size,
+    owners.length + census.views.size,
+    'two addresses share a player',
+  );
   const fits = (call: NotedCall | undefined, player: number): boolean => {
     if (call === undefined) return player === 0;
     const { outcome } = call;
@@ -85,6 +100,7 @@ function accounts(census: Census, { calls, dropped, erasedNames }: Known): void 
     assert.ok(fits(signUp, byFirst || bySecond) && fits(reset, bySecond), story);
   }
   for (const [log, state] of Object.entries(census.states))
-    for (const name of erasedNames) assert.ok(!state.includes(addressOf(name)), `${log} has the address of erased ${name}`);
+    for (const name of erasedNames)
+      assert.ok(!state.includes(addressOf(name)), `${log} has the address of erased ${name}`);
   assert.deepEqual(census.erasedLogIns.filter(Boolean), [], 'an erased player gets in');
 }

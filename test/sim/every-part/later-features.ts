@@ -27,7 +27,9 @@ export function smithy() {
         (it, { note, to }) => {
           markOwn(it, note, 'asked');
           it.goods.earn(to, GIFT_GOLD);
-          return it.goods.give(it.player, 'wood', { count: 2 }).reportTo('decided', { player: it.player, note, to, wood: 2 });
+          return it.goods
+            .give(it.player, 'wood', { count: 2 })
+            .reportTo('decided', { player: it.player, note, to, wood: 2 });
         },
         { costs },
       ),
@@ -36,7 +38,9 @@ export function smithy() {
         (it, { note, to }) => {
           markOwn(it, note, 'asked');
           it.goods.earn(to, GIFT_GOLD);
-          return it.goods.take(it.player, { stacks: { wood: 3 } }).reportTo('decided', { player: it.player, note, to, wood: -3 });
+          return it.goods
+            .take(it.player, { stacks: { wood: 3 } })
+            .reportTo('decided', { player: it.player, note, to, wood: -3 });
         },
         { costs },
       ),
@@ -51,7 +55,11 @@ export function smithy() {
 }
 
 export function square(maps: ReturnType<typeof tilemaps>) {
-  const square = feature('regional', { maps, marks: zonedMarks(), lamps: table({ id: t.id, place: t.place.seen, channel: t.int }) })
+  const square = feature('regional', {
+    maps,
+    marks: zonedMarks(),
+    lamps: table({ id: t.id, place: t.place.seen, channel: t.int }),
+  })
     .opened(({ lamps }, map) => void (map.name === PLAZA && lamps.insert({ place: map.spawn, channel: map.id })))
     .commands({
       gather: takes(note, (it, { note }) => {
@@ -66,7 +74,12 @@ export function square(maps: ReturnType<typeof tilemaps>) {
 export function ferry(goods: typeof catalogue) {
   const trips = table({ player: t.player.key, turn: t.int.key, from: t.text(32), to: t.text(32), isFare: t.flag });
   const turns = table({ player: t.player.key, turn: t.counter });
-  const ferry = feature('linearizable', { goods, marks: ownedMarks(), trips: trips.ownedBy('player'), turns: turns.ownedBy('player') })
+  const ferry = feature('linearizable', {
+    goods,
+    marks: ownedMarks(),
+    trips: trips.ownedBy('player'),
+    turns: turns.ownedBy('player'),
+  })
     .departing((it, way) => {
       if (it.goods.spend(it.player, 1)) return reject('no-deal');
       it.trips.insert({ ...it.turns.add(it.player, { turn: 1 }), ...way, isFare: true });
@@ -79,7 +92,9 @@ export function ferry(goods: typeof catalogue) {
 /** One watched count rises by a command of its own log, and by a region's event. */
 export function fame() {
   const crowd = feature('regional', { cheered: event(noted) }).commands({
-    cheer: takes(note, (it, { note }) => (note % 7 === 0 ? reject('no-deal') : it.send('cheered', { player: it.player, note }))),
+    cheer: takes(note, (it, { note }) =>
+      note % 7 === 0 ? reject('no-deal') : it.send('cheered', { player: it.player, note }),
+    ),
   });
   const counts = table({ player: t.player.key, cheers: t.counter }).ownedBy('player');
   const fame = feature('linearizable', { marks: ownedMarks(), counts })

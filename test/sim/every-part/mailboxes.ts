@@ -50,7 +50,8 @@ export class Mailboxes {
   /** Takes an account that has had no reset yet. */
   async resetPassword(call: NotedCall): Promise<Outcome<unknown>> {
     const byAddress = Map.groupBy(this.#calls, ({ mailed }) => mailed?.email);
-    const [email] = [...byAddress].findLast(([email, own]) => email && own.length === 1 && own[0]?.outcome.kind === 'done') ?? [];
+    const [email] =
+      [...byAddress].findLast(([email, own]) => email && own.length === 1 && own[0]?.outcome.kind === 'done') ?? [];
     if (email === undefined) return NOT_SENT;
     call.mailed = { email, code: '' };
     const code = await this.#newCode(email, 'reset');
@@ -63,17 +64,27 @@ export class Mailboxes {
   async tryAll(): Promise<Map<string, LogIns>> {
     const { email: entrance } = this.#life.game;
     const tried = new Map<string, LogIns>();
-    const mailed = this.#calls.flatMap(({ mailed, outcome }) => (mailed ? { ...mailed, isUsed: outcome.kind === 'done' } : []));
+    const mailed = this.#calls.flatMap(({ mailed, outcome }) =>
+      mailed ? { ...mailed, isUsed: outcome.kind === 'done' } : [],
+    );
     const tryOne = async ([email, [signUp, reset]]: readonly [string, typeof mailed]): Promise<void> => {
       const stolen = { email, password: STOLEN };
       const foreign = mailed.findLast((other) => other.email !== email)?.code ?? '';
-      const byWrongCodes = [await this.#playerBy(() => entrance.resetPassword({ ...stolen, code: reset?.isUsed ? reset.code : foreign }))];
-      if (signUp?.isUsed) byWrongCodes.push(await this.#playerBy(() => entrance.signUp({ ...stolen, code: signUp.code })));
+      const byWrongCodes = [
+        await this.#playerBy(() => entrance.resetPassword({ ...stolen, code: reset?.isUsed ? reset.code : foreign })),
+      ];
+      if (signUp?.isUsed)
+        byWrongCodes.push(await this.#playerBy(() => entrance.signUp({ ...stolen, code: signUp.code })));
       const byFirst = await this.#playerBy(() => entrance.logIn({ email, password: FIRST }));
       const bySecond = reset ? await this.#playerBy(() => entrance.logIn({ email, password: SECOND })) : 0;
       tried.set(email, { byFirst, bySecond, byWrongCodes });
     };
-    await Promise.all(Array.from(Map.groupBy(mailed, ({ email }) => email), tryOne));
+    await Promise.all(
+      Array.from(
+        Map.groupBy(mailed, ({ email }) => email),
+        tryOne,
+      ),
+    );
     return tried;
   }
 
@@ -96,7 +107,9 @@ export class Mailboxes {
   }
 
   #lastCode(email: string, purpose: string): string | undefined {
-    return this.#life.game.email.mails.findLast((mail) => mail.to === email && mail.purpose === purpose)?.code ?? undefined;
+    return (
+      this.#life.game.email.mails.findLast((mail) => mail.to === email && mail.purpose === purpose)?.code ?? undefined
+    );
   }
 }
 

@@ -16,7 +16,13 @@ interface Marking {
 
 export const note = { note: t.int };
 export const noted = { player: t.player, ...note };
-export const markColumns = { player: t.player.key, note: t.int.key, step: t.text(16).key, times: t.counter, value: t.counter };
+export const markColumns = {
+  player: t.player.key,
+  note: t.int.key,
+  step: t.text(16).key,
+  times: t.counter,
+  value: t.counter,
+};
 export const ownedMarks = () => table(markColumns).ownedBy('player');
 export const zonedMarks = () => table(markColumns).zonedBy('player');
 export const catalogue = holdings.with({
@@ -29,7 +35,12 @@ export const catalogue = holdings.with({
   bag: 200,
 });
 
-export function mark({ marks }: Marking, { player, note }: Pick<Mark, 'player' | 'note'>, step: string, value = 0): void {
+export function mark(
+  { marks }: Marking,
+  { player, note }: Pick<Mark, 'player' | 'note'>,
+  step: string,
+  value = 0,
+): void {
   marks.add({ player, note, step }, { times: 1, value });
 }
 

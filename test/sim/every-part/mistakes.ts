@@ -1,16 +1,23 @@
 // Plants mistakes in the results of a seed that has passed, and demands that the checks notice each.
 import assert from 'node:assert/strict';
+import { FIRST_BAG } from '../../../src/wire/economy/bags.ts';
 import { addGoods, type Census, rowsOf } from './census.ts';
 import { CHECKS } from './checks.ts';
 import { fateOf, type Known } from './fates.ts';
+import { GIFT_GOLD, PLAZA, type Trip } from './later-features.ts';
+import { addressOf, type LogIns } from './mailboxes.ts';
 import type { Mark } from './marks.ts';
 import { mottoOf } from './players.ts';
 import { checkAudit, checkTwin } from './replays.ts';
 import type { SeedPlay } from './seed-play.ts';
 
-type Mistake = readonly [check: keyof typeof CHECKS, what: string, plant: (census: Census, known: Known) => unknown];
+export type Mistake = readonly [
+  check: keyof typeof CHECKS,
+  what: string,
+  plant: (census: Census, known: Known) => unknown,
+];
 
-const MISTAKES: readonly Mistake[] = [
+export const MISTAKES: readonly Mistake[] = [
   ['calls', 'a rule runs twice', (census, known) => Object.assign(confirmedMark(census, known), { times: 2 })],
   ['calls', 'a confirmed call is lost', (census, known) => Object.assign(confirmedMark(census, known), { times: 0 })],
   ['calls', 'a row is in two logs', (census, known) => (census.tables['other.marks'] = [confirmedMark(census, known)])],
@@ -44,21 +51,87 @@ const MISTAKES: readonly Mistake[] = [
   ['views', 'a client misses an edit', ({ views }) => views.forEach((view) => (view['drawnPit'] = {}))],
 ];
 
-export function assertMistakesNoticed({
-  census,
-  calls,
-  erased,
-  erasedNames,
-  posts,
-  dropped,
-  undone,
-  replayable: life,
-}: SeedPlay): void {
-  for (const [check, what, plant] of MISTAKES) {
-    const copies = structuredClone([census ?? assert.fail(), { calls, erased, erasedNames, posts, dropped, undone }] as const);
+/** These need a world with the parts of API level 4. */
+export const LATER_MISTAKES: readonly Mistake[] = [
+  [
+    'calls',
+    'a refused rule keeps one of its orders',
+    (census) => Object.assign(markOf(census, 'gifted'), { step: 'refused' }),
+  ],
+  [
+    'goods',
+    'an order misses the other player',
+    (census) => addGoods(census.goods, markOf(census, 'gifted').value, 'gold', -GIFT_GOLD),
+  ],
+  ['goods', 'a chest ends without its goods', (census) => census.tables['camp.marks']?.push(...lostChest(census))],
+  [
+    'erasures',
+    "a traveller's text follows them",
+    (census) => rowsOf<object>(census, '.mottos').map((row) => Object.assign(row, { realm: 'other' })),
+  ],
+  [
+    'views',
+    "a client sees another realm's players",
+    ({ realms }) => realms.forEach((_, player) => realms.set(player, 'other')),
+  ],
+  ['travels', 'a move is lost', (census) => dropTrips(census, ({ isFare }) => !isFare)],
+  ['travels', 'a travel is free', (census) => dropTrips(census, ({ isFare }) => isFare)],
+  ['travels', 'a confirmed travel is lost', (census) => dropTrips(census, () => true)],
+  [
+    'travels',
+    'a refused travel happens',
+    (_, { calls }) => calls.forEach((call) => (call.outcome = { kind: 'rejected', reason: 'realm-away' })),
+  ],
+  ['travels', 'a client stays in a merged realm', (census) => census.realms.set(99, census.mergedRealms[0] ?? '')],
+  [
+    'channels',
+    'a channel opens twice',
+    (census) => census.tables['square.lamps']?.push(...rowsOf<object>(census, 'square.lamps')),
+  ],
+  ['channels', 'a channel takes everybody', crowd],
+  [
+    'guesses',
+    'a guess counts twice',
+    ({ sightings }) => sightings.forEach((each) => Object.assign(each, { shown: Number(each.shown) + 1 })),
+  ],
+  [
+    'guesses',
+    'synced() comes too early',
+    ({ sightings }) => sightings.forEach((each) => Object.assign(each, { shown: 0 })),
+  ],
+  ['accounts', 'a used code works again', (census) => changeLogIns(census, () => ({ byWrongCodes: [7] }))],
+  [
+    'accounts',
+    'a reset keeps the old password',
+    (census) => changeLogIns(census, ({ byFirst, bySecond }) => ({ byFirst: byFirst || bySecond })),
+  ],
+  ['accounts', 'an account is lost', (census) => changeLogIns(census, () => ({ byFirst: 0, bySecond: 0 }))],
+  [
+    'accounts',
+    "a password opens another's account",
+    (census) => changeLogIns(census, ({ byFirst }) => ({ byFirst: byFirst && byFirst + 1_000 })),
+  ],
+  [
+    'accounts',
+    'an erased address stays',
+    ({ states }, { erasedNames }) => (states['auth'] += [...erasedNames].map(addressOf).join()),
+  ],
+  ['accounts', 'an erased player gets in', ({ erasedLogIns }) => erasedLogIns.push(7)],
+];
+
+export function assertMistakesNoticed(play: SeedPlay, mistakes: readonly Mistake[]): void {
+  const { census, calls, erased, erasedNames, posts, dropped, undone } = play;
+  for (const [check, what, plant] of mistakes) {
+    const copies = structuredClone([
+      census ?? assert.fail(),
+      { calls, erased, erasedNames, posts, dropped, undone },
+    ] as const);
     plant(...copies);
     assert.throws(() => CHECKS[check](...copies), assert.AssertionError, `${check} misses that ${what}`);
   }
+}
+
+export function assertTornReplayNoticed({ replayable: life }: SeedPlay): void {
   // The shards lose all their entries, and the regions keep theirs.
   const regions = life.rules.topology.regions.map(({ number }) => number);
   const torn = life
@@ -73,4 +146,36 @@ function confirmedMark(census: Census, { calls, dropped }: Known): Mark {
     (each) => each.action.steps && each.action.part !== 'requests' && fateOf(each, dropped) === 'done',
   );
   return rowsOf<Mark>(census, '.marks').find(({ note }) => note === call?.note) ?? assert.fail('no call has a mark');
+}
+
+function markOf(census: Census, step: string): Mark {
+  return rowsOf<Mark>(census, '.marks').findLast((mark) => mark.step === step) ?? assert.fail(`no mark says ${step}`);
+}
+
+/** A player has stored wood in a chest that is gone, and its bag still has the wood. */
+function lostChest({ goods }: Census): readonly Mark[] {
+  const [mark, bag] = [{ player: 1, note: -1, times: 1 }, 9_999];
+  addGoods(goods, FIRST_BAG + bag, 'wood', 1);
+  return Object.entries({ built: bag, asked: bag, chopped: 1, stored: 1 }).map(([step, value]) => ({
+    ...mark,
+    step,
+    value,
+  }));
+}
+
+function dropTrips(census: Census, isLost: (trip: Trip) => boolean): void {
+  census.tables['ferry.trips'] = rowsOf<Trip>(census, 'ferry.trips').filter((trip) => !isLost(trip));
+}
+
+function crowd(census: Census): void {
+  const [{ realm, channel } = assert.fail()] = rowsOf<{ channel: number }>(census, 'square.lamps');
+  for (const [player, view] of census.views) {
+    view['roads.map'] = PLAZA;
+    census.realms.set(player, realm);
+    census.channels.set(player, channel);
+  }
+}
+
+function changeLogIns({ logIns }: Census, change: (known: LogIns) => Partial<LogIns>): void {
+  for (const known of logIns.values()) Object.assign(known, change(known));
 }

@@ -131,9 +131,12 @@ export class Operator {
   async #cutOff(): Promise<void> {
     const [life, players] = [this.#life, this.#players];
     const { game, setting } = life;
-    const hero = await life.until('a hero stays', async () => setting.random.pick(players.all.filter(({ isHeld }) => !isHeld)));
+    const hero = await life.until('a hero stays', async () =>
+      setting.random.pick(players.all.filter(({ isHeld }) => !isHeld)),
+    );
     const sign = ACTIONS.find(({ call }) => call === 'field.sign');
-    const isAnswered = async () => !players.all.includes(hero) || ['done', 'rejected'].includes((await players.act(sign, hero)).kind);
+    const isAnswered = async () =>
+      !players.all.includes(hero) || ['done', 'rejected'].includes((await players.act(sign, hero)).kind);
     hero.isHeld = true;
     await life.until(`player ${hero.player} plays`, isAnswered);
     const { topology } = life.rules;
@@ -156,7 +159,9 @@ export class Operator {
   /** The shards beside the hub that take players. */
   get #homes(): readonly Group[] {
     const { topology } = this.#life.rules;
-    const homes = shardsOf(topology).slice(1).filter(({ number }) => realmsOf(topology).every(({ shard }) => shard !== number));
+    const homes = shardsOf(topology)
+      .slice(1)
+      .filter(({ number }) => realmsOf(topology).every(({ shard }) => shard !== number));
     return homes.filter(({ drainedPercent }) => drainedPercent === undefined).map(({ name }) => name as Group);
   }
 }

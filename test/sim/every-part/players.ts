@@ -135,6 +135,12 @@ export class Players {
     await Promise.all(this.#actions.map((action) => this.act(action)));
   }
 
+  /** Sends all heroes to the map with channels, at the same time. */
+  async gather(): Promise<void> {
+    const action = ACTIONS.find(({ part }) => part === 'channels');
+    await Promise.all(this.all.map((hero) => this.act(action, hero)));
+  }
+
   async act(action: Action | undefined, hero = this.#life.setting.random.pick(this.all)): Promise<Outcome<unknown>> {
     assert.ok(action !== undefined && hero !== undefined);
     const { player, isLaterCharacter } = hero;

@@ -20,10 +20,64 @@ export interface SeedPlan {
   readonly operations: readonly Operation[];
 }
 
-/** These seeds keep their runs when the list of parts grows. CI plays the first, and the second has found a fault. */
+/** These seeds keep their runs when the list of parts grows. CI plays the first two, and the last has found a fault. */
 const KEPT_PLANS: ReadonlyMap<number, SeedPlan> = new Map<number, SeedPlan>([
-  [10, {"parts":["catalogue","containers","characters","requests","mirrors","maps","layers","instances","parties","effects"],"operations":["remove a feature","drain a shard","restore","restore a region","drain a node","erase","add a shard","undo"]}],
-  [683_930_040, {"parts":["catalogue","containers","characters","requests","mirrors","maps","layers","instances","parties","effects"],"operations":["publish","ban","restore","drain a node","add a node","erase","restore a region","remove a feature","merge"]}],
+  [
+    10,
+    {
+      parts: [
+        'catalogue',
+        'containers',
+        'characters',
+        'requests',
+        'mirrors',
+        'maps',
+        'layers',
+        'instances',
+        'parties',
+        'effects',
+      ],
+      operations: [
+        'remove a feature',
+        'drain a shard',
+        'restore',
+        'restore a region',
+        'drain a node',
+        'erase',
+        'add a shard',
+        'undo',
+      ],
+    },
+  ],
+  [11, { parts: PARTS, operations: ['merge a realm', 'erase', 'restore', 'publish', 'cut a realm off'] }],
+  [
+    683_930_040,
+    {
+      parts: [
+        'catalogue',
+        'containers',
+        'characters',
+        'requests',
+        'mirrors',
+        'maps',
+        'layers',
+        'instances',
+        'parties',
+        'effects',
+      ],
+      operations: [
+        'publish',
+        'ban',
+        'restore',
+        'drain a node',
+        'add a node',
+        'erase',
+        'restore a region',
+        'remove a feature',
+        'merge',
+      ],
+    },
+  ],
 ]);
 
 export function planOf(seed: number): SeedPlan {
@@ -46,7 +100,11 @@ function missingParts(couple: number): ReadonlyMap<Part, number> {
   const hasRealms = couple % 2 === 0;
   const fixed = new Map<Part, number>(
     hasRealms
-      ? [['maps', NONE], ['realms', NONE], ['parties', random.integer(0, 1)]]
+      ? [
+          ['maps', NONE],
+          ['realms', NONE],
+          ['parties', random.integer(0, 1)],
+        ]
       : [['realms', BOTH]],
   );
   // A world without all of these parts has API level 3.
@@ -54,7 +112,8 @@ function missingParts(couple: number): ReadonlyMap<Part, number> {
   const missingIn = new Map<Part, number>();
   for (const part of PARTS) {
     const needed = missingIn.get(NEEDS[part] ?? part) ?? NONE;
-    const drawn = OF_LEVEL_4.includes(part) && atLevelThree < NONE ? atLevelThree : Math.min(NONE, random.integer(0, 4));
+    const drawn =
+      OF_LEVEL_4.includes(part) && atLevelThree < NONE ? atLevelThree : Math.min(NONE, random.integer(0, 4));
     missingIn.set(part, fixed.get(part) ?? (needed < NONE ? needed : drawn));
   }
   return missingIn;

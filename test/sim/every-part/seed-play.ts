@@ -106,6 +106,9 @@ export class SeedPlay implements Known {
       const parts = operation.startsWith('restore')
         ? kept.intersection(partsOf(({ beganMs }) => beganMs > untilMs))
         : partsOf(({ beganMs, endedMs }) => beganMs <= untilMs && endedMs >= fromMs);
+      // Nobody can travel across a cut, so a try counts.
+      const tries = this.calls.filter(({ way, beganMs, endedMs }) => way && beganMs <= untilMs && endedMs >= fromMs);
+      if (operation === 'cut a realm off' && tries.length > 0) parts.add('realms');
       return [...parts].map((part) => `${part}: ${operation}`);
     });
   }
@@ -139,6 +142,8 @@ export class SeedPlay implements Known {
     // The census reads only running features. Their rows must have outlasted all that happened while they were away.
     if (!life.edition.hasFair && this.calls.some(({ action }) => action.isOfFair)) await operator.make('add a feature');
     if (this.dropped !== undefined) await players.tryAll();
+    // Only players on other maps show their layers, so half of all lives end there.
+    if (life.setting.parts.includes('channels') && this.#random.chance(1, 2)) await players.gather();
     life.record.mark('stopped');
     await this.#checkAtRest(players);
   }

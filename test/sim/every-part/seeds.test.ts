@@ -2,16 +2,19 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ACTIONS } from './actions.ts';
-import { assertMistakesNoticed } from './mistakes.ts';
+import { assertMistakesNoticed, assertTornReplayNoticed, LATER_MISTAKES, MISTAKES } from './mistakes.ts';
 import { ALL_PAIRS, pairsOf, planOf } from './seed-plan.ts';
 import { SeedPlay } from './seed-play.ts';
 
-/** This seed's world has all parts, and it erases a player, removes a feature and restores its region. */
-const FULL_SEED = 10;
-/** Such a run plans each pair five times or more. A fault may keep a part's calls from succeeding in some of them. */
+/** The first world has API level 3, and restores its region. The second has all parts. Both erase a player. */
+const PLANTED = new Map([
+  [10, MISTAKES],
+  [11, LATER_MISTAKES],
+]);
+/** Such a run plans each pair several times. A fault may keep a part's calls from succeeding in some of them. */
 const LONG_RUN = 24;
 
-const range = process.env['PART_SEEDS'] ?? String(FULL_SEED);
+const range = process.env['PART_SEEDS'] ?? '10-11';
 const [first = 1, last = first] = range.split('-').map(Number);
 assert.ok(first <= last, `PART_SEEDS=${range} names no seed`);
 
@@ -29,7 +32,12 @@ for (let seed = first; seed <= last; seed++) {
     const missed = new Set(pairsOf(planOf(seed))).difference(new Set(play.meetings()));
     t.diagnostic(`${story}; missed pairs: ${[...missed].join(', ') || 'none'}`);
     assert.ok(3 * done.length > calls.length && faults > 0, story);
-    if (seed === FULL_SEED) await t.test('each check notices a planted mistake', () => assertMistakesNoticed(play));
+    const mistakes = PLANTED.get(seed);
+    if (mistakes === undefined) return;
+    await t.test('each check notices a planted mistake', () => {
+      assertMistakesNoticed(play, mistakes);
+      if (mistakes === MISTAKES) assertTornReplayNoticed(play);
+    });
   });
 }
 
