@@ -21,7 +21,7 @@ const ENDED_MAX = 1_000;
 
 export interface EndingCalls extends Pick<Feature<OrdersState>, 'commands' | 'queries'> {
   /** Deletes some rows with bags, and returns how many are left. */
-  endSome(here: Surroundings): number;
+  endSome(state: OrdersState, here: Surroundings): number;
 }
 
 interface BagTable {
@@ -37,15 +37,13 @@ interface CopiedGoods {
 
 /** `features` are those that list the goods. */
 export function endingCalls(features: readonly Described[]): EndingCalls {
-  const endSome = (here: Surroundings): number => {
+  const endSome = (state: OrdersState, here: Surroundings): number => {
     const tables = bagTables(features, here).map(({ table }) => table);
-    let room = ENDED_MAX;
-    for (const table of tables)
-      for (; room > 0 && table.oldest !== undefined; room--) table.delete(table.keyOf(table.oldest));
+    state.endRows(tables, ENDED_MAX);
     return tables.reduce((sum, { size }) => sum + size, 0);
   };
-  const endBags = command('service', END_BAGS.shape, (_state: OrdersState, _none, { here }) =>
-    done({ left: endSome(here) }),
+  const endBags = command('service', END_BAGS.shape, (state: OrdersState, _none, { here }) =>
+    done({ left: endSome(state, here) }),
   );
   const countBags = query('service', COUNT_BAGS.shape, (state: OrdersState, _none, { here }) => {
     const tables = here === undefined ? [] : bagTables(features, here).flatMap((table) => counted(state, table));

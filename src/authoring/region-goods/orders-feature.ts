@@ -88,7 +88,7 @@ export function ordersFeature(
     // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
     advance(state, _nowMs, _tell, _here, context) {
       if (context === undefined) return;
-      if (state.ending.size > 0 && !ending?.endSome(context.here)) state.ending.delete(0);
+      if (state.ending.size > 0 && !ending?.endSome(state, context.here)) state.ending.delete(0);
       checkCopies(state);
       sendReviews(state, context);
       pursueCosts(state, context);

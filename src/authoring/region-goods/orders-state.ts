@@ -21,6 +21,7 @@ import { nestedContextOf } from '../../world/core/nested-context.ts';
 import { ALWAYS_EVENTS_MAX } from '../../world/core/outboxes.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
+import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
 import { keyText } from '../../world/partitions/table-zoning.ts';
@@ -147,6 +148,13 @@ export class OrdersState {
 
   constructor(alerts: OrderAlerts) {
     this.alerts = alerts;
+  }
+
+  /** Deletes the oldest rows of these tables, because their realm is merged. The twin test follows each call. */
+  endRows(tables: readonly Table<AnyRow>[], countMax: number): void {
+    let room = countMax;
+    for (const table of tables)
+      for (; room > 0 && table.oldest !== undefined; room--) table.delete(table.keyOf(table.oldest));
   }
 
   /** Returns whether one more command of the player can wait here. */

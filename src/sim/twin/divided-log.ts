@@ -108,6 +108,7 @@ export class DividedLog implements FeatureWatcher {
       intercept(state, 'fetch', (fetch) => noted(fetch(), (isComing) => (this.#isWaiting ||= isComing)));
     } else if (state instanceof OrdersState) {
       intercept(state.costs, 'update', (update, ..._words) => noted(update(), (cost) => this.#settled(cost)));
+      intercept(state, 'endRows', (end) => this.#keepUp(feature, end));
     } else if (isAuthored(state) && isRepeated(feature)) {
       state.call.tap = this.#tapOf(feature, state);
       intercept(state.turns, 'postpone', (postpone) => this.#keepUp(feature, postpone));

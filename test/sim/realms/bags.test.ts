@@ -105,3 +105,10 @@ test('a merge gives the heirs what fits, and the rest once they make room in the
   assert.deepEqual(await standing(), [99, 7, 0]);
   game.check();
 });
+
+test('the twin test finds no difference in the chests that a merge has ended', async () => {
+  const game = await start({ realms: ['eu', 'asia'], twin: true, zones: 1, staysBehind: ['haven.chests'] });
+  await settle(game, 'bao', 'asia', 20);
+  await game.mergeRealm('asia', 'eu', { acceptLoss: true });
+  assert.equal((await game.twin()).difference, null);
+});
