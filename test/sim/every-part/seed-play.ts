@@ -54,6 +54,8 @@ export class SeedPlay implements Known {
   readonly #names = new Set(['ann', 'bob', 'cyd']);
   readonly #order: readonly Operation[];
   readonly #areas: number[];
+  /** The restore keeps at least these first calls. */
+  #settledCalls = 0;
 
   constructor(seed: number) {
     const random = new Random(`every part ${seed}`);
@@ -122,6 +124,7 @@ export class SeedPlay implements Known {
       await staff.ask('moderation.unban', { player });
     await Promise.all([...this.#names].map((name) => players.enter(name)));
     if (life.setting.parts.includes('realms') && life.openRealms.length < 2) await operator.make('add a realm');
+    if (life.setting.parts.includes('realms') && this.dropped === undefined) await this.#settle(players);
     // Half of all worlds have a zone from the start, so that more operations meet one.
     if (this.dropped === undefined && this.#random.chance(1, 2)) await operator.make('split');
     let isOver = false;
@@ -146,6 +149,13 @@ export class SeedPlay implements Known {
     if (life.setting.parts.includes('channels') && this.#random.chance(1, 2)) await players.gather();
     life.record.mark('stopped');
     await this.#checkAtRest(players);
+  }
+
+  /** Calls across realms are slow. Without this, few of them would end before the moment of the restore. */
+  async #settle(players: Players): Promise<void> {
+    await players.useParts();
+    await this.life.game.wait(MOMENT_EVERY_MS);
+    this.#settledCalls = this.calls.length;
   }
 
   async #operate(operations: readonly Operation[], operator: Operator, players: Players): Promise<void> {
@@ -205,7 +215,8 @@ export class SeedPlay implements Known {
     const { bucket } = this.life;
     await this.#stop();
     const spans = (await listBackup(bucket)).flatMap((timeline) => timeline.spans);
-    const busy = this.calls.slice(this.calls.length / 3).map(({ beganMs }) => momentAt(beganMs + MOMENT_EVERY_MS / 2));
+    const first = this.#settledCalls + (this.calls.length - this.#settledCalls) / 3;
+    const busy = this.calls.slice(first).map(({ beganMs }) => momentAt(beganMs + MOMENT_EVERY_MS / 2));
     const listed = busy.filter((each) => spans.some(({ from, to }) => from <= each && each <= to));
     const moment = this.#random.pick(listed) ?? spans.at(-1)?.from ?? 0;
     this.dropped = { fromMs: timeOfMoment(moment), untilMs: this.life.nowMs };
