@@ -15,6 +15,7 @@ import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { homeIn } from '../../../src/services/topology/surroundings.ts';
 import { type Topology, withLogFeatures } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
+import { waysAroundRealm } from '../../../src/sim/nemesis/cuts.ts';
 import type { Plan } from '../../../src/sim/plan/plan.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { planPublish } from '../../../src/sim/simulate/published-code.ts';
@@ -29,6 +30,8 @@ import { restoreRegion } from './region-restore.ts';
 
 /** A restored world starts this much later. */
 const DOWN_MS = 600_000;
+/** The links across a cut break within this time. */
+const BREAKS_MS_MAX = 2_000;
 const PATIENCE_MS = 90_000;
 /** A row may reach a zone before its publish does. The checks at rest demand that it has arrived. */
 const EARLY_ROW = /comes from code that this log doesn't have yet\. The log keeps the row/;
@@ -110,6 +113,11 @@ export class Life {
   pickRealm(): RealmPlan {
     const { parts, random } = this.setting;
     return (parts.includes('realms') ? random.pick(this.openRealms) : this.openRealms[0]) ?? assert.fail();
+  }
+
+  /** Returns a function that ends the cut. */
+  cutOff(realm: RealmPlan): () => void {
+    return this.game.judged.nemesis.block(waysAroundRealm(this.rules.topology, realm), BREAKS_MS_MAX);
   }
 
   get rules(): PastRules {

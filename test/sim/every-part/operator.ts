@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { findRealm, nodesOfRealm, realmOfNode, realmsOf } from '../../../src/services/topology/realms.ts';
 import { shardsOf } from '../../../src/services/topology/shards.ts';
-import { waysAroundRealm } from '../../../src/sim/nemesis/cuts.ts';
 import { ChangeError } from '../../../src/sim/simulate/change-error.ts';
 import type { Group } from '../../../src/sim/simulate/places.ts';
 import { PLACES } from '../backup/noted-players.ts';
@@ -32,8 +31,7 @@ export const SHARD_CHANGES: readonly string[] = ['add a shard', 'drain a shard']
 export const REALM_CHANGES: readonly string[] = ['add a realm', 'merge a realm', 'cut a realm off'];
 
 /** A realm learns of a cut within ten seconds, so some cuts last longer. */
-const CUT_MS_MAX = 14_000;
-const BREAKS_MS_MAX = 2_000;
+export const CUT_MS_MAX = 14_000;
 
 export class Operator {
   readonly #life: Life;
@@ -141,7 +139,7 @@ export class Operator {
     await life.until(`player ${hero.player} plays`, isAnswered);
     const { topology } = life.rules;
     const realm = findRealm(topology, hero.face.session.realm ?? null) ?? life.pickRealm();
-    const end = game.judged.nemesis.block(waysAroundRealm(topology, realm), BREAKS_MS_MAX);
+    const end = life.cutOff(realm);
     await game.wait(setting.random.integer(500, CUT_MS_MAX));
     await life.until(`player ${hero.player} plays in ${realm.name}, which is cut off`, isAnswered);
     end();

@@ -6,7 +6,7 @@ import type { Position } from '../../../src/client/player.ts';
 import type { AnyCalls, Player } from '../../../src/sim/simulate/index.ts';
 import { PLACES } from '../backup/noted-players.ts';
 import { type Action, ACTIONS } from './actions.ts';
-import type { Part } from './drawn-world.ts';
+import { OF_LEVEL_4, type Part } from './drawn-world.ts';
 import type { Life } from './life.ts';
 import { Mailboxes } from './mailboxes.ts';
 
@@ -127,7 +127,12 @@ export class Players {
   async useParts(): Promise<void> {
     const byPart = Map.groupBy(this.#actions, ({ part }) => part);
     const actions = [...byPart].flatMap(([part, own]) => (part === 'parties' ? own : own.slice(0, 1)));
-    await Promise.all(actions.map((action) => this.act(action)));
+    // Requests and travels are often refused. Fewer seeds plan the pairs of a world with later parts, so those need a second try.
+    const isLater = OF_LEVEL_4.some((part) => this.#life.setting.parts.includes(part));
+    const tries = actions.flatMap((each) =>
+      isLater && (each.part === 'requests' || each.part === 'realms') ? [each, each] : each,
+    );
+    await Promise.all(tries.map((action) => this.act(action)));
   }
 
   /** Makes each call once, at the same time. */
@@ -184,7 +189,7 @@ export class Players {
     const [feature = '', name = ''] = action.call.split('.');
     const face = hero.face as unknown as AnyCalls;
     const pending = face[feature]?.[name]?.({ note }) ?? assert.fail(action.call);
-    pending.optimistic(face['fame']?.['cheers'] as never, (cheers: never) => (Number(cheers) + 1) as never);
+    pending.optimistic(face['fame']?.['cheers'] as never, (cheers) => Number(cheers) + 1);
     const sight = (isSynced: boolean) =>
       isSynced && this.sightings.push({ player, atMs: this.#life.nowMs, shown: hero.watchedCheers, syncedCall: note });
     // It's rejected if the game ends first.

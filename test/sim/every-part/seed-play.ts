@@ -17,7 +17,7 @@ import { CHECKS } from './checks.ts';
 import { FIRST_REALM, worldOf } from './drawn-world.ts';
 import { fateOf, type Known } from './fates.ts';
 import { codeOf, digestOf, Life } from './life.ts';
-import { type Change, CHANGES, Operator, SHARD_CHANGES } from './operator.ts';
+import { type Change, CHANGES, CUT_MS_MAX, Operator, SHARD_CHANGES } from './operator.ts';
 import { type NotedCall, Players } from './players.ts';
 import { checkAudit, checkTwin } from './replays.ts';
 import { type Operation, planOf } from './seed-plan.ts';
@@ -200,11 +200,14 @@ export class SeedPlay implements Known {
   }
 
   async #strikeWithin(msMax: number, isOver = () => false): Promise<void> {
-    const [{ game }, random] = [this.life, this.#random];
+    const [life, random] = [this.life, this.#random];
+    const { game } = life;
     await game.wait(random.integer(1, msMax));
     if (isOver()) return;
-    const forMs = random.integer(50, FAULT_MS_MAX);
-    const end = strike(game, random, forMs);
+    // So all other operations meet a realm that is cut off, too.
+    const isCut = life.setting.parts.includes('realms') && random.chance(1, 5);
+    const forMs = random.integer(50, isCut && random.chance(1, 2) ? CUT_MS_MAX : FAULT_MS_MAX);
+    const end = isCut ? life.cutOff(life.pickRealm()) : strike(game, random, forMs);
     this.faults += 1;
     await game.wait(forMs);
     end();
