@@ -162,6 +162,9 @@ export class Players {
   async insist<Value>(what: string, call: () => PromiseLike<Outcome<Value>>): Promise<Value> {
     const { value } = await this.#life.until(what, async () => {
       const outcome = await call();
+      // A realm that is cut off learns of a lifted ban after the cut.
+      const mayLag = this.#life.setting.parts.includes('realms');
+      if (mayLag && outcome.kind === 'rejected' && outcome.reason === 'player-banned') return false;
       assert.ok(outcome.kind !== 'rejected', `${what}: ${JSON.stringify(outcome)}`);
       return outcome.kind === 'done' && outcome;
     });
