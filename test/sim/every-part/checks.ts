@@ -40,7 +40,8 @@ function calls(census: Census, { calls, dropped, undone, erased }: Known): void 
       done: isDone || (steps === '' && mayBeUndone(call, undone)),
       rejected: isRefused,
       uncertain: isDone || isRefused,
-      unavailable: steps === '',
+      // A request that finds no home during a cut is refused to `.replied`, and its player may try again.
+      unavailable: steps === '' || (action.part === 'requests' && isRefused),
       dropped: steps === '',
     };
     assert.ok(fits[fate], `${story}, but counts as ${fate}`);

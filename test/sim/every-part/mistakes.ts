@@ -55,6 +55,14 @@ export const MISTAKES: readonly Mistake[] = [
 export const LATER_MISTAKES: readonly Mistake[] = [
   [
     'calls',
+    'an unavailable request happens',
+    (_, { calls }) => {
+      for (const call of calls)
+        if (call.action.part === 'requests') call.outcome = { kind: 'unavailable', retryAfterMs: 0 };
+    },
+  ],
+  [
+    'calls',
     'a refused rule keeps one of its orders',
     (census) => Object.assign(markOf(census, 'gifted'), { step: 'refused' }),
   ],
