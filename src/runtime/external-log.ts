@@ -198,6 +198,8 @@ export function decodeBatch(bytes: Uint8Array): readonly Entry[] {
     if (sum !== crc32c(body)) throw new InvalidInputError('its sum is another');
     const reader = new ByteReader(body);
     const [before, term, count] = [reader.varint(), reader.varint(), reader.varint()];
+    if (count > reader.remaining || !Number.isSafeInteger(before + count))
+      throw new InvalidInputError(`it can't have ${count} entries after entry ${before}`);
     const entries = Array.from({ length: count }, (_, place): Entry => {
       const [timeMs, data] = [reader.varint(), reader.bytes()];
       return { index: before + place + 1, term, kind: data.length === 0 ? 'noop' : 'command', timeMs, data };

@@ -28,7 +28,7 @@ export const TARGETS: Readonly<Record<string, { readonly cases: number; readonly
   addresses: { cases: 50_000, about: 'e-mail addresses and codes' },
   backups: { cases: 10_000, about: 'objects of a continuous backup, and the list of a backup folder' },
   ciphers: { cases: 20_000, about: 'encrypted objects, their names, and backup keys' },
-  plans: { cases: 5_000, about: 'plans of servers' },
+  plans: { cases: 5_000, about: 'plans of servers and restores, and lists of lost work' },
 };
 
 export function moduleOf(target: string): string {

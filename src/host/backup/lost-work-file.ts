@@ -3,10 +3,12 @@
 // A restore writes it, and `show-lost-work.ts` reads it. The bucket can give the list again within its retention. So a
 // restore never fails over it, and doesn't keep players waiting for long.
 import { publishPieces, readJson } from '../../adapters/node/files/process-files.ts';
+import { DATE_MS_MAX } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError } from '../../services/backup/backup-error.ts';
 import type { LostWorkList } from '../../services/restore/lost-work.ts';
 import type { Rewind } from '../../services/topology/rewind.ts';
+import { isObject } from '../../wire/json-checks.ts';
 import type { CommandPorts } from '../core/commands.ts';
 import { findWorld } from '../core/world-folder.ts';
 import { findLostWork } from './find-lost-work.ts';
@@ -24,7 +26,25 @@ export function readLostWork(folder: string, { branch }: Rewind): LostWorkList |
   const file = readJson(folder, LOST_WORK_FILE, FILE_BYTES_MAX);
   if (file.kind !== 'json') return undefined;
   const { restore, ...list } = Object(file.value) as LostWorkList & { readonly restore?: unknown };
-  return restore === branch?.id && Array.isArray(list.work) ? list : undefined;
+  return restore === branch?.id && isWhole(list) ? list : undefined;
+}
+
+function isWhole({ restoredToMs, work, unknown, unlisted }: LostWorkList): boolean {
+  const isTime = (ms: unknown): boolean => typeof ms === 'number' && Math.abs(ms) <= DATE_MS_MAX;
+  const isSpan = (span: unknown): boolean =>
+    isObject(span) && isTime(span['fromMs']) && (span['toMs'] === null || isTime(span['toMs']));
+  const isWork = (each: unknown): boolean =>
+    isObject(each) &&
+    isTime(each['startedAtMs']) &&
+    [each['call'], each['key'], each['outcome']].every((word) => typeof word === 'string') &&
+    isListOf(each['players'], Number.isSafeInteger) &&
+    (each['saga'] === null || (isObject(each['saga']) && typeof each['saga']['name'] === 'string'));
+  const isCounted = isObject(unlisted) && isListOf(Object.values(unlisted), Number.isSafeInteger);
+  return isTime(restoredToMs) && isCounted && isListOf(unknown, isSpan) && isListOf(work, isWork);
+}
+
+function isListOf(list: unknown, fits: (item: unknown) => boolean): boolean {
+  return Array.isArray(list) && list.every(fits);
 }
 
 /** Only the folder's owner can read the file, because it may have receipts. */

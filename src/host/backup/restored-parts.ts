@@ -8,6 +8,7 @@ import { hasFile, publishJson, readJson, removeFile } from '../../adapters/node/
 import { loadWorldKey, markOfKey } from '../../adapters/node/keys/world-key.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
+import { DATE_MS_MAX } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { endOfState } from '../../runtime/stored-log.ts';
 import { unusable, valueOf } from '../../services/backup/backup-error.ts';
@@ -32,7 +33,7 @@ const kind = oneOf(['noop', 'command', 'configuration']);
 const addedEntry = object({ log: whole, index: whole, term: whole, timeMs: whole, kind, data: anyText });
 const planSchema = object({
   timeline: text(1, 128),
-  atMs: whole,
+  atMs: integer(0, DATE_MS_MAX),
   /** The text of `world.json`. */
   world: anyText,
   added: list(addedEntry, Number.MAX_SAFE_INTEGER),

@@ -2,6 +2,8 @@
 //
 // A value that a decoder takes must survive its encoder, because nodes store it and pass it on.
 import assert from 'node:assert/strict';
+import { ByteWriter } from '../../../src/base/bytes.ts';
+import { crc32c } from '../../../src/base/crc32c.ts';
 import { CorruptionError } from '../../../src/base/errors.ts';
 import { encodeMarker } from '../../../src/base/moment.ts';
 import type { Random } from '../../../src/base/random.ts';
@@ -52,6 +54,7 @@ const READERS = [
   readerWith(seenPast, { agoMs: 90, players: PEOPLE, things: [{ table: 'wolves', key: '1', ...PLACE }] }),
 ];
 const fence = new ByteSample(publishFrame('need', 300, Uint8Array.of(1, 2)), readPublishFrame);
+const batch = new ByteSample(BATCH, decodeBatch);
 
 export const draw: Draw = (random) => () =>
   anyOf(random, random.chance(1, 4) ? [readFence, readBatch, readBatch] : READERS)(random);
@@ -84,10 +87,14 @@ function readFence(random: Random): Verdict {
   return 'taken';
 }
 
+/** Damage must show. With a repaired checksum, the entries must have no gap. */
 function readBatch(random: Random): Verdict {
-  return judge(
-    () => decodeBatch(damaged(BATCH, random)),
-    (entries) => assert.deepEqual(entries, ENTRIES),
-    [CorruptionError],
-  );
+  const isForged = random.chance(3, 4);
+  const body = batch.mutated(random).subarray(0, -4);
+  const bytes = isForged ? new ByteWriter().raw(body).u32(crc32c(body)).finish() : damaged(BATCH, random);
+  const check = (entries: readonly Entry[]): void => {
+    if (!isForged) assert.deepEqual(entries, ENTRIES);
+    assert.ok(entries.every(({ index }, at) => at === 0 || index === (entries[at - 1]?.index ?? 0) + 1));
+  };
+  return judge(() => decodeBatch(bytes), check, [CorruptionError]);
 }

@@ -1,18 +1,38 @@
-// Mutates `deploy/server.json`, which `world deploy server` leaves for `world ship`.
+// Mutates the small JSON files that one command leaves for another: a server's plan, and a restore's plan and lost work.
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { StartError } from '../../../src/adapters/node/start-error.ts';
 import type { Random } from '../../../src/base/random.ts';
+import { readLostWork } from '../../../src/host/backup/lost-work-file.ts';
+import { summaryOf, unknownLines, workLines } from '../../../src/host/backup/lost-work-lines.ts';
+import { laterPart } from '../../../src/host/backup/restored-parts.ts';
+import type { CommandPorts } from '../../../src/host/core/commands.ts';
 import { OUT } from '../../../src/host/deploy/project.ts';
 import { readServerPlan, SERVER_PLAN } from '../../../src/host/deploy/server-plan.ts';
+import { BackupError } from '../../../src/services/backup/backup-error.ts';
+import type { Rewind } from '../../../src/services/topology/rewind.ts';
+import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
+import { anyOf } from '../../support/odd-values.ts';
 import { inFolder } from '../in-folder.ts';
 import { mutatedText } from '../mutated-text.ts';
 import { type Draw, judge, type Verdict } from '../target.ts';
 
+const AT_MS = 1.7e12;
 const SERVER = { name: 'my-game', domain: 'play.example.com', worldFile: 'src/world.ts', page: 'dist' };
+const ADDED = { log: 2, index: 9, term: 2, timeMs: AT_MS, kind: 'command', data: 'AQID' };
+const PART = { timeline: 'first', atMs: AT_MS, world: '{}', added: [ADDED], owedErasures: 0 };
+const WORK = { call: 'till.post', key: 'k', startedAtMs: AT_MS, outcome: 'done', players: [1], input: { gold: 5 } };
+const LOST = {
+  restore: 'abc',
+  restoredToMs: AT_MS,
+  unknown: [{ fromMs: AT_MS, toMs: null }],
+  unlisted: { 'till.post': 2 },
+  work: [{ ...WORK, result: null, saga: null, mayRepeat: false, isErased: false }],
+};
 
-export const draw: Draw = (random) => () => inFolder(async (folder) => readServer(folder, random));
+export const draw: Draw = (random) => () =>
+  inFolder(async (folder) => anyOf(random, [readServer, readPart, readLost])(folder, random));
 
 /** The name and the domain become parts of paths and of commands on the server. */
 function readServer(folder: string, random: Random): Verdict {
@@ -26,4 +46,24 @@ function readServer(folder: string, random: Random): Verdict {
     },
     [StartError],
   );
+}
+
+/** The bucket has nothing but the plan, so even a valid one is refused. */
+async function readPart(folder: string, random: Random): Promise<Verdict> {
+  const bucket = new MemoryBucket();
+  bucket.objects.set('files/restores/abc-eu', Buffer.from(mutatedText(JSON.stringify(PART), random)));
+  const fetch = laterPart('abc', 'eu');
+  const ports = { terminal: { note() {} } } as unknown as CommandPorts;
+  await fetch(bucket, { address: '/bucket', folder } as Parameters<typeof fetch>[1], ports).catch((cause: unknown) => {
+    if (!(cause instanceof BackupError || cause instanceof StartError)) throw cause;
+  });
+  return 'refused';
+}
+
+function readLost(folder: string, random: Random): Verdict {
+  writeFileSync(join(folder, 'lost-work.json'), mutatedText(JSON.stringify(LOST), random));
+  const list = readLostWork(folder, { branch: { id: 'abc' } } as Rewind);
+  if (list === undefined) return 'refused';
+  assert.ok([summaryOf(list), ...unknownLines(list), ...list.work.flatMap(workLines)].every((line) => line !== ''));
+  return 'taken';
 }
