@@ -9,7 +9,7 @@ import { holdings as ledger } from '../../src/system/holdings.ts';
 import { trade } from '../../src/system/trade.ts';
 import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
 import { BOUND_SESSIONS, decodeReply, serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
-import { deliverEvents } from '../../src/wire/events/events.ts';
+import { deliverEvents, encodeEvent } from '../../src/wire/events/events.ts';
 import { EDIT_ROWS, editRows, findPersonal } from '../../src/wire/personal.ts';
 import { awaitsReply, regionRestored } from '../../src/wire/events/requests.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
@@ -17,6 +17,8 @@ import { retryEvents } from '../../src/wire/events/skipped-events.ts';
 import type { FeatureVersion } from '../../src/world/core/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { ALWAYS_EVENTS_MAX } from '../../src/world/core/outboxes.ts';
+import { REVISION } from '../../src/world/core/revision.ts';
+import { answered } from '../../src/world/shards/events.ts';
 import { shards } from '../../src/world/shards/older/feature.ts';
 import { AskedGroup, serviceCommand } from '../support/asked-group.ts';
 import { EU, HUB, SECOND, threeShards } from '../support/linked-shards.ts';
@@ -66,10 +68,11 @@ class Town extends LogLinks {
   readonly faults: string[] = [];
   readonly lines: AuditLine[] = [];
   readonly #first: readonly Feature[];
+  readonly #revision: number;
 
-  constructor(own: readonly Feature[] = FIRST) {
+  constructor(own: readonly Feature[] = FIRST, revision: number = REVISION) {
     super(new Map([HUB, SECOND, EU].map((log) => [log, new AskedGroup(partFor(log, own))])));
-    this.#first = own;
+    [this.#first, this.#revision] = [own, revision];
     for (const log of [HUB, SECOND, EU]) this.log(log).machine = this.#machineOf(log, own);
     this.log(HUB).serve('shards.settle', { player: 2, among: [SECOND] });
     for (const player of [1, 2]) this.log(HUB).ask(player, 'holdings.open');
@@ -120,7 +123,7 @@ class Town extends LogLinks {
     const find = ({ name, code }: FeatureVersion) => (code === '' ? first : later).find((each) => each.name === name);
     const wanted = featureVersionsOf(later, next === this.#first ? '' : 'next');
     return createVersionedMachine(
-      { founding: featureVersionsOf(first), wanted, find },
+      { founding: featureVersionsOf(first), foundingRevision: this.#revision, wanted, find },
       { ...surroundingsOf(threeShards(), log), homeOf: () => HUB },
       ({ cause }) => this.faults.push(String(cause)),
       (line) => this.lines.push(line),
@@ -179,6 +182,26 @@ test(
     assert.deepEqual([...new Set(asked.map((repeat) => repeat()))], ['not-open']);
   },
 );
+
+test("a command whose request is turned away doesn't say that it hasn't happened, except at the revision of 0.3.0", () => {
+  for (const [revision, reason] of [
+    [REVISION, 'too-busy'],
+    [1, 'too-many-events-wait'],
+  ] as const) {
+    const town = new Town(FIRST, revision);
+    const repeat = town.ask(1, 'buy', { gold: 1 });
+    const body = encodeEvent(answered, {
+      session: 1_001,
+      number: 1,
+      reply: new Uint8Array(),
+      isUndone: true,
+      isAll: true,
+      partner: 0,
+    });
+    town.deliver({ origin: HUB, to: EU, events: [{ number: 1_000, body }] });
+    assert.deepEqual([repeat(), town.notes], [reason, ['1: too-many-events-wait']]);
+  }
+});
 
 test("a restored region stops counting its open requests, and still takes the replies that weren't lost", () => {
   const town = new Town();

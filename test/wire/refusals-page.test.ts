@@ -28,6 +28,14 @@ test("the protocol's page has each refusal of the world itself, and no other", (
   const page = readFileSync(new URL('../../docs/reference/protocol.md', import.meta.url), 'utf8');
   const table = page.split('\n## ').find((section) => section.startsWith('Refusals of any call')) ?? '';
   const listed = (table.match(/^\| `[^|]+/gm) ?? []).flatMap((cell) => cell.match(/[a-z-]+/g) ?? []);
-  const known = [...reserved, ...Object.keys(TYPED), ACROSS_ZONES, 'across-shards', 'other-realm', 'answer-too-long'];
+  const known = [
+    ...reserved,
+    ...Object.keys(TYPED),
+    ACROSS_ZONES,
+    'across-shards',
+    'other-realm',
+    'too-busy',
+    'answer-too-long',
+  ];
   assert.deepEqual(new Set(listed), new Set(known));
 });

@@ -136,7 +136,7 @@ export function repliesFeature(
       if (rule.request === request && rule.feature === asker?.feature.name)
         runReplied(rule, asker.state as FeatureState, { open, outcome, context });
     }
-    const reply = replyTo(open, outcome, context);
+    const reply = replyTo(open, forCaller(outcome, context), context);
     const { session, number } = answer;
     answerCommand({ feature: REPLIES, player: open.player, session, number, reply }, context);
   };
@@ -250,6 +250,12 @@ function outcomeOf({ reply: bytes, isUndone }: Reply): Decision<unknown> {
   if (isUndone) return rejected(TOO_BUSY);
   const reply = decodeReply(bytes);
   return reply.kind === 'done' ? done(decodeWith(anything, reply.value)) : rejected(reply.reason, reply.detail);
+}
+
+/** Clients take `TOO_BUSY` for a call that hasn't happened. But the asking command has run, and its changes stay. */
+function forCaller(outcome: Decision<unknown>, { here }: EventContext): Decision<unknown> {
+  const isBusy = outcome.kind === 'rejected' && outcome.reason === TOO_BUSY;
+  return isBusy && isRevised(here, 'busy-requests') ? rejected('too-busy') : outcome;
 }
 
 /** If the rule throws, the log keeps the reply as a skipped event, and the request stays open until a retry. */

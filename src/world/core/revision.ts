@@ -152,6 +152,8 @@ export const FIRST_REVISIONS = {
   'shared-uploads': 2,
   /** A log in etcd carries markers, may have a suffix in its keys, and can be that of an added shard. */
   'equal-etcd-logs': 2,
+  /** A command whose request is turned away is rejected, and not `unavailable`. */
+  'busy-requests': 2,
   /** Every node can run code of API level 4. */
   'api-level-4': 2,
 } as const;

@@ -13,7 +13,7 @@ import { mottoOf } from './players.ts';
 
 /** Honest players get no other refusals, except from the rules of parties. */
 const REFUSALS =
-  /^(no-deal|not-enough-items|not-here|player-banned|not-logged-in|shard-away|realm-away|realm-closed|travel-refused)$/;
+  /^(no-deal|not-enough-items|not-here|player-banned|not-logged-in|shard-away|too-busy|realm-away|realm-closed|travel-refused)$/;
 const PARTY_REFUSALS = /^(not-leader|party-|in-party|already-|no-invitation|not-in-party|offline|other-realm)/;
 
 export const CHECKS = { calls, goods, rows, erasures, effects, views, ...LATER_CHECKS };
@@ -40,8 +40,7 @@ function calls(census: Census, { calls, dropped, undone, erased }: Known): void 
       done: isDone || (steps === '' && mayBeUndone(call, undone)),
       rejected: isRefused,
       uncertain: isDone || isRefused,
-      // A request that finds no home during a cut is refused to `.replied`, and its player may try again.
-      unavailable: steps === '' || (action.part === 'requests' && isRefused),
+      unavailable: steps === '',
       dropped: steps === '',
     };
     assert.ok(fits[fate], `${story}, but counts as ${fate}`);
