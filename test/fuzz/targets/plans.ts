@@ -7,7 +7,7 @@ import type { Random } from '../../../src/base/random.ts';
 import { readLostWork } from '../../../src/host/backup/lost-work-file.ts';
 import { summaryOf, unknownLines, workLines } from '../../../src/host/backup/lost-work-lines.ts';
 import { laterPart } from '../../../src/host/backup/restored-parts.ts';
-import type { CommandPorts } from '../../../src/host/core/commands.ts';
+import type { RestorePorts } from '../../../src/host/backup/write-moment.ts';
 import { OUT } from '../../../src/host/deploy/project.ts';
 import { readServerPlan, SERVER_PLAN } from '../../../src/host/deploy/server-plan.ts';
 import { BackupError } from '../../../src/services/backup/backup-error.ts';
@@ -52,8 +52,8 @@ function readServer(folder: string, random: Random): Verdict {
 async function readPart(folder: string, random: Random): Promise<Verdict> {
   const bucket = new MemoryBucket();
   bucket.objects.set('files/restores/abc-eu', Buffer.from(mutatedText(JSON.stringify(PART), random)));
-  const fetch = laterPart('abc', 'eu');
-  const ports = { terminal: { note() {} } } as unknown as CommandPorts;
+  const fetch = laterPart('files/restores/abc-eu', 'eu');
+  const ports = { terminal: { note() {} } } as unknown as RestorePorts;
   await fetch(bucket, { address: '/bucket', folder } as Parameters<typeof fetch>[1], ports).catch((cause: unknown) => {
     if (!(cause instanceof BackupError || cause instanceof StartError)) throw cause;
   });
