@@ -191,6 +191,8 @@ test("a command whose request is turned away doesn't say that it hasn't happened
     const town = new Town(FIRST, revision);
     const repeat = town.ask(1, 'buy', { gold: 1 });
     const body = encodeEvent(answered, {
+      entry: 1,
+      player: 1,
       session: 1_001,
       number: 1,
       reply: new Uint8Array(),
