@@ -56,7 +56,7 @@ test('a call or request that needs a home which is away is refused, has no effec
   homes.pass(AWAY_MS + 1_000);
   assert.deepEqual(
     answers.map((answer) => reasonOf(answer())),
-    [ASK_AGAIN, 'too-many-events-wait'],
+    [ASK_AGAIN, 'too-busy'],
   );
   assert.equal(reasonOf(homes.play(3, 'bank.earn', { to: 2 })), ASK_AGAIN);
   assert.deepEqual(homes.hub.query(0, '$homes.standing').value.silent, [homes.shards[2].number]);

@@ -51,7 +51,8 @@ for (const [name, call, args] of [
     for (const log of homes.shards) log.restart();
     const later = Array.from({ length: 8 }, ask);
     homes.pass(1_000);
-    for (const each of later) assert.match(String(reasonOf(each())), /^too-many/);
+    const refusal = call === 'field.toss' ? /^too-busy$/ : /^too-many/;
+    for (const each of later) assert.match(String(reasonOf(each())), refusal);
     assert.equal(homes.play(1, 'casino.work').value, true);
     homes.stopped.clear();
     homes.pass(2_000);
