@@ -1,8 +1,8 @@
 # Runs my-world on Kubernetes 1.25 or later, with 5 machines or more. Give it a namespace of its own.
 # In this folder:
 #
-#   docker build -t registry.example/bluemarble:0.3.0 -f Dockerfile ..
-#   docker push registry.example/bluemarble:0.3.0
+#   docker build -t registry.example/bluemarble:0.4.0 -f Dockerfile ..
+#   docker push registry.example/bluemarble:0.4.0
 #   npx bluemarble world certs --topology topology.json \
 #     --add $(seq 0 31 | sed 's/.*/gateway-&@gateway-&.bluemarble/' | paste -s -d , -)
 #   kubectl create secret generic bluemarble-keys --from-file=keys/world.key --from-file=keys/authority.crt \
@@ -68,7 +68,7 @@ spec:
               labelSelector: { matchLabels: { app: bluemarble, kind: global } }
       initContainers:
         - name: keys
-          image: "registry.example/bluemarble:0.3.0"
+          image: "registry.example/bluemarble:0.4.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -85,7 +85,7 @@ spec:
               put /keys/$(POD).crt /data/certs/$(POD).crt
       containers:
         - name: node
-          image: "registry.example/bluemarble:0.3.0"
+          image: "registry.example/bluemarble:0.4.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           envFrom: [{ secretRef: { name: bluemarble-env, optional: true } }]
@@ -101,7 +101,7 @@ spec:
           resources: { requests: { cpu: 500m, memory: 512Mi } }
           volumeMounts: [{ name: data, mountPath: /data }, { name: topology, mountPath: /topology }]
         - name: renewals
-          image: "registry.example/bluemarble:0.3.0"
+          image: "registry.example/bluemarble:0.4.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -161,7 +161,7 @@ spec:
               labelSelector: { matchLabels: { app: bluemarble, kind: region } }
       initContainers:
         - name: keys
-          image: "registry.example/bluemarble:0.3.0"
+          image: "registry.example/bluemarble:0.4.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -180,7 +180,7 @@ spec:
               put /players/tls.crt /data/certs/players.crt
       containers:
         - name: node
-          image: "registry.example/bluemarble:0.3.0"
+          image: "registry.example/bluemarble:0.4.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           envFrom: [{ secretRef: { name: bluemarble-env, optional: true } }]
@@ -197,7 +197,7 @@ spec:
           resources: { requests: { cpu: 500m, memory: 512Mi } }
           volumeMounts: [{ name: data, mountPath: /data }, { name: topology, mountPath: /topology }]
         - name: renewals
-          image: "registry.example/bluemarble:0.3.0"
+          image: "registry.example/bluemarble:0.4.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -255,7 +255,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       initContainers:
         - name: keys
-          image: "registry.example/bluemarble:0.3.0"
+          image: "registry.example/bluemarble:0.4.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
@@ -274,7 +274,7 @@ spec:
               put /players/tls.crt /data/certs/players.crt
       containers:
         - name: node
-          image: "registry.example/bluemarble:0.3.0"
+          image: "registry.example/bluemarble:0.4.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           envFrom: [{ secretRef: { name: bluemarble-env, optional: true } }]
@@ -291,7 +291,7 @@ spec:
           resources: { requests: { cpu: 500m, memory: 512Mi } }
           volumeMounts: [{ name: data, mountPath: /data }]
         - name: renewals
-          image: "registry.example/bluemarble:0.3.0"
+          image: "registry.example/bluemarble:0.4.0"
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           resources: { requests: { cpu: 5m, memory: 8Mi } }
