@@ -140,6 +140,16 @@ test('the screen names what a merge has left behind, until the operator accepts 
   assert.doesNotMatch(screen(accepted(withChange(merged, accepting, factsOf(merged)))), /camp\.signs/);
 });
 
+test("a realm's shard refuses a drain, and advises a merge only if the realm can merge", () => {
+  const now = founded('eu', 'asia');
+  const [first, further] = realmsOf(now).map((realm) => {
+    const shard = now.groups.find(({ number }) => number === realm.shard)?.name ?? assert.fail();
+    return String(withChange(now, { kind: 'drain-shard', shard, isCancelled: false }, factsOf(now)));
+  });
+  assert.match(first ?? '', /realm eu, so it can't be drained.*`bluemarble world members economy-2 NODES`/);
+  assert.match(further ?? '', /realm asia, so it can't be drained.*`bluemarble realm merge`/);
+});
+
 test('a world of one realm can give the option up after a change of its limit, which a second realm keeps', () => {
   const changed = (now: Topology, change: Parameters<typeof withChange>[1]) =>
     parseTopology(accepted(withChange(now, change, factsOf(now))));

@@ -44,7 +44,13 @@ export const drainShard: ChangeKind<DrainShard> = {
     if (plan === shards[0])
       return `${name} is the hub, which can't be drained. \`bluemarble shard move\` moves its players.`;
     const realm = now.realms?.find(({ shard }) => shard === plan.number);
-    if (realm !== undefined) return `${name} is the home of the realm ${realm.name}. See \`bluemarble realm merge\`.`;
+    if (realm !== undefined) {
+      const advice =
+        realm.site === null
+          ? `To free its nodes, move it with \`bluemarble world members ${name} NODES\`.`
+          : 'To close the realm, see `bluemarble realm merge`.';
+      return `${name} is the home of the realm ${realm.name}, so it can't be drained. ${advice}`;
+    }
     if (plan.isOpening === true) return `${name} is opening. Wait with \`bluemarble shard add ${name}\`.`;
     if (!hasHomes(now)) return "Shards of the older protocol can't be drained. Run `bluemarble shard switch` first.";
     const { drainedPercent = 0, ...undrained } = plan;
