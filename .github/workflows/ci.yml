@@ -9,7 +9,8 @@ permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  # A group keeps only one waiting run, so each push gets its own.
+  group: ci-${{ github.event_name == 'pull_request' && github.ref || github.sha }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -17,7 +18,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
-      image: node:24-bookworm
+      # The budgets of allocated bytes hold only for the V8 of the pinned Node.js.
+      image: node:26-bookworm
       # Tests create network namespaces, and wait until killed processes are gone.
       options: --privileged --init
     steps:

@@ -20,7 +20,8 @@ jobs:
         part: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
     timeout-minutes: 355
     container:
-      image: node:24-bookworm
+      # The budgets of allocated bytes hold only for the V8 of the pinned Node.js.
+      image: node:26-bookworm
       # Tests create network namespaces, and wait until killed processes are gone.
       options: --privileged --init
     steps:
@@ -45,5 +46,9 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: logs-${{ matrix.part }}
-          path: .bluemarble-release/*/*.log
+          path: |
+            .bluemarble-release/*/*.log
+            bluemarble-chaos
+            bluemarble-sim
+          retention-days: 14
           include-hidden-files: true
