@@ -1,7 +1,7 @@
 // A studio's modules get the same values each time that they load.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { tryKept } from '../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/code/module-file.ts';
@@ -12,7 +12,10 @@ const DRAW = 'Math.floor(Math.random() * 1e6)';
 
 function load(t: TestContext, files: Record<string, string>) {
   const folder = studioFolder(t);
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
   return loadModule(join(folder, 'main.ts'), '');
 }
 
@@ -30,6 +33,21 @@ test("each module's numbers are fixed, whatever its folder, its edits and the or
     for (const { hills, rain } of [loaded.exports, await tryKept(loaded)])
       assert.deepEqual([hills, rain], [384792, 926445]);
   }
+});
+
+test("below level 4, a package's top level draws real numbers, but a call from the studio's doesn't", async (t) => {
+  const kindsAt = async (level: string) => {
+    const files = {
+      'main.ts': `import { draw } from 'ids'; export { id } from 'ids'; export const land = draw(); ${level}`,
+      'node_modules/ids/package.json': '{ "name": "ids", "version": "1.0.0", "type": "module", "main": "index.js" }',
+      'node_modules/ids/index.js': 'export const id = Math.random(); export const draw = () => Math.random();',
+    };
+    const [first, second] = [await load(t, files), await load(t, files)];
+    const loads = [first.exports, second.exports, await tryKept(first)];
+    return ['id', 'land'].map((name) => new Set(loads.map((each) => each[name])).size);
+  };
+  assert.deepEqual(await kindsAt(''), [3, 1]);
+  assert.deepEqual(await kindsAt(LEVEL), [1, 1]);
 });
 
 test('the clock stands still during a load from level 4, and runs in functions that are called later', async (t) => {

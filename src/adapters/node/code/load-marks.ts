@@ -67,13 +67,15 @@ export class LoadMarks {
     if (role === 'other') return undefined;
     (this.#isSealed ? sealMachine : guardMachine)(globalThis);
     const isSealed = this.#isSealed && role === 'world';
+    const isPackage = url.includes('/node_modules/');
     return {
       name,
       player: 0,
       isSealed,
-      loads: url.includes('/node_modules/') ? 'package' : 'own',
+      loads: isPackage ? 'package' : 'own',
       nowMs: () => (isSealed ? 0 : undefined),
-      random: seededFractions(() => `load ${seed}`),
+      // A package may make an ID of its process, which a studio can't see. So fixing its numbers takes the API level.
+      random: isPackage && !this.#isSealed ? () => undefined : seededFractions(() => `load ${seed}`),
       prepareSealing: () => sealMachine(globalThis),
     };
   }
