@@ -24,11 +24,12 @@ import type { Entered, Whereabouts } from '../wire/space/position-calls.ts';
 import type { SeenThing } from '../wire/space/things.ts';
 import { type CommonRefusal, REGION_LOST_PUSH, type RegionLost, regionLost } from '../wire/clients/player.ts';
 import type { Infer } from '../wire/schema.ts';
-import { LIST_REALMS, type RealmList } from '../wire/clients/realm-list.ts';
+import { isRealmList, LIST_REALMS } from '../wire/clients/realm-list.ts';
 import type { Realm } from './realms.ts';
 
 const LAT_MAX = 900_000_000;
 const LON_MAX = 1_800_000_000;
+const UNREADABLE_RETRY_MS = 2_000;
 
 /**
  * The names of the stock calls that `client.call` accepts. Calls about accounts and positions have their own methods.
@@ -189,12 +190,14 @@ export class Client {
   /** Returns the world's realms with their loads and pings. It needs no log-in. A world without realms has none. */
   async realms(): Promise<Outcome<readonly Realm[]>> {
     const connection = this.#connection;
-    const listed = await this.#ask<RealmList>((settle) =>
+    const listed = await this.#ask<unknown>((settle) =>
       this.state === 'logged-out'
         ? connection.logIn({ call: LIST_REALMS, opensNoSession: true, args: () => null }, settle, undefined)
         : connection.listRealms(settle),
     );
-    return listed.kind === 'done' ? { kind: 'done', value: await connection.withPings(listed.value) } : listed;
+    if (listed.kind !== 'done') return listed;
+    if (!isRealmList(listed.value)) return { kind: 'unavailable', retryAfterMs: UNREADABLE_RETRY_MS };
+    return { kind: 'done', value: await connection.withPings(listed.value) };
   }
 
   /** Moves the player to another realm with all that they own. It resolves once they play there. */

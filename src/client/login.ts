@@ -179,7 +179,8 @@ export function isSignOut(outcome: Outcome<unknown>): boolean {
 export function loggedInOf(value: unknown): LoggedIn {
   const given: Partial<LoggedIn> = typeof value === 'object' && value !== null ? value : {};
   // Gateways before 0.2.0 know neither guests nor devices.
-  const { player, session, expiresAtMs, token, region, realm, isGuest = false, isRemembered = false } = given;
+  const { player, session, expiresAtMs, token, region, isGuest = false, isRemembered = false } = given;
+  const realm = realmOf(given.realm);
   if (
     typeof player !== 'number' ||
     typeof session !== 'number' ||
@@ -190,6 +191,11 @@ export function loggedInOf(value: unknown): LoggedIn {
     throw new InvalidInputError('a log-in without its session');
   }
   return { player, session, expiresAtMs, token, region, isGuest, isRemembered, ...(realm && { realm }) };
+}
+
+/** Returns `undefined` unless a gateway has sent a realm's name. */
+export function realmOf(value: unknown): string | undefined {
+  return typeof value === 'string' ? value : undefined;
 }
 
 // Writes of the player that were acknowledged with `one`, over all links: heard in answers, handed in when a session is

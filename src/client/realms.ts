@@ -75,7 +75,7 @@ function ping(url: string, Socket: SocketConstructor, clock: ClientClock): Promi
 
 /** Returns the first realm that is about as near as the nearest. */
 export function nearest(realms: readonly Realm[]): string | undefined {
-  const bestMs = Math.min(...realms.map(({ pingMs = Infinity }) => pingMs));
+  const bestMs = realms.reduce((best, { pingMs = Infinity }) => Math.min(best, pingMs), Infinity);
   return realms.find(({ pingMs = Infinity }) => pingMs <= bestMs + NEARER_MS)?.name;
 }
 

@@ -9,7 +9,7 @@
 import { CallBook, faultIn, type Request } from './calls.ts';
 import { Dialer, Link, Patience } from './dialer.ts';
 import { knownFields } from './known-fields.ts';
-import { type AskedLogin, isSignOut, loggedInOf, Login, ToldPlaces } from './login.ts';
+import { type AskedLogin, isSignOut, loggedInOf, Login, realmOf, ToldPlaces } from './login.ts';
 import { Outbox } from './outbox.ts';
 import { hasPassword, type Proof } from './proofs.ts';
 import type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession } from './session-terms.ts';
@@ -26,7 +26,7 @@ import {
   type ServerFrame,
   serverFrameOf,
 } from '../wire/clients/player.ts';
-import { REALM_PUSH, SENT_ON_PUSH, type SentOn } from '../wire/clients/realm-list.ts';
+import { isRealmList, REALM_PUSH, SENT_ON_PUSH, type SentOn } from '../wire/clients/realm-list.ts';
 import { usableGateways } from './named-gateways.ts';
 
 export type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession };
@@ -268,7 +268,7 @@ export class ClientSession {
       case 'push':
         if (frame.push === GATEWAYS_PUSH) return this.#heardOfGateways(frame.value, nowMs);
         if (frame.push === SENT_ON_PUSH) return this.#sentOn(Object(frame.value) as SentOn, nowMs);
-        if (frame.push === REALM_PUSH) return void (this.realm ??= String(frame.value));
+        if (frame.push === REALM_PUSH) return void (this.realm ??= realmOf(frame.value));
         if (frame.push === CALLS_PUSH) this.#options.heardCalls?.heard(frame.value);
         if (frame.push === LONG_ANSWER_PUSH)
           this.#link?.announced(knownFields(longAnswer, frame.value, frame.push).bytes, nowMs);
@@ -301,13 +301,14 @@ export class ClientSession {
   #sentOn(list: SentOn, nowMs: number): void {
     const [login, loggedIn, dialled] = [this.#login, loggedInOf(list.loggedIn), this.url];
     const named = usableGateways(knownFields(gatewayList, { ...list, isFull: false }, SENT_ON_PUSH), dialled);
-    if (login === undefined) return;
+    if (login === undefined || login.account.opensNoSession) return;
     if (loggedIn.token !== this.#loggedIn?.token) this.#book.forgetNumbers();
     this.#accept(login, loggedIn);
     login.sentOn(this.#resumption(loggedIn.token), nowMs);
     this.#dropLink(nowMs);
     this.#dialer.lead(named);
-    if (!(list.realms?.length > 0)) return;
+    // Without a readable list, a new player gets the gateway's realm.
+    if (!isRealmList(list) || list.realms.length === 0) return;
     this.#dialer.hurry(Infinity);
     this.#effects.add({ kind: 'choice', list, dialled });
   }

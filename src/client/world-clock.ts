@@ -82,7 +82,8 @@ export class WorldClock {
       this.#isAsking = false;
       const tripMs = clock.nowMs() - askedAtMs;
       // A gateway before 0.4.0 refuses the call. That shows the ping, and the device's clock must do.
-      const worldMs = outcome.kind === 'done' ? Number(outcome.value) + tripMs / 2 : clock.wallMs();
+      const worldMs =
+        outcome.kind === 'done' && typeof outcome.value === 'number' ? outcome.value + tripMs / 2 : clock.wallMs();
       if ((outcome.kind === 'done' || outcome.kind === 'rejected') && Number.isFinite(worldMs))
         this.#add({ tripMs, aheadMs: worldMs - clock.nowMs() });
       const pauseMs = this.#samples.length < FIRST_SAMPLES ? FIRST_EVERY_MS : EVERY_MS;

@@ -2,6 +2,7 @@
 //
 // `docs/reference/protocol.md` has the rules.
 import type { LoggedIn } from '../calls/calls.ts';
+import { isListOf, isObject } from '../json-checks.ts';
 
 /** This call needs no log-in, and returns a `RealmList`. */
 export const LIST_REALMS = 'session.realms';
@@ -37,4 +38,18 @@ export interface SentOn extends RealmList {
   readonly loggedIn: LoggedIn;
   /** The gateways at which it does so. */
   readonly others: readonly string[];
+}
+
+/** A gateway of a later release may send further fields, and other states. */
+export function isRealmList(value: unknown): value is RealmList {
+  return isObject(value) && typeof value['here'] === 'string' && isListOf(value['realms'], isRealm);
+}
+
+function isRealm(realm: unknown): boolean {
+  if (!isObject(realm)) return false;
+  const { name, state, pingUrl, players, playersMax, waiting } = realm;
+  return (
+    [name, state, pingUrl].every((word) => typeof word === 'string') &&
+    [players, playersMax, waiting].every((count) => Number.isSafeInteger(count) && Number(count) >= 0)
+  );
 }
