@@ -1,13 +1,16 @@
 // Stores a restore's downloads in one file, each under the hash of its name.
 //
 // `downloads.ts` uses it. A file for each small object would cost about as much time as its request. Nothing is synced,
-// and a disk that fails only costs downloads. So the caller must check the bytes that it reads.
+// and a disk that fails only costs downloads. A checksum ties the bytes to their name.
 import { hash } from 'node:crypto';
 import { closeSync, constants, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
+import { crc32 } from 'node:zlib';
+import { OBJECT_BYTES_MAX } from './object-store.ts';
 
 const HASH_BYTES = 32;
-/** Each record begins with the hash and the length. */
-const HEAD_BYTES = HASH_BYTES + 4;
+const CHECKSUM_AT = HASH_BYTES + 4;
+/** Each record begins with the hash, the length and the checksum. */
+const HEAD_BYTES = CHECKSUM_AT + 4;
 
 export class DownloadFile {
   #fd: number | undefined;
@@ -19,15 +22,19 @@ export class DownloadFile {
     this.#withFile((fd) => this.#findRecords(fd));
   }
 
+  /** Returns `undefined` for a damaged record too. */
   read(name: string): Uint8Array | undefined {
     const record = this.#records.get(hash('sha256', name));
-    return record && this.#withFile((fd) => readAt(fd, record.at, record.length));
+    const stored = record && this.#withFile((fd) => readAt(fd, record.at, HEAD_BYTES + record.length));
+    const bytes = stored?.subarray(HEAD_BYTES);
+    return bytes && stored?.readUInt32LE(CHECKSUM_AT) === checksumOf(name, bytes) ? bytes : undefined;
   }
 
   /** It replaces an earlier record of that name. Returns false if the disk has refused. */
   write(name: string, bytes: Uint8Array): boolean {
     const [id, head] = [hash('sha256', name), Buffer.alloc(HEAD_BYTES)];
     head.writeUInt32LE(bytes.length, head.write(id, 'hex'));
+    head.writeUInt32LE(checksumOf(name, bytes), CHECKSUM_AT);
     const record = Buffer.concat([head, bytes]);
     const written = this.#withFile((fd) => writeSync(fd, record, 0, record.length, this.#end));
     if (written !== record.length) return false;
@@ -45,14 +52,14 @@ export class DownloadFile {
     for (const { size } = fstatSync(fd); this.#end + HEAD_BYTES <= size;) {
       const head = readAt(fd, this.#end, HEAD_BYTES);
       const length = head.readUInt32LE(HASH_BYTES);
-      if (length === 0 || this.#end + HEAD_BYTES + length > size) break;
+      if (length === 0 || length > OBJECT_BYTES_MAX || this.#end + HEAD_BYTES + length > size) break;
       this.#add(head.toString('hex', 0, HASH_BYTES), length);
     }
     ftruncateSync(fd, this.#end);
   }
 
   #add(id: string, length: number): void {
-    this.#records.set(id, { at: this.#end + HEAD_BYTES, length });
+    this.#records.set(id, { at: this.#end, length });
     this.#end += HEAD_BYTES + length;
   }
 
@@ -60,6 +67,10 @@ export class DownloadFile {
     const fd = this.#fd;
     return fd === undefined ? undefined : tryDisk(() => work(fd));
   }
+}
+
+function checksumOf(name: string, bytes: Uint8Array): number {
+  return crc32(bytes, crc32(name));
 }
 
 function readAt(fd: number, at: number, length: number): Buffer {

@@ -29,7 +29,7 @@ export class Downloads {
     this.#store = store;
   }
 
-  /** Returns a packed object. A crash may have damaged it, which its checksum shows. Throws if the list fails. */
+  /** Returns a packed object. Throws if the list fails. */
   async find(key: string, signal: AbortSignal): Promise<{ packed: Uint8Array; isResumed: boolean } | undefined> {
     const packed = this.#file.read(`${this.#address}\n${key}`);
     if (packed === undefined) return undefined;
