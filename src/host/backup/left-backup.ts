@@ -3,7 +3,7 @@
 // `backup --to` and `backup --stop` have a node write the mark, before and after their change. A restore reads it.
 // Nobody removes a mark. It stops counting once the bucket has later play, as after a failed change or a return.
 import { StartError } from '../../adapters/node/start-error.ts';
-import { timeOfMoment } from '../../base/moment.ts';
+import { DATE_MS_MAX, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { integer, nullable, object, text } from '../../wire/schema.ts';
 import { timeText } from '../core/past-time.ts';
@@ -15,7 +15,7 @@ const LEFT = 'files/left';
 const LAST_UPLOADS_MS = 60_000;
 
 /** `to` is the world's next address. A stopped backup has none. */
-const mark = object({ atMs: integer(0, Number.MAX_SAFE_INTEGER), to: nullable(text(1, 8_192)) });
+const mark = object({ atMs: integer(0, DATE_MS_MAX), to: nullable(text(1, 8_192)) });
 
 /** It writes nothing into an empty bucket, which may be a share that isn't mounted. Throws `BackupError`. */
 export async function markLeft(bucket: Bucket, to: string | null, nowMs: number): Promise<void> {

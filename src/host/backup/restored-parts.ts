@@ -101,18 +101,18 @@ export async function hasPart(bucket: Bucket, key: string): Promise<boolean> {
 export function laterPart(key: string, name: string): FetchWorld {
   return async (bucket, start, ports) => {
     const { address } = start;
-    const plan = (await getJson(bucket, key, planSchema)) ?? missing(key);
+    const plan = (await getJson(bucket, key, { parse: readPlan })) ?? missing(key);
     const { timeline, atMs } = plan;
     ports.terminal.note(`Fetching the part of ${name} as it was at ${timeText(atMs)} …\n`);
     const draft = newDraft(start.folder);
     const past = await openPastWorld(bucket, { address, timeline, atMs }, draft);
     const changed = unusable(`it no longer has the restored moment, ${timeText(atMs)}`);
     if (past.atMs !== atMs || past.cut.timeline !== timeline) throw changed;
-    const world = { ...parseWorld(draft, JSON.parse(plan.world)), here: [name] };
+    const world = { ...parseWorld(draft, plan.world), here: [name] };
     await writeNodes(world, { bucket, past, ports }, ({ number }, stored) => {
       const added = plan.added.filter(({ log }) => log === number);
       if (added[0] !== undefined && added[0].index !== endOfState(stored).index + 1) throw changed;
-      return added.map(({ log: _, data, ...entry }) => ({ ...entry, data: fromBase64Url(data) }));
+      return added.map(({ log: _, ...entry }) => entry);
     });
     if (plan.owedErasures > 0) noteOwedErasures(draft, plan.owedErasures);
     publishWorld(world);
@@ -121,6 +121,13 @@ export function laterPart(key: string, name: string): FetchWorld {
     finishDraft(start, timeText(atMs));
     ports.terminal.note(`Restored the part of ${name}.\n`);
   };
+}
+
+/** It also reads the texts in the plan, so that `getJson` reports their damage before any download. */
+function readPlan(value: unknown, path: string) {
+  const plan = planSchema.parse(value, path);
+  const added = plan.added.map((entry) => ({ ...entry, data: fromBase64Url(entry.data) }));
+  return { ...plan, world: JSON.parse(plan.world) as unknown, added };
 }
 
 /** Removes the plan that this folder was made from. Throws `StartError` if the bucket fails, and no node may start. */

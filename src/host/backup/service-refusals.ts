@@ -32,5 +32,5 @@ export async function restoreUnattended<Result>(folder: string, restore: () => P
 /** Returns how many restores into this folder the old world has refused. */
 export function refusalsIn(folder: string): number {
   const file = readJson(folder, REFUSALS_FILE);
-  return file.kind === 'json' ? Number(file.value) || 0 : 0;
+  return file.kind === 'json' && typeof file.value === 'number' ? Math.max(0, file.value) : 0;
 }
