@@ -11,11 +11,13 @@ import { restoreUnattended } from '../host/backup/service-refusals.ts';
 import { confirmPart } from '../host/backup/restored-parts.ts';
 import { serviceStart } from '../host/backup/service-start.ts';
 import { startTogether } from '../host/backup/start-together.ts';
+import { UnusableMoment } from '../host/backup/world-versions.ts';
 import { startFirstBackup } from '../host/growth/first-backup.ts';
 import type { PastTime } from '../host/core/past-time.ts';
 import type { RunPorts } from '../host/run.ts';
 import { runUp, type UpOptions } from '../host/up.ts';
 import { findWorld } from '../host/core/world-folder.ts';
+import { EmptyBackup } from '../services/backup/backup-error.ts';
 import { isSealed } from '../services/topology/rewind.ts';
 
 export interface BackupOptions extends Pick<UpOptions, 'folder' | 'only' | 'topologyFile' | 'join' | 'isService'> {
@@ -62,8 +64,8 @@ export async function fillFolder(options: BackupOptions, ports: RunPorts): Promi
 function forService(cause: unknown, { isSealed: isTrial, isExisting }: BackupOptions): unknown {
   if (!(cause instanceof StartError)) return cause;
   const advised = (advice: string): StartError => new StartError(`${cause.message} ${advice}`, { cause });
-  if (cause.message.includes('--at')) return advised('A service refuses --at, so restore once without --service.');
-  if (isTrial || isExisting || !cause.message.includes('has no moment')) return cause;
+  if (cause instanceof UnusableMoment) return advised('A service refuses --at, so restore once without --service.');
+  if (isTrial || isExisting || !(cause.cause instanceof EmptyBackup)) return cause;
   return advised('If this world is new, start it without --backup, and then run `bluemarble backup --to ADDRESS`.');
 }
 

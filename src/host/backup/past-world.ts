@@ -8,7 +8,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError } from '../../base/errors.ts';
 import { timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
-import { BackupError } from '../../services/backup/backup-error.ts';
+import { BackupError, isDamage } from '../../services/backup/backup-error.ts';
 import { findCut, type WorldCut } from '../../services/backup/reader.ts';
 import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
@@ -18,7 +18,14 @@ import { withKeptTopologies } from '../core/logged-topology.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import type { World } from '../core/world-folder.ts';
 import { fetchCode } from './fetch-files.ts';
-import { basePortAt, fetchedCodeOf, fetchVersions, versionAt, type WorldVersion } from './world-versions.ts';
+import {
+  basePortAt,
+  fetchedCodeOf,
+  fetchVersions,
+  UnusableMoment,
+  versionAt,
+  type WorldVersion,
+} from './world-versions.ts';
 
 /** A moment needs only the objects since each log's last base, and nodes make a base every hour. */
 const AFTER_DAMAGE = 'A damaged object usually affects up to an hour, so an earlier or later --at may work.';
@@ -85,10 +92,10 @@ export async function withBackupAt<Result>(
   try {
     return await work(bucket);
   } catch (cause) {
-    if (cause instanceof BackupError)
-      throw new StartError(cause.kind === 'damaged' ? `${cause.message} ${AFTER_DAMAGE}` : cause.message, { cause });
+    if (isDamage(cause)) throw new UnusableMoment(`${cause.message} ${AFTER_DAMAGE}`, { cause });
+    if (cause instanceof BackupError) throw new StartError(cause.message, { cause });
     if (cause instanceof CorruptionError || cause instanceof ForeignDataError || cause instanceof InvalidInputError)
-      throw new StartError(`The backup can't be read: ${cause.message}. Try another time with --at.`, { cause });
+      throw new UnusableMoment(`The backup can't be read: ${cause.message}. Try another time with --at.`, { cause });
     throw cause;
   } finally {
     await bucket.close();

@@ -53,6 +53,9 @@ export function fetchedCodeOf(world: World): Promise<WorldCode> {
   return codeOf(world);
 }
 
+/** The backup can't give this moment, but may give another one. The message advises `--at`. */
+export class UnusableMoment extends StartError {}
+
 /**
  * `versions` has the oldest first. `running` has the digests by which the logs decide at that time, as far as they're
  * known. If a publish has reached only some logs, its code wins, and the nodes finish it.
@@ -71,5 +74,5 @@ export function versionAt<Facts extends { readonly own?: { readonly digest: stri
   const fitting = versions.filter((_, place) => running.size === 0 || running.has(digestAt(place)));
   const chosen = publish ?? fitting.findLast((version) => version.atMs <= atMs) ?? fitting[0];
   if (chosen !== undefined) return chosen.world;
-  throw new StartError("The backup doesn't describe the code of that moment. Choose an earlier time with --at.");
+  throw new UnusableMoment("The backup doesn't describe the code of that moment. Choose an earlier time with --at.");
 }

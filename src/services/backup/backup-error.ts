@@ -18,6 +18,9 @@ export class BackupError extends Error {
   }
 }
 
+/** The bucket has no moment at all. */
+export class EmptyBackup extends BackupError {}
+
 /** Returns the value of a bucket's answer, or throws `BackupError`. */
 export function valueOf<Value>(answer: EngineAnswer<Value>): Value {
   if (answer.kind === 'done') return answer.value;

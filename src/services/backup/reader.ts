@@ -10,7 +10,7 @@ import type { Bucket } from '../../runtime/ports.ts';
 import type { StoredState } from '../../runtime/stored-log.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { parseTopology, type Topology } from '../topology/topology.ts';
-import { BackupError } from './backup-error.ts';
+import { BackupError, EmptyBackup } from './backup-error.ts';
 import { type Catalog, type LinkedStretch, logKey, type MomentSpan, readCatalogs, termAt } from './catalog.ts';
 import { decoded } from './format.ts';
 import { LogReader, type ReadLog } from './log-reader.ts';
@@ -223,9 +223,10 @@ function absence(catalogs: readonly Catalog[], moment: number): BackupError {
   const spans = catalogs.flatMap((each) => each.spans);
   const before = spans.reduce((best, { to }) => (to < moment ? Math.max(best, to) : best), 0);
   const after = spans.reduce((best, { from }) => (from > moment ? Math.min(best, from) : best), Infinity);
-  const refuse = (text: string): BackupError =>
-    new BackupError(faults.length > 0 ? 'damaged' : 'absent', [text, ...faults].join(' '));
-  if (spans.length === 0) return refuse('The bucket has no moment that can be restored. Check its address.');
+  const refuse = (text: string, Fault = BackupError): BackupError =>
+    new Fault(faults.length > 0 ? 'damaged' : 'absent', [text, ...faults].join(' '));
+  if (spans.length === 0)
+    return refuse('The bucket has no moment that can be restored. Check its address.', EmptyBackup);
   if (before === 0) return refuse(`That time is outside the retention. The backup begins at ${shown(after)}.`);
   if (after === Infinity) return refuse(`That time is too new. The backup ends at ${shown(before)}.`);
   return refuse(`The backup has a gap at that time. The nearest times are ${shown(before)} and ${shown(after)}.`);
