@@ -120,7 +120,8 @@ function keyWith(id: string, keys: readonly BackupKey[]): BackupKey {
   if (key !== undefined) return key;
   const found = keys.length === 0 ? "isn't set" : `has another key (${keys.map((each) => each.id).join(', ')})`;
   throw new StartError(
-    `the backup is encrypted, and ${BACKUP_KEY} ${found}. Set it to the key with the ID ${id}, and start again.`,
+    `the backup is encrypted, and ${BACKUP_KEY} ${found}. Set it to the key with the ID ${id}, and start again. ` +
+      "If you never had that key, this is another world's backup: name another folder or prefix.",
   );
 }
 

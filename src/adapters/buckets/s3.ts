@@ -117,7 +117,8 @@ export class S3Store implements ObjectStore {
     const code = (cause.code ?? cause.name).replace(/[^\w.]/g, '').slice(0, 64);
     if (code === 'CredentialsProviderError') return `the bucket needs a key: set ${KEY_HELP}`;
     if (code === 'ENOTFOUND') return "the bucket is away (ENOTFOUND): its name doesn't resolve, so check its address";
-    if (status === undefined) return `the bucket is away (${code === 'Error' ? cause.message : code})`;
+    if (status === undefined)
+      return `the bucket is away (${code === 'Error' ? cause.message : code}): check its endpoint and the network`;
     if (status < 300) return `the bucket's reply broke off (${code})`;
     if (code === 'NoSuchBucket') return "the bucket doesn't exist: create it";
     if (code === 'RequestTimeTooSkewed') return "the bucket refuses this machine's time: set the clock";

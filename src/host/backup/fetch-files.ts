@@ -39,6 +39,9 @@ const SMALL_OBJECTS = { countMax: 64 } as const;
 const PIECES = { ...SMALL_OBJECTS, bytesMax: 4 * 1024 * 1024, bytesOf: ({ bytes }: AuditPiece) => bytes };
 /** A version of the code may have large maps, and its files have no listed size. */
 const CODE_AT_ONCE = { countMax: 16 };
+const NO_KEY =
+  `it has no ${KEY_FILE}, so only a copy with --trial can start from it. Put ${KEYS} back from a copy of the bucket. ` +
+  'Or restart the old world with `bluemarble up`, which uploads its key again';
 const NO_LINES = new Uint8Array();
 const HASH_OF_NO_LINES = sha256(NO_LINES);
 
@@ -72,7 +75,7 @@ export async function fetchKey(bucket: Bucket, worldFolder: string): Promise<voi
 
 export async function newestKey(bucket: Bucket): Promise<Uint8Array> {
   const name = (await listNames(bucket, KEYS)).at(-1);
-  if (name === undefined) throw unusable(`it has no ${KEY_FILE}`);
+  if (name === undefined) throw unusable(NO_KEY);
   return getBytes(bucket, KEYS + name);
 }
 

@@ -8,6 +8,7 @@ import { filesBelow } from '../../adapters/node/files/backup-files.ts';
 import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
 import { makeFolder, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { isDiskFull, StartError } from '../../adapters/node/start-error.ts';
+import { shellWord } from '../../base/shell-word.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError, valueOf } from '../../services/backup/backup-error.ts';
 import type { CommandPorts } from '../core/commands.ts';
@@ -55,9 +56,14 @@ export async function withResumedRestore(
       failed: () => void (progress.hasFailed = true),
     });
   } catch (cause) {
-    if (isOutage(cause) && progress.hasFailed && hasDownloads())
+    const isAway = isOutage(cause) && progress.hasFailed;
+    if (isAway && hasDownloads())
       throw new StartError(`${cause.message} The same command resumes the restore.`, { cause });
     removeDownloads(folder);
+    if (isAway) {
+      const test = `bluemarble backup --list ${shellWord(address)}`;
+      throw new StartError(`${cause.message} Nothing was restored. To test the bucket, run \`${test}\`.`, { cause });
+    }
     if (!isDiskFull(cause)) throw cause;
     throw new StartError(`The disk of ${folder} is full, so nothing was restored. Make room, and try again.`, {
       cause,

@@ -297,7 +297,7 @@ function topologyOf(
   return { latest, filled: blank.reduce(withAnother, latest) };
 }
 
-/** What the world is, and its keys where it has one machine. */
+/** Writes the world's description into the draft. It also copies the keys if the world has one machine. */
 async function describe(
   { world, isApart }: Parts,
   topology: Topology,
