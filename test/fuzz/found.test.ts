@@ -1,8 +1,10 @@
 // Each of these inputs once got past a parser, or broke it.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { DownloadFile } from '../../src/adapters/buckets/download-file.ts';
+import { OBJECT_BYTES_MAX } from '../../src/adapters/buckets/object-store.ts';
 import { parseWithOrigins } from '../../src/adapters/json/json-origins.ts';
 import { auditFileOf, recoverAuditEnd } from '../../src/adapters/node/audit/audit-log-file.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
@@ -10,7 +12,12 @@ import { ByteReader, ByteWriter, joined } from '../../src/base/bytes.ts';
 import { crc32c } from '../../src/base/crc32c.ts';
 import { CorruptionError, InvalidInputError } from '../../src/base/errors.ts';
 import { atOnce } from '../../src/base/slices.ts';
+import { nearest, type Realm } from '../../src/client/realms.ts';
+import { putJson } from '../../src/host/backup/bucket-files.ts';
 import { CONTENTS_FILE, faultsOf, readContents } from '../../src/host/backup/contents.ts';
+import { checkLeft } from '../../src/host/backup/left-backup.ts';
+import { laterPart } from '../../src/host/backup/restored-parts.ts';
+import { REFUSALS_FILE, refusalsIn } from '../../src/host/backup/service-refusals.ts';
 import * as primary from '../../src/protocols/primary/codec.ts';
 import * as raft from '../../src/protocols/raft/codec.ts';
 import { readEntry, writeEntry } from '../../src/protocols/raft/entry-codec.ts';
@@ -20,7 +27,9 @@ import { recoverJournal, segmentName } from '../../src/runtime/journal-recovery.
 import { Journal } from '../../src/runtime/journal.ts';
 import { OutcomeFiles } from '../../src/runtime/outcomes/outcome-files.ts';
 import { bundle, encodeObject, readObject } from '../../src/services/backup/format.ts';
+import { MemoryBucket } from '../../src/sim/machine/bucket.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
+import { formatPush } from '../../src/wire/clients/player.ts';
 import { readRun } from '../../src/wire/peers/outcomes.ts';
 import { decodeThings, THINGS } from '../../src/wire/space/things.ts';
 import { COVERED, decodeLines, encodeLine, markOf } from '../../src/wire/staff/audit-log.ts';
@@ -31,10 +40,13 @@ import { RunningFeatures } from '../../src/world/core/running-features.ts';
 import { ShippingNodes } from '../services/backup/shipping-nodes.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { studioFolder } from '../support/studio-folder.ts';
+import { admit, ANN, type Answers, doneWith, LOGGED_IN, withClient } from './played-gateway.ts';
 
 /** This varint never ends. */
 const ENDLESS = new Uint8Array(9).fill(0xff);
 const ENTRY: Entry = { index: 1, term: 1, kind: 'command', timeMs: 1, data: ENDLESS };
+/** Neither `String` nor `Number` can convert this. */
+const NO_PRIMITIVE = '{"toString":1}';
 const LINE = { ...markOf(COVERED, 1, 5), call: 'trade.give', moves: [{ from: 1, to: 2, isLocked: false, gold: 500 }] };
 
 /** Each segment takes four batches. */
@@ -184,4 +196,84 @@ test("a backup's list can't name an impossible time, or a file outside its folde
   assert.throws(() => check('a', Number.MAX_SAFE_INTEGER), StartError);
   assert.throws(() => check('eu/../../a'), StartError);
   for (const path of ['a..b', 'a\0', 'a'.repeat(999), '.']) assert.deepEqual(check(path), [`${path} is missing`]);
+});
+
+test('an unreadable list of realms is unavailable, and logs nobody in', async () => {
+  const lists = ['null', '{}', '{"here":"","realms":[null]}', '{"here":"","realms":[{"name":1}]}'];
+  const sentOn = formatPush('sent-on', JSON.stringify({ loggedIn: LOGGED_IN, here: '', others: [], realms: [] }));
+  for (const list of lists) {
+    const answers: Answers = (call, id) => (call === 'session.realms' ? [sentOn, doneWith(id, list)] : admit(call, id));
+    const ended = await withClient(answers, async (client) => [(await client.realms()).kind, client.player]);
+    assert.deepEqual(ended, ['unavailable', 0]);
+  }
+});
+
+test('a list of realms may have the fields and states of a later release', async () => {
+  const realm = { name: 'eu', state: 'closing', players: 1, playersMax: 2, waiting: 0, motto: 'hi' };
+  const list = JSON.stringify({ here: '', realms: [{ ...realm, pingUrl: '' }], further: 1 });
+  const listed = await withClient(
+    (_, id) => [doneWith(id, list)],
+    (client) => client.realms(),
+  );
+  assert.deepEqual(listed, { kind: 'done', value: [{ ...realm, pingMs: undefined }] });
+});
+
+test('a new player logs in although the offered realms are unreadable or countless', async () => {
+  const value = `{"loggedIn":${JSON.stringify(LOGGED_IN)},"here":"","others":[],"realms":{"length":${NO_PRIMITIVE}}}`;
+  const answers: Answers = (call, id) => (call === 'account.logIn' ? [formatPush('sent-on', value)] : admit(call, id));
+  assert.equal((await withClient(answers, (client) => client.logIn(ANN))).kind, 'done');
+  assert.equal(nearest(new Array<Realm>(500_000).fill({ name: 'eu', pingMs: 5 } as Realm)), 'eu');
+});
+
+test("a client ignores a realm that is no text, and a world's time that is no number", async () => {
+  for (const odd of [NO_PRIMITIVE, 'null', '[7]']) {
+    const loggedIn = JSON.stringify({ ...LOGGED_IN, realm: JSON.parse(odd) });
+    const answers: Answers = (call, id) =>
+      call === 'account.logIn' ? [doneWith(id, loggedIn), formatPush('realm', odd)] : [doneWith(id, odd)];
+    await withClient(answers, async (client) => {
+      await client.logIn(ANN);
+      const before = client.now;
+      await client.realms();
+      assert.deepEqual([client.realm, client.now >= before], [undefined, true]);
+    });
+  }
+});
+
+test("a kept download never has another one's bytes, or an impossible length", (t) => {
+  const file = join(studioFolder(t), 'objects');
+  const read = (): Uint8Array | undefined => {
+    const downloads = new DownloadFile(file);
+    t.after(() => downloads.close());
+    return downloads.read('a');
+  };
+  const first = new DownloadFile(file);
+  first.write('a', Buffer.from('first'));
+  first.close();
+  assert.deepEqual(read(), Buffer.from('first'));
+  const bytes = readFileSync(file);
+  writeFileSync(file, bytes.fill('other', bytes.indexOf('first')));
+  assert.equal(read(), undefined);
+  bytes.writeUInt32LE(OBJECT_BYTES_MAX + 1, 32);
+  writeFileSync(file, bytes);
+  truncateSync(file, 2 * OBJECT_BYTES_MAX);
+  assert.deepEqual([read(), statSync(file).size], [undefined, 0]);
+});
+
+test("a restore's plan with an unreadable world or entry is damaged", async () => {
+  const [bucket, key] = [new MemoryBucket(), 'files/restores/abc-eu'];
+  const entry = { log: 2, index: 9, term: 2, timeMs: 1, kind: 'command', data: '!' };
+  for (const change of [{ world: '' }, { world: '{"format":' }, { added: [entry] }]) {
+    await putJson(bucket, key, { timeline: 'first', atMs: 1, world: '{}', added: [], owedErasures: 0, ...change });
+    const restore = laterPart(key, 'eu')(bucket, {} as never, {} as never);
+    await assert.rejects(restore, { name: 'BackupError', message: /abc-eu is damaged/ });
+  }
+});
+
+test("an impossible time in a left backup, or a count of refusals that is none, doesn't end a restore", async (t) => {
+  const [bucket, folder] = [new MemoryBucket(), studioFolder(t)];
+  await putJson(bucket, 'files/left', { atMs: Number.MAX_SAFE_INTEGER, to: null });
+  assert.equal(await checkLeft(bucket, false), undefined);
+  await assert.rejects(checkLeft(bucket, true), { name: 'BackupError', message: /files.left is damaged/ });
+  writeFileSync(join(folder, REFUSALS_FILE), NO_PRIMITIVE);
+  assert.equal(refusalsIn(folder), 0);
 });

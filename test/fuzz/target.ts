@@ -16,6 +16,7 @@ export type Draw = (random: Random, seed: number) => Case | Promise<Case>;
 /** `cases` is the size of a whole run. */
 export const TARGETS: Readonly<Record<string, { readonly cases: number; readonly about: string }>> = {
   players: { cases: 100_000, about: 'frames between players and gateways, with the arguments of calls' },
+  clients: { cases: 10_000, about: "realms and the world's time, as the TypeScript client reads them" },
   links: { cases: 50_000, about: 'handshakes and streams of frames between nodes' },
   peers: { cases: 200_000, about: 'messages between nodes, and all that they carry' },
   messages: { cases: 100_000, about: 'messages about realms, poses and publishes, and batches in etcd' },
@@ -28,7 +29,8 @@ export const TARGETS: Readonly<Record<string, { readonly cases: number; readonly
   addresses: { cases: 50_000, about: 'e-mail addresses and codes' },
   backups: { cases: 10_000, about: 'objects of a continuous backup, and the list of a backup folder' },
   ciphers: { cases: 20_000, about: 'encrypted objects, their names, and backup keys' },
-  plans: { cases: 5_000, about: 'plans of servers and restores, and lists of lost work' },
+  downloads: { cases: 2_000, about: 'downloads of an interrupted restore' },
+  plans: { cases: 8_000, about: 'plans of servers and restores, lists of lost work, and notes about a backup' },
 };
 
 export function moduleOf(target: string): string {

@@ -1,12 +1,15 @@
-// Mutates the small JSON files that one command leaves for another: a server's plan, and a restore's plan and lost work.
+// Mutates the small JSON files that one command leaves for another: plans, lost work, and notes about a backup.
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { StartError } from '../../../src/adapters/node/start-error.ts';
 import type { Random } from '../../../src/base/random.ts';
+import { OWNER } from '../../../src/host/backup/bucket-files.ts';
+import { checkLeft, markLeft } from '../../../src/host/backup/left-backup.ts';
 import { readLostWork } from '../../../src/host/backup/lost-work-file.ts';
 import { summaryOf, unknownLines, workLines } from '../../../src/host/backup/lost-work-lines.ts';
 import { laterPart } from '../../../src/host/backup/restored-parts.ts';
+import { REFUSALS_FILE, refusalsIn } from '../../../src/host/backup/service-refusals.ts';
 import type { RestorePorts } from '../../../src/host/backup/write-moment.ts';
 import { OUT } from '../../../src/host/deploy/project.ts';
 import { readServerPlan, SERVER_PLAN } from '../../../src/host/deploy/server-plan.ts';
@@ -15,7 +18,7 @@ import type { Rewind } from '../../../src/services/topology/rewind.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { anyOf } from '../../support/odd-values.ts';
 import { inFolder } from '../in-folder.ts';
-import { mutatedText } from '../mutated-text.ts';
+import { mutatedJson, mutatedText } from '../mutated-text.ts';
 import { type Draw, judge, type Verdict } from '../target.ts';
 
 const AT_MS = 1.7e12;
@@ -32,7 +35,7 @@ const LOST = {
 };
 
 export const draw: Draw = (random) => () =>
-  inFolder(async (folder) => anyOf(random, [readServer, readPart, readLost])(folder, random));
+  inFolder(async (folder) => anyOf(random, [readServer, readPart, readLost, readLeft, readRefusals])(folder, random));
 
 /** The name and the domain become parts of paths and of commands on the server. */
 function readServer(folder: string, random: Random): Verdict {
@@ -66,4 +69,24 @@ function readLost(folder: string, random: Random): Verdict {
   if (list === undefined) return 'refused';
   assert.ok([summaryOf(list), ...unknownLines(list), ...list.work.flatMap(workLines)].every((line) => line !== ''));
   return 'taken';
+}
+
+/** Only a service is refused. An operator gets a warning at most. */
+async function readLeft(_folder: string, random: Random): Promise<Verdict> {
+  const [bucket, isUnattended] = [new MemoryBucket(), random.chance(1, 2)];
+  bucket.objects.set(OWNER, new Uint8Array());
+  await markLeft(bucket, 's3://backups/next', AT_MS);
+  const valid = new TextDecoder().decode(bucket.objects.get('files/left'));
+  bucket.objects.set('files/left', Buffer.from(mutatedText(valid, random)));
+  const warning = await checkLeft(bucket, isUnattended).catch((cause: unknown) => {
+    if (!isUnattended || !(cause instanceof BackupError || cause instanceof StartError)) throw cause;
+  });
+  return warning === undefined ? 'refused' : 'taken';
+}
+
+function readRefusals(folder: string, random: Random): Verdict {
+  writeFileSync(join(folder, REFUSALS_FILE), mutatedJson(3, random));
+  const count = refusalsIn(folder);
+  assert.ok(count >= 0);
+  return count === 0 ? 'refused' : 'taken';
 }

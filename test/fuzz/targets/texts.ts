@@ -5,14 +5,24 @@ import { parseWithOrigins } from '../../../src/adapters/json/json-origins.ts';
 import { decodeText } from '../../../src/adapters/node/files/text-files.ts';
 import { parseJsonText } from '../../../src/base/json-text.ts';
 import type { Random } from '../../../src/base/random.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { withFirstRealms } from '../../../src/services/changes/first-realms.ts';
 import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
 import { anyOf, spoiledBytes } from '../../support/odd-values.ts';
+import settled from '../../support/settled-realms.ts';
 import { mutatedText } from '../mutated-text.ts';
 import { type Draw, judge, type Verdict } from '../target.ts';
 
 const SHEET = 'kind;name;price\r\naxe;"Épée; ""fine""";5\r\nrope;"two\nlines";="002"\r\n';
 const ROWS = JSON.stringify({ items: [{ kind: 'axe', price: 5, tags: ['é\n', null, true] }, {}] }, undefined, 1);
-const TOPOLOGY = JSON.stringify(seedTopology({ world: 'fuzzed' }));
+const PLAIN = withAllFeatures(firstTopology({ world: 'fuzzed' }, settled), settled);
+const GROWN = {
+  ...withFirstRealms(PLAIN, ['eu', 'asia'], worldFeatures(settled)),
+  backup: { to: 's3://backups/fuzzed', keepMs: 60_000, lossMs: 30_000 },
+  zonesByLoad: true,
+};
+const TOPOLOGIES = [seedTopology({ world: 'fuzzed' }), parseTopology(GROWN)].map((each) => JSON.stringify(each));
 
 export const draw: Draw = (random) => () => anyOf(random, [readSheet, readJson, readTopology])(random);
 
@@ -38,7 +48,7 @@ function readJson(random: Random): Verdict {
 }
 
 function readTopology(random: Random): Verdict {
-  const text = mutatedText(TOPOLOGY, random);
+  const text = mutatedText(anyOf(random, TOPOLOGIES), random);
   return judge(
     () => parseTopology(parseJsonText(text)),
     (topology) => assert.deepEqual(parseTopology(JSON.parse(JSON.stringify(topology))), topology),
