@@ -45,6 +45,7 @@ import { type LookOptions, RATE_MS_MIN, Watch } from './status/watch.ts';
 import {
   isHere,
   KEY_FILE,
+  markUpgraded,
   nodeCommand,
   type NodeStartOptions,
   type RetiredNode,
@@ -128,6 +129,7 @@ export class Run {
   #skipDesk: SkipDesk | undefined;
   #hasHung = false;
   #isEnding = false;
+  #isMarkedUpgraded = false;
   #isChanging: boolean;
 
   constructor(world: World, options: RunOptions, ports: RunPorts) {
@@ -535,6 +537,7 @@ export class Run {
     for (const { kind, text } of await watch.look(recount, options)) this.#happened(kind, text);
     this.#page?.broadcaster.looked(watch);
     this.#reportChange(watch.view);
+    this.#isMarkedUpgraded ||= allKnow(watch, 'api-level-4') && markUpgraded(this.#world.folder);
     this.#finishing?.goOn();
     this.#local.endIfShutOut(this.#apart?.machines);
     const world = this.#changeable(watch);

@@ -272,7 +272,7 @@ test(
 test('worlds that are damaged, or of a newer version, are refused', (t) => {
   const folder = freshFolder(t);
   const worlds: readonly (readonly [string, RegExp])[] = [
-    ['{"format":3}', /has format 3 .*newer BlueMarble/],
+    ['{"format":4}', /has format 4 .*newer BlueMarble/],
     ['{"format":1,"basePort":7400,"topology":{}}', /is damaged: topology\.world/],
     ['{"form', /can't be read/],
     ['[]', /not one of ours/],

@@ -88,7 +88,7 @@ test('machines go back to 0.3.0 under play until the last one is upgraded', { sk
   // The way back is closed now, and trying it does no harm.
   await first.stop();
   first.install(former);
-  assert.match(await start(first).err, /of a newer release of BlueMarble/);
+  assert.match(await start(first).err, /has format 3|of a newer release of BlueMarble/);
   await change(first, TODAY, isWell);
   tipping.isOver = true;
   await tipped;

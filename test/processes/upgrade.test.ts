@@ -8,6 +8,7 @@ import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
 import { planChange, type FormerWorld } from '../../src/host/core/world-change.ts';
+import { findWorld, publishWorld } from '../../src/host/core/world-folder.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { withOlderShards } from '../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
@@ -18,7 +19,7 @@ import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
-import { folderOf } from '../support/real-world.ts';
+import { exitOf, folderOf, upBy } from '../support/real-world.ts';
 import { smallTopology } from '../support/small-topology.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
@@ -130,6 +131,21 @@ test(
     assert.deepEqual(fleet.unread(), []);
   },
 );
+
+test('0.3.0 refuses an upgraded world before it starts a node, even with --accept-loss', async (t) => {
+  const [folder, former] = [folderOf(t), [join(packageOf('4922014'), 'dist/cli/main.js')]];
+  const words = ['--topology', 'small', '--port', String(await freeBasePort()), '--for', '1s'];
+  for (const program of [former, PROGRAM]) {
+    const world = upBy(program, t, folder, words);
+    assert.equal(await exitOf(world), 0, await world.err);
+  }
+  const late = upBy(former, t, folder, [...words, '--accept-loss', 'node-1,node-2']);
+  assert.equal(await exitOf(late), 2);
+  assert.match(await late.err, /^[^\n]*has format 3 .* start it with a newer BlueMarble\.\n$/);
+  // A start writes the file anew, and may fail before it learns the revision.
+  publishWorld(findWorld(folder) ?? assert.fail());
+  assert.match(await upBy(former, t, folder, words).err, /has format 3/);
+});
 
 test(
   'a new node refuses nodes of 05569ab, and their world is upgraded all at once',

@@ -67,6 +67,8 @@ const OWN_NAMES = [
 const FOUNDED = 1;
 /** Of a world in which rules have changed. */
 const CHANGED = 2;
+/** The world has finished its upgrade from 0.3.0. That release would take its nodes for damaged, and advise a loss. */
+const UPGRADED = 3;
 const WORLD_ID_BYTES = 6;
 /** The default of new worlds. Three nodes with so much still fit the disk of a small server. */
 const REGION_HISTORY_BYTES = 2e9;
@@ -187,7 +189,7 @@ export function publishWorld({
     publishJson(folder, WORLD_FILE, { ...former, next: topology });
   }
   publishJson(folder, TOPOLOGY_FILE, topology);
-  const format = formatOf(topology);
+  const format = former?.['format'] === UPGRADED ? UPGRADED : formatOf(topology);
   const ranBy = former === undefined ? known : codeInForce(folder, former);
   const inForce = own && [...ranBy.filter((digest) => digest !== own.digest), own.digest].slice(-FORMER_MAX);
   publishJson(folder, WORLD_FILE, {
@@ -203,7 +205,20 @@ export function publishWorld({
   });
 }
 
-/** Returns the format of a `world.json` with this topology. */
+/** Makes earlier releases refuse the folder before they start a node. Returns false if the disk has refused. */
+export function markUpgraded(folder: string): boolean {
+  const file = readJson(folder, WORLD_FILE);
+  if (file.kind !== 'json' || !isObject(file.value)) return false;
+  try {
+    if (file.value['format'] !== UPGRADED) publishJson(folder, WORLD_FILE, { ...file.value, format: UPGRADED });
+    return true;
+  } catch (cause) {
+    if (cause instanceof StartError) return false;
+    throw cause;
+  }
+}
+
+/** Returns the format of a new `world.json` with this topology. */
 export function formatOf({ groups, regions }: Topology): number {
   return [...groups, ...regions].some(({ began }) => began !== undefined) ? CHANGED : FOUNDED;
 }
@@ -481,9 +496,9 @@ export function parseWorld(folder: string, value: unknown): World {
   if (!isObject(value) || typeof value['format'] !== 'number') {
     throw new StartError(`${WORLD_FILE} in ${folder} is not one of ours: choose another folder with --data.`);
   }
-  if (value['format'] > CHANGED) {
+  if (value['format'] > UPGRADED) {
     throw new StartError(
-      `The world in ${folder} has format ${value['format']} and this version reads up to ${CHANGED}: ` +
+      `The world in ${folder} has format ${value['format']} and this version reads up to ${UPGRADED}: ` +
         'start it with a newer BlueMarble.',
     );
   }
