@@ -3,7 +3,7 @@
 // VitePress has a package of its own in `website`, so only this command installs it.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { Command } from 'commander';
@@ -19,11 +19,15 @@ const { runNpm } = createRequire(import.meta.url)('../bin/find-node.cjs') as {
 export function buildWebsite(base = '/'): string {
   const hindrance = runNpm(['ci', '--include=dev', '--ignore-scripts', '--prefer-offline'], WEBSITE);
   if (hindrance !== undefined) throw new Error(`npm couldn't install VitePress in ${WEBSITE}: ${hindrance}`);
-  rmSync(join(WEBSITE, 'dist'), { recursive: true, force: true });
-  writePages(ROOT, join(WEBSITE, 'dist/pages'));
+  const [pages, draft, site] = [join(WEBSITE, 'dist/pages'), join(WEBSITE, 'dist/draft'), join(WEBSITE, 'dist/html')];
+  for (const folder of [pages, draft]) rmSync(folder, { recursive: true, force: true });
+  writePages(ROOT, pages);
   const words = ['node_modules/vitepress/bin/vitepress.js', 'build', '--base', base];
   execFileSync(process.execPath, words, { cwd: WEBSITE, stdio: ['ignore', 2, 2] });
-  return join(WEBSITE, 'dist/html');
+  // An earlier run may still serve the site, so only a finished build replaces it.
+  rmSync(site, { recursive: true, force: true });
+  renameSync(draft, site);
+  return site;
 }
 
 /** Returns the arguments of Node.js that serve the built site. `vitepress preview` would listen on every interface. */

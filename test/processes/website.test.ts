@@ -23,6 +23,14 @@ const QUESTIONS: Readonly<Record<string, string>> = {
   'how do I connect from Unity?': 'build/unity',
   'how many players can one server handle?': 'scale/sizing',
   'how do I run something every day?': 'build/features',
+  'how do I roll back a bad update?': 'build/change',
+  'how do I add chat?': 'build/stock',
+  'how do I sell gems for real money?': 'operate/players',
+  'how do I see the logs?': 'reference/monitoring',
+  'how do I make a player an admin?': 'operate/players',
+  'how do I kick a player?': 'operate/players',
+  'how much does hosting cost?': 'scale/sizing',
+  'how do I save player data?': 'build/features',
 };
 
 let built: string | undefined;

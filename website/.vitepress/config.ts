@@ -32,7 +32,7 @@ export default defineConfig({
   title: 'BlueMarble',
   description: 'A TypeScript backend for MMORPGs and other online worlds that never reset.',
   srcDir: PAGES,
-  outDir: 'dist/html',
+  outDir: 'dist/draft',
   cacheDir: 'dist/cache',
   head: [['link', { rel: 'icon', href: 'data:,' }]],
   // Otherwise each page carries the sidebar and a list of all pages.

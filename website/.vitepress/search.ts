@@ -20,6 +20,8 @@ const SYNONYMS = new Map(
     'timer cron schedule',
     'guild clan',
     'bag inventory',
+    'ban kick',
+    'staff admin gm',
   ].flatMap((line) => {
     const stems = line.split(' ').map((word) => stemmer(word));
     return stems.map((stem) => [stem, stems[0]] as const);
