@@ -129,7 +129,8 @@ export class Run {
   #skipDesk: SkipDesk | undefined;
   #hasHung = false;
   #isEnding = false;
-  #isMarkedUpgraded = false;
+  /** The world's folder says that the upgrade is finished. */
+  #isMarked = false;
   #isChanging: boolean;
 
   constructor(world: World, options: RunOptions, ports: RunPorts) {
@@ -537,7 +538,7 @@ export class Run {
     for (const { kind, text } of await watch.look(recount, options)) this.#happened(kind, text);
     this.#page?.broadcaster.looked(watch);
     this.#reportChange(watch.view);
-    this.#isMarkedUpgraded ||= allKnow(watch, 'api-level-4') && markUpgraded(this.#world.folder);
+    if (!this.#isMarked && allKnow(watch, 'api-level-4')) this.#isMarked = markUpgraded(this.#world.folder);
     this.#finishing?.goOn();
     this.#local.endIfShutOut(this.#apart?.machines);
     const world = this.#changeable(watch);

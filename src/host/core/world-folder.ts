@@ -205,7 +205,7 @@ export function publishWorld({
   });
 }
 
-/** Makes earlier releases refuse the folder before they start a node. Returns false if the disk has refused. */
+/** Makes 0.3.0 refuse the folder before they start a node. Returns false if the disk has refused. */
 export function markUpgraded(folder: string): boolean {
   const file = readJson(folder, WORLD_FILE);
   if (file.kind !== 'json' || !isObject(file.value)) return false;
