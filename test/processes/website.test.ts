@@ -26,7 +26,7 @@ const QUESTIONS: Readonly<Record<string, string>> = {
   'how do I roll back a bad update?': 'build/change',
   'how do I add chat?': 'build/stock',
   'how do I sell gems for real money?': 'operate/players',
-  'how do I see the logs?': 'reference/monitoring',
+  'how do I see the logs?': 'operate/debug',
   'how do I make a player an admin?': 'operate/players',
   'how do I kick a player?': 'operate/players',
   'how much does hosting cost?': 'scale/sizing',
