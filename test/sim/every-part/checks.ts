@@ -5,7 +5,7 @@ import { type Bag, bagNumber, FIRST_BAG, isBagNumber } from '../../../src/wire/e
 import { REFUSED_STEPS } from './actions.ts';
 import { addGoods, type Census, type InRealm, rowsOf } from './census.ts';
 import { FAIR, FIRST_GOLD, LOOT_GOLD, MAPS } from './drawn-world.ts';
-import { fateOf, type Known, mayBeUndone } from './fates.ts';
+import { fateOf, isRunAgain, type Known, mayBeUndone } from './fates.ts';
 import { LATER_CHECKS } from './later-checks.ts';
 import { GIFT_GOLD, PLAZA } from './later-features.ts';
 import type { Mark } from './marks.ts';
@@ -141,16 +141,19 @@ function erasures(census: Census, { erased }: Known): void {
   }
 }
 
-/** The outside service has seen each started effect under one key of its own, and nothing else. */
+/**
+ * The outside service has seen each started effect under one key of its own, and nothing else.
+ * A call that waits for a shard at a restore's moment runs in both lives. The key of its lost run doesn't count.
+ */
 function effects(census: Census, { calls, posts, dropped }: Known): void {
   for (const { note, beganMs } of calls.filter(({ action }) => action.part === 'effects')) {
     const started = count(census, { note, step: 'started' });
+    const seen = [...(posts.get(note) ?? [])];
+    // A key begins with the time of its start.
+    const [first = 0, second = 0] = seen.map((key) => Number.parseInt(key, 36));
+    const lost = Number(dropped !== undefined && beganMs < dropped.fromMs && isRunAgain(first, second, dropped));
     if (started > 0 || beganMs > (dropped?.untilMs ?? 0))
-      assert.equal(
-        posts.get(note)?.size ?? 0,
-        started,
-        `the effect of call ${note} has the keys "${[...(posts.get(note) ?? [])]}"`,
-      );
+      assert.equal(seen.length - lost, started, `the effect of call ${note} has the keys "${seen.join()}"`);
   }
   const keys = [...posts.values()].flatMap((each) => [...each]);
   assert.equal(new Set(keys).size, keys.length, 'two effects share a key');

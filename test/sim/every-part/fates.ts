@@ -26,3 +26,8 @@ export function fateOf({ beganMs, endedMs, outcome }: NotedCall, dropped: Known[
   if (dropped === undefined || beganMs > dropped.untilMs || endedMs < dropped.fromMs - MARGIN_MS) return outcome.kind;
   return beganMs > dropped.fromMs + MARGIN_MS ? 'dropped' : 'uncertain';
 }
+
+/** Whether the first run of a rule lies in the dropped play, and the second in the restored world. */
+export function isRunAgain(firstMs: number, secondMs: number, dropped: NonNullable<Known['dropped']>): boolean {
+  return firstMs > dropped.fromMs - MARGIN_MS && firstMs <= dropped.untilMs && secondMs > dropped.untilMs;
+}

@@ -47,6 +47,15 @@ export const MISTAKES: readonly Mistake[] = [
     'a repeat gets a new key',
     (_, { posts }) => posts.forEach((keys, note) => (keys as Set<string>).add(`${note}`)),
   ],
+  [
+    'effects',
+    'a restore gives a new key to work that it has kept',
+    (_, { calls, posts, dropped = assert.fail() }) => {
+      const kept = calls.find(({ note, beganMs }) => posts.has(note) && beganMs < dropped.fromMs) ?? assert.fail();
+      const keys = [dropped.fromMs - 1_000, dropped.untilMs + 1_000].map((ms) => `${Math.round(ms).toString(36)}-a`);
+      (posts as Map<number, Set<string>>).set(kept.note, new Set(keys));
+    },
+  ],
   ['views', 'a mirror is wrong', ({ views }) => views.forEach((view) => (view['parade.weapon'] = -1))],
   ['views', 'a client misses an edit', ({ views }) => views.forEach((view) => (view['drawnPit'] = {}))],
 ];
