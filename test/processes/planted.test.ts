@@ -90,7 +90,7 @@ test("a failed run counts only if it passes without the fault's own change", asy
   };
   const borrowed = { ...real, changes: real.changes.map((change) => ({ ...change, isSafeguard: true }) as const) };
   assert.equal(await causeOf(real, '', fails), 'the fault');
-  assert.equal(await causeOf(borrowed, '', fails), 'the missing safeguards');
+  for (let run = 0; run < 2; run++) assert.equal(await causeOf(borrowed, '', fails), 'the missing safeguards');
   assert.equal(await causeOf(real, '', () => true), 'the unchanged code');
   await assert.rejects(
     causeOf(real, 'node 6: ReferenceError: doors is not defined', () => false),

@@ -12,6 +12,9 @@ import { loadPlanted, type Simulator } from './load-planted.ts';
 const BROKEN_TEXT =
   /ReferenceError|is not defined|is not a function|is not a constructor|Cannot read properties of undefined/;
 
+/** A process can load each set of sources only once, and a fault may need several runs. */
+const withoutSafeguards = new Map<string, Simulator>();
+
 export type Cause = 'the fault' | 'the unchanged code' | 'the missing safeguards';
 
 /**
@@ -29,7 +32,9 @@ export async function causeOf(
   }
   const changes = fault.changes.filter(({ isSafeguard }) => isSafeguard === true);
   if (changes.length === 0) return 'the fault';
-  const unguarded = await loadPlanted({ ...fault, name: `${fault.name}-safeguards`, changes });
+  const name = `${fault.name}-safeguards`;
+  const unguarded = withoutSafeguards.get(name) ?? (await loadPlanted({ ...fault, name, changes }));
+  withoutSafeguards.set(name, unguarded);
   return (await fails(unguarded)) ? 'the missing safeguards' : 'the fault';
 }
 
