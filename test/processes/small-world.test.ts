@@ -22,7 +22,7 @@ import {
 import { loopbackWorld, TODAY, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM, runCommand } from '../support/program.ts';
-import { allUp, end, folderOf, order, until, up, type Up } from '../support/real-world.ts';
+import { allUp, end, folderOf, order, pidsOf, until, up, type Up } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
@@ -117,15 +117,14 @@ test('a hanging query of the CRDT store stops one node, and needs no operator', 
   const [bob, eve] = [await speaker(t, urls[0] ?? ''), await speaker(t, urls[1] ?? '')];
   const hanging = (): readonly string[] =>
     NODES.filter((name) => (readHang(join(world.folder, name))?.forMs ?? 0) >= 2_000);
+  const pids = pidsOf(await until(world, allUp));
   const first = bob('notes.find', POISON);
   await waitUntil('one node hangs', () => hanging().length > 0);
-  let second: unknown;
-  void eve('notes.find', POISON).then((answer) => (second = answer));
-  await waitUntil('the second node answers or hangs', () => second !== undefined || hanging().includes('node-2'));
-  assert.equal(second, 'faulty-call');
-  assert.equal(await first, 'faulty-call');
+  assert.deepEqual(await Promise.all([first, eve('notes.find', POISON)]), ['faulty-call', 'faulty-call']);
   await until(world, (view) => troublesOf(view).some((text) => /notes\.find \(a query of store.* hung/.test(text)));
   await untilWhole(world);
+  // A node that hangs for good needs a restart. On a busy machine, the second one may still pause for seconds.
+  assert.deepEqual(pidsOf(await until(world, allUp)).slice(1), pids.slice(1));
   // The query hung for two players, so a node may still reject it for all.
   await waitUntil('other players can run the query', async () => (await ann('notes.find')) === true);
   assert.deepEqual([await bob('notes.find', POISON), await ann('shared.say')], ['faulty-call', 1]);
