@@ -20,7 +20,7 @@ const WORLD = fileURLToPath(new URL('../../examples/quest/world.ts', import.meta
 const bossOf = (bot: Bot) => bot.things('field.monsters').find(({ row }) => row['kind'] === 'warden')?.row;
 
 /** Three bots buy their equipment, and enter a vault together. */
-async function raid(t: TestContext, basePort: number): Promise<readonly [Bot, Bot, Bot]> {
+async function raid(t: TestContext, basePort: number, suffix = ''): Promise<readonly [Bot, Bot, Bot]> {
   const urls = [4, 5, 6].map((node) => urlOf(basePort + node));
   const enter = async (name: string): Promise<Bot> => {
     const me = await connect<typeof quest>(urls).enter({ name, password: 'correct horse' });
@@ -31,7 +31,7 @@ async function raid(t: TestContext, basePort: number): Promise<readonly [Bot, Bo
     for (const chore of [equipBest, visitVendor, equipBest]) await chore(bot);
     return bot;
   };
-  const bots = await Promise.all([enter('ann'), enter('ben'), enter('cyd')]);
+  const bots = await Promise.all([enter(`ann${suffix}`), enter(`ben${suffix}`), enter(`cyd${suffix}`)]);
   const [ann] = bots;
   await leadRaid(ann, bots);
   await waitUntil('all are in the vault', () => bots.every(({ map }) => map?.name === 'vault'));
@@ -86,8 +86,9 @@ test('bots beat the boss in a zone that is merged during the fight', { skip: unt
     assert.equal(code, 0, err);
   };
   await operate('node', 'add', 'vault', '--kind', 'region');
-  // Plots take turns in a fixed order, and the first instance gets one of this zone.
   await operate('zone', 'split', 'east', '--map', 'vault', '--on', 'vault');
+  // The region and its zone get instances by turns, and the region gets the first.
+  for (const { me } of await raid(t, basePort, 'ie')) me.session.close();
   const bots = await raid(t, basePort);
   let zone = '';
   await until(world, ({ regions }) => {
