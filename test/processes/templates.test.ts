@@ -14,7 +14,7 @@ import { PROGRAM, runCommand } from '../support/program.ts';
 import { allUp, end, until, upBy } from '../support/real-world.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
-const TESTS = { waves: 1, quest: 6, homestead: 7 };
+const TESTS = { waves: 1, quest: 7, homestead: 7 };
 const user = mkdtempSync(join(tmpdir(), 'bm-new-'));
 after(() => rmSync(user, { recursive: true, force: true }));
 /** A user's shell lacks what npm and the test runner tell their children. */
