@@ -31,7 +31,7 @@ export const inShards: readonly PlantedFault[] = [
       {
         file: 'protocols/session-table.ts',
         from: `    if (reply !== undefined) this.remember(session, number, reply);`,
-        to: `    if (reply !== undefined) this.remember(session, number, octetsOf(former.reply));`,
+        to: `    if (reply !== undefined) this.remember(session, number, Buffer.from(former.reply, 'latin1'));`,
       },
     ],
   },
