@@ -23,6 +23,7 @@ import { type ConvergentFeature, convergentFeature, isConvergent, update } from 
 import type { Deed, DrawDeed, Known } from '../../world/test-players/deed.ts';
 import type { FeatureVersion } from '../../world/core/feature-versions.ts';
 import { type Feature, query } from '../../world/core/feature.ts';
+import { isEngineCall } from '../../world/core/named-calls.ts';
 import { studioFeatures } from '../../world/core/stock-mark.ts';
 import { setupOf } from '../../world/core/world-setup.ts';
 import type { CodeChanges } from '../plan/new-code.ts';
@@ -249,8 +250,10 @@ export function readyForShards(world: WorldUnderTest): WorldUnderTest {
   return { ...first.world, later: world.later.map((each) => ({ ...each, topology: beganAs(first, withHub(each)) })) };
 }
 
-function isAsked({ commands, queries }: Feature): boolean {
-  return [...Object.values(commands), ...Object.values(queries)].some(({ by }) => by === 'player');
+/** Only a gateway makes the engine's calls for a player, so no studio's `nextAction` could reach them. */
+function isAsked({ name, commands, queries }: Feature): boolean {
+  const calls = [...Object.entries(commands), ...Object.entries(queries)];
+  return calls.some(([call, { by }]) => by === 'player' && !isEngineCall(`${name}.${call}`));
 }
 
 /** One group of five with everything in it. */
