@@ -153,12 +153,12 @@ async function opened(facts: WorldFacts, before: WorldFacts | undefined): Promis
     maps.forget();
     firstNodes = facts.nodes;
   }
-  if (replay === undefined) await openStage(facts);
   const own = facts.features.filter(({ isOwn }) => isOwn).map(({ name }) => name);
   tables.expect(own);
+  // A studio sees its features first. The globe loads slowly, so a later switch would hide what the user has opened.
+  if (before === undefined && tab === 'Health' && operator.mayOrder && own.length > 0) tab = 'Features';
+  if (replay === undefined) await openStage(facts);
   if (before === undefined) {
-    // Whoever writes features looks at them first.
-    if (operator.mayOrder && own.length > 0) tab = 'Features';
     await player.comeBack();
   } else if (JSON.stringify(before.calls) !== JSON.stringify(facts.calls) || before.hasMaps !== facts.hasMaps) {
     await player.learnCalls();
