@@ -5,7 +5,8 @@
 import { readJson } from '../adapters/node/files/process-files.ts';
 import { isOperatorsFolder } from '../host/machines/operators-folder.ts';
 import { count } from '../host/core/lines.ts';
-import { findWorld, WORLD_FILE } from '../host/core/world-folder.ts';
+import { findWorld } from '../host/core/world-folder.ts';
+import { WORLD_FILE } from '../host/core/world-format.ts';
 import { formerFeaturesOf } from '../host/publish/publishing.ts';
 import { dividesEconomy, type TopologyChange, withRealmsRegion } from '../services/changes/changes.ts';
 import { zoneOfSplit } from '../services/changes/zone-edits.ts';

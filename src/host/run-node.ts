@@ -57,7 +57,7 @@ import { foldersOf } from './node/node-storage.ts';
 import { CodeLoader } from './publish/code-loader.ts';
 import { heard } from './node/supervisor-messages.ts';
 import { pauseUntil } from './core/waits.ts';
-import { WORLD_FILE } from './core/world-folder.ts';
+import { WORLD_FILE } from './core/world-format.ts';
 
 /** After a crash, a node that already serves waits this long for its replay before it reports that it's ready. */
 const REPLAY_MS_MAX = 5_000;

@@ -45,12 +45,12 @@ import { type LookOptions, RATE_MS_MIN, Watch } from './status/watch.ts';
 import {
   isHere,
   KEY_FILE,
-  markUpgraded,
   nodeCommand,
   type NodeStartOptions,
   type RetiredNode,
   type World,
 } from './core/world-folder.ts';
+import { markUpgraded } from './core/world-format.ts';
 import type { JoinOptions } from './growth/join-world.ts';
 import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
 import { NearWatch } from './growth/near-watch.ts';

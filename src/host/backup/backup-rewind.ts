@@ -10,7 +10,8 @@ import { withBackup } from '../../services/topology/backup-plan.ts';
 import { rewindToBackup } from '../../services/topology/rewind.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { editedOffline } from '../core/logged-topology.ts';
-import { findWorld, TOPOLOGY_FILE, WORLD_FILE } from '../core/world-folder.ts';
+import { findWorld, TOPOLOGY_FILE } from '../core/world-folder.ts';
+import { WORLD_FILE } from '../core/world-format.ts';
 
 /** Earlier versions of `accounts` promised that keys stay valid after a restore. Their backups keep that promise. */
 const FIRST_PAUSING_VERSION = 2;

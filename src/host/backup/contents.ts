@@ -36,7 +36,8 @@ import { noteRewind } from './backup-rewind.ts';
 import { OWNER } from './bucket-files.ts';
 import { COPY_KNOWS_NO_WORK } from './lost-work-lines.ts';
 import { orRefuse } from '../core/refusals.ts';
-import { findWorld, WORLD_FILE } from '../core/world-folder.ts';
+import { findWorld } from '../core/world-folder.ts';
+import { WORLD_FILE } from '../core/world-format.ts';
 import { SAGA_KEYS_REPEAT } from '../../services/topology/rewind.ts';
 
 export const CONTENTS_FILE = 'backup.json';

@@ -8,7 +8,8 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { isCodeKept, keepCode, remembered, todaysStock } from '../core/kept-code.ts';
 import type { WorldFile } from '../core/world-file.ts';
 import { basePortOf } from '../core/topology-file.ts';
-import { findWorld, formatOf, type World, WORLD_FILE } from '../core/world-folder.ts';
+import { findWorld, type World } from '../core/world-folder.ts';
+import { formatOf, WORLD_FILE } from '../core/world-format.ts';
 
 /** With more changes during one outage of the bucket, the oldest versions are dropped. */
 const VERSIONS_MAX = 16;

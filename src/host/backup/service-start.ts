@@ -8,7 +8,8 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { isSealed } from '../../services/topology/rewind.ts';
 import { withKeptTopologies } from '../core/logged-topology.ts';
 import { toType } from '../core/refusals.ts';
-import { findWorld, type World, WORLD_FILE } from '../core/world-folder.ts';
+import { findWorld, type World } from '../core/world-folder.ts';
+import { WORLD_FILE } from '../core/world-format.ts';
 import { WHOLE } from './contents.ts';
 import { isContinuous } from './from-bucket.ts';
 

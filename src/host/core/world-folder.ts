@@ -32,7 +32,9 @@ import {
 import { orRefuse } from './refusals.ts';
 import { planChange, type OwnFeatures } from './world-change.ts';
 import type { WorldFile } from './world-file.ts';
+import { formatOf, NEWEST_FORMAT, WORLD_FILE } from './world-format.ts';
 import { missingSpendsRefusal } from '../../world/shards/older/missing-spends.ts';
+import { isObject } from '../../wire/json-checks.ts';
 import type { TopologyName } from '../../wire/topology/topology-names.ts';
 import { wantsHomes } from '../../services/topology/homes.ts';
 import { withFirstRealms } from '../../services/changes/first-realms.ts';
@@ -42,7 +44,6 @@ import { realmsOf } from '../../services/topology/realms.ts';
 export const TOPOLOGY_FILE = 'topology.json';
 export const KEY_FILE = 'world.key';
 export const BASE_PORT = 7400;
-export const WORLD_FILE = 'world.json';
 /** Hidden files are the system's; the others are what a start that was cut off may leave. */
 const LEFT_BY_A_START = /^\.|\.(?:draft|tmp)$|^control\.(?:sock|json)$|^topology\.json$|^code$|^certs$|^world\.key$/;
 /** A world writes these beside its nodes' folders. Any other name in its folder is the user's. */
@@ -63,12 +64,6 @@ const OWN_NAMES = [
   ],
   ['control.json', '*.sock', '*.stderr', '*.retired-*', '*.draft', '*.tmp', '.backup', '.from-backup*', '.publish'],
 ].flat();
-/** Of a world whose logs have the rules that they began with: the first release reads it. */
-const FOUNDED = 1;
-/** Of a world in which rules have changed. */
-const CHANGED = 2;
-/** The world has finished its upgrade from 0.3.0. That release would take its nodes for damaged, and advise a loss. */
-const UPGRADED = 3;
 const WORLD_ID_BYTES = 6;
 /** The default of new worlds. Three nodes with so much still fit the disk of a small server. */
 const REGION_HISTORY_BYTES = 2e9;
@@ -189,7 +184,7 @@ export function publishWorld({
     publishJson(folder, WORLD_FILE, { ...former, next: topology });
   }
   publishJson(folder, TOPOLOGY_FILE, topology);
-  const format = former?.['format'] === UPGRADED ? UPGRADED : formatOf(topology);
+  const format = formatOf(topology, former?.['format']);
   const ranBy = former === undefined ? known : codeInForce(folder, former);
   const inForce = own && [...ranBy.filter((digest) => digest !== own.digest), own.digest].slice(-FORMER_MAX);
   publishJson(folder, WORLD_FILE, {
@@ -203,24 +198,6 @@ export function publishWorld({
     regionHistoryBytes,
     topology,
   });
-}
-
-/** Makes 0.3.0 refuse the folder before they start a node. Returns false if the disk has refused. */
-export function markUpgraded(folder: string): boolean {
-  const file = readJson(folder, WORLD_FILE);
-  if (file.kind !== 'json' || !isObject(file.value)) return false;
-  try {
-    if (file.value['format'] !== UPGRADED) publishJson(folder, WORLD_FILE, { ...file.value, format: UPGRADED });
-    return true;
-  } catch (cause) {
-    if (cause instanceof StartError) return false;
-    throw cause;
-  }
-}
-
-/** Returns the format of a new `world.json` with this topology. */
-export function formatOf({ groups, regions }: Topology): number {
-  return [...groups, ...regions].some(({ began }) => began !== undefined) ? CHANGED : FOUNDED;
 }
 
 /** The options for a machine's nodes, which an operator may set at each start. */
@@ -496,9 +473,9 @@ export function parseWorld(folder: string, value: unknown): World {
   if (!isObject(value) || typeof value['format'] !== 'number') {
     throw new StartError(`${WORLD_FILE} in ${folder} is not one of ours: choose another folder with --data.`);
   }
-  if (value['format'] > UPGRADED) {
+  if (value['format'] > NEWEST_FORMAT) {
     throw new StartError(
-      `The world in ${folder} has format ${value['format']} and this version reads up to ${UPGRADED}: ` +
+      `The world in ${folder} has format ${value['format']} and this version reads up to ${NEWEST_FORMAT}: ` +
         'start it with a newer BlueMarble.',
     );
   }
@@ -576,10 +553,6 @@ function ownOf(value: unknown): OwnFeatures | undefined {
     ...(chosen && { stock: chosen }),
     ...(named && { effects: named }),
   };
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
 }
 
 /** The name of every world that `bluemarble dev` runs. */
