@@ -30,6 +30,7 @@ const QUESTIONS: Readonly<Record<string, string>> = {
   'how do I make a player an admin?': 'operate/players',
   'how do I kick a player?': 'operate/players',
   'how much does hosting cost?': 'scale/sizing',
+  'how do I announce maintenance?': 'operate/players',
   'how do I save player data?': 'build/features',
 };
 
