@@ -72,7 +72,7 @@ test(
 
     const refused = await publish(source([], LISTED));
     assert.equal(refused.code, 2, refused.said);
-    assert.match(refused.said, /^guild: "guilds" can't be removed .* keep the feature and close its other calls/m);
+    assert.match(refused.said, /^guild: "guilds" can't be removed .* guilds\.returnGoods --region guild/m);
     assert.match(refused.said, /"auctions" can't be removed while it holds the goods of 1 lot/);
     valueOf(await ann.ask('auctions.cancel', { lot: (lot as { readonly lot: number }).lot }));
     valueOf(await ann.ask('guilds.withdraw', { gold: 5 }));
