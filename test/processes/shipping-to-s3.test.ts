@@ -22,14 +22,12 @@ test('a backup in S3 is listed, swept and read through a thread', { skip: untilN
   assert.deepEqual(await listBackup(bucket), await listBackup(nodes.bucket));
 
   const { timeline } = await findCut(bucket);
-  await sweep(bucket, {
-    timeline,
-    keepMs: 20_000,
-    nowMs: nodes.clock.wallMs(),
-    led: { from: 0, ranMs: 0 },
-    retired: [],
-  });
-  assert.ok(valueOf(await bucket.list('')).length < nodes.bucket.objects.size - 40);
+  const objectsBefore = nodes.bucket.objects.size;
+  const options = { timeline, keepMs: 20_000, nowMs: nodes.clock.wallMs(), led: { from: 0, ranMs: 0 }, retired: [] };
+  for (const each of [bucket, nodes.bucket]) await sweep(each, options);
+  const kept = valueOf(await bucket.list('')).map(({ key }) => key);
+  assert.ok(kept.length < objectsBefore, `the sweep kept all ${objectsBefore} objects`);
+  assert.deepEqual(kept, [...nodes.bucket.objects.keys()].toSorted());
   const cut = await findCut(bucket, { atMs: timeOfMoment(nodes.moment - 20) });
   nodes.economy.check(await cut.read(ECONOMY), cut.moment);
 
