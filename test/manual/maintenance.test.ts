@@ -16,9 +16,9 @@ export const notice = feature('linearizable', {
 
 test('players see a notice until an operator clears it', async () => {
   const game = await simulate(world({ notice }));
-  const sees = (player: Awaited<ReturnType<typeof game.player>>, wanted: string) =>
-    new Promise<void>((resolve) => player.notice.banner.watch(({ text }) => void (text === wanted && resolve())));
   const ann = await game.player('ann');
+  const sees = (player: typeof ann, wanted: string) =>
+    new Promise<void>((resolve) => player.notice.banner.watch(({ text }) => void (text === wanted && resolve())));
   const shown = sees(ann, 'Trades pause at 18:00.');
   await game.call('notice.show', { text: 'Trades pause at 18:00.' });
   await shown;
