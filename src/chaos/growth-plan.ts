@@ -73,7 +73,7 @@ export function planGrowth(topology: Topology, versions: readonly (readonly Feat
     exchange('region', (now) => now.regions.find(({ name }) => name === region.name) ?? region, random),
     [add('new-gateway', 'gateway'), () => drain('new-gateway')],
     [(now: Topology) => addSite(now, region)],
-    typeof grown === 'string' ? [] : addShard(shardsOf(grown).map(({ name }) => name)),
+    typeof grown === 'string' || noShard !== undefined ? [] : addShard(shardsOf(grown).map(({ name }) => name)),
     noZone === undefined ? splitAndMerge(region, features) : [],
   ];
   const zoned = zonings.flatMap((each) => each.zoned.map(({ name }) => name));

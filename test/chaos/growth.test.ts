@@ -69,3 +69,12 @@ test('a world that is not divisible gets neither a shard nor a zone', () => {
   assert.ok(!kinds.includes('add-shard') && !kinds.includes('split-zone'), kinds.join());
   assert.equal(leftOut.length, 2);
 });
+
+test('a world with lists for each realm gets no shard, and the verdict says why', () => {
+  const bazaar = feature('linearizable', {
+    lots: table({ seller: t.player.key, price: t.int.index }).ownedBy('seller'),
+  }).queries({ cheapest: ({ lots }) => lots.range('price', { max: 50 }) }, { perRealm: true });
+  const { kinds, leftOut } = planned(world({ bazaar }, { apiLevel: 4, stock: [] }), 1);
+  assert.ok(!kinds.includes('add-shard') && !kinds.includes('move'), kinds.join());
+  assert.match(leftOut.join(), /^a new shard, because .*bazaar\.cheapest has perRealm/);
+});
