@@ -23,7 +23,7 @@ export function goingOn(machine: StateMachine, number: number, copied: CopiedSta
   const state = copied.get(number);
   if (state !== undefined) machine.restore(state);
   return watchedMachine(machine, {
-    apply: (entry) => asHere(machine.apply({ ...entry, index: entry.index + BEHIND })),
+    apply: (entry) => asHere(machine.apply({ ...entry, index: entry.index + BEHIND, unraisedIndex: entry.index })),
     query: (request, index, timeMs) => replyHere(machine.query(queryThere(request), index + BEHIND, timeMs)),
   });
 }

@@ -1,9 +1,10 @@
-// The copy of a world in which `publish` rehearses a change carries events, as the real world does.
+// The copy of a world in which `publish` rehearses a change carries events and has shards, as the real world does.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Pending } from '../../../src/client/world-calls.ts';
 import { event, feature, t, table, world } from '../../../src/index.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { withShards } from '../../../src/services/topology/shards.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { valueOf } from '../../support/players.ts';
@@ -30,6 +31,23 @@ test('an event of a region reaches the economy in a copied world', async () => {
   valueOf(await ann.hunt.shoot());
   await game.pass('2 s');
   assert.equal(valueOf(await ann.bounty.count()), 1);
+  game.check();
+  game.end();
+});
+
+test('players of every shard give commands in a copied world', async () => {
+  const waves = feature('linearizable', {
+    counts: table({ player: t.player.key, count: t.counter }).ownedBy('player'),
+  }).commands({ wave: ({ counts, player }) => counts.add(player, { count: 1 }).count });
+  const features = world({ waves }, { apiLevel: 4, stock: [] });
+  const topology = withShards(withAllFeatures(seedTopology({ world: 'copied' }), features), 3);
+  const copy = { topology, states: new Map(), wallMs: 0, digest: 'file 0', earlier: new Map() };
+  const game = new SimulatedGame(features, { seed: 1, regions: false, copy });
+  await game.start();
+  for (const name of ['ann', 'ben', 'cem']) {
+    const player = (await game.player(name)) as { readonly waves: { wave(): Pending<number, string> } };
+    assert.equal(valueOf(await player.waves.wave()), 1);
+  }
   game.check();
   game.end();
 });
