@@ -11,8 +11,8 @@ import { readable } from '../../world/core/replies.ts';
 import type { Applied, StateMachine } from '../../protocols/state-machine.ts';
 import { watchedMachine } from '../../runtime/watched-machine.ts';
 
-/** More entries than any log has. */
-export const BEHIND: number = 2 ** 40;
+/** More entries than any log has. `numberOf` has room for twice as many, so new letters and lots get unused numbers. */
+export const BEHIND: number = 2 ** 39;
 
 /** By the number of the log. Those that are missing begin empty. */
 export type CopiedStates = ReadonlyMap<number, Uint8Array>;
