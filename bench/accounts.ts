@@ -39,6 +39,8 @@ async function measure(log: AccountLog, players: number): Promise<Record<string,
   try {
     const checkpoints = new Checkpoints(openDisk(folder));
     const filled = await fillAndSave(log, players, checkpoints);
+    // The filled log stays reachable until another one has applied an entry, and the heap has no room for both.
+    log.add(new CalledLog(log.group), 1);
     collectGarbage();
     return { players: String(players), ...filled, ...loadAndCheck(log, players, checkpoints) };
   } finally {
@@ -47,7 +49,7 @@ async function measure(log: AccountLog, players: number): Promise<Record<string,
 }
 
 async function fillAndSave(log: AccountLog, players: number, into: Checkpoints): Promise<Record<string, string>> {
-  // The last log stays reachable until another one has applied an entry.
+  // The first player frees the log that was loaded before.
   const called = new CalledLog(log.group);
   log.add(called, 1);
   const before = memoryUse();

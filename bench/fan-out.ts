@@ -3,7 +3,6 @@
 // `main` runs it; the words choose scenarios, each with its own number of players (`towns`) or with a
 // given one (`towns:3000`). The server is a process of its own, the players are in this one. A run passes
 // when 99 of 100 updates are seen within 100 ms, and 95 of 100 frames that are due come.
-// Source of the workload: "position fan-out v1" of docs/results/benchmarks.md.
 import { randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { cpus, tmpdir } from 'node:os';
