@@ -28,8 +28,6 @@ export interface Entry {
 export interface AppliedEntry {
   /** The entry's place in the log. */
   readonly index: number;
-  /** A rehearsal raises `index` above all real entries, and gives the plain one here. No decision may use it. */
-  readonly unraisedIndex?: number;
   /** The entry's term or epoch. It only names the entry in reports, and no decision may use it. */
   readonly term?: number;
   /** This process appended the entry, so it logs what the entry's rules print. No decision may use it. */

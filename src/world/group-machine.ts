@@ -430,7 +430,7 @@ class FeatureMachine implements StateMachine {
   }
 
   apply(entry: AppliedEntry): Applied {
-    this.#index = entry.unraisedIndex ?? entry.index;
+    this.#index = entry.index;
     const code = this.#code;
     markCode(code);
     beginRun(this.#here.number, entry.index, entry.term ?? 0, entry.timeMs);

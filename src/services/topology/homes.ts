@@ -107,7 +107,13 @@ export function featuresAgainstHomes(topology: Groups, all: readonly Feature[]):
  * numbers is left for its timers and its drain.
  */
 export function lastEntryOf(topology: Topology, log: number): number | undefined {
+  const entries = entriesMaxOf(topology, log);
+  return entries === undefined ? undefined : Math.floor(0.99 * entries);
+}
+
+/** Returns how many entries a shard can number, or `undefined` for the hub and other logs. */
+export function entriesMaxOf(topology: Topology, log: number): number | undefined {
   const shards = shardsOf(topology);
   const shard = shards.findIndex(({ number }) => number === log);
-  return shard < 1 ? undefined : Math.floor(0.99 * entriesMax(shard, shards.length));
+  return shard < 1 ? undefined : entriesMax(shard, shards.length);
 }

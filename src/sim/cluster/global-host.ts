@@ -91,11 +91,12 @@ export class GlobalHost {
   }
 
   #watched(group: GroupPlan, machine: StateMachine): StateMachine {
-    const { copied, invariants, record, dice } = this.#world;
+    const { copied, invariants, record, dice, topology } = this.#world;
     invariants.hosts(this.node, group.number);
     const drawing = dice?.watched(group.number, machine) ?? machine;
     const recorded = record?.watched(group.number, drawing) ?? drawing;
-    const watched = invariants.watched(this.node, group, goingOn(recorded, group.number, copied));
+    const going = goingOn(recorded, group.number, copied, topology);
+    const watched = invariants.watched(this.node, group, going);
     this.machines.set(group.number, watched);
     return rottenMemory(watched, () => this.isRotten);
   }

@@ -197,10 +197,11 @@ export class RegionHost {
   }
 
   #watched(region: RegionPlan, machine: StateMachine, space: SpaceRules): StateMachine {
-    const { copied, regionInvariants, record, dice } = this.#world;
+    const { copied, regionInvariants, record, dice, topology } = this.#world;
     const drawing = dice?.watched(region.number, machine) ?? machine;
     const recorded = record?.watched(region.number, drawing) ?? drawing;
-    const watched = regionInvariants.watched(this.node, region, goingOn(recorded, region.number, copied));
+    const going = goingOn(recorded, region.number, copied, topology);
+    const watched = regionInvariants.watched(this.node, region, going);
     this.machines.set(region.number, watched);
     this.spaceRules.set(region.number, space);
     return watched;

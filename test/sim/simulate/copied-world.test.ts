@@ -5,10 +5,13 @@ import type { Pending } from '../../../src/client/world-calls.ts';
 import { event, feature, t, table, world } from '../../../src/index.ts';
 import { mail } from '../../../src/presets/stock.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { shardsOf } from '../../../src/services/topology/homes.ts';
 import { withShards } from '../../../src/services/topology/shards.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
+import { behindIn } from '../../../src/sim/cluster/copied-state.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { numberOf, turnOf } from '../../../src/wire/economy/journeys.ts';
+import type { Feature } from '../../../src/world/core/feature.ts';
 import { valueOf } from '../../support/players.ts';
 
 const hunt = feature('regional', { shot: event({ gold: t.int }) }).commands({
@@ -19,7 +22,7 @@ const bounty = feature('linearizable', { paid: table({ id: t.id, gold: t.int }) 
   .queries({ count: ({ paid }) => paid.count });
 
 /** Starts a copy whose logs begin empty. */
-async function copyOf(features: ReturnType<typeof world>, { shards = 1, regions = false } = {}) {
+async function copyOf(features: readonly Feature[], { shards = 1, regions = false } = {}) {
   const plain = withAllFeatures(seedTopology({ world: 'copied' }), features);
   const topology = shards === 1 ? plain : withShards(plain, shards);
   const copy = { topology, states: new Map(), wallMs: 0, digest: 'file 0', earlier: new Map() };
@@ -70,4 +73,12 @@ test('a copied world numbers a new letter after those of a real log that has run
   assert.ok(turnOf(letter) > turnOf(numberOf(0, entries, 0)));
   game.check();
   game.end();
+});
+
+test('no two shards of a copied world give the same number, however many there are', () => {
+  const topology = withShards(withAllFeatures(seedTopology({ world: 'copied' }), world({ hunt, bounty })), 256);
+  const firsts = shardsOf(topology).map(({ number }, shard) => numberOf(shard, behindIn(topology, number), 0));
+  const gaps = firsts.toSorted((a, b) => a - b).map((first, at, all) => (all[at + 1] ?? Infinity) - first);
+  assert.equal(gaps.length, 256);
+  assert.ok(Math.min(...gaps) > 1e9);
 });
