@@ -26,7 +26,6 @@ export async function benchSessions(_rounds: number, words: readonly string[]): 
 /** A day in which they come one after the other, with two commands each; then the first hundred thousand of the next. */
 function measure(count: number): Record<string, string> {
   const machine = realLog('economy');
-  const before = heapBytes();
   let [index, timeMs] = [0, BEGAN_MS];
   for (const player of [1, 2]) {
     const head = {
@@ -55,6 +54,8 @@ function measure(count: number): Record<string, string> {
     for (let session = from; session <= to; session++) for (const number of [1, 2]) ask(session, number);
     return (1_000 * (cpuMs() - beganMs)) / (2 * (to - from + 1));
   };
+  // The last size's log stayed reachable until this one had applied an entry.
+  const before = heapBytes();
   const first = come(1, count);
   const bytes = (heapBytes() - before) / count;
   // The last session is one of player 1, who has then given two gold more than they got.
