@@ -7,6 +7,7 @@ import { type CommandEnvelope, groupRefusals } from '../../wire/calls/command.ts
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
 import { ACROSS_ZONES } from '../../wire/zones/zones.ts';
 import { nestedContextOf } from '../../world/core/nested-context.ts';
+import { AWAY_MS } from '../../world/homes/letters.ts';
 import { contrasted, type Effects, textOf } from './effects.ts';
 import type { RecordedCall } from './play-record.ts';
 import type { RuleRun } from './rule-run.ts';
@@ -30,17 +31,24 @@ interface Decided {
   effects: Effects;
 }
 
+interface Arrival {
+  /** Names the session, and the log that the command reached first. */
+  readonly line: string;
+  readonly timeMs: number;
+  /** Names a later command that was decided too early. */
+  overtaker?: string;
+}
+
 export class CallLine {
   /** Has the answers that the whole world could have given to each open call. */
   readonly #open = new Map<RecordedCall, OpenCall & { readonly possible: Set<string> }>();
   /** Has the decisions that no player has heard yet, by command. */
   readonly #unheard = new Map<string, Decided>();
   readonly #decided = new Set<string>();
-  /** Numbers the commands in the order in which they reached the economy. */
-  readonly #arrivals = new Map<string, { readonly log: number; readonly place: number }>();
-  /** Has the latest arrival that was decided, by session and the log that it reached first. */
-  readonly #latest = new Map<string, { readonly place: number; readonly name: string }>();
-  #arrived = 0;
+  /** Has the commands that have reached the economy. */
+  readonly #arrivals = new Map<string, Arrival>();
+  /** Has each line's arrivals behind its last decided one, oldest first. */
+  readonly #lines = new Map<string, Arrival[]>();
 
   asked(call: RecordedCall, open: OpenCall): void {
     this.#open.set(call, { ...open, possible: new Set() });
@@ -54,9 +62,14 @@ export class CallLine {
         possible.add(tryOut().answer);
   }
 
-  arrived({ session, number }: CommandEnvelope, log: number): void {
+  arrived({ session, number }: CommandEnvelope, log: number, timeMs: number): void {
     const id = `${session}.${number}`;
-    if (!this.#arrivals.has(id)) this.#arrivals.set(id, { log, place: ++this.#arrived });
+    if (this.#arrivals.has(id)) return;
+    const arrival = { line: `${session} ${log}`, timeMs };
+    this.#arrivals.set(id, arrival);
+    const line = this.#lines.get(arrival.line) ?? [];
+    line.push(arrival);
+    this.#lines.set(arrival.line, line);
   }
 
   /** The log has given the command up without an effect, so the client's repeat arrives anew. */
@@ -64,7 +77,7 @@ export class CallLine {
     this.#arrivals.delete(`${session}.${number}`);
   }
 
-  decided({ kind, name, args, context, effects }: RuleRun, wholeLog: number): Contrast | undefined {
+  decided({ kind, name, args, context, effects }: RuleRun, wholeLog: number, nowMs: number): Contrast | undefined {
     const { session, number } = nestedContextOf(context);
     if (context.player === 0 || session === 0) return undefined;
     const id = `${session}.${number}`;
@@ -75,10 +88,12 @@ export class CallLine {
     this.#unheard.set(id, { call: textOf([context.player, name, args]), effects });
     const arrival = this.#arrivals.get(id);
     if (arrival === undefined) return undefined;
-    const latest = this.#latest.get(`${session} ${arrival.log}`);
-    if (latest !== undefined && latest.place > arrival.place)
-      return { kind: 'order', divided: `the player's later ${latest.name} overtakes it`, whole: 'it runs first' };
-    return void this.#latest.set(`${session} ${arrival.log}`, { place: arrival.place, name });
+    const line = this.#lines.get(arrival.line) ?? [];
+    // A command that has waited this long for a shard no longer holds up its player's later ones.
+    for (const passed of line.splice(0, line.indexOf(arrival) + 1))
+      if (passed !== arrival && nowMs - passed.timeMs < AWAY_MS) passed.overtaker = name;
+    if (arrival.overtaker === undefined) return undefined;
+    return { kind: 'order', divided: `the player's later ${arrival.overtaker} overtakes it`, whole: 'it runs first' };
   }
 
   answered(recorded: RecordedCall): Contrast | undefined {
