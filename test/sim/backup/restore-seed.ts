@@ -50,7 +50,9 @@ export async function restoreSeed(played: PlayedSeed): Promise<{ readonly kept: 
   const random = new Random(`restore ${seed}`);
   const spans = (await listBackup(play.bucket)).flatMap((timeline) => timeline.spans);
   const isListed = (each: number) => spans.some(({ from, to }) => from <= each && each <= to);
-  const moment = random.pick(moments.filter(isListed)) ?? spans.at(-1)?.from ?? 0;
+  // A span may begin between two markers, and a restore then moves on to the second one.
+  const firstMarker = momentAt(timeOfMoment((spans.at(-1)?.from ?? 0) + 1));
+  const moment = random.pick(moments.filter(isListed)) ?? firstMarker;
   const cuts = new TrueCuts(play.game.judged, byMarkers);
   const cutAt = (each: number) => findCut(play.bucket, { atMs: timeOfMoment(each) });
   for (const each of moments) {
