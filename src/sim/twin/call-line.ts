@@ -34,6 +34,7 @@ interface Decided {
 interface Arrival {
   /** Names the session, and the log that the command reached first. */
   readonly line: string;
+  readonly log: number;
   readonly timeMs: number;
   /** Names a later command that was decided too early. */
   overtaker?: string;
@@ -49,6 +50,8 @@ export class CallLine {
   readonly #arrivals = new Map<string, Arrival>();
   /** Has each line's arrivals behind its last decided one, oldest first. */
   readonly #lines = new Map<string, Arrival[]>();
+  /** Has each log's time. The clocks of logs differ, so a wait counts by the clock of the log where it began. */
+  readonly #clocks = new Map<number, number>();
 
   asked(call: RecordedCall, open: OpenCall): void {
     this.#open.set(call, { ...open, possible: new Set() });
@@ -62,10 +65,15 @@ export class CallLine {
         possible.add(tryOut().answer);
   }
 
-  arrived({ session, number }: CommandEnvelope, log: number, timeMs: number): void {
+  /** Call it with each entry, before the entry's commands arrive or are decided. */
+  advance(log: number, timeMs: number): void {
+    this.#clocks.set(log, timeMs);
+  }
+
+  arrived({ session, number }: CommandEnvelope, log: number): void {
     const id = `${session}.${number}`;
     if (this.#arrivals.has(id)) return;
-    const arrival = { line: `${session} ${log}`, timeMs };
+    const arrival = { line: `${session} ${log}`, log, timeMs: this.#timeOf(log) };
     this.#arrivals.set(id, arrival);
     const line = this.#lines.get(arrival.line) ?? [];
     line.push(arrival);
@@ -77,7 +85,7 @@ export class CallLine {
     this.#arrivals.delete(`${session}.${number}`);
   }
 
-  decided({ kind, name, args, context, effects }: RuleRun, wholeLog: number, nowMs: number): Contrast | undefined {
+  decided({ kind, name, args, context, effects }: RuleRun, wholeLog: number): Contrast | undefined {
     const { session, number } = nestedContextOf(context);
     if (context.player === 0 || session === 0) return undefined;
     const id = `${session}.${number}`;
@@ -91,7 +99,7 @@ export class CallLine {
     const line = this.#lines.get(arrival.line) ?? [];
     // A command that has waited this long for a shard no longer holds up its player's later ones.
     for (const passed of line.splice(0, line.indexOf(arrival) + 1))
-      if (passed !== arrival && nowMs - passed.timeMs < AWAY_MS) passed.overtaker = name;
+      if (passed !== arrival && this.#timeOf(passed.log) - passed.timeMs < AWAY_MS) passed.overtaker = name;
     if (arrival.overtaker === undefined) return undefined;
     return { kind: 'order', divided: `the player's later ${arrival.overtaker} overtakes it`, whole: 'it runs first' };
   }
@@ -114,6 +122,10 @@ export class CallLine {
     return whole === undefined || open.possible.has(heard)
       ? undefined
       : { kind: 'answer', ...contrasted(heard, whole) };
+  }
+
+  #timeOf(log: number): number {
+    return this.#clocks.get(log) ?? 0;
   }
 }
 

@@ -70,14 +70,14 @@ class TwinJudge {
 
   #apply(entry: RecordedEntry): void {
     this.#nowMs = Math.max(this.#nowMs, entry.timeMs);
+    this.#calls.advance(entry.log, entry.timeMs);
     const family = this.#familyOf(entry.log);
     const { applied, tries = [] } = family?.logs.get(entry.log)?.apply(entry) ?? {};
     if (family === undefined || applied === undefined) return;
     for (const run of tries) if (run.isDecided && run.kind !== 'upkeep') this.#counts.add(run, family);
     if (this.#hasParted) return;
     const command = readable(entry.command, decodeCommand);
-    if (command !== undefined && family.isEconomy && applied.isUndone !== true)
-      this.#calls.arrived(command, entry.log, entry.timeMs);
+    if (command !== undefined && family.isEconomy && applied.isUndone !== true) this.#calls.arrived(command, entry.log);
     for (const late of applied.late ?? []) if (late.isUndone) this.#calls.undone(late);
     if (tries.length > 0) family.timers.advance(entry.timeMs);
     const edits = command && editsIn(command);
@@ -95,7 +95,7 @@ class TwinJudge {
     if (run.kind === 'upkeep') return family.whole.adopt(run.effects.rows);
     if (run.context.player > 0) this.#players.add(run.context.player);
     if (run.kind === 'command' || run.kind === 'request')
-      this.#ruleDiffers(run, this.#calls.decided(run, family.number, this.#nowMs));
+      this.#ruleDiffers(run, this.#calls.decided(run, family.number));
     if (run.kind === 'event') this.#ruleDiffers(run, this.#events.taken(run, family.number, family.isEconomy));
     this.#noteEvents(run);
     if (family.whole.partNamed(run.feature) === undefined) return;

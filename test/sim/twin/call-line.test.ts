@@ -3,17 +3,21 @@ import test from 'node:test';
 import { CallLine } from '../../../src/sim/twin/call-line.ts';
 
 /** Two commands arrive, and the first arrives again. Returns the difference when the second is decided first. */
-function differenceIf(isUndone: boolean, overtakenAfterMs = 0): string | undefined {
+function differenceIf(isUndone: boolean, overtakenAfterMs = 0, otherLogMs = 0): string | undefined {
   const line = new CallLine();
   const [first, second] = [
     { session: 7, number: 1 },
     { session: 7, number: 2 },
   ];
-  const decide = (within: object, afterMs: number) =>
-    line.decided({ kind: 'command', name: 'shop.buy', context: { player: 1, within } } as never, 2, 500 + afterMs);
-  for (const command of [first, second]) line.arrived(command as never, 2, 500);
+  const decide = (within: object, afterMs: number) => {
+    line.advance(2, 500 + afterMs);
+    line.advance(3, otherLogMs);
+    return line.decided({ kind: 'command', name: 'shop.buy', context: { player: 1, within } } as never, 2);
+  };
+  line.advance(2, 500);
+  for (const command of [first, second]) line.arrived(command as never, 2);
   if (isUndone) line.undone(first);
-  line.arrived(first as never, 2, 500);
+  line.arrived(first as never, 2);
   return (decide(second, overtakenAfterMs) ?? decide(first, 60_000))?.kind;
 }
 
@@ -23,4 +27,8 @@ test('a later call may overtake a repeated one at once only if the log had given
 
 test('a later call may overtake one that has waited ten seconds for a shard, but no sooner', () => {
   assert.deepEqual([differenceIf(false, 10_000), differenceIf(false, 9_999)], [undefined, 'order']);
+});
+
+test("another log's clock neither lengthens nor shortens a call's wait", () => {
+  assert.deepEqual([differenceIf(false, 0, 60_000), differenceIf(false, 10_000, 1)], ['order', undefined]);
 });
