@@ -51,8 +51,8 @@ export async function restoreSeed(played: PlayedSeed): Promise<{ readonly kept: 
   const spans = (await listBackup(play.bucket)).flatMap((timeline) => timeline.spans);
   const isListed = (each: number) => spans.some(({ from, to }) => from <= each && each <= to);
   // A span may begin between two markers, and a restore then moves on to the second one.
-  const firstMarker = momentAt(timeOfMoment((spans.at(-1)?.from ?? 0) + 1));
-  const moment = random.pick(moments.filter(isListed)) ?? firstMarker;
+  const firstMarkers = spans.map(({ from }) => momentAt(timeOfMoment(from + 1))).filter(isListed);
+  const moment = random.pick(moments.filter(isListed)) ?? firstMarkers.at(-1) ?? assert.fail('no span has a marker');
   const cuts = new TrueCuts(play.game.judged, byMarkers);
   const cutAt = (each: number) => findCut(play.bucket, { atMs: timeOfMoment(each) });
   for (const each of moments) {
