@@ -36,6 +36,8 @@ interface Arrival {
   readonly line: string;
   readonly log: number;
   readonly timeMs: number;
+  /** The command has drawn random numbers and needs a shard that is away, so it has left its line. */
+  isLate?: true;
   /** Names a later command that was decided too early. */
   overtaker?: string;
 }
@@ -85,6 +87,12 @@ export class CallLine {
     this.#arrivals.delete(`${session}.${number}`);
   }
 
+  /** Later commands may overtake this one at once. */
+  leftLine({ session, number }: Pick<CommandEnvelope, 'session' | 'number'>): void {
+    const arrival = this.#arrivals.get(`${session}.${number}`);
+    if (arrival !== undefined) arrival.isLate = true;
+  }
+
   decided({ kind, name, args, context, effects }: RuleRun, wholeLog: number): Contrast | undefined {
     const { session, number } = nestedContextOf(context);
     if (context.player === 0 || session === 0) return undefined;
@@ -97,9 +105,8 @@ export class CallLine {
     const arrival = this.#arrivals.get(id);
     if (arrival === undefined) return undefined;
     const line = this.#lines.get(arrival.line) ?? [];
-    // A command that has waited this long for a shard no longer holds up its player's later ones.
     for (const passed of line.splice(0, line.indexOf(arrival) + 1))
-      if (passed !== arrival && this.#timeOf(passed.log) - passed.timeMs < AWAY_MS) passed.overtaker = name;
+      if (passed !== arrival && this.#holdsUpLine(passed)) passed.overtaker = name;
     if (arrival.overtaker === undefined) return undefined;
     return { kind: 'order', divided: `the player's later ${arrival.overtaker} overtakes it`, whole: 'it runs first' };
   }
@@ -122,6 +129,11 @@ export class CallLine {
     return whole === undefined || open.possible.has(heard)
       ? undefined
       : { kind: 'answer', ...contrasted(heard, whole) };
+  }
+
+  /** A command that waits for a shard holds up its player's later ones only for a while. */
+  #holdsUpLine({ isLate, log, timeMs }: Arrival): boolean {
+    return isLate !== true && this.#timeOf(log) - timeMs < AWAY_MS;
   }
 
   #timeOf(log: number): number {

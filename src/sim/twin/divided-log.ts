@@ -11,10 +11,13 @@ import { type Decision, done, invariant } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import type { Applied } from '../../protocols/state-machine.ts';
 import { decodeReply } from '../../wire/calls/command.ts';
+import type { Work } from '../../wire/economy/home-letters.ts';
+import { HOMES } from '../../wire/economy/homes.ts';
 import type { FeatureRegistry } from '../../world/core/feature-versions.ts';
 import type { EntryContext, Feature, Surroundings, Tell } from '../../world/core/feature.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
+import type { HomeState } from '../../world/homes/home-state.ts';
 import { SlotWatch } from '../../world/homes/slot-watch.ts';
 import { Ledger } from '../../world/ledger/ledger.ts';
 import { Plots } from '../../world/maps/plots.ts';
@@ -64,6 +67,13 @@ export class DividedLog implements FeatureWatcher {
 
   get parts(): readonly RunningFeature[] {
     return this.#machine.parts();
+  }
+
+  /** Lists the work that has drawn random numbers here, and waits outside its line for a shard that is away. */
+  get lateDraws(): readonly Work[] {
+    const homes = this.parts.find(({ feature }) => feature.name === HOMES)?.state as HomeState | undefined;
+    const late = homes?.jobs.by('isLate', true) ?? [];
+    return late.filter(({ draw, sender }) => draw !== null && sender === 0).map(({ work }) => work);
   }
 
   /** Returns the tries of the entry, followed by those of the queries after it. */

@@ -79,6 +79,7 @@ class TwinJudge {
     const command = readable(entry.command, decodeCommand);
     if (command !== undefined && family.isEconomy && applied.isUndone !== true) this.#calls.arrived(command, entry.log);
     for (const late of applied.late ?? []) if (late.isUndone) this.#calls.undone(late);
+    for (const work of family.logs.get(entry.log)?.lateDraws ?? []) this.#calls.leftLine(work);
     if (tries.length > 0) family.timers.advance(entry.timeMs);
     const edits = command && editsIn(command);
     const isLate = ({ kind }: RuleRun): boolean => edits !== undefined && kind === 'query';

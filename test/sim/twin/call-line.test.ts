@@ -32,3 +32,17 @@ test('a later call may overtake one that has waited ten seconds for a shard, but
 test("another log's clock neither lengthens nor shortens a call's wait", () => {
   assert.deepEqual([differenceIf(false, 0, 60_000), differenceIf(false, 10_000, 1)], ['order', undefined]);
 });
+
+test('a call that has left its line excuses only the overtaking of itself', () => {
+  const line = new CallLine();
+  const calls = [1, 2, 3].map((number) => ({ session: 7, number }));
+  for (const command of calls) line.arrived(command as never, 2);
+  line.leftLine({ session: 7, number: 1 });
+  const kinds = calls
+    .toReversed()
+    .map((within) => line.decided({ kind: 'command', name: 'shop.buy', context: { player: 1, within } } as never, 2));
+  assert.deepEqual(
+    kinds.map((contrast) => contrast?.kind),
+    [undefined, 'order', undefined],
+  );
+});
