@@ -17,7 +17,7 @@ import type { FeatureRegistry } from '../../world/core/feature-versions.ts';
 import type { EntryContext, Feature, Surroundings, Tell } from '../../world/core/feature.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
-import type { HomeState } from '../../world/homes/home-state.ts';
+import type { HomeState, Job } from '../../world/homes/home-state.ts';
 import { SlotWatch } from '../../world/homes/slot-watch.ts';
 import { Ledger } from '../../world/ledger/ledger.ts';
 import { Plots } from '../../world/maps/plots.ts';
@@ -73,7 +73,7 @@ export class DividedLog implements FeatureWatcher {
   get lateDraws(): readonly Work[] {
     const homes = this.parts.find(({ feature }) => feature.name === HOMES)?.state as HomeState | undefined;
     const late = homes?.jobs.by('isLate', true) ?? [];
-    return late.filter(({ draw, sender }) => draw !== null && sender === 0).map(({ work }) => work);
+    return late.filter(awaitsShardAfterDraw).map(({ work }) => work);
   }
 
   /** Returns the tries of the entry, followed by those of the queries after it. */
@@ -207,4 +207,9 @@ function choosing(context: RuleContext, { draws, restrictions }: Choices): RuleC
   const restrictionOf: typeof means.restrictionOf = (owner, purpose) =>
     noted(means.restrictionOf(owner, purpose), (found) => restrictions.set(owner, found));
   return Object.assign({ ...context, chance }, { within: { ...means, restrictionOf } });
+}
+
+/** A log also sets a job aside after an exception. That job waits for no shard or slot, so nothing may overtake it. */
+export function awaitsShardAfterDraw({ draw, sender, needs, awaitedLog }: Job): boolean {
+  return draw !== null && sender === 0 && (needs.length > 0 || awaitedLog !== null);
 }

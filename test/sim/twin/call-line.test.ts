@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { CallLine } from '../../../src/sim/twin/call-line.ts';
+import { awaitsShardAfterDraw } from '../../../src/sim/twin/divided-log.ts';
 
 /** Two commands arrive, and the first arrives again. Returns the difference when the second is decided first. */
 function differenceIf(isUndone: boolean, overtakenAfterMs = 0, otherLogMs = 0): string | undefined {
@@ -45,4 +46,11 @@ test('a call that has left its line excuses only the overtaking of itself', () =
     kinds.map((contrast) => contrast?.kind),
     [undefined, 'order', undefined],
   );
+});
+
+test('a call that its log sets aside without waiting for a shard or a slot still holds up its line', () => {
+  const excuses = [{}, { awaitedLog: 3 }, { needs: [1] }, { awaitedLog: 3, draw: null }].map((job) =>
+    awaitsShardAfterDraw({ draw: 1, sender: 0, needs: [], awaitedLog: null, ...job } as never),
+  );
+  assert.deepEqual(excuses, [false, true, true, false]);
 });
