@@ -145,7 +145,8 @@ export function supports(
   code: { readonly apiLevel?: number | undefined } | undefined,
   behaviour: keyof typeof FIRST_LEVELS,
 ): boolean {
-  return (code?.apiLevel ?? FIRST_API_LEVEL) >= FIRST_LEVELS[behaviour];
+  const level = code?.apiLevel ?? FIRST_API_LEVEL;
+  return level > FIRST_API_LEVEL || level >= FIRST_LEVELS[behaviour];
 }
 
 /** Returns whether any feature was written at an API level that has the behaviour. */

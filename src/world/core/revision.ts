@@ -14,7 +14,7 @@ import type { Feature, Surroundings } from './feature.ts';
 import { type Served, SERVICES } from './engine-services.ts';
 
 /** The newest revision. Release 0.3.0 has revision 1, and the releases before it have 0. */
-export const REVISION = 2;
+export const REVISION = 3;
 
 /** Each behaviour that depends on the revision, with the first revision that has it. Never change a released number. */
 export const FIRST_REVISIONS = {
@@ -192,7 +192,7 @@ export function revisionRaisedBy(bytes: Uint8Array): number {
 
 export function revisionHas(revision: number, behaviour: RevisedBehaviour): boolean {
   // Each entry asks several times, and a look-up by so many names is slow. The newest revision has them all.
-  return revision >= REVISION || revision >= FIRST_REVISIONS[behaviour];
+  return Math.max(revision, 2) >= FIRST_REVISIONS[behaviour];
 }
 
 /** Returns the revision that these features rely on. Every node that can load them knows it. */
