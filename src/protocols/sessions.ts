@@ -186,8 +186,8 @@ class ExactlyOnce implements SessionMachine {
     return opening === undefined && this.#table.size >= CROWDED_SESSIONS ? this.#options.widening?.() : opening;
   }
 
-  isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
-    return this.#inner.isForeign?.(request, kind) ?? false;
+  mustWait(request: Uint8Array, kind: 'command' | 'query'): boolean {
+    return this.#inner.mustWait?.(request, kind) ?? false;
   }
 
   /** Sessions that end need no entry for it: the next command finds them ended. */

@@ -78,7 +78,7 @@ export interface StateMachine {
   /** A command that must be applied before others are answered; `undefined` when none must, or it was. */
   opening?(): Uint8Array | undefined;
   /** Whether what is asked was made for a state that this one has not become yet: it must not be answered. */
-  isForeign?(request: Uint8Array, kind: 'command' | 'query'): boolean;
+  mustWait?(request: Uint8Array, kind: 'command' | 'query'): boolean;
   /**
    * Reads without changing anything. `index` is that of the last applied entry; `timeMs` the log's time of
    * this moment, never behind that entry's.

@@ -21,12 +21,12 @@ export interface WaitingCall {
 }
 
 export class RulesBarrier {
-  readonly #machine: Pick<StateMachine, 'opening' | 'isForeign'>;
+  readonly #machine: Pick<StateMachine, 'opening' | 'mustWait'>;
   #appended: { readonly term: number; readonly command: Uint8Array; isOver: boolean } | undefined;
   #waiting: WaitingCall[] = [];
   #waitingBytes = 0;
 
-  constructor(machine: Pick<StateMachine, 'opening' | 'isForeign'>) {
+  constructor(machine: Pick<StateMachine, 'opening' | 'mustWait'>) {
     this.#machine = machine;
   }
 
@@ -51,7 +51,7 @@ export class RulesBarrier {
   }
 
   holdsBack(request: Uint8Array, kind: 'command' | 'query'): boolean {
-    return this.#machine.isForeign?.(request, kind) === true;
+    return this.#machine.mustWait?.(request, kind) === true;
   }
 
   /** `isUnderWay`: the command is. Otherwise nobody knows how long the call would wait, and it's refused. */

@@ -10,7 +10,7 @@ export function watchedMachine(
   return {
     dueMs: (lastMs) => machine.dueMs?.(lastMs),
     opening: () => machine.opening?.(),
-    isForeign: (request, kind) => machine.isForeign?.(request, kind) ?? false,
+    mustWait: (request, kind) => machine.mustWait?.(request, kind) ?? false,
     query: (request, index, timeMs) => machine.query(request, index, timeMs),
     snapshot: () => machine.snapshot(),
     slices: () => slicesOf(machine),

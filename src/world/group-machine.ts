@@ -399,7 +399,7 @@ class FeatureMachine implements StateMachine {
   }
 
   /** Returns whether a request must wait until the log is ready for it. */
-  isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
+  mustWait(request: Uint8Array, kind: 'command' | 'query'): boolean {
     if (kind === 'command' && this.#firstEntry() !== undefined) return true;
     if (kind === 'command' && this.#division.lacksNumbers(this.#index) && (this.#commandIn(request)?.player ?? 0) > 0)
       return true;

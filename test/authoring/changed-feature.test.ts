@@ -65,7 +65,7 @@ function logOf(next: readonly Feature[], before: readonly Feature[] = first) {
     },
     /** Whether a query without arguments waits for the next rules. */
     isHeldBack: (call: string): boolean | undefined =>
-      ruled.machine.isForeign?.(encodeQuery({ player: 7, call: `shop.${call}`, args: new Uint8Array(0) }), 'query'),
+      ruled.machine.mustWait?.(encodeQuery({ player: 7, call: `shop.${call}`, args: new Uint8Array(0) }), 'query'),
     /** The last command once more, as a client asks whose answer was lost. */
     again(): string {
       const last = entries.findLast(({ timeMs }) => timeMs > 0) ?? assert.fail();

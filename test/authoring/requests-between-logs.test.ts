@@ -280,9 +280,9 @@ test('a request that a publish has removed is refused, and a new one waits for t
   const delivery = serviceCommand('events.deliver', encodeWith(deliverEvents.args, { origin, events }));
   const behind = new Town(without);
   const change = behind.want(HUB, FIRST);
-  assert.equal(behind.log(HUB).machine.isForeign?.(delivery, 'command'), true);
+  assert.equal(behind.log(HUB).machine.mustWait?.(delivery, 'command'), true);
   change();
-  assert.equal(behind.log(HUB).machine.isForeign?.(delivery, 'command'), false);
+  assert.equal(behind.log(HUB).machine.mustWait?.(delivery, 'command'), false);
 });
 
 test("a studio's schema that throws doesn't end a leader whose rules are about to change", () => {
@@ -297,5 +297,5 @@ test("a studio's schema that throws doesn't end a leader whose rules are about t
   const delivery = serviceCommand('events.deliver', encodeWith(deliverEvents.args, { origin, events }));
   const behind = new Town(world({ shop: faulty, field: feature('regional', {}) }));
   behind.want(HUB, FIRST);
-  assert.equal(behind.log(HUB).machine.isForeign?.(delivery, 'command'), true);
+  assert.equal(behind.log(HUB).machine.mustWait?.(delivery, 'command'), true);
 });

@@ -44,7 +44,7 @@ test('the leader of a log that others keep brings its secret before anybody draw
     troubles: { report: () => {}, end: () => {} },
   });
   const command = serviceCommand('dice.roll', encodeWith(nothing, null));
-  assert.equal(machine.isForeign?.(command, 'command'), true);
+  assert.equal(machine.mustWait?.(command, 'command'), true);
   group.start();
   await waitUntil('the dice are rolled', async () => {
     const answer = await ask((answered) => group.propose(command, answered));

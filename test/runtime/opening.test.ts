@@ -22,10 +22,10 @@ class Changing implements StateMachine {
   readonly decided: number[] = [];
 
   opening(): Uint8Array | undefined {
-    return this.isForeign() ? Uint8Array.of(NEW_RULES) : undefined;
+    return this.mustWait() ? Uint8Array.of(NEW_RULES) : undefined;
   }
 
-  isForeign(): boolean {
+  mustWait(): boolean {
     return this.isWanted && !this.#hasThem;
   }
 

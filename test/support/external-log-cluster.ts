@@ -26,7 +26,7 @@ class Roll implements StateMachine {
     return this.rules === undefined || this.said.includes(this.rules) ? undefined : Buffer.from(this.rules);
   }
 
-  isForeign(): boolean {
+  mustWait(): boolean {
     return this.opening() !== undefined;
   }
 

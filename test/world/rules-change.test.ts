@@ -85,11 +85,11 @@ test('entries before a change are decided by the rules of then, those behind it 
 test('what was made for rules that are not in force yet is held back, and everything else goes on', () => {
   const { machine, apply } = logOf(after);
   const query = encodeQuery({ player: 3, call: 'counter.look', args: new Uint8Array(0) });
-  assert.equal(machine.isForeign?.(ask(1), 'command'), true);
-  assert.equal(machine.isForeign?.(query, 'query'), true);
-  assert.equal(machine.isForeign?.(encodeCommand({ ...OF_A_SERVICE, call: 'time', args: query }), 'command'), false);
+  assert.equal(machine.mustWait?.(ask(1), 'command'), true);
+  assert.equal(machine.mustWait?.(query, 'query'), true);
+  assert.equal(machine.mustWait?.(encodeCommand({ ...OF_A_SERVICE, call: 'time', args: query }), 'command'), false);
   apply(machine.opening?.() ?? query);
-  assert.equal(machine.isForeign?.(ask(1), 'command'), false);
+  assert.equal(machine.mustWait?.(ask(1), 'command'), false);
 });
 
 test('what is asked by the former name of a feature is held back like what is asked by its own', () => {
@@ -101,9 +101,9 @@ test('what is asked by the former name of a feature is held back like what is as
     wanted: [versionOfFeature(today)],
   };
   const { machine, apply } = logOf(rules);
-  assert.equal(machine.isForeign?.(ask(1), 'command'), true);
+  assert.equal(machine.mustWait?.(ask(1), 'command'), true);
   apply(machine.opening?.() ?? ask(9));
-  assert.equal(machine.isForeign?.(ask(1), 'command'), false);
+  assert.equal(machine.mustWait?.(ask(1), 'command'), false);
 });
 
 test('a repeat of a command that was answered under former rules is told that it was, not what', () => {
@@ -131,7 +131,7 @@ test('a log that refuses its new rules says why, keeps its own, and is asked not
   assert.equal(sumOf(reply), 'rules-refused');
   assert.deepEqual(reported, ['"counter" is at version 1 in this world: add migrate[1]']);
   assert.deepEqual(featureVersions(), [versionOfFeature(one)]);
-  assert.equal(machine.isForeign?.(ask(1), 'command'), true);
+  assert.equal(machine.mustWait?.(ask(1), 'command'), true);
 });
 
 test("a player can't change the rules", () => {
@@ -151,7 +151,7 @@ test('while other nodes do not know the new rules a log keeps its own, and decid
   const find: FeatureRegistry['find'] = ({ version }) => [one, ten, wide as Feature][version - 1];
   const log = logOf({ ...after, mayChange: () => areAlike });
   assert.equal(log.machine.opening?.(), undefined);
-  assert.equal(log.machine.isForeign?.(ask(1), 'command'), false);
+  assert.equal(log.machine.mustWait?.(ask(1), 'command'), false);
   assert.equal(sumOf(log.apply(ask(1))), 1);
   const other = logOf({
     founding: [versionOfFeature(one)],
@@ -159,11 +159,11 @@ test('while other nodes do not know the new rules a log keeps its own, and decid
     find,
     mayChange: () => areAlike,
   });
-  assert.equal(other.machine.isForeign?.(ask(1), 'command'), true);
+  assert.equal(other.machine.mustWait?.(ask(1), 'command'), true);
   areAlike = true;
   const change = log.machine.opening?.();
   assert.ok(change !== undefined);
-  assert.equal(log.machine.isForeign?.(ask(2), 'command'), true);
+  assert.equal(log.machine.mustWait?.(ask(2), 'command'), true);
   log.apply(change);
   assert.equal(sumOf(log.apply(ask(2))), 11);
 });

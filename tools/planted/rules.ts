@@ -128,8 +128,8 @@ let copies = 0;`,
     changes: [
       {
         file: 'runtime/rules-barrier.ts',
-        from: `    return this.#machine.isForeign?.(request, kind) === true;`,
-        to: `    return this.#machine.isForeign?.(request, kind) === undefined;`,
+        from: `    return this.#machine.mustWait?.(request, kind) === true;`,
+        to: `    return this.#machine.mustWait?.(request, kind) === undefined;`,
       },
     ],
   },

@@ -12,7 +12,7 @@ export function rottenMemory(machine: StateMachine, isRotten: () => boolean): St
     apply: (entry) => machine.apply(entry),
     dueMs: (lastMs) => machine.dueMs?.(lastMs),
     opening: () => machine.opening?.(),
-    isForeign: (request, kind) => machine.isForeign?.(request, kind) ?? false,
+    mustWait: (request, kind) => machine.mustWait?.(request, kind) ?? false,
     query: (request, index, timeMs) => machine.query(request, index, timeMs),
     snapshot: () => (isRotten() ? flipped(machine.snapshot()) : machine.snapshot()),
     *slices() {

@@ -134,7 +134,7 @@ test('a region of 05569ab has no creatures, and nothing about places in its log,
     space.looksAround,
     space.seeing(pick) !== undefined,
     space.shown() !== undefined,
-    machine.isForeign?.(pick, 'command'),
+    machine.mustWait?.(pick, 'command'),
   ];
   assert.deepEqual([machine.opening?.(), seen()], [undefined, [false, false, false, true]]);
   mayChange = true;

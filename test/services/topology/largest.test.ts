@@ -101,7 +101,7 @@ test("a home whose numbers run out takes no player's command, but still those of
     encodeCommand({ ...OF_A_SERVICE, player, call: 'mail.send', args: new Uint8Array() });
   const heldBackAt = (index: number) => {
     machine.apply({ index, timeMs: 1, command: commandOf(0) });
-    return [7, 0].map((player) => machine.isForeign?.(commandOf(player), 'command'));
+    return [7, 0].map((player) => machine.mustWait?.(commandOf(player), 'command'));
   };
   assert.deepEqual(heldBackAt(120_000_000_000), [false, false]);
   assert.deepEqual(heldBackAt(121_000_000_000), [true, false]);

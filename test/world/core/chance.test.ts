@@ -91,9 +91,9 @@ test('two features of one log draw apart, also in a copy that began with a snaps
 
 test('a call that draws waits until its log has a secret', () => {
   const log = logOf([7]);
-  assert.equal(log.machine.isForeign?.(DRAW, 'command'), true);
+  assert.equal(log.machine.mustWait?.(DRAW, 'command'), true);
   log.lead();
-  assert.equal(log.machine.isForeign?.(DRAW, 'command'), false);
+  assert.equal(log.machine.mustWait?.(DRAW, 'command'), false);
 });
 
 test('a leader offers the same secret until it is the log’s, and another one a day later', () => {

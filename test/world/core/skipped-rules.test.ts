@@ -110,7 +110,7 @@ function afterLostEntry(firstCode = 'faulty') {
 test('a rule goes off although its skipped entry is lost, and no other entry comes first', () => {
   const { log, open, rungLater } = afterLostEntry();
   const waits = () => [
-    log.machine.isForeign?.(new Uint8Array(), 'command'),
+    log.machine.mustWait?.(new Uint8Array(), 'command'),
     log.machine.dueMs?.(START_MS) === undefined,
   ];
   assert.deepEqual(waits(), [true, true]);
@@ -150,7 +150,7 @@ function restoredAndCorrected() {
     rules,
     publish: () => live.want({ features: unfit, digest: 'next', logs: new Map() }),
     open: () => log.apply(log.machine.opening?.() ?? assert.fail('the log wants no entry')),
-    holdsEvents: () => log.machine.isForeign?.(delivery, 'command'),
+    holdsEvents: () => log.machine.mustWait?.(delivery, 'command'),
   };
 }
 
@@ -310,7 +310,7 @@ test('a log that has refused a publish still serves after a skip in another log'
   live.want({ features: unfit, digest: 'unfit', logs: new Map() });
   const reply = decodeReply(log.apply(log.machine.opening?.() ?? assert.fail()));
   assert.equal(reply.kind === 'rejected' && reply.reason, 'rules-refused');
-  const isHeld = (): unknown => log.machine.isForeign?.(log.command(7, 'smith.melt', null), 'command');
+  const isHeld = (): unknown => log.machine.mustWait?.(log.command(7, 'smith.melt', null), 'command');
   const before = isHeld();
   live.skip([{ ...LOST, log: 6, family: 6 }]);
   assert.deepEqual([before, isHeld()], [false, false]);

@@ -57,7 +57,7 @@ for (const [names, make] of Object.entries(makers)) {
     for (const atMs of [LOSS.atMs, LOSS.atMs + 60_000]) {
       rewind = { id: 'backup', atMs, isLoss: false };
       loses(log, () => {
-        assert.ok(log.machine.isForeign?.(new Uint8Array(), 'command'), 'commands wait for the entry');
+        assert.ok(log.machine.mustWait?.(new Uint8Array(), 'command'), 'commands wait for the entry');
         log.apply(log.machine.opening?.() ?? assert.fail());
         log.apply(rewindCommand({ id: 'backup', atMs: 1, isLoss: false }));
         log.restart();

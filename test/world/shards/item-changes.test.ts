@@ -134,7 +134,7 @@ test("stacks wait with their sender while their player's shard doesn't have the 
   fill(game, ANN, 0);
   const { origin, events } = game.links.pending(ECONOMY, second) ?? assert.fail();
   const delivery = serviceCommand('events.deliver', encodeWith(deliverEvents.args, { origin, events }));
-  assert.equal(game.log(second).machine.isForeign?.(delivery, 'command'), true);
+  assert.equal(game.log(second).machine.mustWait?.(delivery, 'command'), true);
   assert.deepEqual(game.publish(fileWith()), []);
   settle(game);
   assert.equal(heldIn(game, second, ANN).stacks.length, COINS.length);
