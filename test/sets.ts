@@ -14,7 +14,10 @@ export const PROCESSES = 'test/processes/';
 export const CHECKS: readonly string[] = ['test/types.test.ts', 'test/checks.test.ts', 'test/page-types.test.ts'];
 
 /** The quick set has these whatever they cost: a real world through a kill, and a simulated game. */
-export const ALWAYS_QUICK: readonly string[] = ['test/processes/typed-client.test.ts', 'examples/auction.test.ts'];
+export const ALWAYS_QUICK: readonly string[] = [
+  'test/processes/client/typed-client.test.ts',
+  'examples/auction.test.ts',
+];
 
 /** The long set has each other file whose path begins with one of these. */
 export const ALWAYS_LONG: readonly string[] = [
@@ -34,33 +37,33 @@ export const SLOW_FILES: ReadonlySet<string> = new Set(readFileSync(SLOW_LIST, '
 
 /** Each of these takes up to three minutes on a slow machine. So the long set runs only one of them for a commit. */
 export const SAMPLED_FILES: readonly string[] = [
-  'test/processes/bans.test.ts',
-  'test/processes/erasing.test.ts',
-  'test/processes/gateway-folder.test.ts',
-  'test/processes/hanging-rules.test.ts',
-  'test/processes/machines.test.ts',
-  'test/processes/newest-lines.test.ts',
-  'test/processes/old-history.test.ts',
-  'test/processes/outside-calls.test.ts',
-  'test/processes/realm-life.test.ts',
-  'test/processes/sim.test.ts',
-  'test/processes/twin.test.ts',
-  'test/processes/undo.test.ts',
+  'test/processes/sanctions/bans.test.ts',
+  'test/processes/sanctions/erasing.test.ts',
+  'test/processes/machines/gateway-folder.test.ts',
+  'test/processes/code/hanging-rules.test.ts',
+  'test/processes/machines/machines.test.ts',
+  'test/processes/history/newest-lines.test.ts',
+  'test/processes/upgrade/old-history.test.ts',
+  'test/processes/staff/outside-calls.test.ts',
+  'test/processes/realms/realm-life.test.ts',
+  'test/processes/sim/sim.test.ts',
+  'test/processes/dev/twin.test.ts',
+  'test/processes/undo/undo.test.ts',
 ];
 
 /** These take over half a minute of a slow core, and each pair about the same. A commit runs one file of each pair. */
 export const PAIRED_FILES: readonly (readonly string[])[] = [
-  ['test/processes/learning-path.test.ts', 'test/processes/pack.test.ts'],
-  ['test/processes/agreement.test.ts', 'test/sim/agreement.test.ts'],
-  ['test/processes/released.test.ts', 'test/processes/csharp.test.ts'],
-  ['test/processes/advice.test.ts', 'test/sim/play/chosen-stock.test.ts'],
-  ['test/processes/channels.test.ts', 'test/authoring/maps/channels.test.ts'],
-  ['test/processes/sharded-examples.test.ts', 'test/services/gateway/home-calls.test.ts'],
-  ['test/processes/sealed-code.test.ts', 'test/processes/dev.test.ts'],
-  ['test/processes/quest-cut-off.test.ts', 'test/sim/realms/cut-off.test.ts'],
-  ['test/processes/publish-absent.test.ts', 'test/processes/zoned-rollback.test.ts'],
-  ['test/processes/csharp-engines.test.ts', 'test/processes/vectors-csharp.test.ts'],
-  ['test/processes/quest-town.test.ts', 'test/sim/simulate/large-map.test.ts'],
+  ['test/processes/manual/learning-path.test.ts', 'test/processes/templates/pack.test.ts'],
+  ['test/processes/features/agreement.test.ts', 'test/sim/agreement.test.ts'],
+  ['test/processes/upgrade/released.test.ts', 'test/processes/csharp/csharp.test.ts'],
+  ['test/processes/repair/advice.test.ts', 'test/sim/play/chosen-stock.test.ts'],
+  ['test/processes/realms/channels.test.ts', 'test/authoring/maps/channels.test.ts'],
+  ['test/processes/growth/sharded-examples.test.ts', 'test/services/gateway/home-calls.test.ts'],
+  ['test/processes/code/sealed-code.test.ts', 'test/processes/dev/dev.test.ts'],
+  ['test/processes/quest/quest-cut-off.test.ts', 'test/sim/realms/cut-off.test.ts'],
+  ['test/processes/publish/publish-absent.test.ts', 'test/processes/zones/zoned-rollback.test.ts'],
+  ['test/processes/csharp/csharp-engines.test.ts', 'test/processes/csharp/vectors-csharp.test.ts'],
+  ['test/processes/quest/quest-town.test.ts', 'test/sim/simulate/large-map.test.ts'],
   ['test/sim/realms/door.test.ts', 'test/sim/realms/travel.test.ts'],
   ['test/authoring/region-goods/drawn-orders.test.ts', 'test/authoring/action/impulses.test.ts'],
 ];

@@ -1,6 +1,6 @@
 // What the compiler says to the mistakes in test/authoring/mistakes, written behind each of them as `//!` lines.
 //
-// `npm run mistakes` rewrites these lines after a change of the types; test/processes/mistakes.test.ts compares them.
+// `npm run mistakes` rewrites these lines after a change of the types; test/processes/features/mistakes.test.ts compares them.
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,11 +19,15 @@ export function withWords(): ReadonlyMap<string, string> {
 /** By `file:line`: the message, line by line. */
 function compile(): ReadonlyMap<string, readonly string[]> {
   const tsc = join(ROOT, 'node_modules/typescript/bin/tsc');
-  const { stdout } = spawnSync(process.execPath, [tsc, '--noEmit', '--pretty', 'false', '-p', FOLDER], { cwd: ROOT, encoding: 'utf8' });
+  const { stdout } = spawnSync(process.execPath, [tsc, '--noEmit', '--pretty', 'false', '-p', FOLDER], {
+    cwd: ROOT,
+    encoding: 'utf8',
+  });
   const said = new Map<string, string[]>();
   let lines: string[] = [];
   for (const line of stdout.split('\n')) {
-    const { file, at, message } = /^(?<file>[^(]+)\((?<at>\d+),\d+\): error TS\d+: (?<message>.*)$/.exec(line)?.groups ?? {};
+    const { file, at, message } =
+      /^(?<file>[^(]+)\((?<at>\d+),\d+\): error TS\d+: (?<message>.*)$/.exec(line)?.groups ?? {};
     if (message === undefined) {
       if (line !== '') lines.push(line);
       continue;

@@ -31,7 +31,7 @@ npm test -- -t WORDS          the tests of both sets whose name matches WORDS`;
 
 const UNIT: readonly string[] = ['test/together/simulator.ts', 'test/together/others.ts'];
 /** The longest, which begin early so that none of them is left alone at the end. */
-const LONGEST: readonly string[] = ['world-life', 'sim', 'machines', 'chaos', 'upgrade', 'released', 'restore'].map(
+const LONGEST: readonly string[] = ['upgrade/world-life', 'sim/sim', 'machines/machines', 'chaos/chaos'].map(
   (name) => `${PROCESSES}${name}.test.ts`,
 );
 /** A world is up to nine processes of 120 MB each. */
@@ -39,7 +39,9 @@ const FILES_AT_ONCE = 4;
 /** The nightly tests have busier worlds. */
 const FILES_AT_NIGHT = 3;
 /** The nightly worlds of these files fill two cores. Beside others, they crawl and miss the client's deadlines. */
-const ALONE_AT_NIGHT: readonly string[] = ['chaos', 'invited-machines'].map((name) => `${PROCESSES}${name}.test.ts`);
+const ALONE_AT_NIGHT: readonly string[] = ['chaos/chaos', 'machines/invited-machines'].map(
+  (name) => `${PROCESSES}${name}.test.ts`,
+);
 /** Ends a file that hangs. At night, one file of many pure tests can take an hour on a busy machine. */
 const FILE_MS_MAX: number = 85 * 60_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;

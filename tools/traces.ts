@@ -1,7 +1,7 @@
 // One trade, one craft and one friend added, as text: who does what, in which file.
 //
 // `npm run traces` plays them in a simulated world of shipped nodes and writes docs/internals/traces, where newcomers read
-// them. test/processes/traces.test.ts compares. Heartbeats and the like are left out, and so is what a node does again.
+// them. test/processes/manual/traces.test.ts compares. Heartbeats and the like are left out, and so is what a node does again.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withChangedSources } from './changed-sources.ts';
@@ -33,7 +33,9 @@ export async function traces(): Promise<readonly Trace[]> {
     const text = watchedText(path, readFileSync(join(ROOT, path), 'utf8'));
     return path.startsWith(CLIENT) ? `${TIMELESS}${text}` : text;
   };
-  const { traceCalls } = await withChangedSources({ mark: 'watched', textOf }, (loadAgain) => loadAgain<typeof Calls>('tools/traces/calls.ts'));
+  const { traceCalls } = await withChangedSources({ mark: 'watched', textOf }, (loadAgain) =>
+    loadAgain<typeof Calls>('tools/traces/calls.ts'),
+  );
   const calls = await traceCalls();
   refuseUnused(calls);
   return calls.map((call) => ({
@@ -47,7 +49,10 @@ export async function traces(): Promise<readonly Trace[]> {
 const worded: ReadonlyMap<string, string> = new Map(
   [wordsOfOne, wordsOfMany].flatMap((words) =>
     Object.entries(words).flatMap(([file, functions]) =>
-      Object.entries(functions).map(([name, does]): [string, string] => [codeOf({ file, name }, words === wordsOfMany), does]),
+      Object.entries(functions).map(([name, does]): [string, string] => [
+        codeOf({ file, name }, words === wordsOfMany),
+        does,
+      ]),
     ),
   ),
 );
@@ -57,7 +62,9 @@ function codeOf({ file, name }: Code, isMany: boolean): string {
 }
 
 function refuseUnused(calls: readonly Calls.TracedCall[]): void {
-  const reached = new Set(calls.flatMap(({ deeds, roles }) => deeds.map((deed) => codeOf(deed, roleOf(roles, deed.actor).isMany))));
+  const reached = new Set(
+    calls.flatMap(({ deeds, roles }) => deeds.map((deed) => codeOf(deed, roleOf(roles, deed.actor).isMany))),
+  );
   const gone = [...worded.keys()].filter((code) => !reached.has(code));
   if (gone.length === 0) return;
   const what = `none of these calls reaches ${gone.join(', ')} any more`;
@@ -92,7 +99,9 @@ if (import.meta.main) {
   for (const { path, text, files } of await traces()) {
     writeFileSync(join(ROOT, path), text);
     const besides = files.filter((file) => !file.startsWith('src/base/'));
-    console.log(`${path}: the call passes through ${files.length} files, ${besides.length} of them outside of src/base`);
+    console.log(
+      `${path}: the call passes through ${files.length} files, ${besides.length} of them outside of src/base`,
+    );
     if (process.argv.includes('--files')) console.log(files.map((file) => `  ${file}\n`).join(''));
   }
 }

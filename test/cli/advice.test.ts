@@ -1,4 +1,4 @@
-// An operator can paste each command that a message advises. `processes/advice.test.ts` runs such commands in a world.
+// An operator can paste each command that a message advises. `processes/repair/advice.test.ts` runs such commands in a world.
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

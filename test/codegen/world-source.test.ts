@@ -1,4 +1,4 @@
-// Which methods and types the generated C# has. `test/processes/csharp-types.test.ts` compiles and runs it.
+// Which methods and types the generated C# has. `test/processes/csharp/csharp-types.test.ts` compiles and runs it.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

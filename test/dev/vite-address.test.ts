@@ -1,4 +1,4 @@
-// The Vite plug-in finds the address of a running world. `processes/vite.test.ts` builds a page with one.
+// The Vite plug-in finds the address of a running world. `processes/dev/vite.test.ts` builds a page with one.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-// The Vite plug-in keeps a world's folder from Vite's server and build. `processes/vite.test.ts` runs Vite itself.
+// The Vite plug-in keeps a world's folder from Vite's server and build. `processes/dev/vite.test.ts` runs Vite itself.
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

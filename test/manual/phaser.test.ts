@@ -1,4 +1,4 @@
-// The Phaser template stays small. `test/processes/phaser-template.test.ts` plays it.
+// The Phaser template stays small. `test/processes/templates/phaser-template.test.ts` plays it.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';

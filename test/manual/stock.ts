@@ -1,4 +1,4 @@
-// The code of the manual's page on choosing stock features. `test/processes/chosen-world.test.ts` runs it.
+// The code of the manual's page on choosing stock features. `test/processes/changes/chosen-world.test.ts` runs it.
 import { feature, push, t, takes, world } from 'bluemarble';
 import { guilds, mail } from 'bluemarble/stock';
 

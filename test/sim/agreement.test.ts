@@ -1,6 +1,6 @@
 // One script shows its players the same whether they walk or are placed, and also after the world has grown.
 //
-// `test/processes/agreement.test.ts` compares the walking players with `dev` and `up`.
+// `test/processes/features/agreement.test.ts` compares the walking players with `dev` and `up`.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Position as WalkingPosition } from 'bluemarble/client';

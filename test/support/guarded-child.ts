@@ -1,4 +1,4 @@
-// A process that loads a studio's code as nodes do, and asks it. `test/processes/rule-guard.test.ts` reads what it prints.
+// A process that loads a studio's code as nodes do, and asks it. `test/processes/code/rule-guard.test.ts` reads what it prints.
 import { join } from 'node:path';
 import { readWorldFile } from '../../src/host/core/world-file.ts';
 import { onlyThese } from '../../src/world/core/feature-versions.ts';

@@ -1,6 +1,6 @@
 // A player of `examples/quest` with a changed client, and the tricks that should make them faster.
 //
-// `test/processes/quest-outsiders.test.ts` lets each trick race from the town's east end to the vendor.
+// `test/processes/quest/quest-outsiders.test.ts` lets each trick race from the town's east end to the vendor.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type quest from '../../examples/quest/world.ts';
 import { connect, type Point } from '../../src/client/index.ts';

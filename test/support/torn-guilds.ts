@@ -1,6 +1,6 @@
 // Guilds of a real world that is cut in two for a while: their members go on with guilds and quests on both sides.
 //
-// `test/processes/torn-guilds.test.ts` plays it with one guild, `npm run bench -- torn-guilds` for longer and with more.
+// `test/processes/regions/torn-guilds.test.ts` plays it with one guild, `npm run bench -- torn-guilds` for longer and with more.
 // `west` keeps the groups; `east` is one region node alone. Each player has a link on both sides.
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,6 +1,6 @@
 // Carries out the commands of the vectors' runner on the header: one line of words in, one line of JSON out.
 //
-// test/processes/vectors-cpp.test.ts compiles it. A frame gets a buffer of its exact size, so that the address sanitizer
+// test/processes/csharp/vectors-cpp.test.ts compiles it. A frame gets a buffer of its exact size, so that the address sanitizer
 // notices a read past its end.
 #include "../bluemarble_motion.hpp"
 

@@ -1,6 +1,6 @@
 // Plays `test/support/fort-world.ts` through generated types: three players build, share a chest and hide.
 //
-// `test/processes/csharp-building.test.ts` runs this with three gateways' addresses, and compares the lines.
+// `test/processes/csharp/csharp-building.test.ts` runs this with three gateways' addresses, and compares the lines.
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;

@@ -1,6 +1,6 @@
 // Plays a world with a catalogue, characters and a request through generated types, and prints what it sees.
 //
-// `test/processes/csharp-types.test.ts` generates the types, runs this with a gateway's address, and compares the lines.
+// `test/processes/csharp/csharp-types.test.ts` generates the types, runs this with a gateway's address, and compares the lines.
 using System;
 using System.Linq;
 using System.Threading.Tasks;

@@ -1,6 +1,6 @@
 // Plays `examples/quest` through generated types: it equips a dagger, takes a portal, kills slimes and picks up loot.
 //
-// `test/processes/quest-outsiders.test.ts` generates the types, runs this with a gateway's address, and compares the lines.
+// `test/processes/quest/quest-outsiders.test.ts` generates the types, runs this with a gateway's address, and compares the lines.
 using System;
 using System.Diagnostics;
 using System.Linq;

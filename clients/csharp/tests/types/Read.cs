@@ -1,6 +1,6 @@
 // Reads values of older and newer worlds with generated types, and prints what it gets.
 //
-// `test/processes/csharp-types.test.ts` generates the types from `test/support/awkward-description.ts`.
+// `test/processes/csharp/csharp-types.test.ts` generates the types from `test/support/awkward-description.ts`.
 using System;
 using BlueMarble;
 using Game;

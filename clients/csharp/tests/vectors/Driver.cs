@@ -1,6 +1,6 @@
 // Carries out the commands of the vectors' runner on the C# client: one line of JSON in, one line out.
 //
-// test/processes/vectors-csharp.test.ts compiles it with the library. clients/vectors/README.md lists the commands.
+// test/processes/csharp/vectors-csharp.test.ts compiles it with the library. clients/vectors/README.md lists the commands.
 using System;
 using System.Collections.Generic;
 using System.Globalization;

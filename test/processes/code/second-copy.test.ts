@@ -1,0 +1,25 @@
+// A world file may find another BlueMarble than the one that runs the command, as after half an upgrade.
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'node:test';
+import { readWorldFile, unkeptNotes } from '../../../src/host/core/world-file.ts';
+
+test('a world file that imports a second copy of the package gets a warning', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'second-copy-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const notesWith = async (project: string, install: (path: string) => void) => {
+    mkdirSync(join(folder, project, 'node_modules'), { recursive: true });
+    install(join(folder, project, 'node_modules', 'bluemarble'));
+    const file = join(folder, project, 'world.mjs');
+    writeFileSync(file, "import 'bluemarble';\nexport const retired = ['gone'];\nexport default [];\n");
+    return unkeptNotes(await readWorldFile(file));
+  };
+  assert.deepEqual(await notesWith('same', (path) => symlinkSync(join(import.meta.dirname, '../../..'), path)), []);
+  const notes = await notesWith('other', (path) => {
+    mkdirSync(path);
+    writeFileSync(join(path, 'index.js'), '');
+  });
+  assert.match(notes.join(), /world\.mjs imports a second copy of BlueMarble \(.+other.+index\.js\)/);
+});

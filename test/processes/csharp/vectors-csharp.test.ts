@@ -1,0 +1,48 @@
+// The C# client against the test vectors, and against the promise of live queries. One compiled driver serves both.
+import assert from 'node:assert/strict';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import fc from 'fast-check';
+import { readDescription } from '../../../src/codegen/read-description.ts';
+import { worldSource } from '../../../src/codegen/world-source.ts';
+import { checkLiveQueries, liveSeeds } from '../../support/live/property.ts';
+import { compileCSharp, CSHARP, librarySources, startMono, withoutMono } from '../../support/mono.ts';
+import { studioFolder } from '../../support/studio-folder.ts';
+import { CLIENTS } from '../../support/vectors/files.ts';
+import { type Driver, lineDriver, runAllVectors } from '../../support/vectors/runner.ts';
+import { anyLine, anyLineWithEdges, judgedLine } from '../../support/vectors/tile-lines.ts';
+
+async function run(t: TestContext, option: string, culture: string): Promise<Driver> {
+  const { features } = readDescription(JSON.parse(readFileSync(join(CLIENTS, 'vectors/world.json'), 'utf8')));
+  const types = join(studioFolder(t), 'World.cs');
+  writeFileSync(types, worldSource(features, 'VectorWorld'));
+  const program = await compileCSharp(
+    t,
+    'vectors.exe',
+    [...librarySources(), ...globSync(join(CSHARP, 'tests/vectors/*.cs')), types],
+    option,
+  );
+  const drive = lineDriver(startMono(t, program, culture));
+  await runAllVectors(t, drive);
+  return drive;
+}
+
+test('the C# client passes the vectors', { skip: withoutMono }, async (t) => {
+  const drive = await run(t, '-checked-', 'invariant');
+  await t.test('it judges random lines on random maps as the server does', async () => {
+    const agrees = fc.asyncProperty(fc.oneof(anyLine, anyLineWithEdges), async (line) =>
+      assert.deepEqual(await drive({ do: 'line', ...line }), judgedLine(line)),
+    );
+    await fc.assert(agrees, { numRuns: 600 });
+  });
+  await t.test('a live query shows what the same query returns when it is asked', async () => {
+    for (const seed of liveSeeds(3)) await checkLiveQueries(drive, seed);
+  });
+});
+
+test(
+  'the C# client passes the vectors with overflow checks, in a culture that writes numbers differently',
+  { skip: withoutMono },
+  async (t) => void (await run(t, '-checked+', 'awkward')),
+);

@@ -1,0 +1,143 @@
+// Tests what `bluemarble world ship` sends. A script stands in for ssh, and keeps its words and the upload.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { deploy, linkedProject } from '../../support/deployed-project.ts';
+import { PROGRAM } from '../../support/program.ts';
+import { folderOf } from '../../support/real-world.ts';
+
+const BUCKET = 's3://backups/game?endpoint=http://127.0.0.1:1';
+const KEY = { AWS_ACCESS_KEY_ID: 'made-up-key-id', AWS_SECRET_ACCESS_KEY: 'made-up "secret" $HOME' };
+/** It refuses each release, so the command never asks for HTTPS. */
+const SSH = `#!/bin/sh
+cd "$(dirname "$0")" && echo "$@" >>words
+case "$*" in *tar*) read -r line; echo "$line" | base64 -d >secrets; mkdir -p release; tar -xzf - -C release; exit 2 ;; esac
+echo "$ON_SERVER"`;
+
+function write(file: string, text = ''): void {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text, { mode: 0o755 });
+}
+
+function shippable(t: TestContext, domain = 'localhost') {
+  const [project, server] = [linkedProject(t, { '@aws-sdk/client-s3': '3' }), folderOf(t)];
+  const { status, stderr } = deploy(project, 'server', '--domain', domain, '--backup', BUCKET);
+  assert.equal(status, 0, stderr);
+  write(join(server, 'ssh'), SSH);
+  const own = Object.entries(process.env).filter(([name]) => !/^(?:AWS_|CI$|BLUEMARBLE_BACKUP_KEY)/.test(name));
+  const ship = (more: object, ...words: string[]) => {
+    const env = {
+      ...Object.fromEntries(own),
+      PATH: `${server}:${process.env['PATH']}`,
+      XDG_CONFIG_HOME: server,
+      ...more,
+    };
+    return spawnSync(process.execPath, [...PROGRAM, 'world', 'ship', ...words], {
+      cwd: project,
+      env,
+      encoding: 'utf8',
+    });
+  };
+  return { project, server, ship, got: (name: string) => readFileSync(join(server, name), 'utf8') };
+}
+
+test("an upload has the rules and the page, but no world or key, and no command line has the bucket's key", (t) => {
+  const { project, server, ship, got } = shippable(t);
+  const secret = [
+    '.env',
+    '.bluemarble/a',
+    'old/world.key',
+    'old/journal',
+    'tls.pem',
+    'page/.env',
+    'page/a.key',
+    'ignored',
+  ];
+  for (const name of secret) write(join(project, name), 'private');
+  write(join(project, '.gitignore'), 'ignored\na.tgz\n');
+  write(join(project, 'a.tgz'));
+  write(join(project, 'page/key.json'), '{}');
+  symlinkSync(join(project, '.env'), join(project, 'page/link.txt'));
+  spawnSync('git', ['init', '-q'], { cwd: project });
+  const { status, stderr } = ship(KEY, '--new', '--no-tests');
+  assert.equal(status, 2, stderr);
+  assert.match(stderr, /stay here: old, .*page\/link\.txt/);
+  const release = join(server, 'release');
+  const files = readdirSync(release, { recursive: true, withFileTypes: true })
+    .filter((entry) => !entry.isDirectory())
+    .map(({ parentPath, name }) => join(parentPath, name));
+  assert.deepEqual(
+    files.filter((file) => readFileSync(file, 'utf8') === 'private'),
+    [],
+  );
+  for (const name of ['project/world.ts', 'project/a.tgz', 'page/key.json', 'page/bluemarble/client/index.js'])
+    assert.ok(files.includes(join(release, name)), name);
+  assert.ok(!existsSync(join(release, 'page/world.ts')));
+  assert.doesNotMatch(got('release/page/main.ts'), /<typeof world>/);
+  assert.equal(spawnSync('sh', ['-n', join(release, 'deploy/install.sh')]).status, 0);
+  assert.match(got('words'), /root@localhost.*--new/);
+  assert.doesNotMatch(got('words') + stderr, /made-up/);
+  assert.match(got('secrets'), /^AWS_SECRET_ACCESS_KEY="made-up \\"secret\\" \\\$HOME"$/m);
+
+  ship({ ...KEY, ON_SERVER: Object.keys(KEY).join('\n') }, '--no-tests');
+  assert.equal(got('secrets'), '', 'the server keeps the key that it has');
+});
+
+test("the studio keeps the backup's key, which only a new or a replaced server gets", (t) => {
+  const { server, ship, got } = shippable(t);
+  const sentKey = () => /^BLUEMARBLE_BACKUP_KEY="(.*)"$/m.exec(got('secrets'))?.[1];
+  assert.match(ship({ ...KEY, CI: 'true' }, '--new', '--no-tests').stderr, /CI job would lose the backup's key/);
+  const { stdout, stderr } = ship(KEY, '--new', '--no-tests');
+  const [, file = ''] = /saved it in (.*)/.exec(stderr) ?? assert.fail(stderr);
+  const key = readFileSync(file, 'utf8').trim();
+  assert.deepEqual([sentKey(), statSync(file).mode & 0o077], [key, 0]);
+  assert.ok(!`${stdout}${stderr}${got('words')}`.includes(key));
+  for (const words of [['--new'], []]) {
+    rmSync(join(server, 'secrets'));
+    ship(KEY, ...words, '--no-tests');
+    assert.equal(sentKey(), key, 'an interrupted ship and a replaced server get the same key');
+  }
+  ship({ ...KEY, ON_SERVER: Object.keys(KEY).join('\n') }, '--no-tests');
+  assert.equal(sentKey(), undefined, 'a server with a plain backup needs no restart');
+  assert.match(ship({ ...KEY, BLUEMARBLE_BACKUP_KEY: key.slice(1) }, '--no-tests').stderr, /is mistyped/);
+});
+
+test('a missing key, a key in a file and a failing test each stop the upload', (t) => {
+  const { project, server, ship } = shippable(t);
+  assert.match(ship({}, '--no-tests').stderr, /needs AWS_ACCESS_KEY_ID/);
+  write(join(project, 'notes.txt'), KEY.AWS_SECRET_ACCESS_KEY);
+  assert.match(ship(KEY, '--no-tests').stderr, /notes\.txt has the value of AWS_SECRET_ACCESS_KEY/);
+  const manifest = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));
+  write(join(project, 'package.json'), JSON.stringify({ ...manifest, scripts: { test: 'bluemarble test' } }));
+  write(join(project, 'waves.test.ts'), "throw new Error('too generous');");
+  assert.match(ship(KEY).stderr, /tests of your project fail/);
+  assert.ok(!existsSync(join(server, 'release')));
+});
+
+test("a domain that doesn't resolve is named before ssh runs", (t) => {
+  // DNS has no room for such a name, so no server is asked.
+  const { server, ship } = shippable(t, `${'a'.repeat(64)}.invalid`);
+  const { status, stderr } = ship(KEY, '--new');
+  assert.equal(status, 2);
+  assert.match(stderr, /a\.invalid doesn't resolve/);
+  assert.ok(!existsSync(join(server, 'words')));
+});
+
+test('a server needs a bucket, and a page without the rules', (t) => {
+  const project = linkedProject(t, { '@aws-sdk/client-s3': '3' });
+  const refusal = (...words: string[]) => deploy(project, 'server', '--domain', 'localhost', ...words).stderr;
+  assert.match(refusal(), /needs a bucket/);
+  assert.match(refusal('--backup', BUCKET, '--page', '.'), /Everybody can read the page/);
+  assert.ok(!existsSync(join(project, 'deploy')));
+});

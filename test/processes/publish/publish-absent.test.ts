@@ -1,0 +1,74 @@
+// A studio publishes while one of three machines is dead or frozen.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import type { WorldView } from '../../../src/host/status/view.ts';
+import { isOfRules } from '../../../src/services/core/open-rules.ts';
+import { type Computer, loopbackWorld, NODES, whyNoLoopbackMachines } from '../../support/loopback-machines.ts';
+import { until } from '../../support/real-world.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { isWhole } from '../../support/world-on-machines.ts';
+
+/** Each version also changes the arguments of a player's command. */
+const rules = (version: string): string => `
+import { feature, t, table, takes, world } from 'bluemarble';
+const notes = feature('linearizable', { notes: table({ id: t.id, version: t.text(9) }) })
+  .commands({ sign: takes({ ${version}: t.int }, () => null) })
+  .commandsBy('operator', { write: ({ notes }) => notes.insert({ version: '${version}' }) });
+const signs = feature('regional', { signs: table({ id: t.id }) });
+export default world({ notes, signs });`;
+
+const isSettled = (view: WorldView): boolean => isWhole(view) && !view.troubles.some(isOfRules);
+
+async function publish(machine: Computer, version: string): Promise<string> {
+  writeFileSync(join(machine.project, 'world.ts'), rules(version));
+  const { code, out, err } = await machine.run('publish', 'world.ts', '--no-tests', '--no-simulation');
+  assert.equal(code, 0, err + out);
+  return out;
+}
+
+async function write(machine: Computer): Promise<unknown> {
+  const { code, out, err } = await machine.run('call', 'notes.write');
+  assert.equal(code, 0, err);
+  return JSON.parse(out);
+}
+
+test('a publish goes on without a machine, which catches up later', { skip: whyNoLoopbackMachines }, async (t) => {
+  const { machines, start } = await loopbackWorld(t, rules('a'));
+  const [first, , third] = machines;
+  const isOnThird = ({ name }: { readonly name: string }): boolean => NODES[2]?.includes(name) === true;
+  const pidsOfThird = async (): Promise<readonly number[]> => {
+    const { nodes } = await until(third.world, isSettled);
+    return [third.world.process, ...nodes.filter(isOnThird)].flatMap(({ pid }) => pid ?? []);
+  };
+  const isThirdAway = ({ nodes }: WorldView): boolean =>
+    nodes.filter(isOnThird).every(({ condition }) => condition === 'away');
+  for (const world of machines.map(start)) await until(world, isSettled);
+
+  for (const pid of await pidsOfThird()) process.kill(pid, 'SIGKILL');
+  await until(first.world, isThirdAway);
+  assert.match(await publish(first, 'b'), /These nodes get it when they return: global-3, spare/);
+  assert.deepEqual(await write(first), { id: 1, version: 'b' });
+  start(third);
+
+  // These nodes wake up with the old code, and meet the others before their supervisor can help.
+  const pids = await pidsOfThird();
+  const frozen = [...pids];
+  t.after(() => frozen.forEach((pid) => void process.kill(pid, 'SIGKILL')));
+  for (const pid of frozen) process.kill(pid, 'SIGSTOP');
+  await until(first.world, isThirdAway);
+  await publish(first, 'c');
+  assert.deepEqual(await write(first), { id: 2, version: 'c' });
+  for (const pid of frozen.splice(1)) process.kill(pid, 'SIGCONT');
+  const { host, httpPort } = JSON.parse(readFileSync(join(third.project, 'my.json'), 'utf8')).nodes.find(isOnThird);
+  await waitUntil('a node reports the publish that it lacks', async () =>
+    (await (await fetch(`http://${host}:${httpPort}/v1/status`)).text()).includes('has missed a publish'),
+  );
+  for (const pid of frozen.splice(0)) process.kill(pid, 'SIGCONT');
+  assert.deepEqual(await pidsOfThird(), pids);
+
+  await first.stop();
+  await until(third.world, ({ groups }) => groups.every(({ leader = 'global-1' }) => leader !== 'global-1'));
+  assert.deepEqual(await write(third), { id: 3, version: 'c' });
+});

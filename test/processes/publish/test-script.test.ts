@@ -1,0 +1,61 @@
+// Which tests `publish` runs for a project's `test` script, and what it says if it runs none.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { testProject } from '../../../src/adapters/node/code/studio-project.ts';
+import { runTestScript } from '../../../src/adapters/node/code/test-script.ts';
+import { rehearseChange } from '../../../src/dev/rehearsal.ts';
+import type { WorldFile } from '../../../src/host/core/world-file.ts';
+import type { ChangeToTry } from '../../../src/host/publish/change-trial.ts';
+import { world } from '../../../src/index.ts';
+import { studioFolder } from '../../support/studio-folder.ts';
+
+const OPTIONS = { hasTests: true, hasSimulation: false, limitMs: undefined, note() {} };
+
+function projectWith(t: TestContext, script: string | undefined): string {
+  const folder = studioFolder(t);
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ scripts: { test: script } }));
+  return folder;
+}
+
+async function published(t: TestContext, apiLevel: 3 | 4, script: string | undefined): Promise<string> {
+  const change = { own: { file: join(projectWith(t, script), 'world.ts') } } as ChangeToTry;
+  const features = apiLevel === 3 ? world({}, { apiLevel: 3, stock: [] }) : world({}, { apiLevel: 4, stock: [] });
+  return (await rehearseChange(change, OPTIONS, { features } as unknown as WorldFile)).join('\n');
+}
+
+test("from API level 4, the project's own script decides", async (t) => {
+  assert.equal(
+    await published(t, 4, 'node -e "process.exit(process.env.CI ? 0 : 1)"'),
+    "Your project's tests pass: `npm test`",
+  );
+  await assert.rejects(
+    published(t, 4, 'echo the sword is free && exit 1 && bluemarble test'),
+    /Nothing was published[^]*sword is free/,
+  );
+});
+
+test('a publish without tests says why none ran', async (t) => {
+  for (const [level, script, why] of [
+    [3, 'vitest', /only runs from API level 4/],
+    [3, 'jest --watchAll', /watches files/],
+    [4, 'vitest watch', /watches files/],
+    [4, undefined, /no `test` script/],
+    [4, 'echo "Error: no test specified" && exit 1', /no `test` script/],
+  ] as const) {
+    assert.match(await published(t, level, script), new RegExp(`^No tests ran, because .*${why.source}`));
+  }
+});
+
+test("publishing an example of this clone doesn't run the clone's own tests", async () => {
+  const example = join(import.meta.dirname, '../../../examples/auction.ts');
+  assert.equal((await testProject(example, { runsOwnScript: true, begins: assert.fail })).kind, 'none');
+});
+
+test('a script that never ends is stopped', async (t) => {
+  assert.match(
+    (await runTestScript(projectWith(t, 'node -e "setInterval(() => {}, 1000)"'), 500)) ?? '',
+    /didn't end within/,
+  );
+});

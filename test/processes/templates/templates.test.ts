@@ -1,0 +1,60 @@
+// Each template, installed from the archive and from git, passes its tests and runs with its page and its bots.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { after, type TestContext } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { TEMPLATES } from '../../../src/cli/project-files.ts';
+import { packInto } from '../../../tools/pack.ts';
+import { freeBasePort } from '../../support/free-base-port.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { PROGRAM, runCommand } from '../../support/program.ts';
+import { allUp, end, until, upBy } from '../../support/real-world.ts';
+
+const ROOT = join(import.meta.dirname, '../../..');
+const TESTS = { waves: 1, quest: 7, homestead: 7 };
+const user = mkdtempSync(join(tmpdir(), 'bm-new-'));
+after(() => rmSync(user, { recursive: true, force: true }));
+/** A user's shell lacks what npm and the test runner tell their children. */
+const env = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => !/^(?:npm_|NODE_TEST_CONTEXT$)/i.test(name)),
+);
+let archive: Promise<string> | undefined;
+
+function run(cwd: string, program: string, ...words: string[]): string {
+  const { status, stdout, stderr } = spawnSync(program, words, { cwd, encoding: 'utf8', env });
+  assert.equal(status, 0, stdout + stderr);
+  return stdout;
+}
+
+async function runProject(t: TestContext, template: keyof typeof TESTS, from: string): Promise<void> {
+  const game = join(mkdtempSync(join(user, 'a')), 'game');
+  run(user, process.execPath, ...PROGRAM, 'new', game, '--template', template, '--from', from);
+  assert.match(run(game, 'npm', 'test'), new RegExp(`pass ${TESTS[template]}\\b`));
+
+  const start: string = JSON.parse(readFileSync(join(game, 'package.json'), 'utf8')).scripts.start;
+  const words = start.split(' ').map((word) => (word.startsWith('./') ? join(game, word) : word));
+  const program = [join(game, 'node_modules/bluemarble/bin/bluemarble.js')];
+  const world = upBy(program, t, join(game, '.bluemarble'), [...words.slice(2), '--port', `${await freeBasePort()}`]);
+  await until(world, (view) => allUp(view) && view.nodes.length === 3);
+  if (template !== 'waves') await until(world, ({ regions }) => regions.some(({ players }) => players > 0));
+  const { out: page } = await runCommand(['dashboard', '--game', '--data', world.folder]);
+  for (const path of ['', 'main.ts', 'bluemarble/client/index.js', 'bluemarble/client/stores/index.js'])
+    assert.ok((await fetch(page + path)).ok, path);
+  await end(world, 'SIGINT');
+  assert.match(await world.out, /No problems found/);
+}
+
+// `phaser-template.test.ts` runs the template that needs Vite.
+for (const template of TEMPLATES.filter((each) => each !== 'phaser')) {
+  test(`a project from the archive runs the template ${template}`, { skip: untilNight }, async (t) =>
+    runProject(t, template, await (archive ??= packInto(user))),
+  );
+
+  const skip = untilNight || (!existsSync(join(ROOT, '.git')) && 'this tree is no clone');
+  test(`a project from git runs the template ${template}`, { skip }, (t) =>
+    runProject(t, template, `git+${pathToFileURL(ROOT)}#${run(ROOT, 'git', 'rev-parse', 'HEAD').trim()}`),
+  );
+}
