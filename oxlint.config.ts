@@ -125,6 +125,7 @@ const SERVICE_FOLDERS = [
   'regions',
   'zones',
   'realms',
+  'log-ins',
   'gateway',
   'outside',
   'monitoring',

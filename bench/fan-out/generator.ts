@@ -7,7 +7,7 @@ import { distanceMm } from '../../src/base/earth.ts';
 import { RemoteClock } from '../../src/base/dead-reckoning.ts';
 import { MotionLane, Others, SEND_FROM, SEND_UNTIL } from '../../src/client/motion.ts';
 import type { Secrets } from '../../src/runtime/ports.ts';
-import { issueToken } from '../../src/services/gateway/token.ts';
+import { issueToken } from '../../src/services/log-ins/token.ts';
 import type { Place } from '../../src/wire/calls/calls.ts';
 import { type Avatar, decodeServerMotion, encodeUpdate, HEARTBEAT_MS } from '../../src/wire/space/motion.ts';
 import { RawClient } from './raw-client.ts';

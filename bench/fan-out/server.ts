@@ -13,7 +13,7 @@ import { listen } from '../../src/adapters/node/http/listen.ts';
 import { openSecrets } from '../../src/adapters/node/keys/secrets.ts';
 import { nodeId, type PlayerId } from '../../src/base/id.ts';
 import type { Logger, Peers } from '../../src/runtime/ports.ts';
-import { Accounts } from '../../src/services/gateway/accounts.ts';
+import { Accounts } from '../../src/services/log-ins/accounts.ts';
 import { MemoryCache } from '../../src/services/cache/memory-cache.ts';
 import { Gateway } from '../../src/services/gateway/gateway.ts';
 import { LiveQueries } from '../../src/services/gateway/live-queries.ts';

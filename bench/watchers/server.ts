@@ -4,7 +4,7 @@
 // so its part is in the figures, too.
 import { feature, t, table, takes, world } from 'bluemarble';
 import { openHttp } from '../../src/adapters/node/http/http.ts';
-import { issueToken } from '../../src/services/gateway/token.ts';
+import { issueToken } from '../../src/services/log-ins/token.ts';
 import type { Feature } from '../../src/world/core/feature.ts';
 import { plainSecrets, TinyWorld } from '../../test/support/tiny-world.ts';
 import { lotOfBid, lotsAfter } from './lots.ts';

@@ -21,7 +21,7 @@ export const inRewinds: readonly PlantedFault[] = [
     what: 'a gateway makes a player though the log has not answered its jump',
     changes: [
       {
-        file: 'services/gateway/rewind-guard.ts',
+        file: 'services/log-ins/rewind-guard.ts',
         from: `mayGoOn = jumped === 'done'`,
         to: `mayGoOn = jumped !== 'old-rules'`,
       },
@@ -30,6 +30,6 @@ export const inRewinds: readonly PlantedFault[] = [
   {
     name: 'token-of-first-restore',
     what: 'a token of the first restore of a backup works after the second',
-    changes: [{ file: 'services/gateway/token.ts', from: 'fromMs: firstSessionMs(rewind)', to: 'fromMs: 0' }],
+    changes: [{ file: 'services/log-ins/token.ts', from: 'fromMs: firstSessionMs(rewind)', to: 'fromMs: 0' }],
   },
 ];

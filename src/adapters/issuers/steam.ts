@@ -1,6 +1,6 @@
 // Asks Steam's Web API whom a ticket names.
 //
-// World files put `steamLogIn` into `logIns`, and `services/gateway/identities.ts` calls the function that it returns.
+// World files put `steamLogIn` into `logIns`, and `services/log-ins/identities.ts` calls the function that it returns.
 // Invariant: no address and no answer has the publisher's key in it.
 // Source: Steamworks documentation, "ISteamUserAuth Interface" and "Authentication using Web API Keys".
 import { InvalidInputError, rejected } from '../../base/errors.ts';

@@ -1,6 +1,6 @@
 // Sends the world's mails by SMTP, through the optional package nodemailer.
 //
-// World files pass `smtpMailer` as the option `email`, and `services/gateway/mail-sender.ts` calls it.
+// World files pass `smtpMailer` as the option `email`, and `services/log-ins/mail-sender.ts` calls it.
 import { InvalidInputError } from '../../base/errors.ts';
 import { type Mail, type Mailer, readAddress } from '../../wire/accounts/email.ts';
 import { DRIVER, smtpDriver, smtpServerAt } from './smtp-driver.ts';

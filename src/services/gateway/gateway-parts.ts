@@ -7,7 +7,7 @@ import type { GatewayPoses } from '../space/gateway-poses.ts';
 import type { NearPushes } from '../space/near-pushes.ts';
 import type { Presences } from '../space/presences.ts';
 import type { Sights } from '../space/sights.ts';
-import type { Accounts } from './accounts.ts';
+import type { Accounts } from '../log-ins/accounts.ts';
 import type { CatchUps } from './catch-ups.ts';
 import type { GatewayFinder } from './gateway-finder.ts';
 import type { LiveQueries } from './live-queries.ts';

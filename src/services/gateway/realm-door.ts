@@ -24,11 +24,11 @@ import { hasHomes, nearbyShards, shardsOf } from '../topology/homes.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { isNative, realmOfLog, realmsOf, takingRealm } from '../topology/realms.ts';
 import { nodePlan, type Topology } from '../topology/topology.ts';
-import type { Accounts } from './accounts.ts';
+import type { Accounts } from '../log-ins/accounts.ts';
 import { addressOf } from './gateway-finder.ts';
 import { addressesOf, listRealms } from './realm-list.ts';
 import type { Residence } from './residence.ts';
-import { isUnplaced, shardIn } from './token.ts';
+import { isUnplaced, shardIn } from '../log-ins/token.ts';
 
 /** The head of a queue asks every second. Later places ask less often, and still within the time of an offered seat. */
 const ASK_MS = { min: 1_000, perPlace: 10, max: 10_000 };

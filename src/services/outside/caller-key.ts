@@ -8,7 +8,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Entropy, Secrets } from '../../runtime/ports.ts';
 import { isCallerKey, KEY_BEGINS } from '../../wire/staff/outside-call.ts';
-import { seal, unseal } from '../gateway/token.ts';
+import { seal, unseal } from '../log-ins/token.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */

@@ -23,7 +23,7 @@ import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff/staff
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { isOwnFeature, traitsOf } from '../../world/core/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
-import type { RewindGuard } from '../gateway/rewind-guard.ts';
+import type { RewindGuard } from '../log-ins/rewind-guard.ts';
 import { askZones, type Gathering } from '../calls/zone-calls.ts';
 import { isZone, namedRegions } from '../topology/growth.ts';
 import type { RegionPlan } from '../topology/topology.ts';

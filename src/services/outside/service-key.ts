@@ -6,7 +6,7 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Entropy, Secrets } from '../../runtime/ports.ts';
-import { seal, unseal } from '../gateway/token.ts';
+import { seal, unseal } from '../log-ins/token.ts';
 import { keySigner, type Salts } from '../topology/salts.ts';
 
 /** Beside the first bytes of tokens and slips, which are signed with the same key. */

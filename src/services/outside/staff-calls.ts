@@ -26,7 +26,7 @@ import {
   WENT_BACK,
 } from '../../wire/staff/staff-calls.ts';
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
-import type { RewindGuard } from '../gateway/rewind-guard.ts';
+import type { RewindGuard } from '../log-ins/rewind-guard.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { rowCallNamed } from './row-calls.ts';
 

@@ -1,7 +1,7 @@
 // The latest moment at which a world lost a part of its history: it began from a backup, or gave up members.
 //
 // The topology holds it, so every node and every machine that joins later knows it. Gateways then refuse lost tokens,
-// and have the numbers of players jump ahead (`gateway/rewind-guard.ts`).
+// and have the numbers of players jump ahead (`log-ins/rewind-guard.ts`).
 import { LOSS_PREFIX } from '../../wire/staff/outside-call.ts';
 import { boolean, integer, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 

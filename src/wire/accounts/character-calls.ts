@@ -1,6 +1,6 @@
 // The calls about an account's characters, as players ask them of gateways.
 //
-// `services/gateway/characters.ts` answers them. A world without the option `characters` refuses them as unknown.
+// `services/log-ins/characters.ts` answers them. A world without the option `characters` refuses them as unknown.
 import { shape } from '../calls/call-shape.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object, text } from '../schema.ts';
 

@@ -1,6 +1,6 @@
 // Describes log-ins by e-mail: the calls of players, the form of an address, and the mails that a studio sends.
 //
-// Gateways answer the calls (`services/gateway/email-log-ins.ts`). A world has them with the option `email`.
+// Gateways answer the calls (`services/log-ins/email-log-ins.ts`). A world has them with the option `email`.
 import { shape } from '../calls/call-shape.ts';
 import { logInCall, newDevice, password } from '../calls/calls.ts';
 import { type Infer, nothing, nullable, object, oneOf, text } from '../schema.ts';

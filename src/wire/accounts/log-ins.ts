@@ -1,6 +1,6 @@
 // Describes a world file's `logIns`: the services that players log in with, such as Google or Steam.
 //
-// `host/core/world-file.ts` reads it there. Gateways then ask the services (`services/gateway/identities.ts`).
+// `host/core/world-file.ts` reads it there. Gateways then ask the services (`services/log-ins/identities.ts`).
 import { InvalidInputError } from '../../base/errors.ts';
 import { isLoopback } from '../../base/host.ts';
 import type { Rejection } from '../calls/offer.ts';

@@ -1,6 +1,6 @@
 // Serves the pages that a browser visits while its player logs in with another service.
 //
-// `http.ts` passes the requests in, and `services/gateway/browser-log-ins.ts` decides. These URLs contain secrets, so
+// `http.ts` passes the requests in, and `services/log-ins/browser-log-ins.ts` decides. These URLs contain secrets, so
 // they are never logged, cached or sent as a referrer.
 import type { ServerResponse } from 'node:http';
 import {
