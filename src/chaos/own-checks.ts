@@ -39,7 +39,7 @@ export function ownChecks({ truth, store, zones, shards, decided, actions, fault
     ...(store === undefined
       ? []
       : [
-          // Scripts find a check by its name, so these released names stay.
+          // Scripts find a check by its name, so these names stay.
           check('what has no one order is the same in all regions in the end', store.differing),
           check('your features without one order answer by their states alone', store.wrong),
         ]),

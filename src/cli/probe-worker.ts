@@ -7,7 +7,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { RuleError } from '../base/rule-guard.ts';
 import { standIn } from '../base/sealing/stand-in.ts';
 import type { Probe, ProbeTask } from '../dev/two-processes.ts';
-import { isSealedFile, mayDiffer, settingsFault, textsOf } from '../host/core/machine-reads.ts';
+import { mayDiffer, settingsFault, textsOf } from '../host/core/machine-reads.ts';
 import { readWorldFile } from '../host/core/world-file.ts';
 
 async function probe({ file, unlike }: ProbeTask): Promise<Probe> {
@@ -24,7 +24,7 @@ async function probe({ file, unlike }: ProbeTask): Promise<Probe> {
   const texts = textsOf(world);
   // Node.js reads variables of its own during a `require`.
   const variables = [...read].filter((name) => texts.some(({ text }) => text.includes(name)));
-  return { kind: 'played', isSealed: isSealedFile(world), variables, notes };
+  return { kind: 'played', variables, notes };
 }
 
 function poseAsAnother(variables: readonly string[]): void {

@@ -31,7 +31,7 @@ export async function runTwinTest(options: TwinTestOptions, terminal: Terminal):
     return EXIT_USAGE;
   }
   const untried = neverSucceeded(rules);
-  printResult(terminal, options.json, { ...result, isBinding: undefined, neverSucceeded: untried }, [
+  printResult(terminal, options.json, { ...result, neverSucceeded: untried }, [
     ...describeRules(rules),
     ...(untried.length === 0
       ? []

@@ -212,8 +212,8 @@ async function start(options: UpOptions, script: string): Promise<void> {
 }
 
 async function checkNewFile(read: WorldFile): Promise<void> {
-  const { compareSealed } = await import('../dev/two-processes.ts');
-  const found = await compareSealed(read);
+  const { compareIfInDoubt } = await import('../dev/two-processes.ts');
+  const found = await compareIfInDoubt(read);
   if (found?.isRefused === true) throw new StartError(`Nothing was started. ${found.text}`);
   if (found !== undefined) openTerminal().note(`${found.text}\n`);
 }

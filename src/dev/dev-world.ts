@@ -6,7 +6,6 @@
 // 1. A file that a log refuses changes nothing: all logs are decided by the one before again.
 // 2. The nodes run on, whatever a file changes, and players stay connected.
 import { StartError } from '../adapters/node/start-error.ts';
-import { API_LEVEL } from '../base/api-level.ts';
 import { invariant } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
@@ -25,9 +24,7 @@ import { withAllFeatures } from '../presets/world-topology.ts';
 import { SavedCode } from '../services/topology/saved-code.ts';
 import { logFeaturesOf, type NodePlan, type Topology } from '../services/topology/topology.ts';
 import { worldFeatures } from '../presets/registry.ts';
-import { checkedFeature } from '../world/findings/checked-feature.ts';
 import type { Fault } from '../world/core/entry-work.ts';
-import type { Feature } from '../world/core/feature.ts';
 import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.ts';
 
 const LOOK_MS = 5;
@@ -60,7 +57,7 @@ export class DevWorld {
     this.#o = options;
     this.#links = new ProcessLinks(options.clock);
     this.#issuers = openIssuers(options);
-    this.#code = new SavedCode((digest) => this.#checked(options.folder.featuresOf(digest)));
+    this.#code = new SavedCode((digest) => worldFeatures(options.folder.featuresOf(digest)));
   }
 
   /** As it is by now; nodes of the first one stay. */
@@ -130,13 +127,9 @@ export class DevWorld {
     await Promise.all(nodes.map((node) => node.stop()));
   }
 
-  #checked(features: readonly Feature[]): readonly Feature[] {
-    return worldFeatures(features).map((feature) => checkedFeature(feature, API_LEVEL));
-  }
-
   /** Throws `StartError` for what the world can't have. */
   #changeTo(file: WorldFile, wasInForce: boolean): Save {
-    this.#code.keep(file.digest, this.#checked(file.features));
+    this.#code.keep(file.digest, worldFeatures(file.features));
     const {
       folder: { world },
       basePort,

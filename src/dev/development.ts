@@ -35,7 +35,7 @@ import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { bagWarnings } from '../world/ledger/bag-changes.ts';
 import { delayedPlayers } from './delayed-players.ts';
 import { DevWorld } from './dev-world.ts';
-import { compareSealed } from './two-processes.ts';
+import { compareIfInDoubt } from './two-processes.ts';
 import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
 import { hearOrderAlerts } from '../world/findings/order-alerts.ts';
 
@@ -173,7 +173,7 @@ export class Development {
   #worldIn(folder: DevFolder): DevWorld {
     const [isLand, nodesClock] = [landWhenAsked(), steadyClock(clock)];
     this.#open.push(async () => nodesClock.stop());
-    // From API level 3, the rule throws instead.
+    // A rule with a strict finding throws instead.
     hearFindings(({ text, isStrict }) => {
       if (!isStrict) this.#showOnce(text, { kind: 'warning', text: withWayOut(text) });
     });
@@ -225,7 +225,7 @@ export class Development {
   #compared(read: WorldFile): WorldFile {
     if (this.#isOver) return read;
     const { signal } = (this.#comparison = new AbortController());
-    void compareSealed(read, signal).then((found) => {
+    void compareIfInDoubt(read, signal).then((found) => {
       if (found !== undefined && !signal.aborted) this.#o.notify({ kind: 'warning', text: found.text });
     });
     return read;

@@ -1,7 +1,7 @@
 // Runs the twin test before a command divides a world, or gives a divided world new code.
 //
 // `publish` and the commands that add realms, shards or zones call it. It writes nothing. A difference refuses the
-// command from API level 3 on. Older code only gets a warning, because its operators' scripts must keep working.
+// command.
 import { readJson } from '../adapters/node/files/process-files.ts';
 import { isOperatorsFolder } from '../host/machines/operators-folder.ts';
 import { count } from '../host/core/lines.ts';
@@ -91,17 +91,16 @@ export async function tryChange(
 }
 
 function verdictOf(result: TwinResult, accept: readonly string[], repeat: (seed: number) => string): Verdict {
-  const { difference, error, isBinding: isRefused, accepted, cutShort, rules } = result;
-  const lead = isRefused ? 'The twin test' : 'Warning: the twin test';
+  const { difference, error, accepted, cutShort, rules } = result;
   if (difference !== null) {
     const advice = `Correct the rule, or add --accept "${[...accept, difference.rule].join()}".`;
-    const lines = [`${lead} found a difference: ${describeDifference(difference)}`, repeat(difference.seed)];
-    return { isRefused, text: [...lines, advice].join('\n') };
+    const lines = [`The twin test found a difference: ${describeDifference(difference)}`, repeat(difference.seed)];
+    return { isRefused: true, text: [...lines, advice].join('\n') };
   }
   if (error !== null)
     return {
-      isRefused,
-      text: `${lead} failed: ${error.text}\n${repeat(error.seed)}\nTo go on without it, add --no-simulation.`,
+      isRefused: true,
+      text: `The twin test failed: ${error.text}\n${repeat(error.seed)}\nTo go on without it, add --no-simulation.`,
     };
   const runs = count(
     rules.reduce((sum, each) => sum + each.runs, 0),

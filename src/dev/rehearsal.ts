@@ -8,7 +8,6 @@ import { studioSourceLocation } from '../adapters/node/code/module-file.ts';
 import { testProject } from '../adapters/node/code/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { workInThread } from '../adapters/node/processes/thread.ts';
-import { authoredWith } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { type ChangeToTry, featuresToTry, tryInThread } from '../host/publish/change-trial.ts';
 import { spanOf } from '../host/core/duration.ts';
@@ -64,9 +63,8 @@ export async function rehearseChange(
   const { hasTests, hasSimulation, limitMs, note } = options;
   const file = change.own?.file ?? '';
   const lines: string[] = [];
-  const runsOwnScript = authoredWith(read?.features ?? [], 'own-test-script');
   const begins = (): void => note("Running your project's tests …");
-  const tests = hasTests ? await testProject(file, { runsOwnScript, begins }) : undefined;
+  const tests = hasTests ? await testProject(file, { runsOwnScript: true, begins }) : undefined;
   if (tests?.kind === 'failed')
     throw notPublished(`the tests of your project fail.\n${tests.text}`, file, '--no-tests');
   if (tests?.kind === 'passed') lines.push(passedLine(tests.count));

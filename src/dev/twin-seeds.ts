@@ -13,7 +13,6 @@ import { featuresToTry, tryInThread } from '../host/publish/change-trial.ts';
 import { ChangeError } from '../sim/simulate/change-error.ts';
 import { playTwin, type TwinSeed } from '../sim/simulate/twin-play.ts';
 import { summedRules, type TwinDifference, type TwinReport, type TwinRule } from '../sim/twin/twin-report.ts';
-import { authoredWith } from '../base/api-level.ts';
 
 /** A thread may take this long between two calls of simulated players. */
 const SILENCE_MS_MAX = 60_000;
@@ -43,12 +42,10 @@ export interface TwinResult {
   error: WithSeed<{ readonly text: string; readonly isUsage: boolean }> | null;
   accepted: WithSeed<TwinDifference>[];
   rules: readonly TwinRule[];
-  /** The code's API level lets a difference refuse an operator's command. */
-  isBinding: boolean;
 }
 
 type Message =
-  | { readonly kind: 'alive' | 'binding' | 'over' }
+  | { readonly kind: 'alive' | 'over' }
   | { readonly kind: 'played'; readonly report: TwinReport }
   | { readonly kind: 'failed'; readonly text: string; readonly isUsage: boolean };
 
@@ -63,7 +60,6 @@ export async function playTwinSeeds(task: TwinSeeds, progress?: (seeds: number) 
     error: null,
     accepted: [],
     rules: [],
-    isBinding: false,
   };
   const play = (offset: number): Promise<unknown> => {
     let seed = task.from + offset;
@@ -81,7 +77,6 @@ export async function playTwinSeeds(task: TwinSeeds, progress?: (seeds: number) 
         memoryMb: MEMORY_MB,
         heard(said) {
           if (isOver) return true;
-          result.isBinding ||= said.kind === 'binding';
           if (said.kind === 'failed') return fail(said.text, said.isUsage);
           if (said.kind === 'played') {
             add(result, said.report, seed);
@@ -139,7 +134,6 @@ async function playInThread(task: TwinSeeds, say: (said: Message) => void): Prom
   const alive = (): void => (task.seedMsMax === undefined ? say({ kind: 'alive' }) : undefined);
   try {
     const { features, nextAction } = await load(task);
-    if (authoredWith(features, 'binding-twin')) say({ kind: 'binding' });
     for (let seed = task.from; seed < task.from + task.seeds; seed += task.threads) {
       const report = await playTwin({ ...task, features, nextAction, seed, alive });
       say({ kind: 'played', report });

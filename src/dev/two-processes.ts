@@ -3,7 +3,7 @@
 // `test`, `publish`, `up` and `dev` call it. No guard can follow a value that a module has stored, such as a secret.
 // So a second process poses as another machine with another past, and both play the same calls.
 import { askProcess } from '../adapters/node/processes/one-answer.ts';
-import { isSealedFile, mayDiffer } from '../host/core/machine-reads.ts';
+import { mayDiffer } from '../host/core/machine-reads.ts';
 import type { WorldFile } from '../host/core/world-file.ts';
 import type { ProbeNote } from '../sim/simulate/probe-play.ts';
 
@@ -22,7 +22,6 @@ export interface ProbeTask {
 
 interface Played {
   readonly kind: 'played';
-  readonly isSealed: boolean;
   readonly variables: readonly string[];
   readonly notes: readonly ProbeNote[];
 }
@@ -33,7 +32,7 @@ export type Probe =
   | { readonly kind: 'unloaded' | 'refused'; readonly why: string };
 
 export interface Disagreement {
-  /** Below API level 4, the text is only a warning. */
+  /** It's `false` if a process didn't finish. The text is then only a warning. */
   readonly isRefused: boolean;
   readonly text: string;
 }
@@ -52,9 +51,9 @@ export async function compareProcesses(file: string, signal?: AbortSignal): Prom
   return second?.kind === 'played' ? disagreement(file, first, second.notes) : uncompared(file);
 }
 
-/** For `up` and `dev`, which don't spend seconds on a warning for older code. */
-export async function compareSealed(read: WorldFile, signal?: AbortSignal): Promise<Disagreement | undefined> {
-  return isSealedFile(read) && mayDiffer(read) ? compareProcesses(read.file, signal) : undefined;
+/** Starts the processes only if the file's text leaves a doubt, because they take seconds. */
+export async function compareIfInDoubt(read: WorldFile, signal?: AbortSignal): Promise<Disagreement | undefined> {
+  return mayDiffer(read) ? compareProcesses(read.file, signal) : undefined;
 }
 
 function uncompared(file: string): Disagreement {
@@ -62,7 +61,7 @@ function uncompared(file: string): Disagreement {
 }
 
 function disagreement(file: string, first: Played, others: readonly ProbeNote[]): Disagreement | undefined {
-  const { notes, variables, isSealed } = first;
+  const { notes, variables } = first;
   const place = notes.findIndex(({ value }, at) => value !== others[at]?.value);
   if (place < 0) return undefined;
   const [one, other] = [notes, others].map((each) => each[place]?.value.slice(0, SHOWN_CHARS_MAX) ?? 'nothing');
@@ -73,7 +72,6 @@ function disagreement(file: string, first: Played, others: readonly ProbeNote[])
     variables.length > 0 && `Your code reads ${variables.join(', ')} from the environment. No rule may depend on that.`,
     "Look for a value that a module takes from its machine, or that a rule leaves in a module's variable.",
     'Write that value into your code, or keep it in a table.',
-    !isSealed && 'With apiLevel: 4, your code gets the same clock, time zone and locale everywhere.',
   ];
-  return { isRefused: isSealed, text: lines.filter(Boolean).join('\n') };
+  return { isRefused: true, text: lines.filter(Boolean).join('\n') };
 }

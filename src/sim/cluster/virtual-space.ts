@@ -1,7 +1,7 @@
 // The space of a simulated world in which tests say where players stand.
 //
 // `region-host.ts` hands it to the copies of regions in place of shipped spaces, so that rules ask who is near and players see
-// things. `sim/simulate` has one. Walks, links and frames are simulated elsewhere (`loose-spaces.ts`).
+// things. `run.ts` has one, and `simulate` extends it. Walks, links and frames are simulated elsewhere (`loose-spaces.ts`).
 import type { Whereabouts } from '../../services/zones/open-zones.ts';
 import type { Standing } from '../../world/visits/region-visits.ts';
 import { distanceMm } from '../../base/earth.ts';
@@ -43,8 +43,6 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   readonly #stops = new Map<number, Map<PlayerId, readonly Place[]>>();
   #stays: VirtualStays | undefined;
   protected cluster: Cluster | undefined;
-  /** These players have left their regions. Rules that look around still find them, as released tests expect. */
-  readonly #loggedOut = new Set<PlayerId>();
   /** By region, and by table and key. */
   readonly #rows = new Map<number, Map<string, ShownRow>>();
   protected readonly nowMs: () => number;
@@ -105,24 +103,8 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     this.stands(player, undefined);
   }
 
-  /** Returns how long a player who has quit still stands in the world. */
-  get lingerMs(): number {
-    return 0;
-  }
-
-  /** Returns the region for a player's calls, if their place decides that. */
-  regionOf(_player: PlayerId): string | undefined {
-    return undefined;
-  }
-
-  setLoggedIn(player: PlayerId, isLoggedIn: boolean): void {
-    if (!isLoggedIn) this.stays?.leave(player);
-    if (isLoggedIn) this.#loggedOut.delete(player);
-    else this.#loggedOut.add(player);
-  }
-
   standing(region: number): Standing {
-    const isHere = (player: PlayerId): boolean => !this.#loggedOut.has(player) && this.logOf(player) === region;
+    const isHere = (player: PlayerId): boolean => this.logOf(player) === region;
     const players = new Set<number>([...this.#places.keys()].filter(isHere));
     return { players, has: (player) => players.has(player), isComplete: true };
   }

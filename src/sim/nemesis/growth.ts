@@ -113,15 +113,13 @@ export class Growth {
 
   /** Repeats the change until a node answers. Returns whether it was accepted. */
   async #request(change: TopologyChange, random: Random): Promise<boolean> {
-    const { note, plan } = this.#cluster.world;
+    const { note } = this.#cluster.world;
     if (change.kind === 'replace-node') {
       while (!this.#canSpare(change.id)) await this.#pause(AGAIN_MS);
       this.#loseMachine(change.id);
     }
     for (let tries = 0; ; tries++) {
-      // A world that isn't revised gets shards of the older protocol.
-      const facts = { ...this.#operator.facts, isRevised: change.kind !== 'add-shard' || plan.hasHomes === true };
-      const result = await this.#operator.request(change, random.pick(this.#operator.askable), facts);
+      const result = await this.#operator.request(change, random.pick(this.#operator.askable));
       if (result.kind === 'unavailable') {
         await this.#pause(AGAIN_MS);
         continue;

@@ -1,7 +1,7 @@
 // The operator of a simulated world: changes its topology, hands leadership over, and replaces lost machines.
 //
-// `growth.ts`, `nemesis.ts` and `drills.ts` call it. If a plan keeps the topology in files, the operator finishes changes
-// as supervisors do (`host/repair/finishing.ts`), and restarts the nodes one by one with the new file.
+// `growth.ts`, `nemesis.ts` and `drills.ts` call it. If a plan keeps the topology in files, the operator changes members
+// at each group's leader, and restarts the nodes one by one with the new file.
 import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Membership } from '../../protocols/raft/messages.ts';
 import { goalOf } from '../../protocols/raft/reconfiguration.ts';
@@ -37,8 +37,8 @@ export class Operator {
    * Sends a change to a running node, as a supervisor does. Resolves once the log has the goal, and the nodes finish it
    * by themselves. The result is `unavailable` if the node dies first.
    */
-  request(change: TopologyChange, at?: number, facts: ChangeFacts = this.facts): Promise<EditResult> {
-    const cluster = this.#cluster;
+  request(change: TopologyChange, at?: number): Promise<EditResult> {
+    const [cluster, facts] = [this.#cluster, this.facts];
     const nodes = cluster.running();
     const [id = 0] = at === undefined ? this.askable : [at];
     const [node, life] = [nodes.get(id), cluster.life(id)];

@@ -199,7 +199,7 @@ export interface Plan {
   readonly hasMarket?: true;
   /** So many logs share the economy, and players move between them: only where regions live, and none of the above. */
   readonly shards?: number;
-  /** Without it, shards begin with the older protocol, as in all plans from before 0.3.0. */
+  /** Without it, shards begin with the older protocol. */
   readonly hasHomes?: boolean;
   /** Those who walk pick things up, strike beasts and are hunted: only where regions live, with features without one order and none of the others above. */
   readonly hasWilds?: true;
@@ -213,7 +213,7 @@ export interface Plan {
   readonly readsHere: number;
   /** The topology says that any member answers queries, so that the route spreads them. */
   readonly readsAnywhere: boolean;
-  /** The changes that the operator asks for. Without this list the topology stays in files, as during an upgrade from 0.2.0. */
+  /** The changes that the operator asks for. Without this list the topology stays in files, and faults change members directly. */
   readonly growth?: readonly GrowthStep[];
   /** With it, `realms/realm-run.ts` plays the plan in a world of its own. */
   readonly realms?: RealmsPlan;

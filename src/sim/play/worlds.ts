@@ -123,7 +123,7 @@ export function asSmall(world: WorldUnderTest): WorldUnderTest {
   return { ...world, topology: onThreeNodes(world.topology), later: world.later.map(asSmall) };
 }
 
-/** Returns the same world with shards of the protocol before 0.3.0. */
+/** Returns the same world with shards of the older protocol, which has no homes. */
 export function withoutHomes(world: WorldUnderTest): WorldUnderTest {
   const groups = world.topology.groups.map(({ homes: _, ...plan }) => plan);
   return { ...world, topology: { ...world.topology, groups }, later: world.later.map(withoutHomes) };

@@ -3,7 +3,6 @@
 // `game.ts` installs the option `effects` here. Both kinds pass the checks of a real node. No test reads the environment.
 import type { Effect, EffectFunction } from '../../authoring/effects/effect.ts';
 import type { World } from '../../authoring/world.ts';
-import { authoredWith } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Logger } from '../../runtime/ports.ts';
 import { tryEffect } from '../../services/sagas/effect-try.ts';
@@ -49,7 +48,7 @@ export function useStandIns(given: AnyStandIns, tested: TestedWorld): void {
   const unknown = Object.keys(given).find((name) => features.find(hasEffects)?.effects.has(name) !== true);
   if (unknown !== undefined)
     throw new InvalidInputError(`the world has no effect "${unknown}": name it as feature.part in effects`);
-  if (dice !== undefined && authoredWith(features, 'sealed-code')) outside.randomFor = (call) => dice.forOutcome(call);
+  if (dice !== undefined) outside.randomFor = (call) => dice.forOutcome(call);
   const logger = failureLogger(tested.story);
   outside.standInFor = ({ effects }, name) => {
     const [effect, own] = [effects.get(name), given[name]];

@@ -1,7 +1,6 @@
-// The space for a test that places its players, in a world of API level 3.
+// The space for a test that places its players.
 //
-// `game.ts` makes one. Sight, region edges and players who quit follow the code of a real space. Tests of lower levels
-// keep the plain `VirtualSpace`, because they may assert its results.
+// `game.ts` makes one. Sight, region edges and players who quit follow the code of a real space.
 import { distanceMm } from '../../base/earth.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import { findRegion, namedRegions } from '../../services/topology/growth.ts';
@@ -21,7 +20,8 @@ export class FaithfulSpace extends VirtualSpace {
   readonly #quitters = new Quitters((player) => this.placeOf(playerId(player)) !== undefined);
   #lingersUntilMs = 0;
 
-  override get lingerMs(): number {
+  /** Returns how long a player who has quit still stands in the world. */
+  get lingerMs(): number {
     return Math.max(0, this.#lingersUntilMs - this.nowMs());
   }
 
@@ -34,11 +34,8 @@ export class FaithfulSpace extends VirtualSpace {
     this.#quitters.add({ player, lat: place.lat, lon: place.lon }, this.nowMs());
   }
 
-  override setLoggedIn(player: PlayerId, isLoggedIn: boolean): void {
-    if (!isLoggedIn) this.leave(player);
-  }
-
-  override regionOf(player: PlayerId): string | undefined {
+  /** Returns the region for a player's calls, if their place decides that. */
+  regionOf(player: PlayerId): string | undefined {
     const place = this.placeOf(player);
     return place && regionAt(namedRegions(this.topology), place)?.name;
   }

@@ -2,7 +2,6 @@
 //
 // `index.ts` opens one. The nodes are the shipped ones, and the test brings the players and the faults. The simulator
 // checks logs, disks and copies after every step. An error is thrown with the seed and the end of the timeline.
-import { authoredWith, API_LEVEL } from '../../base/api-level.ts';
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import type { Ping } from '../../base/ping.ts';
@@ -40,7 +39,6 @@ import { MOVED_PUSH } from '../../world/hooks/shown-rows.ts';
 import { isSetup } from '../../world/core/world-setup.ts';
 import { visitsBy } from '../../authoring/visits/visits-feature.ts';
 import { BEHIND, type CopiedStates } from '../cluster/copied-state.ts';
-import { VirtualSpace } from '../cluster/virtual-space.ts';
 import { areLogsOpen, areRegionsLevel, haveLivingCopiesApplied, isGroupLevel } from '../cluster/levels.ts';
 import { JudgedWorld } from '../judged-world.ts';
 import type { VirtualProcess } from '../machine/process.ts';
@@ -68,9 +66,9 @@ import { wallMsOf } from './simulated-client.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
 import { TestDice } from './test-dice.ts';
-import { print, sealFor, warn } from './this-process.ts';
+import { print, sealProcess, warn } from './this-process.ts';
 import { bagWarnings } from '../../world/ledger/bag-changes.ts';
-import { isVisitRule, WatchedRules } from './watched-rules.ts';
+import { WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 import { readBagLists, readOwnedRows } from '../../services/outside/owned-rows.ts';
 import { type NamedQuery, readShardTotals } from '../../services/outside/shard-totals.ts';
@@ -99,7 +97,7 @@ export interface GameOptions {
   readonly regions: boolean;
   /** The number of the economy's shards. A copied world keeps its own. */
   readonly shards?: number | undefined;
-  /** The shards then run the protocol of releases before 0.3.0. Only our own tests set it. */
+  /** The shards then run the older protocol, which has no homes. Only our own tests set it. */
   readonly hasOlderShards?: boolean | undefined;
   readonly realms?: readonly string[] | undefined;
   readonly staysBehind?: readonly string[] | undefined;
@@ -133,7 +131,7 @@ export interface CopiedWorld {
 
 export class SimulatedGame implements Growth {
   readonly #judged: JudgedWorld;
-  readonly #space: VirtualSpace;
+  readonly #space: FaithfulSpace;
   readonly #time: VirtualTime;
   readonly #sanctions: SanctionWatch;
   readonly #erasures: ErasureWatch;
@@ -150,7 +148,6 @@ export class SimulatedGame implements Growth {
   readonly #random: Random;
   readonly #hasRegions: boolean;
   readonly #isWalking: boolean;
-  readonly #isFaithful: boolean;
   readonly #players = new Map<string, TestPlayer>();
   /** The region of each player, by the player's number. A player stays in it at any gateway. */
   readonly #regionNames = new Map<number, string>();
@@ -192,8 +189,7 @@ export class SimulatedGame implements Growth {
     this.#isWalking = walking;
     this.#hasRegions = regions || walking || needsRegions(features);
     this.#random = new Random(`test ${seed}`);
-    this.#isFaithful = authoredWith(features, 'faithful-tests');
-    this.#space = new (this.#isFaithful ? FaithfulSpace : VirtualSpace)(world.topology.regions, () => this.#wallMs);
+    this.#space = new FaithfulSpace(world.topology.regions, () => this.#wallMs);
     this.#judged = new JudgedWorld({
       virtualSpace: walking ? undefined : this.#space,
       standsIn: walking
@@ -266,7 +262,7 @@ export class SimulatedGame implements Growth {
   }
 
   async start(): Promise<void> {
-    sealFor(this.#published.features);
+    sealProcess();
     useStandIns(this.#options.effects ?? {}, { judged: this.#judged, time: this.#time, story: this.#story });
     this.#judged.cluster.startAll();
     await this.#untilServed('start');
@@ -378,7 +374,6 @@ export class SimulatedGame implements Growth {
       random: this.#random,
       walking: this.#isWalking,
       ping: this.#options.ping,
-      hearsCalls: this.#isWalking || this.#isFaithful,
     };
     return new TestPlayer(surrounding, name, region);
   }
@@ -392,7 +387,6 @@ export class SimulatedGame implements Growth {
       if (realm !== undefined) this.#space.stays?.settle(playerId(player.player), realm.region);
     };
     player.onReady();
-    this.#space.setLoggedIn(playerId(player.player), true);
     this.#story.happens(name, `enters in ${player.realm ?? region.name}`);
     await player.openHoldings();
     await this.#twin?.house(player.player);
@@ -482,7 +476,7 @@ export class SimulatedGame implements Growth {
     if (this.#twin !== undefined)
       throw new ChangeError('refused', "A twin test can't publish. Give the changed world a twin test of its own.");
     refuseUnsound(own);
-    const features = withoutRetiredStock({ features: own, retired, apiLevel: API_LEVEL });
+    const features = withoutRetiredStock({ features: own, retired, apiLevel: 4 });
     if (needsRegions(features) && !this.#hasRegions)
       throw new ChangeError('refused', 'The changed world needs regions. Write simulate(world, { regions: true }).');
     const next = { file: 'the published world', features, retired, digest: `published-${++this.#publishes}` };
@@ -500,7 +494,6 @@ export class SimulatedGame implements Growth {
    */
   async become(features: readonly Feature[], digest: string, logs: LogFeatures = new Map()): Promise<void> {
     this.#mustLive();
-    sealFor(features);
     this.#story.happens('world', 'the changed rules are published');
     const { world } = this.#judged.cluster;
     const made = worldFeatures(features).map(this.#made);
@@ -602,7 +595,7 @@ export class SimulatedGame implements Growth {
   }
 
   #logOut(player: TestPlayer): void {
-    if (!player.isLoggedOut) this.#space.setLoggedIn(playerId(player.player), false);
+    if (!player.isLoggedOut) this.#space.leave(playerId(player.player));
     player.close();
   }
 
@@ -695,10 +688,7 @@ export class SimulatedGame implements Growth {
   }
 
   #noteUnasked(fault: Fault): void {
-    const sentence = `${fault.at} threw ${String(fault.cause)}`;
-    // Tests for 0.2.0 pass although `joined` or `left` throws.
-    if (isVisitRule(fault.at) && !this.#isFaithful && this.onUnasked === undefined) return this.#warnOnce(sentence);
-    this.#story.happens('world', sentence);
+    this.#story.happens('world', `${fault.at} threw ${String(fault.cause)}`);
     if (this.onUnasked === undefined) this.#unasked.push(fault.cause);
     else this.onUnasked(fault);
   }

@@ -114,7 +114,7 @@ export interface Game<World, Where = Position> extends Growth {
   check(): void;
   /** Returns what keeps the world's regions from being split into zones, and the scans of this test's rules so far. */
   zoning(): ZoningReport;
-  /** Lists each access so far that zones or shards would break, with advice. From API level 3, its rule also throws. */
+  /** Lists each access so far that zones or shards would break, with advice. Its rule also throws. */
   findings(): readonly string[];
   /**
    * Lists the regional rows that name a player, and so wouldn't travel with them. By default, it searches the player's
@@ -131,7 +131,7 @@ export interface Game<World, Where = Position> extends Growth {
 export interface SimulateOptions {
   /**
    * The seed of the run. The same seed gives the same run, as long as the test awaits nothing but the game. The default
-   * is 1. From API level 4, it gives your rules the same random numbers in every release.
+   * is 1. It gives your rules the same random numbers in every release.
    */
   readonly seed?: number;
   /** Starts the regions even if no feature of the world needs them. That takes longer. */

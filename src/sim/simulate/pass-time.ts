@@ -16,7 +16,7 @@ import type { SpaceRules } from '../../world/space-rules.ts';
 import { REMEMBERED_MS } from '../../world/space/region.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { areRegionsLevel } from '../cluster/levels.ts';
-import type { VirtualSpace } from '../cluster/virtual-space.ts';
+import type { FaithfulSpace } from './faithful-space.ts';
 import type { MachineClock } from '../machine/queue.ts';
 import type { ErasureWatch } from './erasure-watch.ts';
 import { TurnBudget } from './turn-budget.ts';
@@ -56,7 +56,7 @@ export interface PassingWorld {
   readonly cluster: Cluster;
   readonly time: VirtualTime;
   readonly erasures: ErasureWatch;
-  readonly space: Pick<VirtualSpace, 'holdsTurns' | 'lingerMs'>;
+  readonly space: Pick<FaithfulSpace, 'holdsTurns' | 'lingerMs'>;
 }
 
 /** Creatures got every turn for `afterMs`, and then one in `everyMs`. */

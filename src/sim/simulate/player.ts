@@ -50,8 +50,6 @@ export interface Surrounding {
   readonly random: Random;
   readonly walking: boolean;
   readonly ping: Ping | undefined;
-  /** Whether a client refuses calls that gateways haven't described, as the shipped one does. */
-  readonly hearsCalls: boolean;
 }
 
 type Listener = (value: unknown) => void;
@@ -67,7 +65,7 @@ export class TestPlayer implements Carrier {
   readonly #o: Surrounding;
   readonly #client: SimulatedClient | WalkingClient;
   readonly #listeners = new Map<string, Set<Listener>>();
-  readonly #heardCalls: HeardCalls | undefined;
+  readonly #heardCalls = new HeardCalls();
   readonly #watches: Watches;
   readonly #nonces: Random;
   /** `Watches` listens to these pushes, and to the client's state. A test doesn't see them. */
@@ -80,7 +78,6 @@ export class TestPlayer implements Carrier {
     this.region = region;
     this.#o = surrounding;
     this.#nonces = random.split(`nonces of ${name} at ${judged.cluster.world.queue.nowMs}`);
-    this.#heardCalls = surrounding.hearsCalls ? new HeardCalls() : undefined;
     this.#client = new (surrounding.walking ? WalkingClient : SimulatedClient)({
       cluster: judged.cluster,
       random: random.split(name),
@@ -260,7 +257,7 @@ export class TestPlayer implements Carrier {
   }
 
   hasLimitOutcomes(): boolean {
-    return this.#heardCalls?.hasLimitOutcomes === true;
+    return this.#heardCalls.hasLimitOutcomes;
   }
 
   on(push: string, listener: Listener): Stop {
@@ -316,7 +313,7 @@ export class TestPlayer implements Carrier {
 
   #refusalOf(call: string): Extract<Outcome<never>, { readonly kind: 'rejected' }> | undefined {
     const calls = this.#heardCalls;
-    const outcome = calls === undefined || calls.get(call) !== undefined ? undefined : refuseUnknown(call, calls);
+    const outcome = calls.get(call) === undefined ? refuseUnknown(call, calls) : undefined;
     return outcome?.kind === 'rejected' ? outcome : undefined;
   }
 

@@ -100,7 +100,7 @@ export function positionIn(space: VirtualSpace, player: PlayerId): Position {
       return space.seenBy(player).map((shown) => {
         const { of, key, row } = shown;
         const place = space.placeIn(shown) as Place;
-        // Released tests compare things with objects that have no place.
+        // Tests compare things with objects that have no place.
         const hidden = { place: { value: place }, point: { value: tiles?.pointOf(place) } };
         return Object.defineProperties({ of, key, row }, hidden) as SeenThing;
       });

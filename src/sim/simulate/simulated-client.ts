@@ -37,7 +37,7 @@ export interface SimulatedClientOptions {
   /** The client connects to this region's gateway first. */
   readonly region: RegionPlan;
   /** Gateways describe the world's calls to it. */
-  readonly heardCalls: HeardCalls | undefined;
+  readonly heardCalls: HeardCalls;
   pushed(push: string, value: unknown): void;
   changed(state: ClientState): void;
   /** The client has left a dead gateway for another one. */
@@ -89,7 +89,7 @@ export class SimulatedClient {
     this.#session = new ClientSession({
       ...sessionOptionsOf(options.random),
       urls: [SIMULATED],
-      ...(heardCalls && { heardCalls }),
+      heardCalls,
     });
   }
 

@@ -1,4 +1,4 @@
-// Gives the rules of a test random numbers that no release changes, from API level 4.
+// Gives the rules of a test random numbers that no release changes.
 //
 // A number follows from the seed, the rule's name, its player, how many such runs have drawn before, and its place in
 // the run. The log's own first draw only recognises a run, because all copies and all tries of that run share it.

@@ -4,9 +4,7 @@
 // Invariant: outside of `guarded` and `withRuleConsole` all globals work as before, so two games and any test runner share a process.
 /* oxlint-disable eslint/no-restricted-globals -- a test's own code runs in real time */
 import { duringRule, guardsOf } from '../../base/rule-guard.ts';
-import { authoredWith } from '../../base/api-level.ts';
 import { sealMachine } from '../../base/sealing/seal.ts';
-import type { Feature } from '../../world/core/feature.ts';
 import { outputGuards, withoutOutput } from '../../base/rule-output.ts';
 import type { StepClock } from '../../services/sagas/step-answer.ts';
 
@@ -82,9 +80,9 @@ export function silently<Result>(check: () => Result): Result {
   return withRuleConsole(() => withoutOutput(check));
 }
 
-/** Sealed code needs too many guards to put them in place for each rule. */
-export function sealFor(features: readonly Feature[]): void {
-  if (authoredWith(features, 'sealed-code')) sealMachine(globalThis);
+/** Installs the guards for good. A studio's code needs too many to put them in place for each rule. */
+export function sealProcess(): void {
+  sealMachine(globalThis);
 }
 
 const guards = guardsOf(globalThis);

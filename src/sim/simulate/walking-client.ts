@@ -7,7 +7,7 @@ import { NO_OPTIONS, type Request } from '../../client/calls.ts';
 import type { ClientClock } from '../../client/client-clock.ts';
 import { Client } from '../../client/client.ts';
 import type { Socket, SocketConstructor } from '../../client/gateway-socket.ts';
-import { HeardCalls } from '../../client/known-calls.ts';
+import type { HeardCalls } from '../../client/known-calls.ts';
 import { askWorld } from '../../client/player.ts';
 import type { Proof } from '../../client/proofs.ts';
 import type { ClientState } from '../../client/session.ts';
@@ -36,7 +36,7 @@ export class WalkingClient {
   constructor(options: SimulatedClientOptions) {
     const { cluster, region, random } = options;
     this.#o = options;
-    this.#calls = options.heardCalls ?? new HeardCalls();
+    this.#calls = options.heardCalls;
     const urls = Array.from(new Set([...region.copies, ...cluster.regions.keys()]), (node) =>
       addressOfNode(cluster, node),
     );

@@ -177,7 +177,7 @@ export class WatchedRules {
 }
 
 /** `joined`, `left` and `travelled` are commands, but the log calls them itself. */
-export function isVisitRule(at: string): boolean {
+function isVisitRule(at: string): boolean {
   return [JOINED, LEFT, TRAVELLED].some((rule) => at.endsWith(`.${rule}`));
 }
 

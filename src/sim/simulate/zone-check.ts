@@ -3,12 +3,10 @@
 // `game.ts` has one for `game.zoning()` and `game.findings()`. Tables name their faults at once. A finding shows only
 // when a test runs its rule.
 import type { FeatureState } from '../../authoring/core/feature-state.ts';
-import { API_LEVEL } from '../../base/api-level.ts';
 import { ruleUnderWay } from '../../base/rule-guard.ts';
 import { shownTables } from '../../authoring/staff/shown-tables.ts';
 import type { Finding } from '../../wire/status/findings.ts';
 import type { Feature, NeededStates } from '../../world/core/feature.ts';
-import { checkedFeature } from '../../world/findings/checked-feature.ts';
 import { type FindingKind, withWayOut } from '../../world/findings/findings.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
@@ -44,7 +42,7 @@ export class ZoneCheck {
 
   /** Returns a feature that does the same, and notes the scans of its tables. */
   watch(feature: Feature): Feature {
-    if (feature.zoning === undefined || !isOwnFeature(feature)) return checkedFeature(feature, API_LEVEL);
+    if (feature.zoning === undefined || !isOwnFeature(feature)) return feature;
     const scans = this.#scans.get(feature.name) ?? new Set<string>();
     this.#scans.set(feature.name, scans);
     const watched = (state: unknown): unknown => {
