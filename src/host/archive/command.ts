@@ -10,7 +10,7 @@ import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
 import { EXIT_NOT_DONE } from '../core/commands.ts';
 import { byteCount, grouped, printResult } from '../core/lines.ts';
 import { toType } from '../core/refusals.ts';
-import { booksIn, findWorld, type World } from '../core/world-folder.ts';
+import { auditFoldersIn, findWorld, type World } from '../core/world-folder.ts';
 import { askWhatIsArchived } from './archived-files.ts';
 import { LostHistory } from './lost-history.ts';
 import { type LogProgress, Projector } from './projector.ts';
@@ -142,7 +142,7 @@ export async function trimWorld(
   const archived = archive && (await askWhatIsArchived(archive, systemClock.wallMs()));
   if (archived !== undefined && archived.kind !== 'done') return archived;
   const mayGo = archived?.value ?? (() => false);
-  const value = booksIn(world).map((folder) => {
+  const value = auditFoldersIn(world).map((folder) => {
     return { node: folder.slice(world.folder.length + 1), ...trimAuditLog(folder, { mayGo, bytesMax }) };
   });
   return { kind: 'done', value };

@@ -5,7 +5,7 @@
 import { AuditLogReader, trimmedLogsIn } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Archive, ArchivedLog, ArchiveGap, EngineAnswer } from '../../runtime/ports.ts';
 import { isRegionOrZone } from '../../services/topology/growth.ts';
-import { booksIn, type World } from '../core/world-folder.ts';
+import { auditFoldersIn, type World } from '../core/world-folder.ts';
 import { LostHistory } from './lost-history.ts';
 import { BEGINNING, linesAfter } from './projector.ts';
 import { hasHomes, shardsOf } from '../../services/topology/homes.ts';
@@ -51,11 +51,11 @@ export function otherHistoryIn(places: ReadonlyMap<string, ArchivedLog>, world: 
 }
 
 export function readersOf(world: World): readonly AuditLogReader[] {
-  return booksIn(world).map((folder) => new AuditLogReader(folder));
+  return auditFoldersIn(world).map((folder) => new AuditLogReader(folder));
 }
 
 function trimmedLogsOf(world: World): readonly string[] {
-  return booksIn(world).flatMap(trimmedLogsIn);
+  return auditFoldersIn(world).flatMap(trimmedLogsIn);
 }
 
 function isOnlyElsewhere(log: string, world: World): boolean {

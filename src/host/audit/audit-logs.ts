@@ -7,7 +7,7 @@ import { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
 import type { AuditLine, Move } from '../../wire/staff/audit-log.ts';
 import { STACKS_FACT } from '../../wire/economy/goods.ts';
 import { linesAfter } from '../archive/projector.ts';
-import { booksIn, type World } from '../core/world-folder.ts';
+import { auditFoldersIn, type World } from '../core/world-folder.ts';
 import type { ArchivedLines } from './archived-lines.ts';
 import type { ReadMore } from './lines-in-order.ts';
 
@@ -78,7 +78,7 @@ export class LogsInFolder {
   readonly #readers: readonly AuditLogReader[];
 
   constructor(world: World) {
-    this.#readers = booksIn(world).map((folder) => new AuditLogReader(folder));
+    this.#readers = auditFoldersIn(world).map((folder) => new AuditLogReader(folder));
   }
 
   /** Returns the next page, or `undefined` at the end. */

@@ -1,9 +1,17 @@
-// The folder of a world: made at its first start, recognised and reused at every later one.
+// A world is a folder on disk. This file reads that folder, plans the world's next start, and saves the plan.
 //
-// `up.ts` prepares it, the CLI's other commands and the crowd read it. It holds `world.json` (what the
-// world is, and where its studio's features come from), `topology.json` (the same topology, as every node
-// reads it), `world.key`, the control socket, and one folder for each node.
-// A folder that is not ours is never written to; one that a newer BlueMarble made is left alone.
+// `up.ts` calls `planWorld`, locks the folder, and then calls `publishWorld`. Other commands call `findWorld`.
+//
+//   world.json      the topology, and which code the world runs
+//   topology.json   a copy of that topology, which the nodes read
+//   code/           each version of the studio's code that a log may need
+//   world.key       the world's secret
+//   control.sock    the socket on which the supervisor takes commands
+//   NODE/           the logs and checkpoints of one node
+//
+// 1. Planning writes nothing, so a refused start leaves the folder as it was.
+// 2. A crash while saving leaves either the old world or the new one.
+// 3. We never write to a folder that holds other files, or a world of a newer release.
 import { holderOf, ownerOf } from '../../adapters/node/files/data-folder.ts';
 import { keepOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
 import { makeFolder, namesIn, publishJson, readJson, setAside } from '../../adapters/node/files/process-files.ts';
@@ -43,11 +51,13 @@ import { realmsOf } from '../../services/topology/realms.ts';
 
 export const TOPOLOGY_FILE = 'topology.json';
 export const KEY_FILE = 'world.key';
+/** A new world's ports start here, unless the operator moves them. */
 export const BASE_PORT = 7400;
-/** Hidden files are the system's; the others are what a start that was cut off may leave. */
-const LEFT_BY_A_START = /^\.|\.(?:draft|tmp)$|^control\.(?:sock|json)$|^topology\.json$|^code$|^certs$|^world\.key$/;
-/** A world writes these beside its nodes' folders. Any other name in its folder is the user's. */
-const OWN_NAMES = [
+/** A folder without `world.json` may hold only these: hidden files, and the files of an interrupted first start. */
+const ALLOWED_WITHOUT_WORLD =
+  /^\.|\.(?:draft|tmp)$|^control\.(?:sock|json)$|^topology\.json$|^code$|^certs$|^world\.key$/;
+/** The files that a world writes beside its nodes' folders. Git must ignore them, but not the user's own files. */
+const GENERATED_NAMES = [
   [
     'world.json',
     'topology.json',
@@ -65,93 +75,99 @@ const OWN_NAMES = [
   ['control.json', '*.sock', '*.stderr', '*.retired-*', '*.draft', '*.tmp', '.backup', '.from-backup*', '.publish'],
 ].flat();
 const WORLD_ID_BYTES = 6;
-/** The default of new worlds. Three nodes with so much still fit the disk of a small server. */
+/** The default limit of a new world. Three nodes with this much still fit on the disk of a small server. */
 const REGION_HISTORY_BYTES = 2e9;
 
+/** Describes a world as one machine knows it. `world.json` stores all fields but `folder`, `gone` and `file`. */
 export interface World {
-  /** The absolute path. */
+  /** The absolute path of the world's folder. */
   readonly folder: string;
   readonly topology: Topology;
+  /** The first of the world's ports. */
   readonly basePort: number;
-  /** Absent in a world of the stock features alone. */
+  /** The studio's world file, its digest, and its features' versions. A world with only stock features has none. */
   readonly own?: OwnFeatures | undefined;
-  /** The versions of the stock features that it last ran with; absent in worlds of the first release. */
+  /** The version of each stock feature at the last start. The first release didn't record them. */
   readonly stock?: Readonly<Record<string, number>> | undefined;
-  /** The nodes that run on this machine, where the world has others; else all. */
+  /** The nodes that run on this machine. It's absent if all nodes do. */
   readonly here?: readonly string[] | undefined;
-  /** Where it has others, and something was published. */
+  /** The code of the latest publish. Machines compare its number to find the newest code. */
   readonly published?: PublishedCode | undefined;
-  /** The digests of the studio's code that it has run by, the latest last: publishing one of them takes later changes back. */
+  /** The digests of the code that the world has run, oldest first. Publishing one of them again is a rollback. */
   readonly inForce?: readonly string[] | undefined;
-  /** How much of its regions' audit logs each node here keeps. Without it, they keep all, as before 0.3.0. */
+  /** Limits the regions' audit logs on each local node. Without it, the nodes keep every line. */
   readonly regionHistoryBytes?: number | undefined;
-  /** Nodes that were replaced while this machine was away: their folders make way. */
+  /** The nodes that were replaced while this machine was down. The next start sets their folders aside. */
   readonly gone?: readonly RetiredNode[] | undefined;
-  /** What it is opened with. */
+  /** The loaded world file of this start. */
   readonly file?: WorldFile | undefined;
-  /** The topology that was being written when the last start was cut off. */
+  /** The topology that an interrupted save was writing. `topology.json` may already have it. */
   readonly next?: Topology | undefined;
 }
 
+/** Holds what the operator asks of a start. An absent option keeps the world's setting. */
 export interface WorldPlanOptions {
   readonly folder: string;
+  /** The operator's topology file. It creates a new world, or adds to a stored one. */
   readonly own?: OwnTopology | undefined;
   /** The topology of a new world. By default, the world file chooses it. */
   readonly topologyName?: TopologyName | undefined;
   readonly file?: WorldFile | undefined;
+  /** Moves all ports, so that they start here. */
   readonly basePort: number | undefined;
+  /** The addresses of outside servers, such as etcd, by the job that they do. */
   readonly engines?: Readonly<Record<string, string>> | undefined;
-  /** Of the economy; `undefined`: those that it has. */
+  /** The number of logs that the economy should have. */
   readonly shards?: number | undefined;
   /** The realms of a new world. A stored one must have them already. */
   readonly realms?: readonly string[] | undefined;
-  /** A stored world gets further shards although rules without `spends` may fail there. */
+  /** Adds shards to a stored world, although rules without `spends` may then fail. */
   readonly acceptsMissingSpends?: boolean | undefined;
-  /** How much of its regions' audit logs each node keeps from now on. `Infinity` means all. */
+  /** The new limit for the regions' audit logs on each node. `Infinity` removes the limit. */
   readonly regionHistoryBytes?: number | undefined;
+  /** Draws the name of a new world. */
   readonly entropy: Entropy;
-  /** The world as other machines know it by now, in place of what the folder says. */
+  /** Replaces the stored world, if other machines know a later state of it. */
   readonly former?: World | undefined;
+  /** The nodes that run on this machine, if the world has several machines. */
   readonly here?: readonly string[] | undefined;
 }
 
-/** As `planWorld`, with its folder made and nothing in it: that is `publishWorld`'s, once it is claimed. */
+/** Plans the world and creates its folder. The caller locks the folder, and then calls `publishWorld`. */
 export function openWorld(options: WorldPlanOptions): World {
   return withFolder(planWorld(options));
 }
 
-/** Throws `StartError` where the folder can't be made or written to. */
+/** Creates the world's folder if it's missing. Throws `StartError` if the folder isn't writable. */
 export function withFolder(world: World): World {
   return { ...world, folder: makeFolder(world.folder) };
 }
 
 /**
- * The world of this folder, or a new one for it, of the default topology or of one's own; `basePort` moves
- * all ports there. A new one has the features of `file`; one that has them needs it. Writes nothing. Throws
- * `StartError` for a folder that can't be used, for a topology that can't be kept and for features that
- * the world can't take.
+ * Returns the world that the next start should run: the stored one with the requested changes, or a new one.
+ * Writes nothing. Throws `StartError` if the folder, the topology or the features don't allow that start.
  */
 export function planWorld(o: WorldPlanOptions): World {
-  const there = findWorld(o.folder, o.here);
-  if (there !== undefined) refuseEdited(there);
-  const former = o.former ?? there;
-  const found = former === undefined ? newWorld(o) : grownWorld(changedWorld(former, o.file), o);
-  const divided = withRealms(sharded(found, o), { ...o, former });
-  const grown = withEngines(moved(divided, o.basePort ?? found.basePort), o.engines);
-  const world = former === undefined ? withLogsOutside(grown) : asEdited(former, grown, o);
+  const stored = findWorld(o.folder, o.here);
+  if (stored !== undefined) refuseEditedTopologyFile(stored);
+  const former = o.former ?? stored;
+  const base = former === undefined ? newWorld(o) : withTopologyFile(withWorldFile(former, o.file), o);
+  const divided = withRealms(withShardCount(base, o), { ...o, former });
+  const wanted = withEngines(withBasePort(divided, o.basePort ?? base.basePort), o.engines);
+  const world = former === undefined ? withEtcdLogs(wanted) : withRaisedRevision(former, wanted, o);
   const fault = validateTopology(world.topology, worldFeatures(o.file?.features ?? [])).join(' ');
-  if (fault !== '') throw new StartError(o.own === undefined ? ofFile(fault, o.file) : fault);
+  if (fault !== '') throw new StartError(o.own === undefined ? blameWorldFile(fault, o.file) : fault);
   const forbidden = shardsOf(world.topology).length > 1 ? shardsForbidden(o.file?.features ?? []) : undefined;
   if (forbidden !== undefined) throw new StartError(forbidden);
   if (former !== undefined) refuseMissingSpends(former, world, o);
   const { file, here } = o;
   const stock = todaysStock(file?.features);
-  const regionHistoryBytes = plannedHistoryLimit(former, o);
+  const regionHistoryBytes = planHistoryLimit(former, o);
   return { ...world, stock, here, regionHistoryBytes, ...(file === undefined ? {} : { own: remembered(file), file }) };
 }
 
 /** Only a new world gets a limit by default. A world isn't new if a service manager has run its nodes here. */
-function plannedHistoryLimit(former: World | undefined, o: WorldPlanOptions): number | undefined {
+function planHistoryLimit(former: World | undefined, o: WorldPlanOptions): number | undefined {
   const { folder, here = [], regionHistoryBytes: wanted } = o;
   if (wanted !== undefined) return wanted === Infinity ? undefined : wanted;
   if (former !== undefined) return former.regionHistoryBytes;
@@ -159,8 +175,10 @@ function plannedHistoryLimit(former: World | undefined, o: WorldPlanOptions): nu
 }
 
 /**
- * Writes down what the world is, with the code of its features, so that nodes and later starts find it. Where
- * that is cut off the world is as it was, or as it is to be, and the next start tells a half from an edited one.
+ * Saves the world and its code in the folder, where nodes and later starts find them.
+ *
+ * Two files can't change in one step. So `world.json` first announces the new topology as `next`.
+ * After a crash, the next start can then distinguish a half-finished save from an operator's edit.
  */
 export function publishWorld({
   folder,
@@ -168,25 +186,25 @@ export function publishWorld({
   topology,
   own,
   stock,
-  file: opened,
+  file: worldFile,
   here,
   published,
   regionHistoryBytes,
   inForce: known = [],
 }: World): void {
-  keepOutOfGit(folder, [...OWN_NAMES, ...topology.nodes.map(({ name }) => name)]);
-  if (opened !== undefined) keepCode(folder, opened);
+  keepOutOfGit(folder, [...GENERATED_NAMES, ...topology.nodes.map(({ name }) => name)]);
+  if (worldFile !== undefined) keepCode(folder, worldFile);
   const file = readJson(folder, WORLD_FILE);
   const former = file.kind === 'json' && isObject(file.value) ? file.value : undefined;
-  if (former !== undefined && !isTopology(former['topology'], topology)) {
-    // Of a start that was cut off the file may have what that one wanted, and only one `next` is remembered.
+  if (former !== undefined && !isSameTopology(former['topology'], topology)) {
+    // An interrupted save may have left its `next` in `topology.json`. Undo that before this `next` replaces it.
     if (former['next'] !== undefined) publishJson(folder, TOPOLOGY_FILE, former['topology']);
     publishJson(folder, WORLD_FILE, { ...former, next: topology });
   }
   publishJson(folder, TOPOLOGY_FILE, topology);
   const format = formatOf(topology, former?.['format']);
-  const ranBy = former === undefined ? known : codeInForce(folder, former);
-  const inForce = own && [...ranBy.filter((digest) => digest !== own.digest), own.digest].slice(-FORMER_MAX);
+  const earlier = former === undefined ? known : digestsRunSoFar(folder, former);
+  const inForce = own && [...earlier.filter((digest) => digest !== own.digest), own.digest].slice(-FORMER_MAX);
   publishJson(folder, WORLD_FILE, {
     format,
     basePort,
@@ -202,20 +220,20 @@ export function publishWorld({
 
 /** The options for a machine's nodes, which an operator may set at each start. */
 export interface NodeStartOptions {
-  /** Nodes without certificates may link with those of this machine. */
+  /** Lets nodes without certificates link to this machine's nodes. */
   readonly letsOpenLinks?: boolean;
-  /** Region nodes serve players alone at ports of their own, from this one on. */
+  /** The first of the ports that serve only players. Each local gateway gets the next one. */
   readonly playersPort?: number | undefined;
-  /** Proxies on other machines that say how they were asked. */
+  /** The addresses of proxies whose `X-Forwarded-For` and `X-Forwarded-Proto` headers the gateways believe. */
   readonly trustProxy?: readonly string[] | undefined;
 }
 
-/** The words of the command that runs a node of the world. `place` counts its port for players from the first one. */
+/** Returns the command line that runs a node. `portOffset` is added to `playersPort`, and is -1 if it's no gateway. */
 export function nodeCommand(
   world: World,
   name: string,
   { letsOpenLinks, playersPort, trustProxy = [] }: NodeStartOptions = {},
-  place: number = gatewaysHere(world).indexOf(name),
+  portOffset: number = gatewaysHere(world).indexOf(name),
 ): readonly string[] {
   const { folder, own, here, regionHistoryBytes } = world;
   const words = ['--topology', `${folder}/${TOPOLOGY_FILE}`, '--name', name, '--data', `${folder}/${name}`];
@@ -227,8 +245,8 @@ export function nodeCommand(
     ...(regionHistoryBytes === undefined ? [] : ['--region-history', `${(regionHistoryBytes / 1e6).toFixed(3)}MB`]),
     ...(own === undefined ? [] : ['--world', own.file, '--code', own.digest]),
     ...(letsOpenLinks === true ? ['--open-links'] : []),
-    ...(playersPort === undefined || place < 0 ? [] : ['--players-port', String(playersPort + place)]),
-    ...(trustProxy.length === 0 || place < 0 ? [] : ['--trust-proxy', trustProxy.join()]),
+    ...(playersPort === undefined || portOffset < 0 ? [] : ['--players-port', String(playersPort + portOffset)]),
+    ...(trustProxy.length === 0 || portOffset < 0 ? [] : ['--trust-proxy', trustProxy.join()]),
   ];
 }
 
@@ -239,12 +257,12 @@ export function gatewaysHere(world: World): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** Whether the node runs on this machine. */
+/** Returns whether the node runs on this machine. */
 export function isHere({ here }: Pick<World, 'here'>, name: string): boolean {
   return here === undefined || here.includes(name);
 }
 
-/** Makes a retired node's folder free for its successor: the old one is kept beside it. */
+/** Renames a retired node's folder, so that its successor can use the name. The old data stays. */
 export function setNodeAside({ folder }: World, node: RetiredNode): void {
   setAside(folder, node.name, retiredName(node));
 }
@@ -260,7 +278,7 @@ export function leftInPlace({ folder, topology }: World): readonly RetiredNode[]
   });
 }
 
-/** Where the data of a retired node lies. */
+/** Returns the path that `setNodeAside` gives a retired node's folder. */
 export function retiredFolder({ folder }: World, node: RetiredNode): string {
   return `${folder}/${retiredName(node)}`;
 }
@@ -272,16 +290,16 @@ function retiredName({ name, id }: RetiredNode): string {
 }
 
 /**
- * The world that lives in this folder; `undefined` when there is none yet. Throws `StartError` for a
- * folder that holds something else, or a world that this version can't read. `nodes` may have been there before it,
- * where a service manager ran them.
+ * Reads the world in this folder. Returns `undefined` if the folder has no world yet.
+ * Throws `StartError` if it holds other files, or a world that this release can't read.
+ * The folders of `nodes` may exist without a world, because a service manager can run nodes without `up`.
  */
 export function findWorld(folder: string, nodes: readonly string[] = []): World | undefined {
   const file = readJson(folder, WORLD_FILE);
   if (file.kind === 'absent') {
-    const strange = namesIn(folder).find((name) => !LEFT_BY_A_START.test(name) && !nodes.includes(name));
-    if (strange === undefined) return undefined;
-    throw new StartError(`The folder ${folder} holds "${strange}" and no world: choose another one with --data.`);
+    const foreign = namesIn(folder).find((name) => !ALLOWED_WITHOUT_WORLD.test(name) && !nodes.includes(name));
+    if (foreign === undefined) return undefined;
+    throw new StartError(`The folder ${folder} holds "${foreign}" and no world: choose another one with --data.`);
   }
   if (file.kind === 'unreadable') {
     throw new StartError(
@@ -291,17 +309,17 @@ export function findWorld(folder: string, nodes: readonly string[] = []): World 
   return parseWorld(folder, file.value);
 }
 
-/** The folders of nodes on this machine, which keep the audit log; those of replaced nodes too. */
-export function booksIn({ folder, topology }: World): readonly string[] {
-  const isOf = (name: string, node: string): boolean => name === node || name.startsWith(`${node}.retired-`);
-  const isOfDrained = (name: string): boolean => /\.retired-\d+$/.test(name);
+/** Returns the local folders that hold audit logs: those of current, replaced and drained nodes. */
+export function auditFoldersIn({ folder, topology }: World): readonly string[] {
+  const isFolderOf = (name: string, node: string): boolean => name === node || name.startsWith(`${node}.retired-`);
+  const isRetiredFolder = (name: string): boolean => /\.retired-\d+$/.test(name);
   const names = namesIn(folder).filter(
-    (name) => isOfDrained(name) || topology.nodes.some((node) => isOf(name, node.name)),
+    (name) => isRetiredFolder(name) || topology.nodes.some((node) => isFolderOf(name, node.name)),
   );
   return names.filter((name) => !name.endsWith('.stderr')).map((name) => `${folder}/${name}`);
 }
 
-/** The nodes whose folders living processes hold, whoever started them. */
+/** Returns the nodes whose folders a running process has locked, even if no supervisor started it. */
 export function livingNodes({ folder, topology }: World): readonly LivingNode[] {
   return topology.nodes.flatMap(({ name, kind }) => {
     const pid = holderOf(`${folder}/${name}`);
@@ -313,8 +331,8 @@ export interface LivingNode extends Pick<NodePlan, 'name' | 'kind'> {
   readonly pid: number;
 }
 
-/** What is wrong with a topology that nobody wrote is wrong with the features that were put into it. */
-function ofFile(fault: string, file: WorldFile | undefined): string {
+/** Names the world file in a fault. If the operator wrote no topology, only the features can be wrong. */
+function blameWorldFile(fault: string, file: WorldFile | undefined): string {
   return file === undefined ? fault : `${file.file} can't be run: ${fault}`;
 }
 
@@ -330,52 +348,56 @@ function newWorld({ folder, own, file, topologyName, entropy }: WorldPlanOptions
   return { folder, basePort: BASE_PORT, topology };
 }
 
-/** As it will be with these features: its logs change their rules once it runs. */
-function changedWorld(world: World, file: WorldFile | undefined): World {
+/** Gives a stored world the features of this file. Its logs change their rules later, once they run. */
+function withWorldFile(world: World, file: WorldFile | undefined): World {
   const { folder } = world;
-  const former = hasRunBy(file, world) ? { ...world, own: remembered(file) } : world;
+  const former = isCodeOfFirstRelease(file, world) ? { ...world, own: remembered(file) } : world;
   const { lines, topology } = planChange(withKeptNames(former), file);
   const { own } = former;
-  refuseForgotten(world, file);
-  // The code of this very file is kept before any node starts.
-  const isAtHand = own === undefined || own.digest === file?.digest || isCodeKept(folder, own.digest);
-  if (lines.length === 0 || isAtHand) return { ...former, topology };
+  refuseMissingCode(world, file);
+  // The logs need their old code to change their rules. If the file is unchanged, saving the world keeps its code.
+  const hasOldCode = own === undefined || own.digest === file?.digest || isCodeKept(folder, own.digest);
+  if (lines.length === 0 || hasOldCode) return { ...former, topology };
   throw new StartError(
     `The code that the world in ${folder} has run by is not kept there, and its logs need it to change: put the ` +
       'former file back and start the world once, then start it with the changed one.',
   );
 }
 
-/** The first release kept no code: it ran its logs by whatever the file said, and warned the operator. */
-function hasRunBy(file: WorldFile | undefined, { own, stock }: World): file is WorldFile {
+/** The first release kept no code, and ran any file. So a file with the same versions counts as its code. */
+function isCodeOfFirstRelease(file: WorldFile | undefined, { own, stock }: World): file is WorldFile {
   if (file === undefined || own === undefined || stock !== undefined) return false;
-  const isThere = ([name, version]: readonly [string, number]): boolean =>
+  const isInFile = ([name, version]: readonly [string, number]): boolean =>
     file.features.some((feature) => feature.name === name && feature.version === version);
-  return Object.entries(own.versions).every(isThere);
+  return Object.entries(own.versions).every(isInFile);
 }
 
-/** What a log began with is needed at each start. */
-function refuseForgotten({ folder, topology }: World, file: WorldFile | undefined): void {
+/** Throws `StartError` if the code that a log began with is missing. Every start needs that code. */
+function refuseMissingCode({ folder, topology }: World, file: WorldFile | undefined): void {
   const began = [...topology.groups, ...topology.regions].flatMap((log) => log.began ?? []);
-  const gone = began.find(({ code }) => code !== '' && code !== file?.digest && !isCodeKept(folder, code));
-  if (gone === undefined) return;
+  const missing = began.find(({ code }) => code !== '' && code !== file?.digest && !isCodeKept(folder, code));
+  if (missing === undefined) return;
   throw new StartError(
-    `The world in ${folder} began with other code of "${gone.name}", which was kept in ${codeFolder(folder)} and is ` +
+    `The world in ${folder} began with other code of "${missing.name}", which was kept in ${codeFolder(folder)} and is ` +
       'gone: put that folder back from a copy of the world.',
   );
 }
 
-/** One machine of several may have missed revisions. Its nodes add its edits to the latest one instead. */
-function asEdited(former: World, next: World, { here }: WorldPlanOptions): World {
+/**
+ * Raises the topology's revision if the start has edited it, so that the nodes prefer the edit to their log.
+ * One machine of several may have missed revisions. Its nodes add its edits to the latest revision instead.
+ */
+function withRaisedRevision(former: World, next: World, { here }: WorldPlanOptions): World {
   return here === undefined ? { ...next, topology: editedOffline(former.topology, next.topology) } : next;
 }
 
-function grownWorld(former: World, { own, here }: WorldPlanOptions): World {
+/** Applies the operator's topology file to a stored world. */
+function withTopologyFile(former: World, { own, here }: WorldPlanOptions): World {
   if (own === undefined) return former;
   return { ...former, basePort: own.basePort, topology: asGrown(former, own, here !== undefined) };
 }
 
-function sharded(world: World, { shards: count, file }: WorldPlanOptions): World {
+function withShardCount(world: World, { shards: count, file }: WorldPlanOptions): World {
   if (count === undefined) return world;
   if (world.topology.realms !== undefined || shardsOf(world.topology).some(({ isAdded }) => isAdded)) {
     // A service file may keep its --shards after `bluemarble shard add`.
@@ -395,8 +417,8 @@ function withRealms(world: World, { realms: names, former, here, file }: WorldPl
   if (names === undefined) return world;
   const { topology } = world;
   if (former === undefined && here === undefined && topology.realms === undefined) {
-    const found = (): Topology => parseTopology(withFirstRealms(topology, names, worldFeatures(file?.features ?? [])));
-    return { ...world, topology: orRefuse(found, (why) => why) };
+    const divide = (): Topology => parseTopology(withFirstRealms(topology, names, worldFeatures(file?.features ?? [])));
+    return { ...world, topology: orRefuse(divide, (why) => why) };
   }
   // A service file may keep its --realms after further realms were added or merged.
   const missing = names.find((name) => realmsOf(topology).every((realm) => realm.name !== name));
@@ -407,6 +429,7 @@ function withRealms(world: World, { realms: names, former, here, file }: WorldPl
   );
 }
 
+/** Returns whether the planned world has more shards than the stored one. */
 export function addsShards(former: World, next: World): boolean {
   return shardsOf(next.topology).length > Math.max(1, shardsOf(former.topology).length);
 }
@@ -417,7 +440,7 @@ function refuseMissingSpends(former: World, next: World, { file, acceptsMissingS
   if (refusal !== undefined) throw new StartError(refusal);
 }
 
-function moved(world: World, basePort: number): World {
+function withBasePort(world: World, basePort: number): World {
   return {
     ...world,
     basePort,
@@ -425,7 +448,7 @@ function moved(world: World, basePort: number): World {
   };
 }
 
-/** Throws `StartError` for an address that is none. */
+/** Adds the addresses of outside servers. Throws `StartError` for an invalid address. */
 function withEngines(world: World, wanted: WorldPlanOptions['engines']): World {
   if (wanted === undefined) return world;
   const engines = { ...world.topology.engines, ...wanted };
@@ -438,8 +461,8 @@ function withEngines(world: World, wanted: WorldPlanOptions['engines']): World {
   };
 }
 
-/** The logs of a new world are where it has a server for them. */
-function withLogsOutside(world: World): World {
+/** Puts a new world's logs into etcd, if the world has an address for it. */
+function withEtcdLogs(world: World): World {
   const { topology } = world;
   if (topology.engines?.log === undefined) return world;
   return {
@@ -448,18 +471,19 @@ function withLogsOutside(world: World): World {
   };
 }
 
-/** `publishWorld` writes the same topology into both files: another one is a person's, and not to be lost. */
-function refuseEdited({ folder, topology, next = topology }: World): void {
+/** Throws `StartError` if somebody has edited `topology.json`, because the next save would overwrite that edit. */
+function refuseEditedTopologyFile({ folder, topology, next = topology }: World): void {
   const file = readJson(folder, TOPOLOGY_FILE);
   if (file.kind === 'absent') return;
-  if (file.kind === 'json' && [topology, next].some((written) => isTopology(file.value, written))) return;
+  if (file.kind === 'json' && [topology, next].some((written) => isSameTopology(file.value, written))) return;
   throw new StartError(
     `${TOPOLOGY_FILE} in ${folder} is not as it was written. It is made of ${WORLD_FILE} for the nodes to ` +
       `read: move it away, and give what you want changed with --topology.`,
   );
 }
 
-function isTopology(value: unknown, topology: Topology): boolean {
+/** Returns whether the JSON value describes exactly this topology. */
+function isSameTopology(value: unknown, topology: Topology): boolean {
   try {
     return JSON.stringify(parseTopology(value)) === JSON.stringify(topology);
   } catch (cause) {
@@ -484,47 +508,50 @@ export function parseWorld(folder: string, value: unknown): World {
   return orRefuse((): World => {
     const topology = parseTopology(value['topology']);
     const basePort = typeof value['basePort'] === 'number' ? value['basePort'] : BASE_PORT;
-    const [own, stock] = [ownOf(value['own']), versionsOf(value['stock'])];
-    const here = namesOf(value['here'], 'here');
+    const [own, stock] = [parseOwnFeatures(value['own']), parseVersions(value['stock'])];
+    const here = parseNames(value['here'], 'here');
     const next = value['next'] === undefined ? {} : { next: parseTopology(value['next']) };
-    const published = publishedOf(value['published']);
-    const [inForce, regionHistoryBytes] = [codeInForce(folder, value), historyLimitOf(value['regionHistoryBytes'])];
+    const published = parsePublished(value['published']);
+    const [inForce, regionHistoryBytes] = [
+      digestsRunSoFar(folder, value),
+      parseHistoryLimit(value['regionHistoryBytes']),
+    ];
     return { folder, basePort, topology, own, stock, here, published, inForce, regionHistoryBytes, ...next };
   }, damaged);
 }
 
 /**
- * Releases before 0.2.0 wrote none down: there, all code that is kept counts. A machine that was away while code was in
- * force knows it by what was published since.
+ * Returns the digests of the code that the world has run, including code published while this machine was down.
+ * Releases before 0.2.0 recorded no digests, so all of their kept code counts.
  */
-function codeInForce(folder: string, { inForce, own, published }: Record<string, unknown>): readonly string[] {
-  const here = namesOf(inForce, 'inForce') ?? (own === undefined ? [] : keptDigests(folder));
-  return [...new Set([...(publishedOf(published)?.former ?? []), ...here])];
+function digestsRunSoFar(folder: string, { inForce, own, published }: Record<string, unknown>): readonly string[] {
+  const recorded = parseNames(inForce, 'inForce') ?? (own === undefined ? [] : keptDigests(folder));
+  return [...new Set([...(parsePublished(published)?.former ?? []), ...recorded])];
 }
 
-function historyLimitOf(value: unknown): number | undefined {
+function parseHistoryLimit(value: unknown): number | undefined {
   if (value === undefined || (typeof value === 'number' && value >= 0)) return value;
   throw new InvalidInputError('regionHistoryBytes must be a number of bytes');
 }
 
-function namesOf(value: unknown, field: string): World['here'] {
+function parseNames(value: unknown, field: string): World['here'] {
   if (value === undefined) return undefined;
   if (Array.isArray(value) && value.every((name) => typeof name === 'string')) return value;
   throw new InvalidInputError(`${field} must be a list of names`);
 }
 
-function versionsOf(value: unknown): World['stock'] {
+function parseVersions(value: unknown): World['stock'] {
   if (value === undefined) return undefined;
-  const isSound = isObject(value) && Object.values(value).every(Number.isSafeInteger);
-  if (!isSound) throw new InvalidInputError('stock must be versions by name');
+  const isValid = isObject(value) && Object.values(value).every(Number.isSafeInteger);
+  if (!isValid) throw new InvalidInputError('stock must be versions by name');
   return value as World['stock'];
 }
 
-/** Throws `InvalidInputError`, as `ownOf` does. */
-function publishedOf(value: unknown): PublishedCode | undefined {
+/** Throws `InvalidInputError` for a value that no release has written. */
+function parsePublished(value: unknown): PublishedCode | undefined {
   if (value === undefined) return undefined;
   const { number, own, former, described, isFenced } = isObject(value) ? value : {};
-  const [features, digests] = [ownOf(own), namesOf(former, 'former')];
+  const [features, digests] = [parseOwnFeatures(own), parseNames(former, 'former')];
   if (typeof number === 'number' && features !== undefined && digests !== undefined) {
     return {
       number,
@@ -537,15 +564,15 @@ function publishedOf(value: unknown): PublishedCode | undefined {
   throw new InvalidInputError('published must be a number, features, and the digests of former ones');
 }
 
-/** Throws `InvalidInputError` for what no version has written. */
-function ownOf(value: unknown): OwnFeatures | undefined {
+/** Throws `InvalidInputError` for a value that no release has written. */
+function parseOwnFeatures(value: unknown): OwnFeatures | undefined {
   if (value === undefined) return undefined;
   const { file, versions, digest, stock, effects } = isObject(value) ? value : {};
-  const isSound = isObject(versions) && Object.values(versions).every(Number.isSafeInteger);
-  if (!isSound || typeof file !== 'string' || typeof digest !== 'string') {
+  const isValid = isObject(versions) && Object.values(versions).every(Number.isSafeInteger);
+  if (!isValid || typeof file !== 'string' || typeof digest !== 'string') {
     throw new InvalidInputError('own must be a file, its digest and the versions of its features');
   }
-  const [chosen, named] = [namesOf(stock, 'own.stock'), namesOf(effects, 'own.effects')];
+  const [chosen, named] = [parseNames(stock, 'own.stock'), parseNames(effects, 'own.effects')];
   return {
     file,
     versions: versions as OwnFeatures['versions'],
