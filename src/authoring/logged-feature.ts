@@ -216,7 +216,7 @@ function ofStudios(
   const goods = goodsRecordOf(tables);
   return {
     '~findings': plan.findings,
-    renaming: renamingOf(supports(plan, 'renames')),
+    renaming: renamingOf(),
     ...(goods === undefined ? {} : { goods }),
     ...(tables.authored.some(({ bags }) => bags !== undefined) ? { bags: bagHooks(name, plan) } : {}),
   };

@@ -31,7 +31,6 @@ export type Limit =
   | 'unfilled-stacks'
   | 'delayed-requests'
   | 'carried-items'
-  | 'refund-kinds'
   | 'staff-players'
   | 'rate-limits'
   | 'split-cells'

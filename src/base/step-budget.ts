@@ -9,13 +9,11 @@ import { RuleError, ruleUnderWay } from './rule-guard.ts';
 
 /** A plain loop takes this many steps in under a tenth of a second. */
 export const STEPS_MAX = 20_000_000;
-/** Spare steps end here. Code from before the budgets has them, because it can't declare any. */
-export const SPARE_STEPS_MAX = 100_000_000;
 /** More would keep a plain loop busy for so long that its node counts as hanging. */
 export const DECLARED_STEPS_MAX = 500_000_000;
 /** A rule whose estimated memory passes this gets only `STEPS_MAX`. With more steps, it could fill the heap. */
 const BYTES_MAX = 800_000_000;
-/** From API level 4, a rule ends at this estimate. Small objects could fill the heap within `STEPS_MAX`. */
+/** A sealed rule ends at this estimate. Small objects could fill the heap within `STEPS_MAX`. */
 const SEALED_BYTES_MAX = 1_600_000_000;
 /** Writes and messages take memory until the rule ends. */
 const BYTES_PER_ADDED_STEP = 80;
@@ -57,8 +55,6 @@ export interface StepLimits {
   /** Returns `undefined` for no limit. */
   of(rule: string): number | undefined;
   exceeded(rule: string): void;
-  /** Returns whether a rule may go on after `STEPS_MAX`. */
-  hasSpare?(): boolean;
 }
 
 type Counter = (...given: never[]) => unknown;
@@ -230,11 +226,11 @@ export function checkFreeSteps(check: () => void): void {
   if (!isWithinBudget()) stepsLeft = FREE_STEPS;
 }
 
-/** Entries of 0.3.0 have neither spare steps nor sealed rules, so their stored errors keep their words. */
 function budgetAdvice(): string {
-  if (bytesLeft >= 0) return isSealed() ? '. The option `steps` gives a rule a larger budget' : '';
-  const couldGetMore = isSealed() || limits.hasSpare?.() === true;
-  return couldGetMore ? '. It gets no larger budget, because it makes too many objects, texts or writes' : '';
+  if (!isSealed()) return '';
+  return bytesLeft >= 0
+    ? '. The option `steps` gives a rule a larger budget'
+    : '. It gets no larger budget, because it makes too many objects, texts or writes';
 }
 
 /** The error's stack begins where `counter` was called. */
@@ -249,10 +245,6 @@ function runOut(counter: Counter, hint: string): void {
     stepsLeft = Math.min(reserve.steps, UNLIMITED);
     reserve.steps -= stepsLeft;
     return;
-  }
-  if (overrun === undefined && limits.hasSpare?.() === true) {
-    raiseBudget(Math.min(runningLimit + STEPS_MAX, SPARE_STEPS_MAX));
-    if (stepsLeft >= 0) return;
   }
   if (overrun === undefined) {
     overrun = new StepLimitError(

@@ -56,8 +56,6 @@ export interface ExternalLogGroupOptions extends Omit<
   readonly log: CommandLog;
   readonly restored: Snapshot | undefined;
   readonly limits?: StateLimits;
-  /** Whether every member can read markers, which 0.3.0 can't. The default is that they can. */
-  readonly mayMark?: () => boolean;
   readonly connected: (member: NodeId) => boolean;
   readonly send: (to: NodeId, body: Uint8Array) => void;
   readonly onNotices: (notices: readonly Notice[]) => void;
@@ -106,7 +104,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       learners: [],
       retiring: [],
     };
-    this.#entries = new EntryQueue(restored, { membership, provided: (state) => this.#provide(state) });
+    this.#entries = new EntryQueue(restored, { membership, provided: (state) => this.#states.provided(state) });
     const guarded = (work: () => void): void => this.#loop.guarded(work);
     const journal = { compact: (): void => {}, renew: (): void => {} };
     this.#state = new AppliedState(
@@ -339,7 +337,6 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     const { clock, moment } = this.#o;
     return new ExternalLogAppends({
       moment,
-      mayMark: () => this.#mayMark,
       answers: this.#answers,
       calls: this.#calls,
       clock,
@@ -424,15 +421,6 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
 
   #saveFrom(index: number): void {
     if (this.#entries.saved < index && this.#state.applied >= index) this.save();
-  }
-
-  get #mayMark(): boolean {
-    return this.#o.mayMark?.() ?? true;
-  }
-
-  #provide(state: Snapshot): void {
-    const { moment: _, ...unmarked } = state;
-    this.#states.provided(this.#mayMark ? state : unmarked);
   }
 
   #install({ state, ...mark }: Snapshot): void {

@@ -175,7 +175,7 @@ const NO_COMMAND: Uint8Array = new Uint8Array(0);
  * `external-log-group` writes and reads them. Layout: the place before the first entry and the epoch as varints, how many
  * there are, then for each its time and its command behind its length; then the place and the moment of each marker; last
  * a CRC-32C over all of that. An entry without a command is a marker, or what another log entered for itself before it
- * was moved here. A batch is of one epoch. Release 0.3.0 refuses a batch with a marker.
+ * was moved here. A batch is of one epoch.
  */
 export function encodeBatch(entries: readonly Entry[]): Uint8Array {
   const [first] = entries;
@@ -217,11 +217,6 @@ export function decodeBatch(bytes: Uint8Array): readonly Entry[] {
   }
 }
 
-/** Returns the entry as 0.3.0 stores it in a batch. */
-export function withoutMarker(entry: Entry): Entry {
-  return entry.kind === 'noop' ? { ...entry, data: NO_COMMAND } : entry;
-}
-
 const AGAIN_MS = 50;
 /** While the engine is away, it is tried so often. */
 const PROBE_MS = 250;
@@ -233,7 +228,6 @@ interface ExternalLogAppendsOptions {
   readonly head: ExternalLogHead;
   readonly isStopped: () => boolean;
   readonly moment: NodeMoment | undefined;
-  readonly mayMark: () => boolean;
   /** The log's time, which never runs back. */
   readonly timeMs: () => number;
   /** They are in the log. */
@@ -254,10 +248,10 @@ export class ExternalLogAppends {
 
   constructor(options: ExternalLogAppendsOptions) {
     this.#o = options;
-    const { mayMark, moment } = options;
+    const { moment } = options;
     const takeMarker = (marker: Uint8Array): boolean => {
-      if (mayMark()) this.#marker = marker;
-      return this.#marker === marker;
+      this.#marker = marker;
+      return true;
     };
     this.#markers = moment && new LogMarkers(moment, takeMarker);
   }

@@ -80,9 +80,9 @@ export function itemHoldingsStaff(catalogue?: Catalogue): Feature {
         refuses: takeRefusals,
         spends: ({ player, gold, items, stacks }) => ({ player, gold, items, stacks }),
       },
-      ({ ledger, tell, here }, { player, gold, items, stacks }) => {
+      ({ ledger, tell }, { player, gold, items, stacks }) => {
         if (gold + items.length + stacks.length === 0) return reject('nothing-given');
-        const holder = ledger.holderForStaff(player, here);
+        const holder = ledger.holderForStaff(player);
         if (holder === undefined) return reject('not-open');
         const refused = ledger.takeRefusal(holder, { gold, items, stacks });
         if (refused) return reject(refused);

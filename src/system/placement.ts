@@ -342,7 +342,7 @@ function settle(state: Placement, context: CommandContext): void {
     const isHeadless = hasFailed(primary) || !copies.includes(primary);
     const sought =
       region.search === null && isHeadless ? search(region, { cause: 'failed', to: null }, context.nowMs) : region;
-    const next = succeeded(sought, hasFailed, context.nowMs, isRevised(context.here, 'careful-elections')) ?? sought;
+    const next = succeeded(sought, hasFailed, context.nowMs) ?? sought;
     if (next !== region) change(state, next, context);
   }
 }

@@ -312,10 +312,10 @@ export function addLosses(
 
 /** Returns a loss that may be taken now, with the plan's text for players. */
 export function dueLoss(
-  { plans, losses, ledger: held, here }: Desk,
+  { plans, losses, ledger: held }: Desk,
   key: LossKey,
 ): (HeldLoss & { readonly text: string }) | 'not-in-plan' | 'not-approved' | 'not-open' {
-  const [found, row, holder] = [plans.get(key.plan), losses.get(key), held.holderForStaff(key.player, here)];
+  const [found, row, holder] = [plans.get(key.plan), losses.get(key), held.holderForStaff(key.player)];
   if (found === undefined || row === undefined || row.verdict === 'cleared') return 'not-in-plan';
   if (!found.isApproved) return 'not-approved';
   return holder === undefined ? 'not-open' : { row, holder, text: found.text };
@@ -334,10 +334,10 @@ export function settle(state: Desk, { row, holder }: HeldLoss, after: LossRow): 
 
 /** Returns a loss that can be given back. */
 export function takenLoss(
-  { losses, ledger: held, here }: Desk,
+  { losses, ledger: held }: Desk,
   key: LossKey,
 ): HeldLoss | 'not-in-plan' | 'nothing-taken' | 'not-open' {
-  const [row, holder] = [losses.get(key), held.holderForStaff(key.player, here)];
+  const [row, holder] = [losses.get(key), held.holderForStaff(key.player)];
   if (row === undefined) return 'not-in-plan';
   if (row.state === 'given-back' || !hasLost(row)) return 'nothing-taken';
   return holder === undefined ? 'not-open' : { row, holder };

@@ -30,7 +30,7 @@ import { holdersIn } from './personal/retired-rows.ts';
 import { previewOf } from './rows/preview.ts';
 import { goodsOfRemoved } from './changes/removed-goods.ts';
 import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './core/replies.ts';
-import { LocalLimits, predateBudgets } from './core/step-limits.ts';
+import { LocalLimits } from './core/step-limits.ts';
 import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts';
 import { noteCall } from '../base/rule-call.ts';
 import { undoOutput } from '../base/rule-output.ts';
@@ -62,7 +62,7 @@ export interface FeatureReadsOptions {
 
 export class FeatureReads {
   readonly #o: FeatureReadsOptions;
-  readonly #limits = new LocalLimits(() => predateBudgets(this.#o.parts().all));
+  readonly #limits = new LocalLimits();
 
   constructor(options: FeatureReadsOptions) {
     this.#o = options;

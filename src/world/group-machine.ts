@@ -57,24 +57,15 @@ import { type Chore, type RunningFeature, RunningFeatures, RulesRefused } from '
 import { editsIn, editRow, holderOf } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './changes/removed-goods.ts';
-import { checkStockChange, returnsStockGoods, takenOverBy } from './changes/removed-stock.ts';
-import {
-  isRevised,
-  reviseTo,
-  REVISION,
-  revisionHas,
-  revisionIn,
-  revisionNeededBy,
-  revisionRaisedBy,
-  type RevisionService,
-} from './core/revision.ts';
+import { checkStockChange, takenOverBy } from './changes/removed-stock.ts';
+import { reviseTo, REVISION, revisionIn, revisionNeededBy, type RevisionService } from './core/revision.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './core/sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './core/replies.ts';
 import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './hooks/shown-rows.ts';
 import { statesOf, type Step } from './core/rollback-scope.ts';
-import { limitsBy, withSessionRule, withWideLimits } from './built-in/session-limits.ts';
+import { limitsBy, withMarkFeatures, withWideLimits } from './built-in/rule-marks.ts';
 import { beginRun, endRun, enterCall, markCode } from '../base/running-rule.ts';
 import { SkippedRules, TOGGLE_RULES } from './core/skipped-rules.ts';
 import type { HomeRegistry } from './homes/home-rules.ts';
@@ -167,8 +158,9 @@ export function createVersionedMachine(
     outstandingMax: (session) => (session < SERVICE_SESSIONS ? OUTSTANDING_MAX : SERVICE_OUTSTANDING_MAX),
     limits: () => inner.sessionLimits,
     widening() {
-      rules.crowded?.(inner.sessionLimits !== WIDE_LIMITS && rules.mayChange?.() === false);
-      return inner.goal.changeTo(withWideLimits(inner.featureVersions));
+      const isWide = inner.sessionLimits === WIDE_LIMITS;
+      rules.crowded?.(!isWide && rules.mayChange?.() === false);
+      return isWide ? undefined : inner.goal.changeTo(withWideLimits(inner.featureVersions));
     },
   });
   return {
@@ -240,7 +232,8 @@ class FeatureMachine implements StateMachine {
   #drawsChance = false;
   readonly space: SpaceRules;
   readonly moves: LastMoves;
-  sessionLimits: SessionLimits = limitsBy([]);
+  /** `#settle` and `#setRevision` keep it up to date. */
+  sessionLimits: SessionLimits = WIDE_LIMITS;
   /** The feature that lists the players' sanctions, if the log has it. */
   #sanctions: RunningFeature | undefined;
   /** The time of the last entry. */
@@ -293,8 +286,14 @@ class FeatureMachine implements StateMachine {
       failed,
       sessions,
     });
-    this.#rules = this.#division.founded(withSessionRule(this.#work.taking(rules)), here);
-    this.goal = new RulesGoal({ rules: this.#rules, parts, division: this.#division, skipped: this.#skipped });
+    this.#rules = this.#division.founded(withMarkFeatures(this.#work.taking(rules)), here);
+    this.goal = new RulesGoal({
+      rules: this.#rules,
+      parts,
+      division: this.#division,
+      skipped: this.#skipped,
+      revision: () => this.#revision,
+    });
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = foundedFeatures(this.#rules, here.number);
     this.#scopes = LogScopes.founded(this.#parts.all);
@@ -369,15 +368,7 @@ class FeatureMachine implements StateMachine {
   }
 
   #isNews(rewind: KnownRewind | undefined): rewind is KnownRewind {
-    return rewind !== undefined && !this.#rewinds.ids.includes(rewind.id) && revisionHas(this.#revision, 'rewinds');
-  }
-
-  /** Returns the further work of a log's first revising entry. That work needs the corrections, so this raises the log. */
-  #takeFirstRevision(bytes: Uint8Array, order: number): Step['asked'] {
-    const revision = revisionRaisedBy(bytes);
-    const recovery = revision === 0 ? undefined : this.#division.workAtFirstRevision();
-    if (recovery !== undefined) this.#revise(revision, order);
-    return recovery;
+    return rewind !== undefined && !this.#rewinds.ids.includes(rewind.id);
   }
 
   /** Records a rewind, and returns the entry's further work. */
@@ -455,11 +446,11 @@ class FeatureMachine implements StateMachine {
     const command = this.#commandIn(bytes);
     if (command?.call === TOGGLE_RULES) return { reply: this.#toggleRules(command, index), notices: NO_NOTICES };
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
-    const recovery = revisionHas(this.#revision, 'whole-transfers') ? undefined : this.#takeFirstRevision(bytes, index);
     const wanted = command && editsIn(command);
     const gathering = wanted && this.#division.inPlaceOf(wanted);
-    const special = release ?? recovery ?? gathering ?? this.#takeRewind(command);
-    const asked = special ?? (command && (this.#knownCommand(command.call) ?? this.#division.relayFor(command.player)));
+    const special = release ?? gathering ?? this.#takeRewind(command);
+    const asked =
+      special ?? (command && (this.#parts.command(command.call) ?? this.#division.relayFor(command.player)));
     const elsewhere = wanted && this.#division.refusalOf(wanted, index);
     const edits = (elsewhere ?? gathering) === undefined ? wanted : undefined;
     const step: Step = {
@@ -471,7 +462,7 @@ class FeatureMachine implements StateMachine {
       isFaulty: command !== undefined && this.#faults.isTooOften(command, timeMs),
       idle: this.#skipped.idleAt(index, timeMs),
       revision: this.#revision,
-      reduced: revisionHas(this.#revision, 'step-budgets') ? this.#faults.reducedRules(timeMs) : undefined,
+      reduced: this.#faults.reducedRules(timeMs),
       rewoundMs: this.#rewinds.atMs,
       secret: this.#secret?.bytes,
       lost: NO_EVENTS,
@@ -497,13 +488,6 @@ class FeatureMachine implements StateMachine {
     }));
     const own = isUndone ? refusal('too-many-outstanding', index) : reply;
     return { reply: own, notices: [...notices, ...reported], late: [...late], isUndone };
-  }
-
-  /** Copies of 0.3.0 refuse a later stock command immediately, so no log may let it wait. */
-  #knownCommand(call: string): Step['asked'] {
-    const found = this.#parts.command(call);
-    if (found === undefined || revisionHas(this.#revision, 'returned-goods')) return found;
-    return returnsStockGoods(found.part.feature, call) ? undefined : found;
   }
 
   dueMs(lastMs: number): number | undefined {
@@ -596,8 +580,7 @@ class FeatureMachine implements StateMachine {
   #answerItself(command: CommandEnvelope | undefined, { order, atMs }: Pick<AuditLine, 'order' | 'atMs'>): Uint8Array {
     if (command === undefined) return refusal('unreadable-command', order);
     if (command.call === NEW_SECRET) return this.#takeSecret(command, { order, atMs });
-    if (command.call === ARRIVED.name && revisionHas(this.#revision, 'kept-moves'))
-      return this.#takeArrivals(command, order);
+    if (command.call === ARRIVED.name) return this.#takeArrivals(command, order);
     if (command.call === REWOUND && this.#rewinds.atMs > 0) return valueReply(nothing, done(null), order);
     const isChange = command.call === RULES_CHANGE || command.call === RULES_JOIN;
     return isChange ? this.#change(command, order) : refusal('unknown-call', order);
@@ -616,7 +599,7 @@ class FeatureMachine implements StateMachine {
     return valueReply(ARRIVED.shape.value, done(null), order);
   }
 
-  /** A log that draws no chance refuses a secret, as releases without secrets do. */
+  /** A log that draws no chance refuses a secret. */
   #takeSecret(command: CommandEnvelope, { order, atMs: sinceMs }: Pick<AuditLine, 'order' | 'atMs'>): Uint8Array {
     if (!this.#drawsChance) return refusal('unknown-call', order);
     if (!mayCommand('service', command)) return refusal('not-allowed', order);
@@ -643,7 +626,7 @@ class FeatureMachine implements StateMachine {
       checkStockChange(to, before, this.#rules, this.#here);
       const next = change.build(order, { number: this.#here.number, here: this.#here });
       this.#division.checkChange(before, next);
-      if (isRevised(this.#here, 'map-edits')) checkMapEdits(before, next, this.#rules, this.#here);
+      checkMapEdits(before, next, this.#rules);
       checkReachableBags(before, next);
       this.#parts = next;
       this.#scopes.close();
@@ -685,7 +668,6 @@ class FeatureMachine implements StateMachine {
    * later, and would delete their states. The leader writes another once it has caught up.
    */
   #isOutdated(to: FeatureVersions): boolean {
-    if (!isRevised(this.#here, 'outdated-changes')) return false;
     const whole = wantedOf(to, takenOverBy(to, this.#parts, this.#rules), this.featureVersions);
     return whole.slice(to.length).some(({ isAsleep }) => isAsleep);
   }
@@ -703,6 +685,7 @@ class FeatureMachine implements StateMachine {
   #setRevision(revision: number): void {
     this.#raisedRevision = revision;
     this.#revision = Math.max(this.#foundingRevision, revision);
+    this.sessionLimits = limitsBy(this.#parts.all, this.#revision);
     this.#rules.revised?.(revision);
   }
 
@@ -712,7 +695,7 @@ class FeatureMachine implements StateMachine {
   }
 
   #settle(): void {
-    this.sessionLimits = limitsBy(this.#parts.all);
+    this.sessionLimits = limitsBy(this.#parts.all, this.#revision);
     this.#sanctions = this.#parts.all.find(({ feature }) => feature.name === SANCTIONS && !isOwnFeature(feature));
     this.#drawsChance = this.#parts.all.some(({ feature }) => feature.drawsChance === true);
     this.space.settle();

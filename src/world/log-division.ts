@@ -23,7 +23,6 @@ import type { RunningFeatures } from './core/running-features.ts';
 import { followHubMark } from './shards/hub-mark.ts';
 import { lostItemsIn } from './shards/older/lost-items.ts';
 import { ShardDivision } from './shards/older/shard-division.ts';
-import { strandedGoodsIn } from './shards/older/stranded-goods.ts';
 import { Undivided } from './division/undivided.ts';
 import { ZoneDivision } from './zones/zone-division.ts';
 import type { ZonesService } from './division/zone-guard.ts';
@@ -190,11 +189,6 @@ export class LogDivision {
   /** Returns the reply to edits of a row that has left, which says where to send them. */
   refusalOf(edits: readonly RowEdit[], index: number): Uint8Array | undefined {
     return this.zones.hooks?.refusalOf(edits, index);
-  }
-
-  /** Returns the division's work in the entry that first revises the log. */
-  workAtFirstRevision(): Call | undefined {
-    return strandedGoodsIn(this.#parts().all);
   }
 
   /** Returns the division's work in the entry that records a rewind. */

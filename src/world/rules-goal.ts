@@ -24,9 +24,10 @@ import {
 import { deliversEarly } from './changes/early-events.ts';
 import { wantedOf } from './built-in/joined-features.ts';
 import type { Chore, RunningFeatures } from './core/running-features.ts';
-import { takenOverBy, withStockRule } from './changes/removed-stock.ts';
+import { takenOverBy } from './changes/removed-stock.ts';
 import { readable } from './core/replies.ts';
-import { withLogRules } from './built-in/session-limits.ts';
+import { withRuleMarks } from './built-in/rule-marks.ts';
+import { revisionHas } from './core/revision.ts';
 import type { SkippedRules } from './core/skipped-rules.ts';
 import type { LogDivision } from './log-division.ts';
 import { NextFeatures } from './changes/next-features.ts';
@@ -37,6 +38,7 @@ export interface RulesGoalOptions {
   readonly parts: () => RunningFeatures;
   readonly division: LogDivision;
   readonly skipped: SkippedRules;
+  readonly revision: () => number;
 }
 
 export class RulesGoal {
@@ -125,11 +127,11 @@ export class RulesGoal {
   /** Returns this log's next rules in a world that wants these, or `undefined` if they're in force already. */
   #unlessInForce(wanted: FeatureVersions | undefined): FeatureVersions | undefined {
     if (wanted === undefined) return undefined;
-    const [parts, { rules }] = [this.#o.parts(), this.#o];
+    const [parts, { rules, revision }] = [this.#o.parts(), this.#o];
     const inForce = parts.featureVersions;
     const target = wantedOf(wanted, takenOverBy(wanted, parts, rules), inForce);
     if (areSameVersions(target, inForce)) return undefined;
-    return withLogRules(withStockRule(target, inForce, rules), parts.all, rules);
+    return revisionHas(revision(), 'unmarked-changes') ? target : withRuleMarks(target, parts, rules);
   }
 }
 

@@ -125,7 +125,7 @@ test('a rename copies overdue rows only if it concerns their timer, and refuses 
     state.hidden?.again.insert({ at: 'rows.endsAt', key: String(key), atMs: 5, forMs: 5 });
   }
   state.undoLog.commit();
-  const handOver = { needed: new Map(), former: { feature: first, state }, followsRenames: true };
+  const handOver = { needed: new Map(), former: { feature: first, state } };
   assert.throws(() => handedOver(debts('dueAt', 'gold'), handOver), /overdue .* Publish without the rename/);
   const next = handedOver(debts('endsAt', 'price'), handOver).state as FeatureState;
   assert.equal(next.hidden?.again.size, MOVED_RETRIES_MAX + 1);

@@ -28,9 +28,8 @@ interface WithHidden {
   readonly held: HeldTable | undefined;
 }
 
-export function renamingOf(isCorrected: boolean): Renaming<WithHidden> {
+export function renamingOf(): Renaming<WithHidden> {
   return {
-    isCorrected,
     earlierNames({ hidden }, path) {
       const row = hidden?.reached.get(EARLIER + path);
       return row === undefined ? [] : (JSON.parse(row.key) as readonly string[]);

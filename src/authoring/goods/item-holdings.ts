@@ -6,7 +6,7 @@ import { type StackCounts, stackCounts, stackList, type Stacks } from '../../wir
 import type { Props } from '../../wire/economy/item-catalogue.ts';
 import type { HeldTable } from '../../world/goods/held-rows.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../../world/ledger/item-ledger.ts';
-import { wholeIfRevised } from '../../world/shards/older/whole-goods.ts';
+import { withWholeGoods } from '../../world/shards/older/whole-goods.ts';
 import { AbsentGoods } from './absent-goods.ts';
 import type { CallUnderWay } from '../core/capability.ts';
 import { noteStacks } from './held-record.ts';
@@ -201,7 +201,7 @@ export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTa
     spend: (player, gold) => plain.spend(player, gold),
     earn: (player, gold) => plain.earn(player, gold),
     bring(player, given, event, value) {
-      const { stacks, ...stake } = wholeIfRevised(given, call.here);
+      const { stacks, ...stake } = withWholeGoods(given);
       const needed = { ...stake, stacks: stackList(stacks) };
       return plain.bring(player, needed, event, value);
     },

@@ -15,7 +15,6 @@ import { describeLayer } from '../../world/layers/region-layers.ts';
 import { runningFeaturesOf } from '../../world/core/log-features.ts';
 import { seatingOf } from '../../world/maps/channel-choice.ts';
 import { IMPULSES } from '../../world/maps/impulses.ts';
-import { momentOf } from '../../world/maps/instances.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PlotZoning } from '../../world/maps/plot-zoning.ts';
@@ -120,8 +119,7 @@ function advanceMaps({ register, copies, instances, channels }: Plots, nowMs: nu
     copies.tellMaps();
     channels?.recountAll();
   }
-  const moment = momentOf({ nowMs, here: context.here });
-  instances.advance(moment, channels && ((id) => channels.closes(id)));
+  instances.advance(nowMs, channels && ((id) => channels.closes(id)));
   if (channels?.isSweepDue === true) channels.sweep(seatingOf(context));
 }
 

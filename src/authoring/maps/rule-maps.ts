@@ -10,7 +10,6 @@ import { isLargePlot, plotAt } from '../../world/terrain/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { seatingOf } from '../../world/maps/channel-choice.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
-import { momentOf } from '../../world/maps/instances.ts';
 import type { LaidStay } from '../../world/maps/stays.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
 import { isRevised } from '../../world/core/revision.ts';
@@ -157,13 +156,11 @@ function openInstance(
   if (blueprint?.isInstanced !== true)
     throw new InvalidInputError(`"${name}" is no instanced map: list it under instanced in tilemaps()`);
   if (lastsMs !== undefined) mustBeSpan(lastsMs, 'lastsMs', 1);
-  const moment = momentOf(call);
-  // Release 0.2.0 ignores the option.
-  const floor = moment.isRevised && partOf !== undefined ? Number(partOf?.id) : undefined;
+  const floor = partOf !== undefined ? Number(partOf?.id) : undefined;
   if (floor !== undefined && register.open(floor)?.isInstance !== true)
     throw new InvalidInputError('partOf is no open instance: pass a map that maps.open() has returned');
   const beside = floor !== undefined && supports(plots.maps, 'joined-maps') ? register.open(floor)?.plot : undefined;
-  const id = instances.open(blueprint, moment, { lastsMs, partOf: floor, beside });
+  const id = instances.open(blueprint, call.nowMs, { lastsMs, partOf: floor, beside });
   const instance = id === undefined ? undefined : register.withId(id);
   if (instance !== undefined) ground.opens(instance.plot, beside);
   return instance && gameMapOf(instance);

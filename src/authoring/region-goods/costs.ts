@@ -129,7 +129,7 @@ export function awaitingOrders(apply: Costly['apply'], options: RuleOptions): Co
     if (decision.kind !== 'done' || state.call.orders?.isAwaited !== true) return decision;
     if ((decision.value ?? null) === null) return AWAITS_REPLY;
     const [{ player, nowMs }, by] = [context, callerOf(context, options)];
-    const kept = keptReply(commandNamed(options.at, context) as NamedCommand, decision, context);
+    const kept = keptReply(commandNamed(options.at, context) as NamedCommand, decision);
     (state as WithOrders).orders?.costs.put({
       id: idOf(by, nowMs),
       player,
@@ -253,7 +253,7 @@ function runPaid(open: OpenCost, context: EntryContext): Verdict {
   ];
   const decision = call.paid.apply(state, args, { ...own, payment } as CommandContext);
   const stage = state.call.orders?.isAwaited === true ? 'ordered' : 'paid';
-  return { stage: decision.kind === 'done' ? stage : 'refunded', kept: keptReply({ part, call }, decision, context) };
+  return { stage: decision.kind === 'done' ? stage : 'refunded', kept: keptReply({ part, call }, decision) };
 }
 
 interface NamedCommand {
@@ -268,8 +268,8 @@ function commandNamed(name: string, context: EntryContext): NamedCommand | undef
   return part && call && { part, call };
 }
 
-function keptReply(command: NamedCommand, decision: Decision<unknown>, { here }: EntryContext): string {
-  return octetText(sendable(replyOf(command, decision, 0), here));
+function keptReply(command: NamedCommand, decision: Decision<unknown>): string {
+  return octetText(sendable(replyOf(command, decision, 0)));
 }
 
 /** Rules may have moved players while the economy reserved the cost. */

@@ -11,7 +11,6 @@ import { answerAfterLeaving } from '../../runtime/external-log-reader.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import type { GroupRequestServer } from '../calls/group-request-server.ts';
 import type { NodeSetting } from '../core/node-role.ts';
-import { isWorldRevised } from '../core/releases.ts';
 import { groupsInEtcd } from '../topology/etcd-logs.ts';
 import { holdersOf } from '../topology/growth.ts';
 import type { GroupPlan } from '../topology/topology.ts';
@@ -27,11 +26,6 @@ export class ExternalLogGroups {
     this.#setting = setting;
     this.#checkpoints = checkpoints;
     this.#requestServer = requestServer;
-  }
-
-  /** Whether every node can read markers in etcd. No backup of such logs begins before the upgrade is finished. */
-  get mayMark(): boolean {
-    return this.#setting.topology.backup !== undefined || isWorldRevised(this.#setting, 'equal-etcd-logs');
   }
 
   add(
@@ -59,7 +53,6 @@ export class ExternalLogGroups {
       auditLog,
       log,
       moment,
-      mayMark: () => this.mayMark,
       checkpoints: this.#checkpoints,
       restored: this.#checkpoints.usable(name, { term: 0, index: 0 }),
       clock,

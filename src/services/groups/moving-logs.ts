@@ -8,7 +8,7 @@ import type { NodeId } from '../../base/id.ts';
 import { inBatches } from '../../base/in-batches.ts';
 import type { Entry, Recovered } from '../../protocols/raft/messages.ts';
 import type { OperatedGroup } from '../../runtime/group.ts';
-import { encodeBatch, isSame, withoutMarker } from '../../runtime/external-log.ts';
+import { encodeBatch, isSame } from '../../runtime/external-log.ts';
 import { restOfLog } from '../../runtime/external-log-reader.ts';
 import { pauseFor } from '../../runtime/in-pieces.ts';
 import type { NodeMoment } from '../../runtime/log-markers.ts';
@@ -164,7 +164,7 @@ export class MovingLogs {
     const epoch = Math.max(node.term, head.epoch) + 1;
     let known = head;
     const all = node.entriesAfter(begin) ?? [];
-    for (const entries of [[], ...batchesOf(this.#o.logged.mayMark ? all : all.map(withoutMarker))]) {
+    for (const entries of [[], ...batchesOf(all)]) {
       const next: LogHead = { epoch, leader: 0, last: entries.at(-1)?.index ?? begin };
       const batch = entries.length === 0 ? undefined : encodeBatch(entries);
       const before = known;

@@ -51,8 +51,6 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     "256 requests waited for a player's items in another shard, so a further one ran without them. Send fewer at once",
   'carried-items':
     'A command under way between shards came to need over 16 items, and got only 16. Name fewer in spends',
-  'refund-kinds':
-    'Before an upgrade had ended, an undo gave back a loss with over 16 kinds of refunds. A player in another shard keeps the rest: see `bluemarble player who`',
   'staff-players': 'A staff call named over 100 players, so its record lists only 100. Split the call',
   'rate-limits':
     'A gateway tracked 100,000 rate limits, so the oldest ended early. Look for a flood of log-ins, or add gateways',

@@ -1,7 +1,6 @@
 // Events between shards that exceed a limit of their first form: more gold, more items or more bytes.
 //
 // A wide event has the name and the layout of its first form, without the limits. It always travels in pieces.
-// Only a revised log sends or takes these pieces. Until then, a receiver leaves them with their sender.
 import type { EventShape } from './events.ts';
 import { CARRIED_BYTES_MAX } from '../economy/journeys.ts';
 import { boolean, object, octets, type Schema } from '../schema.ts';
@@ -34,9 +33,4 @@ export function widened<Args>(name: string, fields: Fields, wider: Fields): With
 /** Returns the event itself if it has no wide form. */
 export function wideFormOf<Args>(event: WithWideForm<Args>): EventShape<Args> {
   return event.wide ?? event;
-}
-
-/** It also knows the pieces of a world with a catalogue, whose name is longer. */
-export function isWidePiece(name: string | undefined): boolean {
-  return name?.startsWith(widePiece.name) === true;
 }

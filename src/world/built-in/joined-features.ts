@@ -1,8 +1,7 @@
 // Lists the engine's features that join a running log on demand, and then stay in it for good.
 //
-// A service sends `rules.join` once all nodes run this release. No topology and no world file names these features, so
-// worlds that don't need them keep their bytes. A release before 0.2.0 refuses a log that has one, and names the
-// feature.
+// A service sends `rules.join`. No topology and no world file names these features, so
+// worlds that don't need them keep their bytes.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import {

@@ -22,7 +22,6 @@ import {
 } from '../../wire/topology/topology-calls.ts';
 import { command, type Feature, query } from '../core/feature.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
-import { isRevised } from '../core/revision.ts';
 
 interface StoredPart extends TopologyPart {
   /** The revision that wrote the part. */
@@ -49,9 +48,9 @@ export const topologyFeature: Feature<TopologyState> = {
   version: 1,
   needs: [],
   commands: {
-    write: command('service', writeTopology, (state: TopologyState, write, { here, nowMs }) => {
+    write: command('service', writeTopology, (state: TopologyState, write, { nowMs }) => {
       if (write.from !== state.revision || write.to <= write.from) return rejected('outdated');
-      if (isRevised(here, 'audited-topology')) state.noted.push(factOf(state, write, nowMs));
+      state.noted.push(factOf(state, write, nowMs));
       applyWrite(state, write);
       return done(null);
     }),

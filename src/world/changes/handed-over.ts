@@ -3,8 +3,8 @@
 // `next-features.ts` calls it when the rules change, and beforehand for what can be built until then. Nothing of the
 // former state changes, so a log that refuses the rules goes on with it.
 //
-// A studio's tables are matched by `matched-tables.ts`. Stock features, and entries that releases before 0.2.0 wrote,
-// use the first way: a table or column is found by its name, then by its `.was`.
+// A studio's tables are matched by `matched-tables.ts`. Other features find a table or column by its name, then by its
+// `.was`.
 import { InvalidInputError } from '../../base/errors.ts';
 import { RELEASE_GOODS } from '../../wire/economy/held-goods.ts';
 import type { Feature, NeededStates } from '../core/feature.ts';
@@ -24,8 +24,6 @@ export interface FormerState {
 export interface HandOver {
   readonly needed: NeededStates;
   readonly former: FormerState;
-  /** Whether the next rules include `RENAMES_FOLLOW`. */
-  readonly followsRenames: boolean;
 }
 
 /** Whether both keep their state in tables, and nobody wrote a migration. */
@@ -41,7 +39,7 @@ export function handedOver(
   const { needed, former } = handOver;
   mustKeepGoods(feature, former);
   const state = feature.create(needed);
-  const matched = match({ feature, state }, handOver);
+  const matched = match({ feature, state }, former);
   if (matched.faults.length > 0) throw new InvalidInputError(matched.faults.join('. '));
   mustKeepBags(former, matched);
   for (const { table, source, columns } of matched.pairs) table.takeOver(source, columns);
@@ -55,7 +53,7 @@ export function handedOver(
         `the one that has its rows now, or delete them with \`${name}: removed\``,
     );
   }
-  if (isFollowing(feature, handOver)) {
+  if (followsRenames(feature, former.feature)) {
     feature.renaming?.follow(state, former.state, matched);
     feature.undoLog?.(state).commit();
   }
@@ -63,10 +61,10 @@ export function handedOver(
   return { state, lost: [...lostTables, ...matched.lostColumns] };
 }
 
-/** Without `holdings`, neither a rule nor an operator could free the goods. Code of the first API level can, without a record. */
+/** Without `holdings`, neither a rule nor an operator could free the goods. A hand-written feature can, without a record. */
 function mustKeepGoods(next: Feature, { feature: { name, goods }, state }: FormerState): void {
   if (goods === undefined || next.goods !== undefined) return;
-  if (next.renaming?.isCorrected !== true && next.needs.includes(goods.keeper)) return;
+  if (next.renaming === undefined && next.needs.includes(goods.keeper)) return;
   for (const { held } of goods.rowsOf(state)) {
     if (held === 0) continue;
     throw new InvalidInputError(
@@ -78,7 +76,7 @@ function mustKeepGoods(next: Feature, { feature: { name, goods }, state }: Forme
 
 /** What can be done before the rows go over, for each table that has something. */
 export function preparations(feature: Feature, handOver: HandOver): readonly Generator<undefined, undefined>[] {
-  const { pairs } = match({ feature, state: feature.create(handOver.needed) }, handOver);
+  const { pairs } = match({ feature, state: feature.create(handOver.needed) }, handOver.former);
   return pairs.flatMap(({ table, source, columns }) => source.preparing(table, columns) ?? []);
 }
 
@@ -87,21 +85,20 @@ export function renewals(part: FormerState): readonly Generator<undefined, undef
   return tablesOf(part).flatMap((table) => table.renewing() ?? []);
 }
 
-function isFollowing({ renaming }: Feature, { former, followsRenames }: Omit<HandOver, 'needed'>): boolean {
-  return renaming !== undefined && former.feature.renaming !== undefined && (renaming.isCorrected || followsRenames);
+function followsRenames(next: Feature, former: Feature): boolean {
+  return next.renaming !== undefined && former.renaming !== undefined;
 }
 
 /** Finds where each table of `next` gets its rows. It changes nothing. */
-export function match(next: FormerState, handOver: Omit<HandOver, 'needed'>): MatchedTables {
-  const { former } = handOver;
-  if (!isFollowing(next.feature, handOver)) return matchTheFirstWay(next, former);
+export function match(next: FormerState, former: FormerState): MatchedTables {
+  if (!followsRenames(next.feature, former.feature)) return matchByName(next, former);
   return matchTables(authorsTables(former), authorsTables(next), {
     removed: removedBy(next.feature),
     earlierNames: (path) => former.feature.renaming?.earlierNames(former.state, path) ?? [],
   });
 }
 
-function matchTheFirstWay(next: FormerState, former: FormerState): MatchedTables {
+function matchByName(next: FormerState, former: FormerState): MatchedTables {
   const before = new Map(tablesOf(former).map((table) => [partOf(former.feature, table.name), table]));
   const pairs = tablesOf(next).flatMap((table) => {
     const [name, wasNamed] = [table.name, table.plan.wasNamed ?? ''].map((each) => partOf(next.feature, each));

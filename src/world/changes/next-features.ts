@@ -10,18 +10,14 @@ import {
   type FeatureVersion,
   type FeatureVersions,
   isSameRule,
-  RENAMES_FOLLOW,
-  SAGAS_KEEP_CODE,
 } from '../core/feature-versions.ts';
 import type { Feature, NeededStates, Surroundings } from '../core/feature.ts';
 import { handedOver, isHandedOver, preparations } from './handed-over.ts';
 import { catalogueRefusal, recordCatalogue } from '../ledger/catalogue-change.ts';
-import { isRevised } from '../core/revision.ts';
 import { SagaStates } from '../sagas/saga-states.ts';
 import { DisabledFeature } from '../core/disabled-feature.ts';
 import { continueBags } from '../ledger/bag-changes.ts';
 import { isHandWritten, savedFor, savedWhole } from '../core/hand-written-bytes.ts';
-import { hasUniqueKeys } from '../sagas/feature.ts';
 import {
   type Chore,
   codeOf,
@@ -70,8 +66,6 @@ export class NextFeatures {
   build(since: number, o: { readonly number: number; readonly here?: Surroundings }): RunningFeatures {
     const to = this.#to;
     const states = new Map<string, unknown>();
-    const keepsSagas = to.some(({ name }) => name === SAGAS_KEEP_CODE);
-    const followsRenames = to.some(({ name }) => name === RENAMES_FOLLOW);
     const successors = this.#successors();
     const refusal = catalogueRefusal(this.#before.all, successors, o.here);
     if (refusal !== undefined) throw new RulesRefused(refusal);
@@ -82,16 +76,14 @@ export class NextFeatures {
               feature,
               featureVersion,
               since,
-              state: this.#stateFor(feature, { former, states, keepsSagas, followsRenames }),
+              state: this.#stateFor(feature, { former, states }),
             }
           : former;
       states.set(featureVersion.name, part.state);
       return part;
     });
     // The log saves these states right after the change, when it can't refuse any more.
-    // Release 0.2.0 took a change without saving a state with an undo log, and its entries must replay.
-    for (const part of parts.filter(({ feature }) => isHandWritten(feature)))
-      if (part.feature.undoLog === undefined || isRevised(o.here, 'tried-saves')) refusing(() => savedWhole(part));
+    for (const part of parts.filter(({ feature }) => isHandWritten(feature))) refusing(() => savedWhole(part));
     const disabled = to.filter(({ isAsleep }) => isAsleep).map((featureVersion) => this.#disable(featureVersion));
     recordCatalogue(parts);
     continueBags(this.#before.all, parts);
@@ -101,25 +93,18 @@ export class NextFeatures {
   /** Returns the work that can be done beforehand, so that the entry that changes the rules stays short. */
   preparations(): readonly Chore[] {
     const states = new Map<string, unknown>();
-    const followsRenames = this.#to.some(({ name }) => name === RENAMES_FOLLOW);
     return this.#successors().flatMap(({ feature, featureVersion, former, isRenewed }) => {
       const needed = neededBy(feature, states);
       states.set(featureVersion.name, former === undefined || isRenewed ? feature.create(needed) : former.state);
-      if (former === undefined) return this.#preparationsOfReturn(feature, { needed, states, followsRenames });
-      return isRenewed && isHandedOver(former.feature, feature)
-        ? preparations(feature, { needed, former, followsRenames })
-        : [];
+      if (former === undefined) return this.#preparationsOfReturn(feature, { needed, states });
+      return isRenewed && isHandedOver(former.feature, feature) ? preparations(feature, { needed, former }) : [];
     });
   }
 
   /** Returns the work that can be done before a disabled feature returns. */
   #preparationsOfReturn(
     feature: Feature,
-    o: {
-      readonly needed: NeededStates;
-      readonly states: NeededStates;
-      readonly followsRenames: boolean;
-    },
+    o: { readonly needed: NeededStates; readonly states: NeededStates },
   ): readonly Chore[] {
     const slept = this.#disabledAs(feature);
     const before = slept?.codeIn(this.#rules);
@@ -180,8 +165,6 @@ export class NextFeatures {
     o: {
       readonly former: RunningFeature | undefined;
       readonly states: ReadonlyMap<string, unknown>;
-      readonly keepsSagas: boolean;
-      readonly followsRenames: boolean;
     },
   ): unknown {
     const needed = neededBy(feature, o.states);
@@ -194,7 +177,7 @@ export class NextFeatures {
         : new Map(this.#before.all.map(({ featureVersion, state }) => [featureVersion.name, state]));
     if (isHandedOver(before, feature)) {
       const state = 'bytes' in former ? former.wake(before, own) : former.state;
-      const handOver = { needed, former: { feature: before, state }, followsRenames: o.followsRenames };
+      const handOver = { needed, former: { feature: before, state } };
       const next = refusing(() => handedOver(feature, handOver));
       this.#rules.loses?.(next.lost);
       return next.state;
@@ -206,8 +189,7 @@ export class NextFeatures {
       feature: before,
       needed: own,
     });
-    const keepsSagas = o.keepsSagas || hasUniqueKeys(before) !== hasUniqueKeys(feature);
-    if (keepsSagas && state instanceof SagaStates) state.keepCode(former.featureVersion);
+    if (state instanceof SagaStates) state.keepCode(former.featureVersion);
     return state;
   }
 

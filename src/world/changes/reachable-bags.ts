@@ -2,7 +2,6 @@
 //
 // `group-machine.ts` asks in the entry that changes the rules, so no order comes between the check and the change.
 // A change that deletes rows has other checks: `ledger/bag-changes.ts` for tables, and the bags' heirs for maps.
-import { authoredWith } from '../../base/api-level.ts';
 import { bagNumber, isBag } from '../../wire/economy/bags.ts';
 import { losesTiles } from '../maps/map-edits.ts';
 import { blueprintFor } from '../terrain/atlas.ts';
@@ -20,10 +19,8 @@ interface BagTable extends RunningFeature {
   readonly table: Table;
 }
 
-/** Throws `RulesRefused`, which names the first such bag. A log may lose its only feature, so either code's level counts. */
+/** Throws `RulesRefused`, which names the first such bag. */
 export function checkReachableBags(before: RunningFeatures, next: RunningFeatures): void {
-  const features = [...before.all, ...next.all].map(({ feature }) => feature);
-  if (!authoredWith(features, 'bag-heirs')) return;
   if (!next.all.some(({ feature }) => feature.name === GOODS)) mustHaveNoHeirs(before);
   const [plots, nextPlots] = [before, next].map(
     ({ all }) => all.find(({ feature }) => feature.name === PLOTS)?.state as Plots | undefined,

@@ -23,7 +23,6 @@ import { Ledger } from '../ledger/ledger.ts';
 import { claimedBy, stockClaims } from '../ledger/locks.ts';
 import type { RunningFeature, RunningFeatures } from '../core/running-features.ts';
 import { argsOf } from '../core/replies.ts';
-import { isRevised } from '../core/revision.ts';
 
 /** Balances and items that one entry frees. Each becomes a move in one line of the audit log. */
 export const RELEASED_MAX = 2_000;
@@ -45,10 +44,7 @@ export function goodsOfRemoved({ disabled }: RunningFeatures, rules: Rules): rea
   });
 }
 
-/**
- * Takes a command that releases goods. Returns `undefined` in a log without any record, so that entries from
- * before 0.2.0 replay.
- */
+/** Takes a command that releases goods. Returns `undefined` in a log without any record. */
 export function releaseIn({ args: bytes }: CommandEnvelope, parts: RunningFeatures, rules: Rules): Release | undefined {
   const removed = parts.disabled.flatMap((each) => {
     const { goods } = codeOf(each, rules);
@@ -152,7 +148,7 @@ function giveBack(
   here: Surroundings,
 ): { readonly given: number; readonly kept: number } {
   if (!isAmount(row)) return { given: goods.giveBack(keeperState, row), kept: 0 };
-  const knowsOwners = keeperState instanceof Ledger && isRevised(here, 'lock-owners');
+  const knowsOwners = keeperState instanceof Ledger;
   const ofStock = knowsOwners ? claimedBy(stockClaims(keeperState, here, row.player, row.item)) : 0;
   const locked = goods.lockedAmount(keeperState, row) - ofStock;
   const certain = Math.max(0, Math.min(locked, row.held - doubtful));

@@ -3,34 +3,23 @@
 // `group-machine.ts` asks in the entry that changes the rules. So no command can come between the check and the removal.
 // 1. A stock feature stays while it holds players' gold or items. It has no record by which an operator could free them.
 // 2. A stock feature and a studio's feature never take over each other's state.
-// 3. Only changes that include `STOCK_IS_CHECKED` are checked, so entries from before 0.2.0 replay as decided.
-import {
-  type FeatureRegistry,
-  type FeatureVersion,
-  type FeatureVersions,
-  STOCK_IS_CHECKED,
-  versionOfFeature,
-} from '../core/feature-versions.ts';
+import { type FeatureRegistry, type FeatureVersion, type FeatureVersions } from '../core/feature-versions.ts';
 import { type RunningFeatures, RulesRefused } from '../core/running-features.ts';
 import { isOwnFeature, traitsOf } from '../core/stock-mark.ts';
-import type { Feature, Surroundings } from '../core/feature.ts';
-import { isRevised } from '../core/revision.ts';
+import type { Surroundings } from '../core/feature.ts';
 import type { HeldGoods } from '../hooks/stock-traits.ts';
 
 type Rules = Pick<FeatureRegistry, 'find'>;
 
 const HOLDS_GOODS = "can't be removed while it holds";
 
-/** Returns the next rules of a log, with `STOCK_IS_CHECKED` if the change needs the check. */
-export function withStockRule(to: FeatureVersions, inForce: FeatureVersions, rules: Rules): FeatureVersions {
-  if (to.some(({ name }) => name === STOCK_IS_CHECKED)) return to;
-  const isNeeded = removedStock(to, inForce, rules).length > 0 || sharedNames(to, inForce, rules).length > 0;
-  return isNeeded ? [...to, versionOfFeature({ name: STOCK_IS_CHECKED, version: 1 })] : to;
+/** Returns whether the change removes a stock feature, or gives its name to another feature. */
+export function changesStock(to: FeatureVersions, inForce: FeatureVersions, rules: Rules): boolean {
+  return removedStock(to, inForce, rules).length > 0 || sharedNames(to, inForce, rules).length > 0;
 }
 
 /** Throws `RulesRefused` with all reasons why the log can't change to these rules. */
 export function checkStockChange(to: FeatureVersions, parts: RunningFeatures, rules: Rules, here: Surroundings): void {
-  if (!to.some(({ name }) => name === STOCK_IS_CHECKED)) return;
   const removed = removedStock(to, parts.featureVersions, rules);
   const reasons = [
     ...sharedNames(to, parts.featureVersions, rules).map(sharedNameText),
@@ -61,15 +50,8 @@ export function takenOverBy(wanted: FeatureVersions, parts: RunningFeatures, rul
   return new Set(names.filter((name) => name !== undefined));
 }
 
-/** A renamed copy of a stock feature counts, but not a studio's own command of that name. */
-export function returnsStockGoods(feature: Feature, call: string): boolean {
-  return call.endsWith('.returnGoods') && feature.stockName !== undefined;
-}
-
 function adviceFor(feature: string, { advice, needsOwners }: HeldGoods, here: Surroundings): string {
   if (needsOwners !== true) return advice;
-  if (!isRevised(here, 'returned-goods'))
-    return `${advice}. No command does that for absent players. If they stay away, keep the feature and close its other calls`;
   return `${advice}. Then run \`bluemarble call ${feature}.returnGoods --region ${here.name} --why closing\``;
 }
 

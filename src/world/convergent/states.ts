@@ -354,7 +354,7 @@ export class ConvergentStates implements StateMachine {
       if (hasTrial) this.#run(command, timeMs, () => tryCommand(command, apply));
       const reply = this.#change(part, () => {
         const decision = this.#run(command, timeMs, apply);
-        return { isDone: decision.kind === 'done', value: sendable(replyOf(found, decision, index), this.#o.here) };
+        return { isDone: decision.kind === 'done', value: sendable(replyOf(found, decision, index)) };
       });
       return { reply, notices };
     } catch (cause) {

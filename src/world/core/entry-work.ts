@@ -12,7 +12,6 @@ import { LATER } from '../../wire/economy/journeys.ts';
 import type { RowEdit } from '../../wire/personal.ts';
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
 import { Blame } from './blame.ts';
-import { isRevised } from './revision.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { Duties } from './duties.ts';
 import { EntryEffects, EntryMarks, type Mark } from './entry-marks.ts';
@@ -26,7 +25,7 @@ import { OwnerRestrictions } from './owner-restrictions.ts';
 import type { RunningFeature } from './running-features.ts';
 import type { SanctionList } from './sanctions.ts';
 import type { NestedCommand, NestedCommandContext } from './nested-context.ts';
-import { predateBudgets, ReducingLimits } from './step-limits.ts';
+import { ReducingLimits } from './step-limits.ts';
 import { welcomeOwner } from './visit-handler.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 import { enterCall, enterMessage, NO_CALLER, skipInEntry } from '../../base/running-rule.ts';
@@ -42,7 +41,6 @@ import { HOLDINGS } from '../../wire/economy/goods.ts';
 import { EntryMoves } from './entry-moves.ts';
 import type { Decide, Division, EntryMeans, NoteSession } from './division.ts';
 import { EntryContexts } from './entry-contexts.ts';
-import { underFormerLimits } from '../../wire/widened.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -183,7 +181,6 @@ export class EntryWork {
     this.#contexts = new EntryContexts({ here, events, within: this.#within, effects, marks: this.#marks, moves });
     this.means = this.#newMeans();
     this.#limits.isLacking = () => this.#division.isJobLacking;
-    this.#limits.hasSpare = () => isRevised(options.here, 'spare-steps') && predateBudgets(this.#parts());
     this.#blame = new Blame({ faults: options.faults, report: (...failure) => this.#report(...failure) });
   }
 
@@ -218,7 +215,7 @@ export class EntryWork {
     try {
       const reply = this.#guarded(scope, step);
       this.#blame.end(step);
-      scope.did(step, this.#o.here);
+      scope.did(step);
       if (this.moves.changes.length > 0) this.moves.commit();
       return reply;
     } finally {
@@ -517,10 +514,7 @@ export class EntryWork {
     const { part, call } = asked;
     this.#enter(part.feature, command.call, command.player);
     this.#reaches(part.feature);
-    // Nearly every command fits the former limits, and so needn't ask for the revision.
-    let args = underFormerLimits(argsOf, call.args, command.args);
-    if (args instanceof InvalidInputError && isRevised(this.#o.here, 'large-topologies'))
-      args = argsOf(call.args, command.args);
+    const args = argsOf(call.args, command.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', step.index, args.message);
     const { player, session } = command;
     noteCall(command.call, player, args, call.args);
@@ -531,7 +525,7 @@ export class EntryWork {
       return encodeReply({ ...rejected(LATER), order: step.index });
     const context = this.#contexts.of(step, command, place);
     if (call.by !== 'player')
-      return sendable(replyOf(asked, applyCall(asked, command.call, args, context), step.index), context.here);
+      return sendable(replyOf(asked, applyCall(asked, command.call, args, context), step.index));
     const goods: GoodsAsked = { list, player, session, call: command.call, nowMs: step.timeMs };
     const isWatched = mayHaveToStay(goods);
     // The command may be judged by its player's newest session. It may also open their holdings, and only owners are noted.
@@ -541,11 +535,11 @@ export class EntryWork {
       : applyCall(asked, command.call, args, context);
     this.#division.noteIfHere(session, context, this.#noteSession);
     if (command.call === OPEN_HOLDINGS && decision.kind === 'done') this.#welcome(command, context);
-    return sendable(replyOf(asked, decision, step.index), context.here);
+    return sendable(replyOf(asked, decision, step.index));
   }
 
   #welcome(opening: NestedCommand, context: CommandContext): void {
-    if (isRevised(context.here, 'welcome-gifts')) this.effects.attribution.movedBy(opening, this.#moved());
+    this.effects.attribution.movedBy(opening, this.#moved());
     welcomeOwner(this.#parts(), opening.player, context);
   }
 

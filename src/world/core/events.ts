@@ -6,8 +6,8 @@
 // 2. Events of one origin are taken in the order of their numbers.
 // 3. Nothing is taken while the answers that it may cause would find no room on the way back; the
 //    origin then keeps it and sends it again.
-// 4. What players filled is no such hindrance: `deliverToFull` gives answers their own room. It is a call
-//    beside `deliver` because entries of older logs must come to what they came to.
+// 4. What players filled is no such hindrance: `deliverToFull` gives answers their own room. Senders try
+//    `deliver` first.
 // 5. An event that can't be taken is skipped, and kept for an operator: `skipped-events.ts`.
 // 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
 // 7. In a divided log, a handler may be undone. The division then sends the event on, or runs it later (`division.ts`).
@@ -29,7 +29,7 @@ import {
 } from '../../wire/events/events.ts';
 import { isMirrorEvent } from '../../wire/events/mirrors.ts';
 import { integer } from '../../wire/schema.ts';
-import { isWidePiece, wideFormOf } from '../../wire/events/wide-events.ts';
+import { wideFormOf } from '../../wire/events/wide-events.ts';
 import { dropEvents, retryEvents, skippedEvents } from '../../wire/events/skipped-events.ts';
 import { command, type CommandContext, type Emit, type EventContext, type Feature, query } from './feature.ts';
 import { ALWAYS_EVENTS_MAX, ANSWERED_EVENTS_MAX, Outboxes } from './outboxes.ts';
@@ -86,8 +86,8 @@ type Addressed = ReturnType<typeof addressedEvent.args.decode>;
 
 interface Takers {
   readonly byName: ReadonlyMap<string, readonly BoundTaker[]>;
-  /** If false, releases before 0.2.0 may have written the log. They forgot each event that they skipped. */
-  readonly keepsSkipped: boolean;
+  /** Whether a feature makes the log keep skipped events before revision 3. Ask `keepsSkipped`. */
+  readonly isKeeping: boolean;
 }
 
 export interface EventsFeature extends Feature<EventState> {
@@ -96,11 +96,11 @@ export interface EventsFeature extends Feature<EventState> {
 }
 
 /** Of the log with this number, whose features take these events. */
-export function eventsFeature(number: number, bound: readonly BoundTaker[], keepsSkipped = false): EventsFeature {
+export function eventsFeature(number: number, bound: readonly BoundTaker[], isKeeping = false): EventsFeature {
   const byName = Map.groupBy(bound, ({ taker }) => taker.event.name);
   for (const { event } of bound.map(({ taker }) => taker))
     invariant(event.isShared === true || byName.get(event.name)?.length === 1, 'an event has one taker in a log');
-  const takers = { byName, keepsSkipped };
+  const takers = { byName, isKeeping };
   return {
     name: EVENTS,
     promise: 'regional',
@@ -166,12 +166,16 @@ function deliveryCommands(takers: Takers): Feature<EventState>['commands'] {
   };
 }
 
-/** A log from before 0.2.0 answers as it did then. */
+function keepsSkipped({ isKeeping }: Takers, { here }: CommandContext): boolean {
+  return isKeeping || isRevised(here, 'all-events-kept');
+}
+
 function skippedCommands(takers: Takers): Feature<EventState>['commands'] {
-  const isUnknown = ({ skipped }: EventState): boolean => !takers.keepsSkipped && skipped.size === 0;
+  const isUnknown = ({ skipped }: EventState, context: CommandContext): boolean =>
+    !keepsSkipped(takers, context) && skipped.size === 0;
   return {
     retry: command('operator', retryEvents, (state: EventState, { after }, context) => {
-      if (isUnknown(state)) return rejected('unknown-call');
+      if (isUnknown(state, context)) return rejected('unknown-call');
       const takeAgain = ({ event, origin, body, taker }: SkippedEvent): readonly string[] | undefined => {
         const waiting = waitingAmong(takers.byName.get(event) ?? [], taker);
         if (waiting.length === 0 || !state.outboxes.hasRoom(origin, ANSWERED_EVENTS_MAX)) return undefined;
@@ -181,8 +185,8 @@ function skippedCommands(takers: Takers): Feature<EventState>['commands'] {
       };
       return done(state.skipped.retry(after, takeAgain));
     }),
-    drop: command('operator', dropEvents, (state: EventState, { event }) =>
-      isUnknown(state) ? rejected('unknown-call') : done({ dropped: state.skipped.drop(event) }),
+    drop: command('operator', dropEvents, (state: EventState, { event }, context) =>
+      isUnknown(state, context) ? rejected('unknown-call') : done({ dropped: state.skipped.drop(event) }),
     ),
   };
 }
@@ -224,7 +228,6 @@ function takeAll(
     if (number <= cursorOf(state, origin)) continue;
     const hasRoom = state.outboxes.hasRoom(origin, max);
     if (!(division?.accepts(origin, body, hasRoom) ?? hasRoom)) break;
-    if (!isRevised(taking.here, 'whole-transfers') && isWidePiece(nameOf(body))) break;
     state.cursors.put({ origin, upTo: number });
     takeOrKeep(takers, state, body, taking);
   }
@@ -255,25 +258,24 @@ function withOneAnswer(context: Taking): Taking {
   return { ...context, emit };
 }
 
-/** Releases before 0.2.0 end at an exception of stock features alone, so every log can keep that event. */
-function takeOrKeep(
-  { byName, keepsSkipped }: Takers,
-  { skipped }: EventState,
-  body: Uint8Array,
-  context: Taking,
-): void {
+function takeOrKeep(takers: Takers, { skipped }: EventState, body: Uint8Array, context: Taking): void {
   const event = nameOf(body);
   // No rules can ever read an event without a name.
   if (event === undefined) return;
   const { origin } = context;
-  const all = byName.get(event) ?? [];
+  const all = takers.byName.get(event) ?? [];
   // A removed mirror needs none of its events, and no erasure could read the rows in them.
-  if (all.length === 0 && keepsSkipped && !isMirrorEvent(event) && divisionIn(context)?.comesAgain(event) !== true)
+  if (
+    all.length === 0 &&
+    keepsSkipped(takers, context) &&
+    !isMirrorEvent(event) &&
+    divisionIn(context)?.comesAgain(event) !== true
+  )
     skipped.keep({ event, origin, body });
   const taking = all[0]?.taker.event.isShared === true ? withOneAnswer(context) : context;
   for (const bound of all) {
     const failure = take(bound, body, taking);
-    if (failure === undefined || (failure !== 'stock-threw' && !keepsSkipped)) continue;
+    if (failure === undefined || (failure !== 'stock-threw' && !keepsSkipped(takers, context))) continue;
     skipped.keep({ event, origin, body, taker: all.length > 1 ? bound.feature.name : undefined });
   }
 }
@@ -297,7 +299,7 @@ function take(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailur
 
 function takeHere(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
   const { event } = bound.taker;
-  const read = readEvent(body, () => (isRevised(context.here, 'whole-transfers') ? wideFormOf(event) : event));
+  const read = readEvent(body, () => wideFormOf(event));
   if (read.kind === 'read') {
     // An event that waits in a divided log, or goes on to another, has no number any more. So its bytes name it.
     enterMessage(LOG_SENDERS + context.origin, crc32c(body));

@@ -16,47 +16,32 @@ import { traitsOf } from './stock-mark.ts';
 const FEATURES_MAX = 256;
 export const RULES_CHANGE = 'rules.change';
 
-/**
- * The rule by which a log remembers more sessions (`session-limits.ts`): no feature, so that no world wants it and none
- * disables it. Longer than a studio's feature may be named. A release without the rule names it when it refuses the log.
- */
+/** Marks a log with the wide session limits. Each mark's name is longer than that of a studio's feature may be. */
 export const MANY_SESSIONS = 'sessions of a million players a day';
-
-/** The same of the rule by which sagas that run while the code changes end by the code that they began with (`sagas/saga-states.ts`). */
+/** Marks a log whose sagas end by the code that they began with (`sagas/saga-states.ts`). */
 export const SAGAS_KEEP_CODE = 'sagas end by the code that they began with';
-
-/**
- * The rule by which code of the first API level follows renames as newer code does (`handed-over.ts`). Changes without it replay as
- * releases before 0.2.0 decided them.
- */
-export const RENAMES_FOLLOW = 'values and hidden state follow each rename';
-
-/** The rule by which a log keeps the events that it skips (`skipped-events.ts`). Code from API level 2 on implies it. */
+/** Marks a log that keeps the events that it skips (`skipped-events.ts`). */
 export const EVENTS_ARE_KEPT = 'skipped events are kept';
-
-/**
- * The rule by which a log checks the removal of a stock feature (`removed-stock.ts`). It implies `EVENTS_ARE_KEPT`,
- * because an event with goods may still be on its way to that feature.
- */
+/** Marks a log that checks the removal of a stock feature (`removed-stock.ts`). It implies `EVENTS_ARE_KEPT`. */
 export const STOCK_IS_CHECKED = 'removals of stock features are checked';
 
-/** The rules that a log asks for by itself. */
+/** The marks that a stored log may have among its features (`rule-marks.ts`). No world wants or disables them. */
 export const LOG_RULES: readonly string[] = [
   MANY_SESSIONS,
   SAGAS_KEEP_CODE,
-  RENAMES_FOLLOW,
+  'values and hidden state follow each rename',
   EVENTS_ARE_KEPT,
   STOCK_IS_CHECKED,
 ];
 
-/** Whether this feature makes its log keep skipped events. No release before 0.2.0 runs such a log. */
+/** Whether this feature makes its log keep skipped events before revision 3. */
 export function keepsSkippedEvents(feature: Feature): boolean {
   const { name, renaming } = feature;
   return (
     name === EVENTS_ARE_KEPT ||
     name === STOCK_IS_CHECKED ||
     traitsOf(feature).divides !== undefined ||
-    renaming?.isCorrected === true
+    renaming !== undefined
   );
 }
 

@@ -4,7 +4,6 @@
 // lends them its sanctions.
 import { isInForce, isTombstone, type Sanction } from '../../wire/staff/sanction-calls.ts';
 import type { Surroundings } from './feature.ts';
-import { isRevised } from './revision.ts';
 import { inForce, type SanctionList } from './sanctions.ts';
 import { type Served, SERVICES } from './engine-services.ts';
 
@@ -37,16 +36,16 @@ export function sanctionsLentTo(holder: object): object {
   return { [SERVICES]: (holder as Served<SanctionsService>)[SERVICES] };
 }
 
-/** Returns the sanction that keeps a player out. Entries before the revision find none, so they replay as decided. */
+/** Returns the sanction that keeps a player out. */
 export function exclusionOf({ here, now }: RuleMoment, player: number): Sanction | undefined {
-  return isRevised(here, 'tombstones') ? exclusionAmong(sanctionsOf(here, player), now) : undefined;
+  return exclusionAmong(sanctionsOf(here, player), now);
 }
 
 export function isActive(moment: RuleMoment, player: number): boolean {
   return exclusionOf(moment, player) === undefined;
 }
 
-/** Returns whether a player is deleted or erased. No log has a tombstone while a node of 0.2.0 runs. */
+/** Returns whether a player is deleted or erased. */
 export function isGone(holder: object, player: number): boolean {
   return sanctionsOf(holder, player).some((each) => isTombstone(each) && each.untilMs === null);
 }

@@ -14,10 +14,9 @@ import type { SanctionRefusal } from '../../wire/staff/sanction-calls.ts';
 import { isExact } from '../../wire/exact-schemas.ts';
 import { FRAME_BYTES_MAX } from '../../wire/peers/frame.ts';
 import { decodeWith, encodeExactly, type Schema } from '../../wire/schema.ts';
-import type { Caller, Surroundings } from './feature.ts';
+import type { Caller } from './feature.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { RunningFeature } from './running-features.ts';
-import { isRevised } from './revision.ts';
 
 export { readable } from '../../base/errors.ts';
 
@@ -67,8 +66,8 @@ export function replyOf(
 }
 
 /** Throws for a command's reply that no node could send. The command is then rolled back, so its refusal is true. */
-export function sendable(reply: Uint8Array, here: Surroundings): Uint8Array {
-  if (reply.length <= COMMAND_REPLY_BYTES_MAX || !isRevised(here, 'sendable-answers')) return reply;
+export function sendable(reply: Uint8Array): Uint8Array {
+  if (reply.length <= COMMAND_REPLY_BYTES_MAX) return reply;
   throw new InvalidInputError(
     `its answer has ${reply.length} bytes, and may have ${COMMAND_REPLY_BYTES_MAX}: return less`,
   );

@@ -156,6 +156,12 @@ export const FIRST_REVISIONS = {
   'busy-requests': 2,
   /** Every node can run code of API level 4. */
   'api-level-4': 2,
+  /** Every log has the wide limits for sessions, also without the mark `MANY_SESSIONS`. */
+  'wide-sessions': 3,
+  /** Every log keeps the events that it skips, also without the mark `EVENTS_ARE_KEPT`. */
+  'all-events-kept': 3,
+  /** A leader adds no mark of `LOG_RULES` to a change of rules. */
+  'unmarked-changes': 3,
 } as const;
 
 export type RevisedBehaviour = keyof typeof FIRST_REVISIONS;

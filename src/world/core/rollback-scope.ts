@@ -12,8 +12,7 @@ import { atOnce, unlessUnsaved } from '../../base/slices.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
 import type { RowEdit } from '../../wire/personal.ts';
 import { AWAKE, Duties, hasDuties, isAdvanced, isStudios, type WatchedLog } from './duties.ts';
-import type { Command, Feature, Surroundings } from './feature.ts';
-import { isRevised } from './revision.ts';
+import type { Command, Feature } from './feature.ts';
 import { neededBy, type RunningFeature } from './running-features.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { isHandWritten, loadedByHand, savedWhole, takeFacts, type WantedRules } from './hand-written-bytes.ts';
@@ -42,8 +41,8 @@ export interface Step {
   idle: ReadonlySet<string>;
   /** The log's revision at that entry. It's `undefined` for a trial, which uses the current one. */
   readonly revision: number | undefined;
-  /** The rules with a reduced budget of steps. It's `undefined` at revision 0, when no rule has a limit. */
-  readonly reduced: ReadonlySet<string> | undefined;
+  /** The rules with a reduced budget of steps. */
+  readonly reduced: ReadonlySet<string>;
   /** The time of the last rewind that the log knew at that entry. */
   readonly rewoundMs: number | undefined;
   /** Of the log at that entry: out of it the entry draws its chance. */
@@ -124,7 +123,7 @@ export class RollbackScope {
   }
 
   /** It is part of the states from now on. */
-  did(step: Step, here: Surroundings): void {
+  did(step: Step): void {
     const count = this.changedCount;
     this.#commit();
     const wasDue = this.wakeMs <= step.timeMs;
@@ -134,8 +133,8 @@ export class RollbackScope {
     if (this.#unwatched.length > 0) isMoved = this.#review(this.#unwatched) || isMoved;
     if (isMoved) this.#reschedule();
     if (!this.isReloaded) return;
-    // A studio's `advance(...args)` has no length, but may have work. A log forgets that work until it's revised.
-    const mayHaveAdvanced = this.#hasDueWork || (this.advanced.length > 0 && isRevised(here, 'kept-advance'));
+    // A studio's `advance(...args)` has no length, but may have work.
+    const mayHaveAdvanced = this.#hasDueWork || this.advanced.length > 0;
     if (step.asked !== undefined || step.edits !== undefined || mayHaveAdvanced) this.#since.push(step);
   }
 

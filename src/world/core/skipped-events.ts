@@ -3,7 +3,7 @@
 // `events.ts` has one list in its state. An event may carry gold or items, and its sender forgets it once it's delivered.
 // 1. An event leaves the list in the entry that takes it, so it's taken once.
 // 2. A full list fails the delivery. The sender then keeps its events, and sends them again.
-// 3. An empty list saves no bytes, so a log without skipped events is saved as releases before 0.2.0 save it.
+// 3. An empty list saves no bytes.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { atOnce } from '../../base/slices.ts';

@@ -3,42 +3,33 @@
 // One endless call costs its log a moment. A thousand creatures with the same endless rule would cost minutes. So a rule
 // that keeps running out of steps gets a reduced budget for a while. Ordinary calls of that rule still fit into it.
 import { REDUCED_STEPS_MAX, type StepLimits, STEPS_MAX, useStepLimits } from '../../base/step-budget.ts';
-import { authoredWith } from '../../base/api-level.ts';
 import { Faults } from './faults.ts';
 
-/** Returns whether all these features were written before rules had budgets. */
-export function predateBudgets(parts: readonly { readonly feature: { readonly name: string } }[]): boolean {
-  return !authoredWith(
-    parts.map(({ feature }) => feature),
-    'firm-budgets',
-  );
-}
+const NO_RULES: ReadonlySet<string> = new Set();
 
 export class ReducingLimits implements StepLimits {
-  #reduced: ReadonlySet<string> | undefined;
+  #reduced = NO_RULES;
   #faults: (() => Faults) | undefined;
   #nowMs = 0;
   /** Returns whether the rule under way lacks rows of another log. Its overrun then says nothing about the rule. */
   isLacking: () => boolean = () => false;
-  hasSpare: () => boolean = () => false;
 
   /**
-   * Begins an entry or a query. `reduced` names the rules with a reduced budget; without it, no rule has a limit.
+   * Begins an entry or a query. `reduced` names the rules with a reduced budget.
    * `faults` counts the overruns. A repeated entry passes none, because its overruns were counted the first time.
    */
-  begin(reduced: ReadonlySet<string> | undefined, faults: (() => Faults) | undefined, nowMs: number): void {
+  begin(reduced: ReadonlySet<string>, faults: (() => Faults) | undefined, nowMs: number): void {
     this.#reduced = reduced;
     this.#faults = faults;
     this.#nowMs = nowMs;
   }
 
-  of(rule: string): number | undefined {
-    if (this.#reduced === undefined) return undefined;
+  of(rule: string): number {
     return this.#reduced.size > 0 && this.#reduced.has(rule) ? REDUCED_STEPS_MAX : STEPS_MAX;
   }
 
   exceeded(rule: string): void {
-    if (this.#reduced === undefined || this.#reduced.has(rule) || this.isLacking()) return;
+    if (this.#reduced.has(rule) || this.isLacking()) return;
     this.#reduced = new Set(this.#reduced).add(rule);
     this.#faults?.().ranOutOfSteps(rule, this.#nowMs);
   }
@@ -48,10 +39,6 @@ export class ReducingLimits implements StepLimits {
 export class LocalLimits {
   readonly #limits = new ReducingLimits();
   readonly #overruns = new Faults();
-
-  constructor(hasSpare: () => boolean = () => false) {
-    this.#limits.hasSpare = hasSpare;
-  }
 
   /** Limits the following rules. Returns the previous limits, which the caller must restore. */
   use(nowMs: number): StepLimits {

@@ -10,7 +10,6 @@ import { SHARD_AWAY } from '../../wire/economy/homes.ts';
 import { openEvent } from '../../wire/events/events.ts';
 import { ACROSS_SHARDS } from '../findings/rule-reach.ts';
 import { ALWAYS_EVENTS_MAX } from '../core/outboxes.ts';
-import { isRevised } from '../core/revision.ts';
 import { refused } from '../shards/state.ts';
 import { firstIn, type Job } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
@@ -183,7 +182,7 @@ function decided(shard: Shard, { job: { work }, reply, players, cause: shared, u
 /** Returns a cause for `status` if the hub has gathered these players from different homes. */
 function severalHomes(shard: Shard, players: ReadonlySet<number>): string | undefined {
   const homes = new Set(Array.from(players, (player) => shard.homeOf(player)));
-  return homes.size > 1 && isRevised(shard.here, 'counted-gatherings') ? 'players of several shards' : undefined;
+  return homes.size > 1 ? 'players of several shards' : undefined;
 }
 
 /** The hub asks early for the slots of events and timers, so that a long line doesn't wait for each in turn. */

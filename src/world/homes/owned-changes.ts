@@ -12,7 +12,6 @@ import { keysOf } from '../tables/plan.ts';
 import type { AnyRow } from '../tables/row-form.ts';
 import type { Table } from '../tables/table.ts';
 import { OWNED_ROWS_MAX } from '../partitions/slot-part.ts';
-import { isRevised } from '../core/revision.ts';
 import { homeHooksOf } from '../division/home-hooks.ts';
 import type { HomeLog } from './home-log.ts';
 import type { Shard } from './shard.ts';
@@ -60,9 +59,9 @@ function unlistable(hub: Shard, before: RunningFeatures, next: RunningFeatures):
 }
 
 /** Only the hub can release the goods of a removed feature. So it must have the whole record by then. */
-function lostRecords({ isHub, state, layout, here }: Shard, before: RunningFeatures, next: RunningFeatures): string[] {
+function lostRecords({ isHub, state, layout }: Shard, before: RunningFeatures, next: RunningFeatures): string[] {
   const sweep = state.sweep.get();
-  const isSweeping = (sweep.isOfAll || sweep.layout !== layout) && isRevised(here, 'swept-records');
+  const isSweeping = sweep.isOfAll || sweep.layout !== layout;
   const carries = ({ feature }: RunningFeature): boolean =>
     feature.goods !== undefined && feature.slots?.take !== undefined;
   return before.all.filter(carries).flatMap(({ feature: { name, goods }, state: own }) => {
@@ -98,7 +97,7 @@ function stranded(table: Table, former: RunningFeature, successor: RunningFeatur
   const says = (why: string): readonly string[] => [`${name} has rows in all shards, so ${why}`];
   const removal = `To delete the rows, first publish \`${name.split('.')[1]}: removed\``;
   if (successor === undefined) return says(`its feature can't be removed or renamed. ${removal}`);
-  const pair = match(successor, { former, followsRenames: true }).pairs.find(({ source }) => source === table);
+  const pair = match(successor, former).pairs.find(({ source }) => source === table);
   if (pair === undefined) return successor.feature.removed?.includes(name) ? [] : says(`it must stay. ${removal}`);
   if (pair.columns.find((column) => column.name === pair.table.plan.owner)?.source !== plan.owner)
     return says(`it must keep .ownedBy('${plan.owner}'). Add another table, and let your rules fill it`);

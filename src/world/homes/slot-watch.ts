@@ -5,7 +5,6 @@ import { rowName, type SlotGuard } from '../partitions/slot-part.ts';
 import { reach } from '../findings/rule-reach.ts';
 import { FIRST_BAG, isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
 import type { Surroundings } from '../core/feature.ts';
-import { isRevised } from '../core/revision.ts';
 
 /** Says what one run of a rule has needed. */
 export class Needs {
@@ -102,7 +101,7 @@ export class SlotWatch implements SlotGuard {
     reach.realm?.touches(player);
     // The rule will be refused, so it needs no further slot.
     if (reach.realm?.isExceeded === true) return false;
-    const isBag = player >= FIRST_BAG || (isBagNumber(player) && isRevised(this.#log.here, 'low-bags'));
+    const isBag = player >= FIRST_BAG || isBagNumber(player);
     if (player === 0 || (isBag && this.keeperOf(logOfBag(player)) === undefined)) {
       this.needsHub(player === 0 ? 'player 0' : 'a bag');
       return false;

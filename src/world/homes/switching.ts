@@ -13,7 +13,6 @@ import { EVENTS, type EventState, eventStateIn } from '../core/events.ts';
 import type { Command, EntryContext, EventContext, Surroundings } from '../core/feature.ts';
 import { runningFeaturesOf } from '../core/log-features.ts';
 import { nestedContextOf } from '../core/nested-context.ts';
-import { isRevised } from '../core/revision.ts';
 import type { Shards } from '../shards/state.ts';
 import { returnGoods } from '../shards/older/transfers.ts';
 import { traitsOf } from '../core/stock-mark.ts';
@@ -99,7 +98,6 @@ export function takeStep(state: HomeState, { kind, round, further }: SwitchStep,
 function isIdle(context: EntryContext, others: readonly number[]): boolean {
   const { shards, events } = statesOf(context);
   return (
-    isRevised(context.here, 'homes') &&
     shards.tables.waiting.size === 0 &&
     !events.skipped.counts().some(({ event }) => isOlderEvent(event)) &&
     others.every((log) => events.outboxes.count(log, (body) => isOlderEvent(openEvent(body).name)) === 0)

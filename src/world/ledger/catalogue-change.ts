@@ -12,7 +12,6 @@ import type { Feature, Surroundings } from '../core/feature.ts';
 import { catalogueOf } from '../core/world-setup.ts';
 import { ItemLedger } from './item-ledger.ts';
 import { Ledger } from './ledger.ts';
-import { isRevised } from '../core/revision.ts';
 import { allows, narrowedProps, propFaults, withStoredProps } from './changed-props.ts';
 
 /** A refusal names at most this many faults, so that it fits into an answer. */
@@ -54,16 +53,12 @@ export function catalogueRefusal(
     return "this world has a catalogue, and can't go back to having none: keep holdings.with() in one of your features";
   }
   const after = new CatalogueIndex(catalogue);
-  const props =
-    ledger instanceof ItemLedger
-      ? propFaults(ledger.catalogue.data, catalogue, isRevised(here, 'catalogue-changes'))
-      : [];
-  const isAmongShards = here !== undefined && isRevised(here, 'catalogue-changes') && hasOtherShards(parts, here);
+  const props = ledger instanceof ItemLedger ? propFaults(ledger.catalogue.data, catalogue) : [];
+  const isAmongShards = here !== undefined && hasOtherShards(parts, here);
   const faults = isAmongShards
     ? props
-    : [...itemFaults(ledger, after), ...(ledger instanceof ItemLedger ? laterFaults(ledger, after, props, here) : [])];
-  const more =
-    faults.length > NAMED_MAX && isRevised(here, 'catalogue-changes') ? ` (and ${faults.length - NAMED_MAX} more)` : '';
+    : [...itemFaults(ledger, after), ...(ledger instanceof ItemLedger ? laterFaults(ledger, after, props) : [])];
+  const more = faults.length > NAMED_MAX ? ` (and ${faults.length - NAMED_MAX} more)` : '';
   return faults.length === 0 ? undefined : faults.slice(0, NAMED_MAX).join('. ') + more;
 }
 
@@ -95,16 +90,11 @@ function itemFaults(ledger: Ledger, after: CatalogueIndex): readonly string[] {
   );
 }
 
-function laterFaults(
-  ledger: ItemLedger,
-  after: CatalogueIndex,
-  props: readonly string[],
-  here?: Surroundings,
-): readonly string[] {
+function laterFaults(ledger: ItemLedger, after: CatalogueIndex, props: readonly string[]): readonly string[] {
   const before = ledger.catalogue;
   const stacks = kindsIn(before)
     // A stack that an earlier change has left over must not block every later one.
-    .filter((kind) => !isRevised(here, 'catalogue-changes') || before.isStack(kind) || !after.has(kind))
+    .filter((kind) => before.isStack(kind) || !after.has(kind))
     .filter((kind) => ledger.stacks.minted(kind) > 0 && !after.isStack(kind))
     .map((kind) =>
       after.has(kind) ? `players hold stacks of "${kind}", so it must still stack: add a new kind` : dropped(kind),

@@ -5,11 +5,10 @@
 // remembers the widest form of each position in `storedProps`.
 import type { Catalogue, ItemProp, PropForm, PropValue } from '../../wire/economy/item-catalogue.ts';
 
-/** Returns why `after` would misread items of `before`. A log that isn't revised can only add and widen properties. */
-export function propFaults(before: Catalogue, after: Catalogue, isRevised: boolean): readonly string[] {
+/** Returns why `after` would misread items of `before`. */
+export function propFaults(before: Catalogue, after: Catalogue): readonly string[] {
   return (before.storedProps ?? before.props).flatMap((prop, place) => {
     const next = after.props[place];
-    if (!isRevised) return propFault(prop, next) ?? [];
     if (next === undefined) return [];
     if (next.name !== prop.name && place >= before.props.length)
       return `items may still store the hidden property "${prop.name}": put it back into props, and add "${next.name}" after it`;

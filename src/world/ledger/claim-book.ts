@@ -1,6 +1,6 @@
 // Remembers which job has consumed each item that is in work, in case the job's region loses the answer.
 //
-// `ledger.ts` owns it. It takes no bytes while it's empty, and only a revised log fills it.
+// `ledger.ts` owns it. It takes no bytes while it's empty.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { type Loading, savedInSlices, type Slices } from '../../base/slices.ts';
 import { integer, text } from '../../wire/schema.ts';

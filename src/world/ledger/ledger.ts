@@ -18,7 +18,7 @@ import type { Move } from '../../wire/staff/audit-log.ts';
 import { type Audit, GOLD_MAX, HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
 import { type Counting, eachInSlices } from '../core/counting.ts';
-import type { NeededStates, Surroundings } from '../core/feature.ts';
+import type { NeededStates } from '../core/feature.ts';
 import { reach } from '../findings/rule-reach.ts';
 import { RowChanges } from '../tables/row-changes.ts';
 import { createTable } from '../tables/of-tables.ts';
@@ -40,7 +40,6 @@ import type { SlotGuard } from '../partitions/slot-part.ts';
 import { CONSECUTIVE_MAX, ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book.ts';
 import { holderWriter, loadKind } from './saved-holders.ts';
 import { type Bag, bagNumber, FIRST_BAG, isBag, isBagNumber, spanOfBags } from '../../wire/economy/bags.ts';
-import { isRevised } from '../core/revision.ts';
 import { ClaimBook } from './claim-book.ts';
 import { runningFeaturesOf } from '../core/log-features.ts';
 import { isLockOfHome, type LockedItem } from './home-locks.ts';
@@ -171,8 +170,8 @@ export class Ledger {
   }
 
   /** Returns the holder of a player or a bag. Never pass it a number that a player has chosen. */
-  holderForStaff(owner: number, here: Surroundings | undefined): Holder | undefined {
-    return isBagNumber(owner) && isRevised(here, 'staff-bags') ? this.bag(owner) : this.holder(owner);
+  holderForStaff(owner: number): Holder | undefined {
+    return isBagNumber(owner) ? this.bag(owner) : this.holder(owner);
   }
 
   isFilled(bag: number): boolean {

@@ -6,7 +6,6 @@ import { NO_STACKS, summedStacks } from '../../wire/economy/goods.ts';
 import type { Surroundings } from '../core/feature.ts';
 import { GOLD, STACKS } from '../goods/held-rows.ts';
 import { runningFeaturesOf } from '../core/log-features.ts';
-import { isRevised } from '../core/revision.ts';
 import { traitsOf } from '../core/stock-mark.ts';
 import { ItemLedger } from './item-ledger.ts';
 import { Ledger } from './ledger.ts';
@@ -32,11 +31,11 @@ export function claimedBy(claims: readonly Claim[]): number {
 }
 
 /**
- * Returns the goods of a lock that are still locked: the lock itself, unless some are missing. Before 0.3.0, a studio's
- * rule could free them. A feature that changes the ledger directly still can.
+ * Returns the goods of a lock that are still locked: the lock itself, unless some are missing. A feature that changes
+ * the ledger directly can free them, and a stored state may lack them.
  */
 export function stillLocked(lock: Lock, player: number, here: Surroundings | undefined): Stake {
-  if (here === undefined || !isRevised(here, 'lock-owners')) return lock;
+  if (here === undefined) return lock;
   const ledger = runningFeaturesOf({ here }).find(({ state }) => state instanceof Ledger)?.state;
   if (!(ledger instanceof Ledger)) return lock;
   const { rows } = ledger;

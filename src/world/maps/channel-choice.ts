@@ -4,7 +4,7 @@
 import { MIRRORS } from '../../wire/events/mirrors.ts';
 import type { EntryContext } from '../core/feature.ts';
 import { runningFeaturesOf } from '../core/log-features.ts';
-import { type Instances, type Moment, momentOf } from './instances.ts';
+import type { Instances } from './instances.ts';
 import type { LaidMap } from './laid-map.ts';
 import type { PlotCopies } from './plot-copies.ts';
 import type { PlotRegister } from './plot-register.ts';
@@ -20,12 +20,14 @@ export interface Companions {
   companionsOf(player: number): readonly number[];
 }
 
-export interface Seating extends Moment, Companions {}
+export interface Seating extends Companions {
+  readonly nowMs: number;
+}
 
 export function seatingOf(context: EntryContext): Seating {
   const mirrors = runningFeaturesOf(context).find(({ feature }) => feature.name === MIRRORS);
   const companions = mirrors?.state as Companions | undefined;
-  return { ...momentOf(context), companionsOf: (player) => companions?.companionsOf(player) ?? [] };
+  return { nowMs: context.nowMs, companionsOf: (player) => companions?.companionsOf(player) ?? [] };
 }
 
 export interface ChoiceParts {
@@ -59,20 +61,20 @@ export class ChannelChoice {
   }
 
   /** The oldest channels fill first, so the newest ones empty. Without a free plot, the emptiest takes the player. */
-  withRoom(map: LaidMap, player: number, moment: Moment): LaidMap {
+  withRoom(map: LaidMap, player: number, seating: Seating): LaidMap {
     const { register, seats, copies } = this.#plots;
     const own = register.channelsOf(map.name).filter(({ plot }) => copies.serves(plot));
     return (
       own.find((channel) => this.hasRoom(channel)) ??
-      this.#open(map, copies.link?.number, moment) ??
+      this.#open(map, copies.link?.number, seating.nowMs) ??
       own.toSorted((one, other) => seats.takenOn(one.id) - seats.takenOn(other.id))[0] ??
-      this.inEmptierLog(map, player, moment) ??
+      this.inEmptierLog(map, player, seating) ??
       register.firstChannelOf(map)
     );
   }
 
   /** Returns a channel in one of the emptiest logs, unless that is this one. */
-  inEmptierLog(map: LaidMap, player: number, moment: Moment): LaidMap | undefined {
+  inEmptierLog(map: LaidMap, player: number, { nowMs }: Seating): LaidMap | undefined {
     const { register, copies } = this.#plots;
     const own = copies.link?.number;
     const channels = Map.groupBy(register.channelsOf(map.name), ({ plot }) => copies.logOf(plot));
@@ -87,13 +89,13 @@ export class ChannelChoice {
     const first = register.firstChannelOf(map);
     if (copies.serves(first.plot) && this.hasRoom(first) && isAmongEmptiest(own)) return undefined;
     const log = emptiest[player % emptiest.length];
-    return log === undefined || log === own ? undefined : (channels.get(log)?.[0] ?? this.#open(map, log, moment));
+    return log === undefined || log === own ? undefined : (channels.get(log)?.[0] ?? this.#open(map, log, nowMs));
   }
 
-  #open({ blueprint }: LaidMap, log: number | undefined, moment: Moment): LaidMap | undefined {
+  #open({ blueprint }: LaidMap, log: number | undefined, nowMs: number): LaidMap | undefined {
     const { register, instances, copies } = this.#plots;
     const beside = log === undefined ? undefined : copies.freePlotIn(log);
     if (log !== undefined && beside === undefined) return undefined;
-    return register.withId(instances.open(blueprint, moment, { beside }) ?? 0);
+    return register.withId(instances.open(blueprint, nowMs, { beside }) ?? 0);
   }
 }

@@ -4,8 +4,6 @@
 // In a region with zones, only the log that serves an instance's plot knows whether it's empty, and frees the plot.
 // So a floor with players regularly restarts the other floors' time without players, in all logs.
 import { noteLimit } from '../../base/reached-limits.ts';
-import type { EntryContext } from '../core/feature.ts';
-import { isRevised } from '../core/revision.ts';
 import type { Visitors } from '../visits/region-visits.ts';
 import type { Blueprint } from '../terrain/atlas.ts';
 import type { Floor, Floors } from './floors.ts';
@@ -26,16 +24,6 @@ const LATE_MS = 5_000;
 const SLICE_MAX = 1_000;
 /** A new instance clears this many rows from its plot at once. That leaves its rule half of an entry's rows. */
 const LEFTOVER_ROWS_MAX = 50_000;
-
-/** Describes the entry under way. */
-export interface Moment {
-  readonly nowMs: number;
-  readonly isRevised: boolean;
-}
-
-export function momentOf({ nowMs, here }: Pick<EntryContext, 'nowMs' | 'here'>): Moment {
-  return { nowMs, isRevised: isRevised(here, 'vacated-plots') };
-}
 
 export interface Opening {
   readonly lastsMs?: number | undefined;
@@ -68,8 +56,7 @@ export class Instances {
   }
 
   /** Returns the new instance's ID, or `undefined` at the limit. */
-  open(blueprint: Blueprint, moment: Moment, { lastsMs, partOf, beside }: Opening): number | undefined {
-    const { nowMs } = moment;
+  open(blueprint: Blueprint, nowMs: number, { lastsMs, partOf, beside }: Opening): number | undefined {
     if (this.#plots.rows.count('isInstance', true) >= INSTANCES_MAX) return undefined;
     const added = this.#copies.addInstance(blueprint, nowMs, beside);
     if (added === undefined) return undefined;
@@ -77,7 +64,7 @@ export class Instances {
     const closesAtMs = lastsMs === undefined ? inherited : nowMs + lastsMs;
     const row = closesAtMs === null ? added : this.#plots.rows.update(added.id, { closesAtMs });
     this.#copies.tell({ kind: 'opened', rows: [row] });
-    this.begin(row, moment);
+    this.begin(row, nowMs);
     if (partOf === undefined) return row.id;
     const first = this.#floors.firstOf(partOf) ?? partOf;
     const rows = [partOf, row.id].map((id) => ({ id, first }));
@@ -101,19 +88,19 @@ export class Instances {
   }
 
   /** Call it for each new row of an instance. */
-  begin(row: PlotRow, moment: Moment): void {
+  begin(row: PlotRow, nowMs: number): void {
     // A rule may have put a row here after the last instance had closed.
-    if (this.#vacate(row, moment.isRevised ? LEFTOVER_ROWS_MAX : SLICE_MAX, moment) > 0) noteLimit('leftover-rows');
-    this.review(row.id, moment.nowMs);
+    if (this.#vacate(row, LEFTOVER_ROWS_MAX) > 0) noteLimit('leftover-rows');
+    this.review(row.id, nowMs);
   }
 
   /** Another log has freed the instance's plot. This log has only the stays and rows of its own players there. */
-  forget(id: number, moment: Moment): void {
+  forget(id: number, nowMs: number): void {
     const row = this.#plots.rows.get(id);
     if (row === undefined) return;
-    if (!row.isClosing) this.#plots.close(id, moment.nowMs, this.#plots.nextStamp());
+    if (!row.isClosing) this.#plots.close(id, nowMs, this.#plots.nextStamp());
     this.#stays.release(id, Infinity);
-    if (moment.isRevised) this.#vacate(row, Infinity, moment);
+    this.#vacate(row, Infinity);
     this.#floors.rows.delete(id);
     this.#plots.free(row);
   }
@@ -146,14 +133,13 @@ export class Instances {
   }
 
   /** Does one slice of the work that is due. */
-  advance(moment: Moment, onClosing?: (id: number) => void): void {
-    const { nowMs } = moment;
+  advance(nowMs: number, onClosing?: (id: number) => void): void {
     for (let room = SLICE_MAX; room > 0; room--) {
       const row = this.#plots.rows.first('dueAtMs');
       if (row === undefined || (row.dueAtMs ?? Infinity) > nowMs) return;
       if (row.isClosing) onClosing?.(row.id);
       if (!row.isClosing) this.review(row.id, nowMs);
-      else if (!row.isInstance || this.#copies.serves(row.plot)) room -= this.#clear(row, room, moment);
+      else if (!row.isInstance || this.#copies.serves(row.plot)) room -= this.#clear(row, room);
       else this.#plots.rows.update(row.id, { dueAtMs: null });
     }
   }
@@ -172,20 +158,18 @@ export class Instances {
   }
 
   /** Frees the plot once nothing is left on it. Returns how many stays and rows it handled. */
-  #clear(row: PlotRow, max: number, moment: Moment): number {
+  #clear(row: PlotRow, max: number): number {
     const released = this.#stays.release(row.id, max);
-    const handled = released + this.#vacate(row, max - released, moment);
+    const handled = released + this.#vacate(row, max - released);
     if (handled >= max) return handled;
     this.#floors.rows.delete(row.id);
-    if (row.isInstance || !moment.isRevised) this.#plots.free(row);
+    if (row.isInstance) this.#plots.free(row);
     else this.#plots.keepVacant(row);
     if (row.isInstance) this.#copies.tell({ kind: 'freed', id: row.id });
     return handled;
   }
 
-  #vacate(row: PlotRow, max: number, moment: Moment): number {
-    const { placed } = this.#plots;
-    if (!moment.isRevised) return placed.clear(row.plot, max);
-    return placed.vacate(row, max, (player) => this.#stays.wayBack(player));
+  #vacate(row: PlotRow, max: number): number {
+    return this.#plots.placed.vacate(row, max, (player) => this.#stays.wayBack(player));
   }
 }

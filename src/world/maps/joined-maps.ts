@@ -1,14 +1,13 @@
 // Finds the maps that `together` or `partOf` joins. They stay in one zone, so one rule may use them all.
 //
 // `rule-ground.ts` asks for rules, and `plot-choice.ts` for splits.
-import { supports } from '../../base/api-level.ts';
 import type { Atlas } from '../terrain/atlas.ts';
 import { cornerOf } from '../terrain/plot-grid.ts';
 import type { Floors } from './floors.ts';
 import type { PlotRegister } from './plot-register.ts';
 
 interface RegionMaps {
-  readonly maps: { readonly atlas: Atlas; readonly apiLevel?: number };
+  readonly maps: { readonly atlas: Atlas };
   readonly register: PlotRegister;
   readonly floors: Floors;
 }
@@ -22,7 +21,7 @@ export function namesJoinedWith({ together }: Atlas, name: string): readonly str
 
 /** Returns whether any maps may be joined. */
 export function hasJoinedMaps({ maps, floors }: RegionMaps): boolean {
-  return maps.atlas.together !== undefined || (floors.rows.size > 0 && supports(maps, 'joined-maps'));
+  return maps.atlas.together !== undefined || floors.rows.size > 0;
 }
 
 /** Returns the plots of this map's list or dungeon, in the same order for each of them. A lone map has none. */

@@ -4,8 +4,6 @@
 // `maps-change.ts` has checked the names of the maps by then. A studio can accept each edit under `acceptedEdits`.
 import { objectLabel, type Point } from '../../base/tile-grid.ts';
 import type { FeatureRegistry } from '../core/feature-versions.ts';
-import type { Surroundings } from '../core/feature.ts';
-import { isRevised } from '../core/revision.ts';
 import { type RunningFeatures, RulesRefused } from '../core/running-features.ts';
 import { type Atlas, type Blueprint, blueprintFor } from '../terrain/atlas.ts';
 import { editKindOf, renumberedObject } from '../terrain/edit-kinds.ts';
@@ -15,12 +13,7 @@ import type { Plots } from './plots.ts';
 import { PLOTS } from '../terrain/terrain.ts';
 
 /** Throws `RulesRefused` with what the studio must write. It names one edit, because an answer has no room for two. */
-export function checkMapEdits(
-  before: RunningFeatures,
-  next: RunningFeatures,
-  rules: FeatureRegistry,
-  here: Surroundings,
-): void {
+export function checkMapEdits(before: RunningFeatures, next: RunningFeatures, rules: FeatureRegistry): void {
   const plots = next.all.find(({ feature }) => feature.name === PLOTS)?.state as Plots | undefined;
   const former = plots && atlasIn(before, rules);
   if (plots === undefined || former === undefined) return;
@@ -30,7 +23,7 @@ export function checkMapEdits(
   for (const was of former.blueprints.values()) {
     const is = blueprintFor(atlas, was.name);
     if (is === undefined || is.edition === was.edition || accepted.includes(editName(was, is))) continue;
-    const fault = drawingFault(was, is, here) ?? edgeFault(was, is, plots) ?? layerFault(was, is, plots);
+    const fault = drawingFault(was, is) ?? edgeFault(was, is, plots) ?? layerFault(was, is, plots);
     if (fault !== undefined)
       throw new RulesRefused(`${fault}. To take the edit as it is, add acceptedEdits: ['${editName(was, is)}']`);
   }
@@ -50,7 +43,7 @@ function editName(...versions: readonly Blueprint[]): string {
   return editions.toSorted().join('-');
 }
 
-function drawingFault(was: Blueprint, is: Blueprint, here: Surroundings): string | undefined {
+function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
   const [edit, { name }] = [editKindOf(was, is), is];
   if (edit.kind === 'shifted') {
     const key = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
@@ -60,7 +53,7 @@ function drawingFault(was: Blueprint, is: Blueprint, here: Surroundings): string
     );
   }
   const object = renumberedObject(was, is);
-  if (typeof object?.properties['iid'] === 'string' && isRevised(here, 'ldtk-advice'))
+  if (typeof object?.properties['iid'] === 'string')
     return `on the map "${name}", the ${object.name} at tile ${Math.floor(object.x)}, ${Math.floor(object.y)} has another ID now, so rows would belong to other objects. In LDtk, add an Integer field objectId to ${object.name}, and set it to ${object.id} for this entity only`;
   if (object !== undefined)
     return `on the map "${name}", ${objectLabel(object)} has another ID now, so rows would belong to other objects. Give it id: ${object.id}, and the others their former IDs`;

@@ -176,14 +176,14 @@ export class PlotCopies {
 
   /** Each split halves the region's plots, so chance would give the first zone half of all instances. */
   #logInTurn(): number | undefined {
-    if (this.link?.sharesEvenly !== true) return undefined;
+    if (this.link === undefined) return undefined;
     const logs = this.logsWithPlots();
     return logs[(this.#plots.totals.get(FIRST_TOTALS.key)?.lastId ?? 0) % logs.length];
   }
 
   /** Takes a plot of the log in which this zone has the fewest reservations. It prefers one near `beside`. */
   #nextFor(zone: number, beside: number | undefined): Free | undefined {
-    if (this.link?.sharesEvenly !== true) return this.#nextFree(beside);
+    if (this.link === undefined) return this.#nextFree(beside);
     const own = [...this.reserved].filter(({ log }) => log === zone);
     const byLog = Map.groupBy(own, ({ plot }) => this.logOf(plot));
     const heldIn = (log: number | undefined): number => byLog.get(log)?.length ?? 0;

@@ -2,12 +2,10 @@
 //
 // `$zones` calls it. `plot-copies.ts` sends the news that it takes.
 // Invariant: only the log that serves a plot runs `.opened` there. The next owner hears what has run, before it gets the plot.
-import { supports } from '../../base/api-level.ts';
 import { decodeCarried } from '../partitions/carried-values.ts';
 import { playerTable, TableZoning } from '../partitions/table-zoning.ts';
 import type { CarriedRow, Copying, Partition } from '../partitions/zoning.ts';
 import { IMPULSES, impulsesPlan } from './impulses.ts';
-import type { Moment } from './instances.ts';
 import { type PlotNews, ZONED_IDS } from './plot-copies.ts';
 import { isPlotIn } from '../terrain/plot-grid.ts';
 import type { PlotRow } from './plot-register.ts';
@@ -25,7 +23,7 @@ const copying: Copying<Plots> = {
   },
   hear(plots, news, link) {
     plots.copies.link = link;
-    takeNews(plots, JSON.parse(news) as PlotNews, link);
+    takeNews(plots, JSON.parse(news) as PlotNews, link.nowMs);
   },
   seals({ copies, register, channels }, tile, link) {
     channels?.sweepSoon();
@@ -91,14 +89,13 @@ function reviewSoon({ register }: Plots, stay: Pick<StayRow, 'map' | 'instance'>
   if (register.hasChannels && register.open(map)?.isFurtherChannel === true) register.rows.update(map, { dueAtMs: 0 });
 }
 
-function takeNews(plots: Plots, news: PlotNews, moment: Moment): void {
-  const { nowMs } = moment;
+function takeNews(plots: Plots, news: PlotNews, nowMs: number): void {
   const { register, instances, copies } = plots;
   switch (news.kind) {
     case 'maps':
       return takeMaps(plots, news, nowMs);
     case 'opened':
-      for (const row of news.rows) takeInstance(plots, row, moment);
+      for (const row of news.rows) takeInstance(plots, row, nowMs);
       return;
     case 'closes':
       return instances.closeAt(news.id, news.atMs, nowMs);
@@ -108,7 +105,7 @@ function takeNews(plots: Plots, news: PlotNews, moment: Moment): void {
       return instances.noteVisit(news.first, nowMs);
     case 'freed':
       plots.channels?.closes(news.id);
-      return instances.forget(news.id, moment);
+      return instances.forget(news.id, nowMs);
     case 'told':
       for (const { id, edition, told } of news.rows)
         if (register.rows.get(id)?.edition === edition) register.rows.update(id, { told });
@@ -134,13 +131,13 @@ function takeMaps({ register }: Plots, { rows, lastId, isFirst }: PlotNews & { k
   register.countFrom(isFirst ? lastId : Math.max(lastId, register.lastId));
 }
 
-function takeInstance({ register, instances, copies, maps }: Plots, row: PlotRow, moment: Moment): void {
-  register.addCopy(row, moment.nowMs);
-  instances.begin(row, moment);
+function takeInstance({ register, instances, copies }: Plots, row: PlotRow, nowMs: number): void {
+  register.addCopy(row, nowMs);
+  instances.begin(row, nowMs);
   const opener = copies.reserved.get(row.plot)?.log;
   if (opener === undefined) return;
   copies.reserved.delete(row.plot);
   if (register.hasChannels) copies.reserveOwn(opener);
   // Floors would otherwise use up all of a zone's reservations in one log.
-  copies.reserveFor(opener, supports(maps, 'joined-maps') ? row.plot : undefined);
+  copies.reserveFor(opener, row.plot);
 }

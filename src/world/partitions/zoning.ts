@@ -62,10 +62,6 @@ export interface Zoning<State = unknown> {
 
 /** A log of a region with zones, as a feature with copies sees it. */
 export interface ZoneLink {
-  /** Whether the corrections of `revision.ts` decide the entry under way. */
-  readonly isRevised: boolean;
-  /** Whether the logs get equal shares of new instances, however many plots each has. */
-  readonly sharesEvenly: boolean;
   readonly number: number;
   /** The number of the region's own log. */
   readonly region: number;

@@ -61,17 +61,16 @@ export function promised(region: SoughtRegion, promise: CopyPromise): SoughtRegi
   return { ...region, search: { ...sought, promises: [...others, promise] } };
 }
 
-/** The region after its search has ended, or `undefined` while it must go on. `isRevised`: see `revision.ts`. */
+/** The region after its search has ended, or `undefined` while it must go on. */
 export function succeeded(
   region: SoughtRegion,
   hasFailed: (node: NodeId) => boolean,
   nowMs: number,
-  isRevised: boolean = true,
 ): SoughtRegion | undefined {
   const sought = region.search;
   if (sought === null) return undefined;
   // In a step of the copies, `to` names the node that joins or leaves, and not a primary.
-  const chosen = choose(region, isCopyStep(sought) ? { ...sought, to: null } : sought, hasFailed, { nowMs, isRevised });
+  const chosen = choose(region, isCopyStep(sought) ? { ...sought, to: null } : sought, hasFailed, nowMs);
   if (chosen === undefined) return undefined;
   invariant(sought.epoch > region.epoch, 'an epoch is given to one primary');
   const { node: primary, last: start } = chosen;
@@ -81,10 +80,10 @@ export function succeeded(
     epoch: sought.epoch,
     primary,
     former: region.primary,
-    cause: isRevised ? causeOf(region, sought, primary) : sought.cause,
+    cause: causeOf(region, sought, primary),
     atMs: nowMs,
     start,
-    mayLose: beyond(start, [region.start, ...sought.promises.flatMap((each) => positionsIn(each, isRevised))]),
+    mayLose: beyond(start, [region.start, ...sought.promises.flatMap(positionsIn)]),
     lost: [],
   };
   return {
@@ -94,7 +93,7 @@ export function succeeded(
     primary,
     start,
     // Each earlier primary may have written one empty entry without serving anybody.
-    isBegun: region.isBegun || start.sequence > (isRevised ? lastEmptyEntry(region.appointments) : 0),
+    isBegun: region.isBegun || start.sequence > lastEmptyEntry(region.appointments),
     search: null,
     appointments: lastWithin([...region.appointments, appointment], APPOINTMENTS_MAX, 'appointments'),
   };
@@ -116,13 +115,13 @@ function choose(
   { copies, epoch, primary, start, isBegun, appointments }: SoughtRegion,
   { cause, to, sinceMs, promises }: Search,
   hasFailed: (node: NodeId) => boolean,
-  { nowMs, isRevised }: { readonly nowMs: number; readonly isRevised: boolean },
+  nowMs: number,
 ): CopyPromise | undefined {
   const present = promises.filter(({ node }) => copies.includes(node));
   const isThere = (node: NodeId): boolean => present.some((each) => each.node === node);
   const mayLead = copies.includes(primary) && !hasFailed(primary) && cause !== 'founded';
   if (mayLead && !isThere(primary)) return undefined;
-  const isPrimaryUnknown = isRevised && hasSkippedEpochs({ epoch, appointments });
+  const isPrimaryUnknown = hasSkippedEpochs({ epoch, appointments });
   const isAnyAwaited = copies.some((node) => !isThere(node) && !hasFailed(node));
   if (isPrimaryUnknown && isAnyAwaited) return undefined;
   if (cause === 'forced') return present.find(({ node }) => node === to);
@@ -131,17 +130,16 @@ function choose(
   // epoch that it did not have on disk before. By it alone nothing is lost; the others only fence.
   const isComplete = ({ node, isBlank, last }: CopyPromise): boolean =>
     node === primary && !isBlank && !hasFailed(node) && comparePositions(last, start) >= 0;
-  // A log that isn't begun has served nobody, so a blank copy lacks nothing. Older entries needed all copies for that.
+  // A log that isn't begun has served nobody, so a blank copy lacks nothing.
   // An entry after the empty ones would show that placement has lost the beginning.
   const emptyEntries = Math.max(1, lastEmptyEntry(appointments));
-  const isUnused =
-    isRevised && present.every(({ last, heard }) => Math.max(last.sequence, heard.sequence) <= emptyEntries);
+  const isUnused = present.every(({ last, heard }) => Math.max(last.sequence, heard.sequence) <= emptyEntries);
   const isNew = cause === 'founded' || (!isBegun && (isUnused || isAllBlank));
-  const uncut = isRevised && present.length < copies.length ? present.filter((each) => !isCut(each)) : present;
+  const uncut = present.length < copies.length ? present.filter((each) => !isCut(each)) : present;
   const mayBeBlank = isNew || (!isPrimaryUnknown && uncut.some(isComplete));
   const sound = present.filter(({ node, isBlank }) => (mayBeBlank || !isBlank) && !hasFailed(node));
   if (sound.length < majority(copies.length)) return undefined;
-  if (isRevised && sound.length < copiesNeeded(copies, { cause, to })) return undefined;
+  if (sound.length < copiesNeeded(copies, { cause, to })) return undefined;
   const cut = sound.filter((each) => !uncut.includes(each)).length;
   const needsCutCopy = !mayBeBlank && cut > 0 && sound.length - cut < majority(copies.length);
   if (needsCutCopy && isAnyAwaited) return undefined;
@@ -161,9 +159,9 @@ function isCut({ last, heard }: CopyPromise): boolean {
 }
 
 /** Returns the positions that a copy knows to have existed. */
-function positionsIn(promise: CopyPromise, isRevised: boolean): readonly Position[] {
+function positionsIn(promise: CopyPromise): readonly Position[] {
   const { last, heard } = promise;
-  return [last, isRevised && isCut(promise) ? { ...heard, epoch: last.epoch } : heard];
+  return [last, isCut(promise) ? { ...heard, epoch: last.epoch } : heard];
 }
 
 /** Returns how far a log can reach before it serves anybody. Each primary writes one empty entry after its start. */

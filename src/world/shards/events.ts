@@ -127,5 +127,5 @@ export const eventFields = {
 /** To this log itself: the goods are here that a command of a service waits for. */
 export const commandDue = { name: 'shards.commandDue', args: object({ order: id }) };
 export const moveWanted = { name: 'shards.moveWanted', args: object({ player: id }) };
-/** To this log itself: guests with higher numbers may still have goods here (`stranded-goods.ts`). */
+/** To this log itself: guests with higher numbers may still have goods here (`due-returns.ts`). */
 export const returnDue = { name: 'shards.returnDue', args: object({ after: id }) };

@@ -63,7 +63,7 @@ export function itemVersionOf<Args>(event: EventShape<Args>): EventShape<Args> {
   return (ITEM_EVENTS.get(event.name) as EventShape<Args> | undefined) ?? event;
 }
 
-/** Holds a part of an event that is too long, in a log that isn't revised. */
+/** Holds a part of a long event. Only stored outboxes have it: a log sends `widePiece`. */
 export const piece: EventShape<Piece> = { ...widePiece, name: 'shards.piece' };
 
 /** Tells a player's home that an item which it has lent doesn't return. */

@@ -5,13 +5,13 @@
 // 2. Travel changes no property.
 // 3. Goods that come home are never refused. So a bag's places count travelling goods too.
 import { firstWithin, noteLimit } from '../../base/reached-limits.ts';
-import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
+import type { EventShape } from '../../wire/events/events.ts';
 import { NO_STACKS, type Stacks, stacksToBring, summedStacks } from '../../wire/economy/goods.ts';
 import type { CarriedCommand } from '../../wire/economy/journeys.ts';
-import { decodeWith, encodeWith, integer, list, object, text } from '../../wire/schema.ts';
+import { integer, list, object, text } from '../../wire/schema.ts';
 import type { StackTraffic } from '../../wire/economy/shard-calls.ts';
 import { wideFormOf } from '../../wire/events/wide-events.ts';
-import type { EntryContext, Surroundings, Travel } from '../core/feature.ts';
+import type { EntryContext, Travel } from '../core/feature.ts';
 import type { ItemLedger } from '../ledger/item-ledger.ts';
 import type { Holder, Ledger } from '../ledger/ledger.ts';
 import type { PlacesElsewhere, Purse, PurseItem, Stake } from '../goods/stake.ts';
@@ -21,9 +21,9 @@ import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
 import { type Before, type CommandOf, type GoodsRequest, goodsWanted, type Left, type Transfer } from './events.ts';
 import { wrappedSum } from './flow-totals.ts';
-import { delayedCommand, itemGone, itemPurse, itemVersionOf, piece } from './item-events.ts';
+import { delayedCommand, itemGone, itemPurse, itemVersionOf } from './item-events.ts';
 import { LentItems } from './lent-items.ts';
-import { type Goods, type Guest, NO_GOODS, type Sending, Shards, type Visit } from './state.ts';
+import { type Goods, type Guest, NO_GOODS, Shards, type Visit } from './state.ts';
 import { summedPlaces, TravellingGoods } from './travelling-goods.ts';
 
 /** A visit names this many of the unfilled stacks at home. The others count as full. */
@@ -256,9 +256,9 @@ export class ItemShards extends Shards {
     }
   }
 
-  override admit(holder: Holder, purse: Purse, here: Surroundings): void {
+  override admit(holder: Holder, purse: Purse): void {
     const items = purse.items.map((item) => this.lent.settle(holder.player, item));
-    super.admit(holder, { ...purse, items }, here);
+    super.admit(holder, { ...purse, items });
   }
 
   override livesIn(player: number, log: number): void {
@@ -310,13 +310,6 @@ export class ItemShards extends Shards {
 
   protected override versionOf<Args>(event: EventShape<Args>): EventShape<Args> {
     return itemVersionOf(event);
-  }
-
-  protected override sendWithinLimits<Args>(event: EventShape<Args>, args: Args, sending: Sending): boolean {
-    // Reading it back fills in absent fields, and throws for a value that the other shard couldn't read.
-    const whole = decodeWith(event.args, encodeWith(event.args, args));
-    const body = encodeEvent(event, whole);
-    return body.length <= EVENT_BYTES_MAX ? this.emit(event, whole, sending) : this.sendInPieces(piece, body, sending);
   }
 
   /** Leaves out the currencies. */

@@ -36,7 +36,6 @@ import {
 import type { Stake } from '../goods/stake.ts';
 import { nestedContextOf } from '../core/nested-context.ts';
 import { argsOf } from '../core/replies.ts';
-import { isRevised } from '../core/revision.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Fields, Plan, RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
@@ -425,10 +424,9 @@ export class Shards implements OtherShards {
     return false;
   }
 
-  /** Returns whether the event is on its way. In a revised log, no amount and no length is too much for it. */
+  /** Returns whether the event is on its way. No amount and no length is too much for it. */
   send<Args>(plain: EventShape<Args>, args: Args, sending: Sending): boolean {
     const event = this.versionOf(plain);
-    if (!isRevised(sending.context.here, 'whole-transfers')) return this.sendWithinLimits(event, args, sending);
     const bytes = encodeWith(event.args, args);
     // Reading it back fills in absent fields.
     const read = argsOf(event.args, bytes);
@@ -449,11 +447,6 @@ export class Shards implements OtherShards {
 
   protected versionOf<Args>(event: EventShape<Args>): EventShape<Args> {
     return event;
-  }
-
-  /** Sends an event as releases before 0.3.0 do. */
-  protected sendWithinLimits<Args>(event: EventShape<Args>, args: Args, sending: Sending): boolean {
-    return this.emit(event, args, sending);
   }
 
   protected sendInPieces(piece: EventShape<Piece>, body: Uint8Array, sending: Sending): boolean {
@@ -505,8 +498,8 @@ export class Shards implements OtherShards {
   }
 
   /** If a loss has doubled an item, the one that is here stays, because an offer may have locked it. */
-  admit(holder: Holder, goods: Purse, here: Surroundings): void {
-    const doubles = goods.items.filter(({ id }) => this.ledger.isHere(id) && isRevised(here, 'rewinds'));
+  admit(holder: Holder, goods: Purse): void {
+    const doubles = goods.items.filter(({ id }) => this.ledger.isHere(id));
     if (doubles.length === 0) return this.ledger.admit(holder, goods);
     for (const item of doubles) noteDouble(item, holder.player);
     this.ledger.admit(holder, { ...goods, items: goods.items.filter((item) => !doubles.includes(item)) });

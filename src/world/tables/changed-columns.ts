@@ -31,7 +31,7 @@ export interface ChangedColumn extends Column {
 type AnyRow = Readonly<Record<string, unknown>>;
 type Bounds = Pick<Column, 'min' | 'max'>;
 
-/** Finds each column by its name, then by its `.was`. Stock features and entries from before 0.2.0 go by this. */
+/** Finds each column by its name, then by its `.was`. Stock features go by this. */
 export function changedColumns(from: Plan<Fields>, to: Plan<Fields>): readonly ChangedColumn[] {
   return columnsFrom(from, to, (name) =>
     [name, to.was?.[name]].find((each) => each !== undefined && Object.hasOwn(from.columns, each)),

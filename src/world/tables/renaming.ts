@@ -4,8 +4,6 @@
 
 /** How a studio's feature keeps hidden state by the names of its tables. Hidden tables have names that begin with `$`. */
 export interface Renaming<State = unknown> {
-  /** Whether its code is new enough to follow renames in a log without the rule `RENAMES_FOLLOW`. */
-  readonly isCorrected: boolean;
   /** Returns the names that a table, column or field had before, the latest first. */
   earlierNames(state: State, path: string): readonly string[];
   /** Fills the hidden tables of a new state from those of the former one. */

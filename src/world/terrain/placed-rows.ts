@@ -204,15 +204,4 @@ export class PlacedRows {
     }
     return handled;
   }
-
-  /** Deletes up to `max` rows of a plot, and returns their number. Logs before their first revision close maps this way. */
-  clear(plot: number, max: number): number {
-    let deleted = 0;
-    for (const { table } of this.#tables) {
-      const rows = table.by(ON_PLOT, plot, { max: max - deleted });
-      for (const row of rows) table.delete(table.keyOf(row));
-      deleted += rows.length;
-    }
-    return deleted;
-  }
 }

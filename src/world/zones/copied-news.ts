@@ -5,19 +5,12 @@
 // Invariant: a log hears of a row before it gets a player or a row that refers to it.
 import type { ZoneTile } from '../../base/zone-tiles.ts';
 import type { LetterBody } from '../../wire/zones/zone-letters.ts';
-import { isRevised } from '../core/revision.ts';
 import { post } from './letters.ts';
 import type { Zone } from './zone.ts';
 import type { ZoneLink } from '../partitions/zoning.ts';
 
 export function linkOf(zone: Zone): ZoneLink {
   return {
-    get isRevised() {
-      return isRevised(zone.here, 'vacated-plots');
-    },
-    get sharesEvenly() {
-      return isRevised(zone.here, 'even-instances');
-    },
     number: zone.number,
     region: zone.region,
     get nowMs() {

@@ -4,7 +4,6 @@
 // A letter is read whole or not at all. One that throws stays, holds back later letters of its sender, and is tried again.
 import { decodeLetter, type LetterBody, type LetterKind } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
-import { isRevised } from '../core/revision.ts';
 import { answerAskEarlier, expireSessions, takeEarlier } from './answers.ts';
 import { expireEnded } from './birth-logs.ts';
 import { takeNews } from './copied-news.ts';
@@ -94,10 +93,8 @@ export function endEntry(zone: Zone, watch: RuleWatch, events: WaitingEvents): v
   if (hasLetters) confirm(zone);
 }
 
-function hasDueTimers({ here, zoned, nowMs }: Zone): boolean {
-  return (
-    isRevised(here, 'steady-reruns') && zoned.some(({ feature, state }) => (feature.due?.(state) ?? Infinity) <= nowMs)
-  );
+function hasDueTimers({ zoned, nowMs }: Zone): boolean {
+  return zoned.some(({ feature, state }) => (feature.due?.(state) ?? Infinity) <= nowMs);
 }
 
 function readLetters(zone: Zone): void {

@@ -6,7 +6,6 @@
 import type { LatLon } from '../../base/earth.ts';
 import { tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
 import { plotShiftAt } from '../terrain/plot-grid.ts';
-import { isRevised } from '../core/revision.ts';
 import { hasCopies } from './copied-news.ts';
 import type { Zone } from './zone.ts';
 import type { Portion } from '../partitions/zoning.ts';
@@ -16,8 +15,7 @@ export const PORTION: Readonly<Portion> = { rows: 2_000, bytes: 1_000_000 };
 
 /** Returns whether this tile is one map, which can't move in quarters. */
 export function movesInPortions(zone: Zone, { shift, x, y }: ZoneTile): boolean {
-  const isPlot = hasCopies(zone) && shift <= plotShiftAt({ lat: y * 2 ** shift, lon: x * 2 ** shift });
-  return isPlot && isRevised(zone.here, 'map-portions');
+  return hasCopies(zone) && shift <= plotShiftAt({ lat: y * 2 ** shift, lon: x * 2 ** shift });
 }
 
 /** Returns the log that gets the map at this place, while this log sends or takes its portions. */

@@ -2,10 +2,8 @@
 //
 // A command's seed follows from the command. Other work gets a seed at its first try, which `waiting-rules.ts` keeps.
 // Invariant: no two decided rules have the same seed. So a timer that is set to the same time again draws anew.
-// An unrevised log draws by entry, and its timers hold nothing.
 import { octetText } from '../../base/bytes.ts';
 import type { CommandEnvelope } from '../../wire/calls/command.ts';
-import { isRevised } from '../core/revision.ts';
 import { A_MAP, type RuleWatch } from './rule-watch.ts';
 import { sharedSecret } from './shared-secret.ts';
 import { forgetRule, hasWaitingTimers, noteRule, oldestFirst } from './waiting-rules.ts';
@@ -34,19 +32,16 @@ export class Reruns implements RerunHooks {
     return this.seeded(seed, run);
   }
 
-  /** Returns `undefined` in an unrevised log. */
-  newSeed(work: string): string | undefined {
-    const { here, number, index, nowMs, means } = this.#zone;
+  newSeed(work: string): string {
+    const { number, index, nowMs, means } = this.#zone;
     // The count of draws is undone with its work, so an entry that is done again finds the same names.
-    return isRevised(here, 'steady-reruns')
-      ? `entry ${number} ${index} ${nowMs} ${means.chance().drawn++} ${work}`
-      : undefined;
+    return `entry ${number} ${index} ${nowMs} ${means.chance().drawn++} ${work}`;
   }
 
   seeded<Result>(name: string | undefined, run: () => Result, timer?: number): Result {
     const zone = this.#zone;
     // A preview must show no draw of a real rule.
-    if (name === undefined || !isRevised(zone.here, 'steady-reruns') || this.#watch.isReading) return run();
+    if (name === undefined || this.#watch.isReading) return run();
     return this.#watch.behindTimers(timer, () => zone.means.chance().seeded({ secret: sharedSecret(zone), name }, run));
   }
 
@@ -55,7 +50,6 @@ export class Reruns implements RerunHooks {
     const id = `${rule} ${subject}`;
     const known = zone.state.rules.size === 0 ? undefined : zone.state.rules.get(id);
     const seed = known?.seed ?? this.newSeed(id);
-    if (seed === undefined) return run();
     if (this.seeded(seed, run, isTimer ? (known?.serial ?? Infinity) : undefined)) {
       if (known !== undefined) forgetRule(zone, known);
       return true;

@@ -4,7 +4,6 @@
 // The log sends it only with other letters, because `restore` can't go back past a letter.
 import { isEqual } from '../../base/bytes.ts';
 import { RENEWED_AFTER_MS } from '../core/chance.ts';
-import { isRevised } from '../core/revision.ts';
 import { post } from './letters.ts';
 import type { Zone } from './zone.ts';
 
@@ -19,13 +18,7 @@ export function sharedSecret({ state, number, nowMs, secret }: Zone): Uint8Array
 /** Sends the region's secret to each zone that lacks it. */
 export function shareSecret(zone: Zone): void {
   const { secret, state } = zone;
-  if (
-    !zone.isRegion ||
-    secret === undefined ||
-    zone.head.movedAt !== zone.index ||
-    !isRevised(zone.here, 'steady-reruns')
-  )
-    return;
+  if (!zone.isRegion || secret === undefined || zone.head.movedAt !== zone.index) return;
   for (const log of [zone.number, ...Array.from(state.peers, (peer) => peer.log)]) {
     const known = state.secrets.get(log);
     if (known !== undefined && isEqual(known.bytes, secret)) continue;

@@ -19,7 +19,6 @@ import { isLacking, type Needs, type RuleWatch } from './rule-watch.ts';
 import { eventSubject, noteEvent } from './waiting-rules.ts';
 import type { WaitingEvent } from './zone-state.ts';
 import type { Zone } from './zone.ts';
-import { isRevised } from '../core/revision.ts';
 
 /** With this many waiting, the log takes no events from outside its region. Their senders keep them. */
 export const WAITING_MAX = 4_096;
@@ -63,7 +62,7 @@ export class WaitingEvents {
     const takeBack = zone.markTry();
     const hops = retried?.hops ?? 0;
     // A zone knows only some other zones, so the region's log goes on with its search.
-    const seeks = hops === 0 || (hops === 1 && zone.isRegion && isRevised(zone.here, 'sought-rows'));
+    const seeks = hops === 0 || (hops === 1 && zone.isRegion);
     // A handler may throw for want of a row that another log has made. That is no fault, because the event goes there.
     this.#watch.begin(zone, seeks ? { mode: 'command' } : undefined);
     const result = this.#reruns.seeded(seed, run);

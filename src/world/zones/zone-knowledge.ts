@@ -1,6 +1,6 @@
 // Says whether one log of a region knows the true result of a read.
 //
-// `authoring/zones` asks for rules of API level 3. Each answer depends only on the log's state.
+// `authoring/zones` asks for a studio's rules. Each answer depends only on the log's state.
 import { cosine, type LatLon, UNITS_PER_METRE } from '../../base/earth.ts';
 import { TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
 import { WAY_METRES_MAX } from '../../wire/spot.ts';

@@ -96,7 +96,7 @@ export type WaitingRule = RowOf<typeof rule>;
 /** The index `hold` lists all waiting timers under this value. */
 export const ANY_HOLD = '';
 
-/** Only a revised region fills these tables. */
+/** A stored state may lack these tables. */
 function laterTablesWith(undoLog: UndoLog) {
   const own = { told: [], isFrozen: false } as const;
   const many = { hold: ({ holds }: WaitingRule) => (holds.length === 0 ? holds : [ANY_HOLD, ...holds]) };

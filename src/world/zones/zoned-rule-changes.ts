@@ -11,7 +11,6 @@ import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature, Surroundings } from '../core/feature.ts';
 import { hasMaps } from '../maps/plots.ts';
 import { type RunningFeature, type RunningFeatures, RulesRefused } from '../core/running-features.ts';
-import { isRevised } from '../core/revision.ts';
 import { isOwnFeature } from '../core/stock-mark.ts';
 import { shareAnswers } from './answers.ts';
 import { versionName } from './moving-rows.ts';
@@ -48,7 +47,7 @@ export function checkZonedChange(before: RunningFeatures, next: RunningFeatures,
   const features = featuresOf(next);
   const state = zoneStateIn(before);
   const hadState = [...featuresOf(before), ...before.disabled.map(({ featureVersion }) => featureVersion)];
-  const isEmpty: IsEmpty = (name, table) => isRevised(here, 'empty-removals') && lacksRows([before, next], name, table);
+  const isEmpty: IsEmpty = (name, table) => lacksRows([before, next], name, table);
   const reasons = [
     ...(here.holds === undefined && here.zoneOf === undefined
       ? ["only a region's log can have zones"]

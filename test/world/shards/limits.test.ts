@@ -9,7 +9,7 @@ import { encodeWith } from '../../../src/wire/schema.ts';
 import { retryEvents } from '../../../src/wire/events/skipped-events.ts';
 import { REVISE, reviseTo, REVISION } from '../../../src/world/core/revision.ts';
 import { lead, wrappedSum } from '../../../src/world/shards/flow-totals.ts';
-import { RETURNED_AT_ONCE } from '../../../src/world/shards/older/stranded-goods.ts';
+import { RETURNED_AT_ONCE } from '../../../src/world/shards/older/due-returns.ts';
 import { reasonOf, serviceCommand } from '../../support/asked-group.ts';
 import { HUB, LinkedShards, SECOND, THIRD } from '../../support/linked-shards.ts';
 import { unrevisedMachine } from '../../support/unrevised-logs.ts';

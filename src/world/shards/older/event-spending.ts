@@ -11,7 +11,7 @@ import type { EventContext, Travel } from '../../core/feature.ts';
 import { runningFeaturesOf } from '../../core/log-features.ts';
 import { nestedContextOf } from '../../core/nested-context.ts';
 import type { Shards } from '../state.ts';
-import { wholeIfRevised } from './whole-goods.ts';
+import { withWholeGoods } from './whole-goods.ts';
 import { homeHooksOf } from '../../division/home-hooks.ts';
 
 /** The event travels together with 16 items. */
@@ -53,7 +53,7 @@ export function waitsForSpending<Value>(
   if (homes !== undefined) return false;
   // A feature that doesn't use holdings has no goods to wait for.
   if (!nestedContextOf(context).commandsNamed('carry').includes(CARRY)) return false;
-  const named = context.here.hub === undefined ? travel : wholeIfRevised(travel, context.here);
+  const named = context.here.hub === undefined ? travel : withWholeGoods(travel);
   const shards = runningFeaturesOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards;
   return shards.fetch({ ...needed, stacks: shards.stacksOf(named) }, addressedEvent, { taker, body }, context.origin);
 }

@@ -46,7 +46,7 @@ import {
 import { lead, wrappedSum } from '../flow-totals.ts';
 import { applyCarry, spoilRemoteCommand, takeAnswer, takeRemoteCommand } from './remote-commands.ts';
 import { type Flow, Shards } from '../state.ts';
-import { returnStranded } from './stranded-goods.ts';
+import { returnStranded } from './due-returns.ts';
 import {
   takeReturned,
   refuseOverdue,

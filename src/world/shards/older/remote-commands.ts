@@ -4,7 +4,6 @@
 import { firstWithin } from '../../../base/reached-limits.ts';
 import { type Decision, done, invariant, rejected } from '../../../base/errors.ts';
 import { playerId } from '../../../base/id.ts';
-import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../../wire/events/events.ts';
 import {
   type CarriedCommand,
   CARRIED_ITEMS_MAX,
@@ -16,12 +15,11 @@ import {
 import type { CommandContext, EntryContext, EventContext, Surroundings } from '../../core/feature.ts';
 import { runningFeaturesOf } from '../../core/log-features.ts';
 import { type NestedCommand, nestedContextOf } from '../../core/nested-context.ts';
-import { isRevised } from '../../core/revision.ts';
 import { isOwnFeature } from '../../core/stock-mark.ts';
 import { type Answer, answered, type CommandOf, type RemoteCommand, remoteCommand } from '../events.ts';
 import { homeElsewhere, hubOf, NO_GOODS, refused, type Shards } from '../state.ts';
 import { returnAll } from './transfers.ts';
-import { wholeIfRevised } from './whole-goods.ts';
+import { withWholeGoods } from './whole-goods.ts';
 import { homeHooksOf } from '../../division/home-hooks.ts';
 
 interface Destination {
@@ -29,9 +27,6 @@ interface Destination {
   /** Its player lives here, and takes along what it may spend. */
   readonly isFromHome: boolean;
 }
-
-/** Releases before 0.3.0 answer this for a command that was done. */
-const TOO_LONG: Uint8Array = refused('answer-too-long');
 
 /** What becomes of a command here: a reply, or that it has gone on, or found no room to. */
 type Fate = Decided | { readonly kind: 'sent' | 'no-room' };
@@ -64,7 +59,7 @@ export function carryRequest(request: NestedCommand, context: EventContext): voi
   const state = runningFeaturesOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards | undefined;
   invariant(state !== undefined, 'a shard knows where players live');
   const { session, number, player, call, args } = request;
-  const travel = wholeIfRevised(nestedContextOf(context).travelOf(request), context.here);
+  const travel = withWholeGoods(nestedContextOf(context).travelOf(request));
   const { gold = 0, isAtMost = false, items = [] } = travel;
   const journey = { log: context.here.number, partner: 0, likely: 0, isFirst: false, gold, isAtMost, items };
   const command: CarriedCommand = { ...journey, stacks: state.stacksOf(travel), call, args };
@@ -114,15 +109,6 @@ function carryOn(state: Shards, of: CommandOf, carried: CarriedCommand, context:
     ...state.leftOf(holder, purse, to),
     ...state.loaded(to, purse),
   };
-  // It may be sent on, with other totals.
-  if (
-    !state.hasLongEvents &&
-    !isRevised(context.here, 'whole-transfers') &&
-    !isEvent(remoteCommand, { ...remote, goldBefore: Number.MAX_SAFE_INTEGER, itemsBefore: Number.MAX_SAFE_INTEGER })
-  ) {
-    const reply = refused('invalid-input', 'the command is too long for another shard');
-    return { kind: 'decided', reply, isAll: true };
-  }
   if (!state.send(remoteCommand, remote, { to, context, mayFail: true })) return { kind: 'no-room' };
   nestedContextOf(context).sends({ ...of, call: carried.call });
   state.ledger.release(holder, purse);
@@ -190,12 +176,8 @@ function missingOf(
   { session, number, player, command: carried }: RemoteCommand,
   context: EventContext,
 ): CarriedCommand | undefined {
-  if (namesGoods(state, carried) && !(isRevised(context.here, 'absent-goods') && isStudios(carried, context)))
-    return undefined;
-  const travel = wholeIfRevised(
-    nestedContextOf(context).travelOf({ session, number, player, ...carried }),
-    context.here,
-  );
+  if (namesGoods(state, carried) && !isStudios(carried, context)) return undefined;
+  const travel = withWholeGoods(nestedContextOf(context).travelOf({ session, number, player, ...carried }));
   const { gold = 0, items: all = [] } = travel;
   const items = firstWithin(Array.from(all), CARRIED_ITEMS_MAX, 'carried-items', carried.call);
   const [stacks, named] = [state.stacksOf(travel), state.stacksOf(carried)];
@@ -204,8 +186,7 @@ function missingOf(
     items.every((id) => carried.items.includes(id)) &&
     stacks.every(({ kind, count }) => named.some((each) => each.kind === kind && each.count >= count));
   if (isCovered) return undefined;
-  const isAtMost = isRevised(context.here, 'absent-goods') ? Boolean(travel.isAtMost) : carried.isAtMost;
-  return { ...carried, log: context.here.number, gold, isAtMost, items, stacks };
+  return { ...carried, log: context.here.number, gold, isAtMost: Boolean(travel.isAtMost), items, stacks };
 }
 
 function namesGoods(state: Shards, carried: CarriedCommand): boolean {
@@ -229,7 +210,7 @@ export function spoilRemoteCommand(state: Shards, remote: RemoteCommand, context
 
 function welcome(state: Shards, remote: RemoteCommand, here: Surroundings): void {
   const { player, home } = remote;
-  state.admit(state.guestOf(player), remote, here);
+  state.admit(state.guestOf(player), remote);
   // A partner who has moved may live where the command comes from.
   if (home === here.number) return;
   state.livesIn(player, home);
@@ -241,7 +222,8 @@ export function takeAnswer(state: Shards, answer: Answer, context: EntryContext)
   const { entry, session, number, player, reply, isUndone } = answer;
   const within = nestedContextOf(context);
   state.closeRemote(player, answer);
-  if (entry !== context.here.number) return sendAnswer(state, { ...answer, partner: 0 }, entry, context);
+  if (entry !== context.here.number)
+    return void state.send(answered, { ...answer, partner: 0 }, { to: entry, context });
   within.answerLate({ session, number, reply: isUndone ? reply : carryReply(reply), isUndone });
 }
 
@@ -254,21 +236,10 @@ function answerTo(
   const { entry, session, number, player, home, command } = remote;
   const { reply, isAll } = fate.kind === 'decided' ? fate : { reply: refused('too-many-outstanding'), isAll: false };
   const partner = command.log === 0 && home !== 0 ? command.partner : 0;
-  const whole = { entry, session, number, player, reply, isUndone: fate.kind === 'no-room', isAll, partner };
-  const answer =
-    isRevised(context.here, 'whole-transfers') || isEvent(answered, whole) ? whole : { ...whole, reply: TOO_LONG };
+  const answer = { entry, session, number, player, reply, isUndone: fate.kind === 'no-room', isAll, partner };
   const to = home === 0 ? entry : home;
   if (to === context.here.number) takeAnswer(state, answer, context);
-  else sendAnswer(state, answer, to, context);
-}
-
-function sendAnswer(state: Shards, answer: Answer, to: number, context: EntryContext): void {
-  if (isRevised(context.here, 'whole-transfers')) state.send(answered, answer, { to, context });
-  else nestedContextOf(context).emitSurely(answered, answer, to);
-}
-
-function isEvent<Args>(event: EventShape<Args>, args: Args): boolean {
-  return encodeEvent(event, args).length <= EVENT_BYTES_MAX;
+  else state.send(answered, answer, { to, context });
 }
 
 /** `undefined` where it is decided here. */

@@ -18,7 +18,7 @@ export class ShardDivision extends Undivided {
     const shards = shardsIn(this.means.parts());
     if (shards === undefined) return false;
     const { index: order, timeMs: nowMs } = this.means.step();
-    return waitsForGoods(shards, call.travels(args, part.state), command, { order, nowMs, here });
+    return waitsForGoods(shards, call.travels(args, part.state), command, { order, nowMs });
   }
 
   override carriesCommand(work: string): boolean {

@@ -8,14 +8,11 @@
 //    so that nothing else can spend them meanwhile. What is left returns.
 import { playerId } from '../../../base/id.ts';
 import { inBatches } from '../../../base/in-batches.ts';
-import { noteLimit } from '../../../base/reached-limits.ts';
-import { GOLD_MAX } from '../../../wire/calls/calls.ts';
 import { NO_STACKS, type Stacks } from '../../../wire/economy/goods.ts';
 import { CARRIED_ITEMS_MAX } from '../../../wire/economy/journeys.ts';
-import type { EntryContext, EventContext, Surroundings, Travel } from '../../core/feature.ts';
+import type { EntryContext, EventContext, Travel } from '../../core/feature.ts';
 import type { Purse } from '../../ledger/ledger.ts';
 import { redeliverOf, nestedContextOf } from '../../core/nested-context.ts';
-import { isRevised } from '../../core/revision.ts';
 import {
   type Before,
   type Brought,
@@ -29,7 +26,7 @@ import {
   type Waiting,
 } from '../events.ts';
 import { hubOf, isEmpty, NO_GOODS, refused, type Shards, type WaitingCommand } from '../state.ts';
-import { wholeIfRevised } from './whole-goods.ts';
+import { withWholeGoods } from './whole-goods.ts';
 
 const PART_BYTES_MAX = 1_800;
 const ITEM_BYTES = 10;
@@ -136,32 +133,31 @@ function send(state: Shards, to: number, coming: Omit<Returned, keyof Before>, c
 
 /** Taken where the player lives, or lived: then it is sent on. */
 export function takeReturned(state: Shards, coming: Returned, context: EventContext): void {
-  if (isRevised(context.here, 'rewinds') && state.isOvertaken(context.origin, coming))
-    return takeOvertaken(state, coming, context);
+  if (state.isOvertaken(context.origin, coming)) return takeOvertaken(state, coming, context);
   state.taken(context.origin, coming);
   const { player, log, goldStands: gold, stands: items, stacksStand: stacks, isAnew, isMoving, isMore } = coming;
   const { ledger, tables } = state;
   const onward = state.homeOf(player);
   if (onward !== undefined && !isMoving) {
     // It has missed the player, and is back where it began: `returnAll` sends it on, with today's news of what is locked here.
-    if (log === context.here.number) return state.admit(state.guestOf(player), coming, context.here);
+    if (log === context.here.number) return state.admit(state.guestOf(player), coming);
     return send(state, onward, coming, context);
   }
   if (isMoving && isMore) state.livesIn(player, context.origin);
   else tables.homes.delete(player);
-  state.admit(ledger.holder(player) ?? ledger.open(playerId(player)), coming, context.here);
+  state.admit(ledger.holder(player) ?? ledger.open(playerId(player)), coming);
   // Only a log's own word is taken, since these come in order.
   if (log === context.origin) state.stand(player, log, { gold, items, stacks, isAnew });
   else if (log !== context.here.number) nestedContextOf(context).emitSurely(newsWanted, { player }, log);
 }
 
-/** Takes goods that a release before 0.3.0 has skipped. Their news is old, and later parts of a move have arrived. */
+/** Takes goods whose event was skipped, and is retried. Their news is old, and later parts of a move have arrived. */
 function takeOvertaken(state: Shards, coming: Returned, context: EventContext): void {
   const { player, log, isMoving, isMore } = coming;
   state.takenLate();
   if (isMoving && !isMore) state.tables.homes.delete(player);
   // If the player lives elsewhere by now, `returnAll` sends the goods on.
-  state.admit(state.guestOf(player), coming, context.here);
+  state.admit(state.guestOf(player), coming);
   if (log !== context.here.number && state.isResident(player))
     nestedContextOf(context).emitSurely(newsWanted, { player }, log);
 }
@@ -179,11 +175,11 @@ function inParts<Item extends Purse['items'][number]>(items: readonly Item[]): r
   return parts.length === 0 ? [[]] : parts;
 }
 
-/** The goods of a stock feature's command that needs more than its `spends` of 0.2.0 has named. */
+/** The goods of a stock feature's command that needs more than its `spends` names. */
 export interface WideTravel extends Travel {
-  /** Only a revised log fetches these. They must be whole amounts of other kinds than `stacks`. */
+  /** These must be whole amounts of other kinds than `stacks`. */
   readonly furtherStacks?: Stacks;
-  /** Only a revised log fetches this gold, too. */
+  /** This gold is fetched too. */
   readonly furtherGold?: number;
 }
 
@@ -192,15 +188,12 @@ export function waitsForGoods(
   state: Shards,
   travel: WideTravel,
   command: Omit<WaitingCommand, 'order' | 'sinceMs'>,
-  { order, nowMs: sinceMs, here }: { readonly order: number; readonly nowMs: number; readonly here: Surroundings },
+  { order, nowMs: sinceMs }: { readonly order: number; readonly nowMs: number },
 ): boolean {
-  const named = wholeIfRevised(travel, here);
+  const named = withWholeGoods(travel);
   const { player = 0, gold = 0, items = [], stacks, furtherStacks = NO_STACKS, furtherGold = 0 } = named;
-  const needed = isRevised(here, 'whole-transfers')
-    ? { player, gold: gold + furtherGold, items, furtherStacks }
-    : { player, gold: Math.min(gold, GOLD_MAX), items: items.slice(0, CARRIED_ITEMS_MAX) };
+  const needed = { player, gold: gold + furtherGold, items, furtherStacks };
   if (!state.fetch({ ...needed, stacks: state.stacksOf({ stacks }) }, commandDue, { order }, undefined)) return false;
-  if (furtherStacks.length > 0 && !isRevised(here, 'whole-transfers')) noteLimit('refund-kinds', command.call);
   const { session, number, call, args } = command;
   state.tables.waiting.insert({ order, session, number, call, args, sinceMs });
   return true;
@@ -212,11 +205,7 @@ export function sendForGoods(state: Shards, context: EntryContext): void {
   // `fetch` has checked the stacks.
   for (const { stacks, ...request } of state.takeWanted()) {
     const to = state.homeOf(request.player) ?? log;
-    state.send(
-      goodsWanted,
-      { ...wholeIfRevised(request, context.here), stacks, from: request.from ?? log, log },
-      { to, context },
-    );
+    state.send(goodsWanted, { ...withWholeGoods(request), stacks, from: request.from ?? log, log }, { to, context });
   }
 }
 
@@ -265,7 +254,7 @@ export function sendGoods(state: Shards, request: GoodsRequest, context: EntryCo
 export function takeGoodsBrought(state: Shards, brought: Brought, context: EventContext): void {
   const { player, locked } = brought;
   state.taken(context.origin, brought);
-  state.admit(state.guestOf(player), brought, context.here);
+  state.admit(state.guestOf(player), brought);
   state.borrow(player, brought, { home: context.origin, visit: 'fetch' });
   const guest = state.guestFrom(player, brought, { home: context.origin, here: context.here.number });
   state.during({ ...guest, locked }, () => takeAgain(state, brought, context));

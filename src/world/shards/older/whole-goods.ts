@@ -3,8 +3,7 @@
 // An economy with one shard ignores those values, so no test there finds a wrong one. They only say what to fetch.
 // So this rounds up, and leaves out what no player can own. The rule then decides as it does with one shard.
 import { STACK_MAX, stackList, type Stacks, summedStacks } from '../../../wire/economy/goods.ts';
-import type { Surroundings, Travel } from '../../core/feature.ts';
-import { isRevised } from '../../core/revision.ts';
+import type { Travel } from '../../core/feature.ts';
 
 type Named = Pick<Travel, 'gold' | 'items' | 'stacks'>;
 
@@ -23,9 +22,9 @@ export function wholeGoods({ gold, items, stacks }: Named): WholeGoods {
   };
 }
 
-/** Returns the goods unchanged in a log that isn't revised. */
-export function wholeIfRevised<Given extends Named>(given: Given, here: Surroundings): Given {
-  return isRevised(here, 'whole-transfers') ? { ...given, ...wholeGoods(given ?? {}) } : given;
+/** Keeps the other fields of `given`. */
+export function withWholeGoods<Given extends Named>(given: Given): Given {
+  return { ...given, ...wholeGoods(given ?? {}) };
 }
 
 function wholeStacks(stacks: NonNullable<Named['stacks']>): Stacks {
