@@ -1,5 +1,6 @@
 // Builds the list of `Feature`s that `bluemarble up --world` runs. The list's type keeps the types of its calls.
 import { InvalidInputError } from '../base/errors.ts';
+import { standIn } from '../base/sealing/stand-in.ts';
 import type { Catalogued, PropsOf } from '../wire/economy/goods.ts';
 import type { Listing, Offering } from '../wire/calls/offer.ts';
 import type { Feature } from '../world/core/feature.ts';
@@ -18,10 +19,11 @@ import { refuseAudiences } from './audiences/refuse-audiences.ts';
 import { worldMapsOf } from './maps/world-maps.ts';
 import { mergingFeature } from './merging/merging-feature.ts';
 import { mirrorFeatures } from './mirrors/mirror-features.ts';
-import { takeNamedLevel, withCarriedLevel } from './options/named-level.ts';
+import { takeLevel, type WithoutLevel } from './options/former-level.ts';
+import { markGuarded, withGuards } from './options/hand-written.ts';
+import { withSealedPlans } from './options/sealed-features.ts';
 import { Names, type MadeStock } from './core/names.ts';
 import type { SomeFeature } from './core/plan.ts';
-import { refuseDecimals } from './options/refuse-decimals.ts';
 import { repliesFeature } from './requests/replies-feature.ts';
 import { requestsFeature } from './requests/requests-feature.ts';
 import { Requests } from './requests/requests.ts';
@@ -52,8 +54,6 @@ import { refuseTravelRules } from './travel/travel-rules.ts';
 import { regionsInRealms } from './travel/realm-routes.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
-/** Names the API level of a world that has all stock features of release 0.1.0. */
-type LevelAlone = { readonly apiLevel: number; readonly divisible?: boolean; readonly stock?: never };
 /** The properties of items, if one of the features has a part from `holdings.with()`. */
 type PropsIn<F extends Features> = { [Name in keyof F]: PropsOf<F[Name]['parts'][keyof F[Name]['parts']]> }[keyof F];
 
@@ -70,42 +70,48 @@ export interface World<F extends Features, Stock extends string = string>
 
 /**
  * Builds a world from features, and gives each feature its name. Make the result the default export of your world file.
- * `options` lists the stock features that the world has. Without options, it has those of `stockFeatures`.
+ * `options` lists the stock features that the world has. It has no others, and new players get only `newPlayers`.
  * Pass features that write their own bytes, and those from `convergentFeature()` and `sagaFeature()`, as further
  * arguments.
+ *
+ * @example
+ * export default world({ waves }, { stock: [chat], newPlayers: { gold: 100 } });
  */
 export function world<F extends Features, Listed extends ListedFeature | MadeStock = ListedFeature>(
   features: F,
-  options?: WorldOptions<Listed> | LevelAlone | Feature,
+  options?: WorldOptions<Listed> | Feature,
   ...others: readonly Feature[]
 ): World<WithMadeStock<F, Listed>, Listed['name']> {
-  const { isDivisible, options: rest } = takeDivisible(options);
-  const all = takeNamedLevel({ ...takeMadeStock(features, rest), others }, isDivisible);
-  const listed = worldFrom(
-    isDivisible ? withFindings(all.features) : all.features,
-    all.options,
-    all.others,
-    all.apiLevel,
+  standIn?.prepareSealing?.();
+  const { isDivisible, options: withLevel } = takeDivisible(options);
+  const { hasSetup, options: rest } = takeLevel(withLevel);
+  const { features: all, options: last } = takeMadeStock(features, rest);
+  const hasOptions = isOptions(last);
+  const further = hasOptions || last === undefined ? others : [last as Feature, ...others];
+  refuseMisplaced([...Object.values(all), ...further]);
+  const sealed = withSealedPlans(all);
+  const built = worldFrom(
+    isDivisible ? withFindings(sealed) : sealed,
+    { options: hasOptions ? last : undefined, hasSetup },
+    further.map((each) => withGuards(each, isDivisible)),
   );
-  const built = withCarriedLevel(listed, all.apiLevel);
-  return (isDivisible ? built : built.map(asIndivisible)) as World<WithMadeStock<F, Listed>, Listed['name']>;
+  const list: readonly Feature[] = (isDivisible ? built : built.map(asIndivisible)).map(markGuarded);
+  return list as World<WithMadeStock<F, Listed>, Listed['name']>;
 }
 
 function worldFrom(
   features: Features,
-  options: unknown,
-  others: readonly Feature[],
-  apiLevel?: number,
+  { options, hasSetup }: WithoutLevel,
+  further: readonly Feature[],
 ): readonly Feature[] {
-  const hasOptions = isOptions(options);
-  const further = hasOptions || options === undefined ? others : [options as Feature, ...others];
-  refuseMisplaced([...Object.values(features), ...further]);
+  const hasOptions = options !== undefined;
   // An invalid entry of `further` has no name. The check of the whole world file reports it.
   const own = [...Object.keys(features), ...further.map((feature) => feature?.name)];
   const parts = Object.values(features).flatMap((feature) => Object.values(feature?.parts ?? {}));
   const catalogue = catalogueIn(parts as readonly object[], hasOptions);
-  const trade = tradeLimitsBy(hasOptions ? options : undefined, features, apiLevel);
-  const setup = hasOptions ? [setupBy(options, own, { catalogue, trade, apiLevel })] : trade ? [bareSetup(trade)] : [];
+  const trade = tradeLimitsBy(options, features);
+  // A list without options may become a part of a longer one. So `presets/exported-features.ts` adds its `$setup`.
+  const setup = hasOptions ? [setupBy(options, own, { catalogue, trade })] : hasSetup ? [bareSetup(trade)] : [];
   const names = new Names(features);
   refuseAudiences(features);
   const requests = Requests.of(features, names);
@@ -176,7 +182,6 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseTravelRules(name, plan);
   refuseKindTables(name, plan);
   refuseOwners(name, plan);
-  refuseDecimals(name, plan);
   refuseBags(name, o.maps === undefined ? plan : { ...plan, maps: o.maps });
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {

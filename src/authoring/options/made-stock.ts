@@ -5,7 +5,6 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { SomeFeature } from '../core/plan.ts';
 import { type MadeStock, isMadeStock, notListed } from '../core/names.ts';
-import { supports } from '../../base/api-level.ts';
 import { atlasesIn } from '../maps/world-maps.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
@@ -19,7 +18,7 @@ export type WithMadeStock<F, Listed> = [Extract<Listed, MadeStock>] extends [nev
 export function takeMadeStock(own: Features, options: unknown): { features: Features; options: unknown } {
   const misplaced = [...Object.values(own), options].find(isMadeStock);
   if (misplaced !== undefined) throw notListed(misplaced);
-  const { stock, apiLevel } = Object(options) as { readonly stock?: unknown; readonly apiLevel?: unknown };
+  const { stock } = Object(options) as { readonly stock?: unknown };
   const made = Array.isArray(stock) ? stock.filter(isMadeStock) : [];
   if (!Array.isArray(stock) || made.length === 0) return { features: own, options };
   for (const [place, { name, '~stock': check }] of made.entries()) {
@@ -34,14 +33,13 @@ export function takeMadeStock(own: Features, options: unknown): { features: Feat
     check(Object.values(own));
   }
   return {
-    features: { ...Object.fromEntries(made.map((each) => [each.name, fitted(each, own, apiLevel)])), ...own },
+    features: { ...Object.fromEntries(made.map((each) => [each.name, fitted(each, own)])), ...own },
     options: { ...(options as object), stock: stock.filter((each) => !isMadeStock(each)) },
   };
 }
 
-/** A later check reports entries that aren't features, and a wrong level. */
-function fitted(made: MadeStock, own: Features, apiLevel: unknown): MadeStock {
-  if (typeof apiLevel !== 'number' || !supports({ apiLevel }, 'realms')) return made;
+/** A later check reports entries that aren't features. */
+function fitted(made: MadeStock, own: Features): MadeStock {
   const hasRealms = Object.values(own).some((each) => atlasesIn(each?.parts ?? {}).some((atlas) => atlas.hasRealms));
   return { ...made, '~plan': made['~planFor']?.({ hasRealms }) ?? made['~plan'] };
 }

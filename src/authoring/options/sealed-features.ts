@@ -1,19 +1,25 @@
 // Seals the functions of a world file that aren't rules of `feature()`: their options, and hand-written features.
 //
-// `named-level.ts` calls it from API level 4. A later check reports whatever is malformed, so that passes unchanged.
+// `world.ts` and `hand-written.ts` call it. A later check reports whatever is malformed, so that passes unchanged.
 import { entryTimeMs } from '../../base/running-rule.ts';
 import { type StandIn, withStandIn } from '../../base/sealing/stand-in.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import { extended, withWrappedHooks } from '../../world/findings/checked-feature.ts';
 import { isSagaFeature } from '../../world/sagas/feature.ts';
 import { isOwnFeature } from '../../world/core/stock-mark.ts';
-import type { FeaturePlan, Run } from '../core/plan.ts';
+import type { FeaturePlan, Run, SomeFeature } from '../core/plan.ts';
 import { type DrawingContext, EntryStandIn, readingStandIn, timeless } from '../core/rule-stand-ins.ts';
 
 /** Returns the stand-in for a call with these arguments. */
 type StandInFor = (words: readonly unknown[]) => StandIn;
 
-export function sealedPlan(name: string, plan: FeaturePlan): FeaturePlan {
+export function withSealedPlans(features: Readonly<Record<string, SomeFeature>>): Record<string, SomeFeature> {
+  return mapped(features, (feature, name) =>
+    feature?.['~plan'] === undefined ? feature : { ...feature, '~plan': sealedPlan(name, feature['~plan']) },
+  );
+}
+
+function sealedPlan(name: string, plan: FeaturePlan): FeaturePlan {
   const optionsOf = (rule: object, at: string): object =>
     sealedMethods(rule, {
       costs: () => new EntryStandIn(`the cost of ${name}.${at}`, plan, {}),
@@ -32,13 +38,13 @@ export function sealedPlan(name: string, plan: FeaturePlan): FeaturePlan {
   };
 }
 
-export function sealedFeature(feature: Feature, apiLevel: number): Feature {
+export function sealedFeature(feature: Feature): Feature {
   if (!feature?.commands || !feature.queries || !isOwnFeature(feature)) return feature;
   const { name, commands, queries, events, migrate, promise } = feature;
   const isLogged = promise === 'linearizable' || promise === 'regional';
   const drawing = (at: string, context?: unknown): StandIn =>
-    new EntryStandIn(`${name}.${at}`, { apiLevel }, Object(context));
-  const reading = (at: string, now?: number): StandIn => readingStandIn(`${name}.${at}`, { apiLevel }, { now });
+    new EntryStandIn(`${name}.${at}`, { apiLevel: 4 }, Object(context));
+  const reading = (at: string, now?: number): StandIn => readingStandIn(`${name}.${at}`, { apiLevel: 4 }, { now });
   const sealed = <Call extends object>(call: Call, methods: Record<string, StandInFor>): Call =>
     typeof call === 'object' && call !== null ? extended(call, sealedMethods(call, methods)) : call;
   const migrations = mapped(migrate ?? {}, () => () => reading('migrate', entryTimeMs()));

@@ -17,24 +17,23 @@ import {
 } from '../../world/core/world-setup.ts';
 import type { MadeStock } from '../core/names.ts';
 import { isTopologyName, type TopologyName } from '../../wire/topology/topology-names.ts';
-import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import type { SomeFeature } from '../core/plan.ts';
 
-/** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */
+/** The options of `world()`. A world has only the system's features, the listed ones and your own. */
 export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedFeature> {
-  /** The stock features that players can use, from `bluemarble/stock`. Write `[]` for none. */
-  readonly stock: readonly Listed[];
-  /** The gold and items that each new player gets. */
+  /** The stock features that players can use, from `bluemarble/stock`. The default is none. */
+  readonly stock?: readonly Listed[];
+  /** The gold and items that each new player gets. The default is nothing. */
   readonly newPlayers?: Partial<NewPlayers>;
   /** How many characters an account may have, from 1 to 16. A world that has this option must keep it. */
   readonly characters?: number;
-  /** Lets players log in by e-mail, and sends their codes. It needs API level 4. A world that has it must keep it. */
+  /** Lets players log in by e-mail, and sends their codes. A world that has it must keep it. */
   readonly email?: Mailer;
-  /** Opts into the stricter checks of an API level. The newest is 4, and the default is 2. */
-  readonly apiLevel?: number;
+  /** @deprecated It has no effect. Leave it out. */
+  readonly apiLevel?: 4;
   /**
    * Says how players may trade. With `'offers'`, the default, the recipient must accept. `'gifts'` also lets players
-   * give without asking, and `false` turns `trade` off. It needs API level 4, and lower levels allow gifts.
+   * give without asking, and `false` turns `trade` off.
    */
   readonly trade?: false | 'offers' | 'gifts';
   /** With `false`, rules have no findings, and the world can't get zones or further shards. */
@@ -61,12 +60,11 @@ export function isOptions(value: unknown): boolean {
 /** What `world()` has worked out before it reads the other options. */
 interface Derived {
   readonly catalogue: Catalogue | undefined;
-  readonly trade: TradeLimits | undefined;
-  readonly apiLevel: number | undefined;
+  readonly trade: TradeLimits;
 }
 
 /** `own` holds the names of the studio's features. Throws `InvalidInputError`. */
-export function setupBy(options: unknown, own: readonly string[], { catalogue, trade, apiLevel }: Derived): Feature {
+export function setupBy(options: unknown, own: readonly string[], { catalogue, trade }: Derived): Feature {
   if (!isFields(options)) {
     throw new InvalidInputError('the options of world() must be an object: write world({ … }, { stock: [chat] })');
   }
@@ -77,10 +75,10 @@ export function setupBy(options: unknown, own: readonly string[], { catalogue, t
   }
   refuseUnknownKeys(
     options,
-    ['stock', 'newPlayers', 'characters', 'apiLevel', 'topology', 'divisible', 'trade', 'email'],
+    ['stock', 'newPlayers', 'characters', 'topology', 'divisible', 'trade', 'email'],
     'world()',
   );
-  const listed = readStock(options['stock']);
+  const listed = readStock(options['stock'] ?? []);
   refuseDoubleNames(listed, own);
   refuseMissingNeeds(listed, own);
   const newPlayers = options['newPlayers'] === undefined ? undefined : readNewPlayers(options['newPlayers']);
@@ -89,7 +87,7 @@ export function setupBy(options: unknown, own: readonly string[], { catalogue, t
   const setup = {
     ...setupFeature(listed, newPlayers, catalogue, trade),
     ...(topology !== undefined && { topology: readTopologyName(topology) }),
-    ...(email !== undefined && { mailer: readMailer(email, apiLevel) }),
+    ...(email !== undefined && { mailer: readMailer(email) }),
   };
   return (characters === undefined ? setup : withCharacters(setup, readCharacters(characters))) as Feature;
 }
@@ -110,19 +108,11 @@ export function catalogueIn(parts: readonly object[], hasOptions: boolean): Cata
 export function tradeLimitsBy(
   options: unknown,
   features: Readonly<Record<string, SomeFeature>>,
-  apiLevel: number | undefined,
-): TradeLimits | undefined {
+): TradeLimits {
   const guards = Object.keys(features).filter((name) => features[name]?.['~plan']?.trading !== undefined);
-  const level = `apiLevel: ${FIRST_LEVELS['guarded-trade']}`;
-  if (!isFields(options)) {
-    if (guards.length === 0) return tradeLimitsBy({}, features, apiLevel);
-    throw new InvalidInputError(`a world with .trading() needs options: write world({ … }, { ${level}, stock: [] })`);
-  }
-  if (!supports({ apiLevel }, 'guarded-trade')) {
-    if (options['trade'] === undefined) return undefined;
-    throw new InvalidInputError(`the option trade needs a newer API level: write { ${level} } in world()`);
-  }
-  const { trade: allows = 'offers' } = options;
+  if (options === undefined && guards.length > 0)
+    throw new InvalidInputError('a world with .trading() needs options: write world({ … }, { stock: [] })');
+  const { trade: allows = 'offers' } = isFields(options) ? options : {};
   if (allows === false || allows === 'offers' || allows === 'gifts') return { allows, guards };
   throw new InvalidInputError(
     "trade must be false, 'offers' or 'gifts'. To decide each trade, give a linearizable feature a .trading() rule",
@@ -156,7 +146,7 @@ function refuseUnknownKeys(fields: Fields, known: readonly string[], owner: stri
 
 function readStock(stock: unknown): readonly ListedFeature[] {
   if (!Array.isArray(stock)) {
-    throw new InvalidInputError('the options of world() need a list of stock features: write stock: [] for none');
+    throw new InvalidInputError('stock must be a list of stock features: write stock: [chat], or leave it out');
   }
   return Array.from(stock, (each: unknown, place) => {
     if (isListed(each)) return each;
@@ -220,11 +210,7 @@ function readCharacters(given: unknown): number {
   throw new InvalidInputError(`characters must be a whole number from 1 to ${CHARACTERS_MAX}: write characters: 3`);
 }
 
-function readMailer(given: unknown, apiLevel: number | undefined): Mailer {
-  if (!supports({ apiLevel }, 'email-log-ins')) {
-    const level = `apiLevel: ${FIRST_LEVELS['email-log-ins']}`;
-    throw new InvalidInputError(`the option email needs a newer API level: write { ${level} } in world()`);
-  }
+function readMailer(given: unknown): Mailer {
   const { send, secrets = [] } = isFields(given) ? given : ({} as Fields);
   if (typeof send === 'function' && Array.isArray(secrets) && secrets.every((name) => typeof name === 'string'))
     return given as Mailer;

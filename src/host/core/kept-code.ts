@@ -7,7 +7,6 @@ import {
   DESCRIPTION,
   descriptionMark,
   keepModule,
-  keptLevel,
   keptModules,
   loadKept,
   newestModules,
@@ -29,7 +28,8 @@ import { asOwn } from '../../world/core/stock-mark.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { nextActionIn } from '../../world/test-players/deed.ts';
 import type { FeatureVersion } from '../../world/core/feature-versions.ts';
-import { asFeature, type Feature, type GivenFeature } from '../../world/core/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { exportedFeatures } from '../../presets/exported-features.ts';
 import { withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
 import type { FormerWorld, OwnFeatures } from '../../presets/changes/former-world.ts';
 import type { WorldFile } from './world-file.ts';
@@ -47,6 +47,7 @@ const READABLE = 0o666;
 const loadTimesMs = new Map<string, number>();
 /** The names of each version's features, and of the events that they take. They outlive a freed version. */
 const namesByDigest = new Map<string, readonly string[]>();
+const featuresByModule = new WeakMap<object, readonly Feature[]>();
 const freedVersions = new FinalizationRegistry<string>((digest) => loadTimesMs.delete(digest));
 
 /** Returns the folder for kept code, which is beside `topology.json`. */
@@ -106,9 +107,7 @@ export function keptFeatures(worldFolder: string, digest: string): readonly Feat
   }
   const [features, retired] = [featuresIn(loaded), retiredIn(loaded)];
   if (!namesByDigest.has(digest)) namesByDigest.set(digest, features.flatMap(namesIn));
-  // The level is on disk, so read it only if it can matter.
-  if (!retired.some((name) => findFeature(name) !== undefined)) return features;
-  return withoutRetiredStock({ features, retired, apiLevel: keptLevel(folder, digest) });
+  return withoutRetiredStock({ features, retired });
 }
 
 function namesIn({ name, events = [] }: Feature): readonly string[] {
@@ -139,8 +138,10 @@ function retiredIn({ retired = [] }: Readonly<Record<string, unknown>>): WorldFi
 }
 
 /** Converts the features in the same way as `world-file.ts` did before they were kept. */
-function featuresIn({ default: features }: Readonly<Record<string, unknown>>): readonly Feature[] {
-  return (features as readonly (Feature | GivenFeature)[]).map((each) => asFeature(each));
+function featuresIn(loaded: Readonly<Record<string, unknown>>): readonly Feature[] {
+  const features = featuresByModule.get(loaded) ?? exportedFeatures(loaded['default'] as readonly unknown[]);
+  featuresByModule.set(loaded, features);
+  return features;
 }
 
 /** `digest` identifies the current code. */

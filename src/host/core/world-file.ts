@@ -22,7 +22,8 @@ import { refuseUnsound } from '../../presets/sound-features.ts';
 import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
 import { type DrawDeed, nextActionIn } from '../../world/test-players/deed.ts';
 import { drawnCalls } from '../../world/test-players/drawn-calls.ts';
-import { asFeature, type Feature, type GivenFeature } from '../../world/core/feature.ts';
+import type { Feature } from '../../world/core/feature.ts';
+import { exportedFeatures } from '../../presets/exported-features.ts';
 import { studioFeatures } from '../../world/core/stock-mark.ts';
 import { retiredFaults, type RetiringFile, withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
 import { orRefuse } from './refusals.ts';
@@ -95,7 +96,7 @@ export async function proveKept({ file, features, retired, code }: WorldFile): P
     throw new StartError(`${file} loads here, but the copy that servers would run doesn't: ${why}. ${cure}`, { cause });
   });
   const shown = (list: readonly Feature[]): string => list.map(({ name, version }) => `${name} ${version}`).join();
-  const kept = { features: featuresIn(file, exports['default'], true), retired, apiLevel: code.apiLevel };
+  const kept = { features: featuresIn(file, exports['default'], true), retired };
   if (shown(withoutRetiredStock(kept)) === shown(features)) return;
   throw new StartError(`${file} has other features or tables in the copy that servers would run. ${cure}`);
 }
@@ -143,7 +144,7 @@ function worldFileOf(file: string, { exports, digest, isAwaiting, ...code }: Loa
   if (both !== undefined) {
     throw new StartError(`${file} has "${both.name}" in its list and in retired: take it out of one of them`);
   }
-  const chosen = featuresAfterRetiring(file, { features, retired, apiLevel: code.apiLevel });
+  const chosen = featuresAfterRetiring(file, { features, retired });
   return { file, features: chosen, retired, logIns, digest, code, ...nextActionIn(exports) };
 }
 
@@ -160,15 +161,11 @@ function featuresIn(file: string, given: unknown, mayBeNone: boolean): readonly 
   if (!Array.isArray(given)) {
     throw new StartError(`${file} must export a list of features by default (${GUIDE})`);
   }
-  const features: readonly Feature[] = given.map((each) => (usesGuaranteeField(each) ? asFeature(each) : each));
-  if (mayBeNone && features.length === 0) return features;
+  const features = exportedFeatures(given);
+  if (mayBeNone && given.length === 0) return features;
   orRefuse(
-    () => refuseUnsound(features),
+    () => refuseUnsound(given.length === 0 ? given : features),
     (why) => `${file} can't be run: ${why} (${GUIDE})`,
   );
   return features;
-}
-
-function usesGuaranteeField(value: unknown): value is GivenFeature {
-  return typeof value === 'object' && value !== null && 'guarantee' in value && !('promise' in value);
 }

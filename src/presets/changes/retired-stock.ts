@@ -1,9 +1,7 @@
 // Reads the stock features that a world file names in `retired`.
 //
-// `world-file.ts` calls it for a file, and `kept-code.ts` for its kept copy. A file without options gets the options
-// that list all other stock features. So the rest of the program knows only one way to leave a stock feature out.
-// Releases before 0.2.0 ignored these names, so code of the first API level keeps all stock features.
-import { supports } from '../../base/api-level.ts';
+// `world-file.ts` calls it for a file, and `kept-code.ts` for its kept copy. Former code without options gets the
+// options that list all other stock features. So the rest of the program knows only one way to leave a stock feature out.
 import { listableFeatures, worldFeatures } from '../registry.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
 import { isSystemName } from '../../system/system-features.ts';
@@ -16,12 +14,11 @@ export interface RetiringFile {
   /** The file's default export. */
   readonly features: readonly Feature[];
   readonly retired: readonly string[];
-  readonly apiLevel: number;
 }
 
 /** Returns the studio's features, with options that leave the retired stock features out. */
-export function withoutRetiredStock({ features, retired, apiLevel }: RetiringFile): readonly Feature[] {
-  if (!supports({ apiLevel }, 'stock-options') || retired.length === 0 || setupOf(features) !== undefined)
+export function withoutRetiredStock({ features, retired }: RetiringFile): readonly Feature[] {
+  if (retired.length === 0 || setupOf(features) !== undefined)
     return features;
   const all = listedIn(features);
   const kept = without(all, retired);
@@ -41,8 +38,7 @@ function without(all: readonly ListedFeature[], names: readonly string[]): reado
  * Returns a sentence for each name in `retired` that the world can't do without. In a file without options, most names
  * may have been the studio's. `stock-change.ts` checks those against the stored world.
  */
-export function retiredFaults({ features, retired, apiLevel }: RetiringFile): readonly string[] {
-  if (!supports({ apiLevel }, 'stock-options')) return [];
+export function retiredFaults({ features, retired }: RetiringFile): readonly string[] {
   const setup = setupOf(features);
   const kept = listedIn(features).filter(({ name }) => !retired.includes(name));
   return retired.flatMap((name) => {

@@ -2,7 +2,6 @@
 //
 // `feature-change.ts` plans the change with it. It's pure, so it can't see goods: each log checks those itself
 // (`world/changes/removed-stock.ts`).
-import { supports } from '../../base/api-level.ts';
 import { defaultsBeside, findFeature, listableFeatures } from '../registry.ts';
 import type { RemovedStock } from '../../services/topology/topology.ts';
 import { isSystemName } from '../../system/system-features.ts';
@@ -85,7 +84,6 @@ export class StockChange {
     const file = this.#file;
     if (file === undefined || file.digest === this.#world.own?.digest) return [];
     return [
-      ...this.#levelFaults(file),
       ...this.#nameFaults(file),
       ...this.#ownNameFaults(file),
       ...this.#systemNameFaults(file),
@@ -110,16 +108,6 @@ export class StockChange {
     return [
       `The world in ${this.#world.folder} has the option email, and ${file} lacks it. ` +
         'Put it back, or players who signed up by e-mail could no longer log in.',
-    ];
-  }
-
-  /** Code from before 0.2.0 has no options. On several machines, only a publish raises its API level. */
-  #levelFaults({ file, code, retired = [] }: NamedFeatures): readonly string[] {
-    if (code === undefined || supports(code, 'stock-options') || this.#world.own?.stock !== undefined) return [];
-    if (!this.#hasOptions && !this.#before.some(({ name }) => retired.includes(name))) return [];
-    return [
-      `${file} chooses the world's stock features, which code from before 0.2.0 can't do. Start all machines with ` +
-        `the previous file. Then run \`bluemarble publish ${file}\`.`,
     ];
   }
 
@@ -167,8 +155,7 @@ export class StockChange {
   }
 
   /** A file without options may retire its own feature of such a name. Only the stored world knows whose it is. */
-  #retiredFaults({ file, code, retired = [] }: NamedFeatures): readonly string[] {
-    if (code !== undefined && !supports(code, 'stock-options')) return [];
+  #retiredFaults({ file, retired = [] }: NamedFeatures): readonly string[] {
     return retired
       .filter((name) => this.#has(name))
       .flatMap((name) => partFault(name, this.#after) ?? [])

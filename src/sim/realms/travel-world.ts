@@ -162,5 +162,5 @@ const field = fieldParts
 
 export const travelWorld = world(
   { market, field },
-  { apiLevel: 4, topology: 'small', stock: [], newPlayers: { gold: FIRST_GOLD, items: [] } },
+  { topology: 'small', stock: [], newPlayers: { gold: FIRST_GOLD, items: [] } },
 );

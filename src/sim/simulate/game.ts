@@ -7,7 +7,7 @@ import { playerId } from '../../base/id.ts';
 import type { Ping } from '../../base/ping.ts';
 import { Random } from '../../base/random.ts';
 import type { NamedFeatures } from '../../presets/changes/former-world.ts';
-import { withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
+import { exportedFeatures } from '../../presets/exported-features.ts';
 import { describeLimit } from '../../services/monitoring/limit-reports.ts';
 import { charactersOf, PLAY_CHARACTER, type PlayedCharacter } from '../../client/characters.ts';
 import { type Carrier, facing, partOf } from '../../client/facing.ts';
@@ -475,8 +475,8 @@ export class SimulatedGame implements Growth {
     if (this.#isPublishing) throw new ChangeError('refused', "Another publish isn't finished. Await it first.");
     if (this.#twin !== undefined)
       throw new ChangeError('refused', "A twin test can't publish. Give the changed world a twin test of its own.");
-    refuseUnsound(own);
-    const features = withoutRetiredStock({ features: own, retired, apiLevel: 4 });
+    const features = exportedFeatures(own);
+    refuseUnsound(features);
     if (needsRegions(features) && !this.#hasRegions)
       throw new ChangeError('refused', 'The changed world needs regions. Write simulate(world, { regions: true }).');
     const next = { file: 'the published world', features, retired, digest: `published-${++this.#publishes}` };

@@ -10,6 +10,7 @@ import type { Position as ClientPosition, ThingInSight, Session } from '../../cl
 import type { TypedFigures } from '../../client/typed-figures.ts';
 import type { TypedThings } from '../../client/typed-things.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
+import { exportedFeatures } from '../../presets/exported-features.ts';
 import type { Feature } from '../../world/core/feature.ts';
 import type { TwinReport } from '../twin/twin-report.ts';
 import type { TestEmail } from './email.ts';
@@ -217,7 +218,7 @@ export async function simulate<World extends readonly Feature[], Result>(
   if (!Number.isSafeInteger(seed))
     throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
   const divided = { shards, realms, hasOlderShards, zones, twin: twin === true ? {} : twin || undefined };
-  const simulated = new SimulatedGame(world, {
+  const simulated = new SimulatedGame(exportedFeatures(world), {
     seed,
     regions,
     ...divided,
